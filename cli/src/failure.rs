@@ -30,18 +30,98 @@ pub enum Exit {
     Newer = 9,
 }
 
+macro_rules! error_codes {
+    ($($variant:ident = $name:literal,)+) => {
+        /// The stable name of a failure, which `--json` prints.
+        #[derive(Debug, Clone, PartialEq, Eq)]
+        pub enum ErrorCode {
+            $($variant,)+
+            /// A node's reason for a rejection, which the command only passes on.
+            Other(String),
+        }
+
+        impl ErrorCode {
+            pub fn as_str(&self) -> &str {
+                match self {
+                    $(ErrorCode::$variant => $name,)+
+                    ErrorCode::Other(name) => name,
+                }
+            }
+        }
+
+        impl From<&str> for ErrorCode {
+            fn from(name: &str) -> ErrorCode {
+                match name {
+                    $($name => ErrorCode::$variant,)+
+                    _ => ErrorCode::Other(name.to_string()),
+                }
+            }
+        }
+    };
+}
+
+error_codes! {
+    Failed = "failed",
+    Usage = "usage",
+    CannotStart = "cannot_start",
+    Unreachable = "unreachable",
+    Storage = "storage",
+    Damaged = "damaged",
+    Refused = "refused",
+    Unknown = "unknown",
+    Newer = "newer",
+    NoLeader = "no_leader",
+    NoQuorum = "no_quorum",
+    Overloaded = "overloaded",
+    Stopping = "stopping",
+    InProgress = "in_progress",
+    Waiting = "waiting",
+    Removed = "removed",
+    NotTakenOver = "not_taken_over",
+    TooLarge = "too_large",
+    Version = "version",
+    Unavailable = "unavailable",
+    TimedOut = "timed_out",
+    StillLive = "still_live",
+    OtherCluster = "other_cluster",
+    AnotherIsFarther = "another_is_farther",
+    NotConfirmed = "not_confirmed",
+}
+
+impl From<Exit> for ErrorCode {
+    fn from(exit: Exit) -> ErrorCode {
+        match exit {
+            Exit::Failed => ErrorCode::Failed,
+            Exit::Usage => ErrorCode::Usage,
+            Exit::CannotStart => ErrorCode::CannotStart,
+            Exit::Unreachable => ErrorCode::Unreachable,
+            Exit::Storage => ErrorCode::Storage,
+            Exit::Damaged => ErrorCode::Damaged,
+            Exit::Refused => ErrorCode::Refused,
+            Exit::Unknown => ErrorCode::Unknown,
+            Exit::Newer => ErrorCode::Newer,
+        }
+    }
+}
+
 /// Why a command could not do its work. The message is one line and names the flag, field or file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
     pub exit: Exit,
+    pub code: ErrorCode,
     pub message: String,
 }
 
 impl Failure {
     pub fn new(exit: Exit, message: impl fmt::Display) -> Failure {
+        Failure::coded(exit, exit.into(), message)
+    }
+
+    /// Makes a failure whose code says more than its exit code.
+    pub fn coded(exit: Exit, code: ErrorCode, message: impl fmt::Display) -> Failure {
         // Errors of libraries may span several lines. Log lines and shells need one.
         let message = message.to_string().split_whitespace().collect::<Vec<_>>().join(" ");
-        Failure { exit, message }
+        Failure { exit, code, message }
     }
 
     pub fn usage(message: impl fmt::Display) -> Failure {
@@ -59,6 +139,21 @@ impl Failure {
     pub fn failed(message: impl fmt::Display) -> Failure {
         Failure::new(Exit::Failed, message)
     }
+
+    /// Makes the failure of a change that the cluster rejected. Nothing was done.
+    pub fn refused(code: ErrorCode, message: impl fmt::Display) -> Failure {
+        Failure::coded(Exit::Refused, code, message)
+    }
+
+    pub fn json(&self) -> Value {
+        json!({ "error": { "code": self.code.as_str(), "message": self.message, "exit": self.exit as u8 } })
+    }
+
+    /// Returns whether nothing was done and a retry, perhaps at another node, can succeed.
+    pub fn is_retryable(&self) -> bool {
+        use ErrorCode::{InProgress, NoLeader, Overloaded, Removed, Stopping, Unreachable, Waiting};
+        matches!(self.code, NoLeader | Overloaded | Stopping | Unreachable | InProgress | Waiting | Removed)
+    }
 }
 
 impl fmt::Display for Failure {
@@ -70,50 +165,5 @@ impl fmt::Display for Failure {
 impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> ExitCode {
         ExitCode::from(exit as u8)
-    }
-}
-
-/// Why a command did not do its work: a name that stays the same, one line, and an exit code.
-#[derive(Debug)]
-pub struct CommandError {
-    pub code: String,
-    pub failure: Failure,
-}
-
-impl CommandError {
-    pub fn new(exit: Exit, code: &str, message: impl fmt::Display) -> CommandError {
-        CommandError { code: code.into(), failure: Failure::new(exit, message) }
-    }
-
-    /// Makes the error of a change that the cluster refused. Nothing was done.
-    pub fn refused(code: &str, message: impl fmt::Display) -> CommandError {
-        CommandError::new(Exit::Refused, code, message)
-    }
-
-    pub fn json(&self) -> Value {
-        json!({ "error": { "code": self.code, "message": self.failure.message, "exit": self.failure.exit as u8 } })
-    }
-
-    /// Returns whether another attempt, perhaps at another node, can help, because nothing was done.
-    pub fn passes(&self) -> bool {
-        ["no_leader", "overloaded", "stopping", "unreachable", "in_progress", "waiting", "removed"]
-            .contains(&self.code.as_str())
-    }
-}
-
-impl From<Failure> for CommandError {
-    fn from(failure: Failure) -> CommandError {
-        let code = match failure.exit {
-            Exit::Failed => "failed",
-            Exit::Usage => "usage",
-            Exit::CannotStart => "cannot_start",
-            Exit::Unreachable => "unreachable",
-            Exit::Storage => "storage",
-            Exit::Damaged => "damaged",
-            Exit::Refused => "refused",
-            Exit::Unknown => "unknown",
-            Exit::Newer => "newer",
-        };
-        CommandError { code: code.into(), failure }
     }
 }

@@ -1,20 +1,20 @@
 //! Reads and writes bytes as hex digits: ids of clusters and data folders, checksums, and public keys.
 
+use data_encoding::HEXLOWER_PERMISSIVE;
+
 /// Returns two hex digits for each byte.
 pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    HEXLOWER_PERMISSIVE.encode(bytes)
 }
 
 /// Reads `count` bytes from their hex digits.
 pub fn parse_bytes(text: &str, count: usize) -> Option<Vec<u8>> {
-    let is_hex = text.len() == 2 * count && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    is_hex.then(|| (0..text.len()).step_by(2).filter_map(|at| u8::from_str_radix(&text[at..at + 2], 16).ok()).collect())
+    HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok().filter(|bytes| bytes.len() == count)
 }
 
 /// Reads a 128-bit id from its 32 hex digits.
 pub fn parse_hex(text: &str) -> Option<u128> {
-    (text.len() == 32 && text.bytes().all(|byte| byte.is_ascii_hexdigit()))
-        .then(|| u128::from_str_radix(text, 16).ok())?
+    Some(u128::from_be_bytes(parse_bytes(text, 16)?.try_into().ok()?))
 }
 
 #[cfg(test)]

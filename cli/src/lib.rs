@@ -1,7 +1,7 @@
 //! The command line of Holdfast: one program that runs nodes, operates them, and demonstrates them.
 //!
-//! `main` is this library's [`run`]. Each file is one command. The parts that several commands need are beside them: a
-//! client of the API, a cluster of real processes, a sale seen from outside. The crash tests use the same.
+//! `main` is this library's [`run`]. `commands/` has one file or directory for each command, `node/` is the server, and
+//! `data_dir/` and `backup/` are what both store.
 //!
 //! This crate decides nothing. The rules are in the ledger, replication is in `raft`, and the API gives access to both.
 
@@ -11,51 +11,17 @@
 mod out;
 
 mod addresses;
-mod audit;
 mod backup;
-pub mod bench;
-mod bootstrap;
-mod certs;
 pub mod client;
-mod cluster;
-mod contacts;
-pub mod demo;
-mod dev;
-mod doctor;
-mod event_broker;
-mod events;
+pub mod commands;
+mod data_dir;
 pub mod failure;
-mod folder;
-mod health;
 mod hex;
-pub mod import;
-mod keys;
-mod leftovers;
-mod log;
-mod manuals;
-mod nats_args;
-mod node;
-mod notifications;
-pub mod observe;
-mod offline;
-mod open_files;
-pub mod operator;
+pub mod node;
 mod operator_client;
-mod ownership;
-mod payments;
-pub mod profile;
-mod public_listener;
-mod resolved_settings;
-mod serve;
-mod service;
-mod service_manager;
-pub mod settings;
 mod stop;
 pub mod testbed;
 pub mod tls;
-mod top;
-mod traces;
-mod verify;
 mod versions;
 
 use std::collections::BTreeSet;
@@ -68,7 +34,13 @@ use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
-use failure::{CommandError, Exit, Failure};
+use commands::{
+    audit, backup as backups, bench, certs, cluster, demo, dev, doctor, events, health, import, keys, log, manuals,
+    notifications, payments, profile, serve, top, verify, version,
+};
+use data_dir::ownership;
+use failure::{Exit, Failure};
+use node::traces;
 use testbed::guard;
 
 /// A distributed ledger for tickets: each is sold exactly once.
@@ -108,7 +80,7 @@ enum Command {
     #[command(subcommand)]
     Audit(audit::AuditCommand),
     #[command(subcommand)]
-    Backup(backup::BackupCommand),
+    Backup(backups::BackupCommand),
     #[command(subcommand)]
     Bench(bench::BenchCommand),
     Verify(verify::VerifyArgs),
@@ -124,7 +96,7 @@ enum Command {
     Certs(certs::CertsCommand),
     Top(top::TopArgs),
     Profile(profile::ProfileArgs),
-    Version(versions::VersionArgs),
+    Version(version::VersionArgs),
     Doctor(doctor::DoctorArgs),
     Health(health::HealthArgs),
     #[command(hide = true)]
@@ -181,7 +153,7 @@ pub fn run() -> ExitCode {
             Command::Demo(args) => demo::run(args).await,
             Command::Cluster(command) => cluster::run(command).await,
             Command::Audit(command) => audit::run(command).await,
-            Command::Backup(command) => backup::run(command).await,
+            Command::Backup(command) => backups::run(command).await,
             Command::Bench(command) => bench::run(command).await,
             Command::Verify(args) => verify::run(args).await,
             Command::Keys(command) => keys::run(command).await,
@@ -192,7 +164,7 @@ pub fn run() -> ExitCode {
             Command::Top(args) => top::run(args).await,
             Command::Profile(args) => profile::run(args).await,
             Command::Version(args) => {
-                versions::show(&args);
+                version::show(&args);
                 Ok(())
             }
             Command::Doctor(args) => doctor::run(args).await,
@@ -235,7 +207,7 @@ fn install(log_format: LogFormat, spans: Option<traces::SpanLayer>) {
 fn report(failure: Failure, log_format: LogFormat) -> ExitCode {
     match log_format {
         LogFormat::Text => say_aside!("holdfast: {failure}"),
-        LogFormat::Json => say_aside!("{}", CommandError::from(failure.clone()).json()),
+        LogFormat::Json => say_aside!("{}", failure.json()),
     }
     failure.exit.into()
 }

@@ -13,7 +13,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::failure::{CommandError, Exit, Failure};
+use crate::failure::{ErrorCode, Exit, Failure};
 use crate::tls::{self, OperatorClient};
 
 /// Time limit for one answer. A leader that is to leave hands leadership over first.
@@ -53,12 +53,12 @@ pub struct Operators {
 }
 
 impl Operators {
-    pub fn new(reach: &Reach) -> Result<Operators, CommandError> {
+    pub fn new(reach: &Reach) -> Result<Operators, Failure> {
         Operators::patient(reach, ANSWER_WAIT)
     }
 
     /// Makes a client that waits for `answer_wait` for one answer.
-    pub fn patient(reach: &Reach, answer_wait: Duration) -> Result<Operators, CommandError> {
+    pub fn patient(reach: &Reach, answer_wait: Duration) -> Result<Operators, Failure> {
         Ok(Operators::at(&reach.at.operator, answer_wait)?)
     }
 
@@ -87,7 +87,7 @@ impl Operators {
         address: &str,
         path: &str,
         body: Option<&impl Serialize>,
-    ) -> Result<T, CommandError> {
+    ) -> Result<T, Failure> {
         self.answer_at(address, path, body, body.is_some()).await
     }
 
@@ -97,7 +97,7 @@ impl Operators {
         address: &str,
         path: &str,
         body: &impl Serialize,
-    ) -> Result<T, CommandError> {
+    ) -> Result<T, Failure> {
         self.answer_at(address, path, Some(body), false).await
     }
 
@@ -107,7 +107,7 @@ impl Operators {
         path: &str,
         body: Option<&impl Serialize>,
         changes: bool,
-    ) -> Result<T, CommandError> {
+    ) -> Result<T, Failure> {
         let method = if body.is_some() { Method::POST } else { Method::GET };
         let (status, answer) = self.send(method, address, path, body, changes).await?;
         if status.is_success() {
@@ -124,7 +124,7 @@ impl Operators {
         address: &str,
         path: &str,
         body: Option<&impl Serialize>,
-    ) -> Result<(StatusCode, Value), CommandError> {
+    ) -> Result<(StatusCode, Value), Failure> {
         let changes = method != Method::GET;
         self.send(method, address, path, body, changes).await
     }
@@ -136,7 +136,7 @@ impl Operators {
         path: &str,
         body: Option<&impl Serialize>,
         changes: bool,
-    ) -> Result<(StatusCode, Value), CommandError> {
+    ) -> Result<(StatusCode, Value), Failure> {
         let request = self.client.http.request(method, format!("{}://{address}{path}", self.client.scheme));
         let request = match body {
             Some(body) => request.json(body),
@@ -154,12 +154,12 @@ impl Operators {
         &self,
         path: &str,
         body: Option<&impl Serialize>,
-    ) -> Result<(&str, T), CommandError> {
-        let mut last = CommandError::from(Failure::usage("--operator: an address is needed"));
+    ) -> Result<(&str, T), Failure> {
+        let mut last = Failure::usage("--operator: an address is needed");
         for address in &self.addresses {
             match self.ask_at(address, path, body).await {
                 Ok(answer) => return Ok((address, answer)),
-                Err(error) if error.code == "unreachable" => last = error,
+                Err(error) if error.code == ErrorCode::Unreachable => last = error,
                 Err(error) => return Err(error),
             }
         }
@@ -167,7 +167,7 @@ impl Operators {
     }
 
     /// Reads bytes from one address.
-    pub async fn bytes_at(&self, address: &str, path: &str) -> Result<Bytes, CommandError> {
+    pub async fn bytes_at(&self, address: &str, path: &str) -> Result<Bytes, Failure> {
         let unreachable = |error: reqwest::Error| unanswered(address, &error, false);
         let url = format!("{}://{address}{path}", self.client.scheme);
         let response = self.client.http.get(url).send().await.map_err(unreachable)?;
@@ -180,12 +180,12 @@ impl Operators {
 
     /// Asks one address after the other, again and again for a limited time. Returns the first answer that is not "not
     /// now".
-    pub async fn ask<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, CommandError> {
+    pub async fn ask<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
         self.ask_while(path, body, true).await
     }
 
     /// Does the same for a request that changes nothing, so it also skips a node whose answer is lost.
-    pub async fn look<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, CommandError> {
+    pub async fn look<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
         self.ask_while(path, body, false).await
     }
 
@@ -194,23 +194,23 @@ impl Operators {
         path: &str,
         body: &impl Serialize,
         changes: bool,
-    ) -> Result<T, CommandError> {
-        let passes = |error: &CommandError| error.passes() || !changes && error.code == "unknown";
+    ) -> Result<T, Failure> {
+        let is_retryable = |error: &Failure| error.is_retryable() || !changes && error.code == ErrorCode::Unknown;
         let started = Instant::now();
         loop {
-            let mut last: Option<CommandError> = None;
+            let mut last: Option<Failure> = None;
             for address in &self.addresses {
                 match self.answer_at(address, path, Some(body), changes).await {
                     // An answer is more important than another node's absence.
-                    Err(error) if passes(&error) => {
-                        last = last.filter(|last| last.code != "unreachable").or(Some(error));
+                    Err(error) if is_retryable(&error) => {
+                        last = last.filter(|last| last.code != ErrorCode::Unreachable).or(Some(error));
                     }
                     answer => return answer,
                 }
             }
             let error = last.unwrap_or_else(|| Failure::usage("--operator: an address is needed").into());
             // An address without a listener is no reason to wait.
-            if error.code == "unreachable" || started.elapsed() > LOOK_WAIT {
+            if error.code == ErrorCode::Unreachable || started.elapsed() > LOOK_WAIT {
                 return Err(error);
             }
             tokio::time::sleep(LOOK_INTERVAL).await;
@@ -219,7 +219,7 @@ impl Operators {
 }
 
 /// Converts the loss of an answer into an error. `changes`: whether the request may have changed something.
-fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> CommandError {
+fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
     let why = if !changes || error.is_connect() {
         // A request that only reads changes nothing, and neither does one without a connection.
         None
@@ -229,9 +229,9 @@ fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> CommandEr
         unread(error).is_none().then_some("the connection broke")
     };
     match why {
-        Some(why) => CommandError::new(
+        Some(why) => Failure::coded(
             Exit::Unknown,
-            "unknown",
+            ErrorCode::Unknown,
             format!(
                 "--operator {address}: {why}; it may or may not have been done: look with `holdfast cluster status`"
             ),
@@ -263,20 +263,24 @@ fn reason(error: &reqwest::Error) -> String {
 }
 
 /// Converts an unsuccessful answer into an error.
-fn declined(address: &str, status: StatusCode, answer: &Value) -> CommandError {
+fn declined(address: &str, status: StatusCode, answer: &Value) -> Failure {
     let message = answer["error"].as_str().unwrap_or("refused").to_string();
-    let code = answer["code"].as_str().unwrap_or(if status.is_client_error() { "refused" } else { "unavailable" });
+    let code = ErrorCode::from(answer["code"].as_str().unwrap_or(if status.is_client_error() {
+        "refused"
+    } else {
+        "unavailable"
+    }));
     let exit = match code {
-        "unknown" | "not_taken_over" => Exit::Unknown,
-        "storage" => Exit::Storage,
-        "damaged" => Exit::Damaged,
+        ErrorCode::Unknown | ErrorCode::NotTakenOver => Exit::Unknown,
+        ErrorCode::Storage => Exit::Storage,
+        ErrorCode::Damaged => Exit::Damaged,
         // Nothing was done, and no other node would do it either.
-        "too_large" | "version" => Exit::Refused,
+        ErrorCode::TooLarge | ErrorCode::Version => Exit::Refused,
         _ if status.is_client_error() => Exit::Refused,
         _ => Exit::Unreachable,
     };
     let message = if exit == Exit::Refused { message } else { format!("--operator {address}: {message}") };
-    CommandError::new(exit, code, message)
+    Failure::coded(exit, code, message)
 }
 
 #[cfg(test)]
@@ -329,7 +333,7 @@ mod tests {
             let address = answers(status, json!({ "error": "why", "code": code })).await;
             let operators = Operators::at(&[address], Duration::from_secs(5)).unwrap();
             let ended = operators.ask_first::<u64>("/keys/rotate", Some(&Value::Null)).await.unwrap_err();
-            assert_eq!((ended.failure.exit, ended.code.as_str()), (exit, code), "{}", ended.failure);
+            assert_eq!((ended.exit, ended.code.as_str()), (exit, code), "{}", ended);
         }
     }
 
@@ -361,6 +365,6 @@ mod tests {
         assert!(waited.is_err(), "it is asked again: {waited:?}");
         let nobody = Operators::at(&[gone], Duration::from_secs(5)).unwrap();
         let error = nobody.look::<u64>("/cluster/plan", &Value::Null).await.unwrap_err();
-        assert_eq!(error.code, "unreachable");
+        assert_eq!(error.code, ErrorCode::Unreachable);
     }
 }

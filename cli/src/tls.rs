@@ -10,8 +10,8 @@ use holdfast_raft::disk;
 use holdfast_raft::identity::Identity;
 use holdfast_raft::transport::tls::{Tls, TlsFiles};
 
+use crate::data_dir::offline;
 use crate::failure::Failure;
-use crate::offline;
 
 /// Time limit for a connection to a listener. A machine that is cut off does not answer, and the next address is asked.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);

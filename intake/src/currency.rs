@@ -3,7 +3,7 @@
 use holdfast_ledger::money::Currency;
 
 use crate::text::tidy;
-use crate::{Unread, digits};
+use crate::{ParseError, digits};
 
 /// Signs and names, in lower case, with the codes that each can mean. A code is read without this list.
 const NAMES: &[(&str, &str)] = &[
@@ -102,13 +102,15 @@ pub(crate) fn is_code_or_sign(text: &str) -> bool {
 }
 
 /// Reads a currency that is named alone in a field or a cell.
-pub fn read(text: &str) -> Result<Currency, Unread> {
+pub fn read(text: &str) -> Result<Currency, ParseError> {
     match candidates(text)[..] {
         [currency] => Ok(currency),
-        [] => Err(Unread::invalid(format!("“{}” is no currency. Use a code such as USD or EUR", tidy(text)))),
+        [] => Err(ParseError::invalid(format!("“{}” is no currency. Use a code such as USD or EUR", tidy(text)))),
         [first, second, ..] => {
             let text = tidy(text);
-            Err(Unread::ambiguous(format!("“{text}” can be {first}, {second} or others. Use a code such as {first}")))
+            Err(ParseError::ambiguous(format!(
+                "“{text}” can be {first}, {second} or others. Use a code such as {first}"
+            )))
         }
     }
 }

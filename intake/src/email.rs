@@ -3,7 +3,7 @@
 use holdfast_ledger::limits::EMAIL_BYTES_MAX;
 use idna::uts46::{AsciiDenyList, DnsLength, Hyphens, Uts46};
 
-use crate::Unread;
+use crate::ParseError;
 use crate::digits;
 use crate::text::nfc;
 
@@ -14,26 +14,26 @@ const ATOM_MARKS: &str = "!#$%&'*+-/=?^_`{|}~.";
 
 /// Reads an address for a new account. The domain is in its ASCII form: `anna@müller.example` is
 /// `anna@xn--mller-kva.example`.
-pub fn read(text: &str) -> Result<String, Unread> {
-    let (local, domain) = split(text).ok_or_else(|| Unread::invalid("An address looks like anna@example.com"))?;
+pub fn read(text: &str) -> Result<String, ParseError> {
+    let (local, domain) = split(text).ok_or_else(|| ParseError::invalid("An address looks like anna@example.com"))?;
     if !local.is_ascii() {
         let reason = "Before the @, only letters a to z, digits and marks work: many mail servers refuse others";
-        return Err(Unread { code: "not_ascii", message: reason.into() });
+        return Err(ParseError { code: "not_ascii", message: reason.into() });
     }
     if local.starts_with('.') || local.ends_with('.') || local.contains("..") {
         let reason = "No mail reaches an address with two dots in a row, or with a dot beside the @ or at the start";
-        return Err(Unread { code: "misplaced_dot", message: reason.into() });
+        return Err(ParseError { code: "misplaced_dot", message: reason.into() });
     }
     let is_atom = |character: char| character.is_ascii_alphanumeric() || ATOM_MARKS.contains(character);
     if local.is_empty() || local.len() > LOCAL_BYTES_MAX || !local.chars().all(is_atom) {
-        return Err(Unread::invalid("The part before the @ is no address"));
+        return Err(ParseError::invalid("The part before the @ is no address"));
     }
-    let ascii = ascii_domain(&domain).ok_or_else(|| Unread::invalid("The part after the @ is no domain"))?;
+    let ascii = ascii_domain(&domain).ok_or_else(|| ParseError::invalid("The part after the @ is no domain"))?;
     // Case does not count, and stays as it was typed.
     let domain = if domain.eq_ignore_ascii_case(&ascii) { domain } else { ascii };
     let address = format!("{local}@{domain}");
     if address.len() > EMAIL_BYTES_MAX {
-        return Err(Unread::invalid(format!("An address has at most {EMAIL_BYTES_MAX} characters")));
+        return Err(ParseError::invalid(format!("An address has at most {EMAIL_BYTES_MAX} characters")));
     }
     Ok(address)
 }

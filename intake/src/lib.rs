@@ -19,18 +19,18 @@ pub mod yes_no;
 /// Why a text was not read, in words for the person who wrote it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
-pub struct Unread {
+pub struct ParseError {
     /// `ambiguous` if the text has several readings, else one word for the error.
     pub code: &'static str,
     pub message: String,
 }
 
-impl Unread {
-    pub(crate) fn invalid(message: impl Into<String>) -> Unread {
-        Unread { code: "invalid", message: message.into() }
+impl ParseError {
+    pub(crate) fn invalid(message: impl Into<String>) -> ParseError {
+        ParseError { code: "invalid", message: message.into() }
     }
 
-    pub(crate) fn ambiguous(message: impl Into<String>) -> Unread {
-        Unread { code: "ambiguous", message: message.into() }
+    pub(crate) fn ambiguous(message: impl Into<String>) -> ParseError {
+        ParseError { code: "ambiguous", message: message.into() }
     }
 }

@@ -6,7 +6,7 @@
 use holdfast_ledger::money::{Currency, Decimal, MoneyError};
 
 use crate::text::tidy;
-use crate::{Unread, currency, digits};
+use crate::{ParseError, currency, digits};
 
 /// An amount in minor units of its currency.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,13 +54,13 @@ impl Expected {
 pub const NOT_ABOVE_ZERO: &str = "Price must be greater than 0";
 
 /// Reads a price. It may be 0.
-pub fn read(text: &str, expected: Expected) -> Result<Price, Unread> {
+pub fn read(text: &str, expected: Expected) -> Result<Price, ParseError> {
     let text = tidy(text);
-    let unread = || Unread::invalid(format!("“{text}” is no price. Write it as 45.50"));
+    let unread = || ParseError::invalid(format!("“{text}” is no price. Write it as 45.50"));
     let ascii = digits::ascii(&text);
     let (before, number, after) = split(&ascii).ok_or_else(unread)?;
     if before.starts_with(['-', '(']) || before.ends_with('-') {
-        return Err(Unread::invalid(NOT_ABOVE_ZERO));
+        return Err(ParseError::invalid(NOT_ABOVE_ZERO));
     }
     let currency = currency_of(before, after, expected).map_err(|trouble| trouble.unwrap_or_else(unread))?;
     let mark = mark_before_dashes(&ascii).or(expected.mark);
@@ -73,12 +73,12 @@ pub fn read(text: &str, expected: Expected) -> Result<Price, Unread> {
 }
 
 /// Reads an amount whose currency is known elsewhere, as in a filter by price. It must name none.
-pub fn amount(text: &str) -> Result<Decimal, Unread> {
+pub fn amount(text: &str) -> Result<Decimal, ParseError> {
     let text = tidy(text);
     let ascii = digits::ascii(&text);
     match split(&ascii) {
         Some(("", number, "")) => decimal(&text, number, 2, (None, None)),
-        _ => Err(Unread::invalid(format!("“{text}” is no amount. Write it as 45.50"))),
+        _ => Err(ParseError::invalid(format!("“{text}” is no amount. Write it as 45.50"))),
     }
 }
 
@@ -89,8 +89,8 @@ fn decimal(
     number: &str,
     decimals: u8,
     (mark, others): (Option<DecimalMark>, Option<DecimalMark>),
-) -> Result<Decimal, Unread> {
-    let unread = || Unread::invalid(format!("“{text}” is no price. Write it as 45.50"));
+) -> Result<Decimal, ParseError> {
+    let unread = || ParseError::invalid(format!("“{text}” is no price. Write it as 45.50"));
     let parts = parts(number).ok_or_else(unread)?;
     let is_decimal = match last_mark(&parts) {
         Last::Unknown(last) => match (decimals, mark, others) {
@@ -108,7 +108,7 @@ fn decimal(
     written(&parts, is_decimal).parse().map_err(|error| match error {
         MoneyError::NotANumber => unread(),
         MoneyError::TooManyDecimals => {
-            Unread { code: "too_many_decimals", message: format!("“{text}” has too many decimals") }
+            ParseError { code: "too_many_decimals", message: format!("“{text}” has too many decimals") }
         }
         _ => too_large(text),
     })
@@ -161,13 +161,13 @@ fn mark_before_dashes(text: &str) -> Option<DecimalMark> {
 }
 
 /// Returns the currency of a price that is shown with this sign or code.
-pub(crate) fn currency_beside(unit: &str, expected: Expected) -> Result<Currency, Unread> {
-    let unread = || Unread::invalid(format!("“{unit}” is no currency"));
+pub(crate) fn currency_beside(unit: &str, expected: Expected) -> Result<Currency, ParseError> {
+    let unread = || ParseError::invalid(format!("“{unit}” is no currency"));
     currency_of("", unit, expected).map_err(|trouble| trouble.unwrap_or_else(unread))
 }
 
 /// Returns the currency of a price with these texts around its number. The error is `None` if they name no currency.
-fn currency_of(before: &str, after: &str, expected: Expected) -> Result<Currency, Option<Unread>> {
+fn currency_of(before: &str, after: &str, expected: Expected) -> Result<Currency, Option<ParseError>> {
     let mut named: Option<Vec<Currency>> = None;
     for text in [before, after].into_iter().filter(|text| !text.is_empty()) {
         let candidates = currency::candidates(text);
@@ -188,7 +188,7 @@ fn currency_of(before: &str, after: &str, expected: Expected) -> Result<Currency
         [currency] if !expected.is_chosen => Ok(currency),
         _ => {
             let (named, currency) = (named[0], expected.currency);
-            Err(Some(Unread::invalid(format!("The price is in {named}, and the currency beside it is {currency}"))))
+            Err(Some(ParseError::invalid(format!("The price is in {named}, and the currency beside it is {currency}"))))
         }
     }
 }
@@ -269,7 +269,7 @@ fn written(parts: &[(char, &str)], is_decimal: bool) -> String {
     text
 }
 
-fn two_readings(text: &str, parts: &[(char, &str)], decimals: u8) -> Unread {
+fn two_readings(text: &str, parts: &[(char, &str)], decimals: u8) -> ParseError {
     let (whole, fraction) = (written(parts, false), written(parts, true));
     let (thousands, rest) = whole.split_at(whole.len() - 3);
     let zeros = "0".repeat(usize::from(decimals));
@@ -277,22 +277,22 @@ fn two_readings(text: &str, parts: &[(char, &str)], decimals: u8) -> Unread {
     let fraction = fraction.strip_suffix('0').unwrap_or(&fraction);
     let message =
         format!("“{text}” can be {thousands},{rest}.{zeros} or {fraction}. Write {whole}.{zeros} for the first");
-    Unread::ambiguous(message)
+    ParseError::ambiguous(message)
 }
 
-fn too_many_decimals(text: &str, currency: Currency) -> Unread {
-    Unread { code: "too_many_decimals", message: format!("“{text}” has more decimals than {currency}") }
+fn too_many_decimals(text: &str, currency: Currency) -> ParseError {
+    ParseError { code: "too_many_decimals", message: format!("“{text}” has more decimals than {currency}") }
 }
 
-fn too_large(text: &str) -> Unread {
-    Unread { code: "too_large", message: format!("“{text}” is too large") }
+fn too_large(text: &str) -> ParseError {
+    ParseError { code: "too_large", message: format!("“{text}” is too large") }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn read_in(text: &str, code: &str) -> Result<String, Unread> {
+    fn read_in(text: &str, code: &str) -> Result<String, ParseError> {
         read(text, Expected::chosen(code.parse().unwrap())).map(|price| price.plain())
     }
 

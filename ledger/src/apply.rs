@@ -13,7 +13,7 @@ use crate::limits::{ENTRY_COMMANDS_MAX, TIME_MS_MAX};
 use crate::outcome::{Applied, Outcome, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
-use crate::store::{StoreError, Write};
+use crate::storage::store::{StoreError, Write};
 
 impl<S: Write> State<S> {
     /// Applies the entry at `index`, and returns an outcome for every command. Entries come in order, each once.

@@ -85,7 +85,7 @@ impl FromStr for Id {
     }
 }
 
-/// The bytes of an id as two integers. The [codec](crate::codec) writes them as the same bytes, in two steps instead of
+/// The bytes of an id as two integers. The [codec](crate::storage::codec) writes them as the same bytes, in two steps instead of
 /// twelve. Every row has several ids.
 type Parts = (u64, u32);
 
@@ -185,9 +185,9 @@ mod tests {
     #[test]
     fn the_codec_writes_the_bytes_of_an_id() {
         let id = Id::mint(0x0102, 0x0304_0506_0708, 0x090a_0b0c);
-        let encoded = crate::codec::encode(&id);
+        let encoded = crate::storage::codec::encode(&id);
         assert_eq!(encoded[1..], id.as_bytes()[..]);
-        assert_eq!(crate::codec::decode(&encoded), Ok(id));
+        assert_eq!(crate::storage::codec::decode(&encoded), Ok(id));
     }
 
     #[test]

@@ -2,14 +2,14 @@
 
 use crate::command::{Actor, Batch, Command, IdempotencyKey, NewTicket, Seen, Submitted, Wanted};
 use crate::entities::{Payment, SignedIn};
-use crate::forms::Versioned;
 use crate::id::{OrderId, PaymentId, TicketId, UserId};
 use crate::limits::PUBLIC_KEY_BYTES;
 use crate::money::{Currency, Decimal};
 use crate::outcome::{Outcome, Reply};
 use crate::state::State;
-use crate::store::MemoryStore;
-use crate::tables::Table;
+use crate::storage::forms::Versioned;
+use crate::storage::store::MemoryStore;
+use crate::storage::tables::Table;
 
 /// Ledger time when the market opens.
 pub(crate) const OPENING_MS: u64 = 1_000;

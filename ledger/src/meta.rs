@@ -6,7 +6,7 @@ use crate::entities::{PaymentStatus, Policy};
 use crate::id::TicketId;
 use crate::version::Version;
 
-/// The one row of [`Table::Meta`](crate::tables::Table::Meta).
+/// The one row of [`Table::Meta`](crate::storage::tables::Table::Meta).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Meta {
     /// Ledger time, in milliseconds since the Unix epoch. It never goes back.

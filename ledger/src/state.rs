@@ -2,12 +2,12 @@
 //!
 //! `apply.rs` applies entries, and `rows.rs` writes and hashes rows.
 
-use crate::event_row::Front;
 #[cfg(feature = "planted")]
 use crate::planted::{Bug, at_work};
-use crate::row_chunks::RowChunks;
-use crate::store::{Read, StoreError};
-use crate::tables::Table;
+use crate::storage::event_row::Front;
+use crate::storage::row_chunks::RowChunks;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
 use crate::version::{FIRST, Version};
 
 pub use crate::meta::{Meta, WordIndex};

@@ -7,12 +7,12 @@ use crate::limits::{
 };
 use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
 use crate::outcome::{Field, Refusal};
-use crate::version::{FOURTH, SECOND, Version};
+use crate::version::{Feature, Version};
 
 /// Checks that a title is not empty or too long. Since version 2 of the cluster its letters are counted, and invisible
 /// characters are refused.
 pub(crate) fn check_title(title: &str, version: Version) -> Result<(), Refusal> {
-    let fits = match version < SECOND {
+    let fits = match !Feature::TextInCharacters.enabled(version) {
         true => title.len() <= TITLE_BYTES_MAX,
         false => is_text(title, TITLE_LETTERS_MAX),
     };
@@ -22,7 +22,7 @@ pub(crate) fn check_title(title: &str, version: Version) -> Result<(), Refusal> 
 /// Checks that a seller's own id of a ticket is not empty or too long. Since version 4 of the cluster its letters are
 /// counted.
 pub(crate) fn check_external_id(id: &str, version: Version) -> Result<(), Refusal> {
-    let fits = match version < FOURTH {
+    let fits = match !Feature::ExternalIdInCharacters.enabled(version) {
         true => id.len() <= EXTERNAL_ID_BYTES_MAX,
         false => id.chars().count() <= EXTERNAL_ID_LETTERS_MAX,
     };
@@ -62,7 +62,7 @@ pub(crate) fn price_minor(price: Decimal, currency: Currency) -> Result<u64, Ref
 /// Checks that texts are not too long, and times are before the end of the calendar.
 pub(crate) fn check_details(details: &TicketDetails, version: Version) -> Result<(), Refusal> {
     let TicketDetails { event_name, venue, section, row, seat, starts_ms, sale_ends_ms } = details;
-    let fits = |text: &String| match version < SECOND {
+    let fits = |text: &String| match !Feature::TextInCharacters.enabled(version) {
         true => text.len() <= TEXT_BYTES_MAX,
         false => is_text(text, TEXT_LETTERS_MAX),
     };
@@ -91,17 +91,20 @@ pub(crate) fn check_provider_text(text: &str, field: Field) -> Result<(), Refusa
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::version::THIRD;
 
     #[test]
     fn titles_are_counted_in_letters_since_version_2() {
         let ok = |title: &str, version| check_title(title, version).is_ok();
         let long = "東".repeat(TITLE_LETTERS_MAX);
-        assert!(!ok(&long, 1) && ok(&long, SECOND) && !ok(&format!("{long}京"), SECOND));
+        assert!(
+            !ok(&long, 1)
+                && ok(&long, Feature::TextInCharacters.since())
+                && !ok(&format!("{long}京"), Feature::TextInCharacters.since())
+        );
         for hidden in ["Row\0 1", "Row\n1", "Row \u{202e}1", "Row \u{2067}1"] {
-            assert!(ok(hidden, 1) && !ok(hidden, SECOND), "{hidden:?}");
+            assert!(ok(hidden, 1) && !ok(hidden, Feature::TextInCharacters.since()), "{hidden:?}");
         }
-        assert!(!ok("  ", 1) && !ok("  ", SECOND));
+        assert!(!ok("  ", 1) && !ok("  ", Feature::TextInCharacters.since()));
     }
 
     #[test]
@@ -109,10 +112,14 @@ mod tests {
         let ok = |id: &str, version| check_external_id(id, version).is_ok();
         for letter in ["x", "Ж", "東", "🎫"] {
             let long = letter.repeat(EXTERNAL_ID_LETTERS_MAX);
-            assert_eq!(ok(&long, THIRD), letter.len() == 1, "{letter}");
-            assert!(ok(&long, FOURTH) && !ok(&format!("{long}{letter}"), FOURTH), "{letter}");
+            assert_eq!(ok(&long, 3), letter.len() == 1, "{letter}");
+            assert!(
+                ok(&long, Feature::ExternalIdInCharacters.since())
+                    && !ok(&format!("{long}{letter}"), Feature::ExternalIdInCharacters.since()),
+                "{letter}"
+            );
         }
-        assert!(!ok("", THIRD) && !ok("", FOURTH));
+        assert!(!ok("", 3) && !ok("", Feature::ExternalIdInCharacters.since()));
     }
 
     #[test]

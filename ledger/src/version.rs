@@ -16,7 +16,7 @@
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::codec::{self, CodecError};
+use crate::storage::codec::{self, CodecError};
 
 /// A version, counted from [`FIRST`].
 pub type Version = u8;
@@ -24,19 +24,72 @@ pub type Version = u8;
 /// The version of an empty state. The founder of a cluster raises it at once to the newest that it knows.
 pub const FIRST: Version = 1;
 
-/// The version that introduced refunds of orders, time zones of venues, API keys and folded search words.
-pub const SECOND: Version = 2;
+macro_rules! features {
+    ($($(#[$doc:meta])* $name:ident = $since:literal,)+) => {
+        /// A behaviour or format that a cluster has from some version on.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        pub enum Feature {
+            $($(#[$doc])* $name,)+
+        }
 
-/// The version that introduced buyers' requests for a refund, and admissions at the door.
-pub const THIRD: Version = 3;
+        impl Feature {
+            /// Returns the version that introduced the feature.
+            pub const fn since(self) -> Version {
+                match self {
+                    $(Feature::$name => $since,)+
+                }
+            }
+        }
+    };
+}
 
-/// The version that introduced lost disputes as refunds of orders, sellers' ids counted in letters, and rows with
-/// several events.
-pub const FOURTH: Version = 4;
+features! {
+    /// Tickets have a time zone, can be corrected and relisted, and go off sale when their event starts.
+    TicketTiming = 2,
+    /// An order follows the refunds, disputes and faults of its payment.
+    OrderRefunds = 2,
+    /// Operators correct email addresses, and disable webhooks.
+    OperatorCorrections = 2,
+    /// Programs act for a user with an API key.
+    ApiKeys = 2,
+    /// Ticket codes have a short format.
+    ShortTicketCodes = 2,
+    /// Search words are folded, and follow edits of a ticket.
+    FoldedSearchWords = 2,
+    /// Titles and details are measured in characters, and contain no hidden ones.
+    TextInCharacters = 2,
+    /// Rejections that a retry can overcome are not stored under the idempotency key.
+    RetryableRefusals = 2,
+    /// One sweep ends a bounded number of leases.
+    BoundedSweep = 2,
+    /// Rows have the fields that the other features of version 2 need.
+    ExtendedRows = 2,
+    /// Buyers request refunds.
+    RefundRequests = 3,
+    /// Admissions at the door are recorded.
+    DoorAdmissions = 3,
+    /// A lost dispute counts as a refund of its order.
+    LostDisputeEndsOrder = 4,
+    /// Sellers' own ids are measured in characters.
+    ExternalIdInCharacters = 4,
+    /// A row of the outbox holds several events.
+    BatchedOutboxRows = 4,
+    /// One sweep ends up to `LEASES_PER_SWEEP_MAX` leases.
+    LargerSweep = 4,
+    /// `line_closed` is not stored under the idempotency key.
+    RetryableLineClosed = 4,
+    /// The rows of tickets, orders and payments hold their last changes, and those of users their live locks.
+    InlineIndexes = 5,
+    /// Shows, with their categories, seats and buyers.
+    Shows = 6,
+}
 
-/// The version that introduced the last changes of tickets, orders and payments, and the live locks of users, as parts
-/// of their rows.
-pub const FIFTH: Version = 5;
+impl Feature {
+    /// Returns whether a cluster at `version` has the feature.
+    pub const fn enabled(self, version: Version) -> bool {
+        version >= self.since()
+    }
+}
 
 /// The versions that a build knows, both ends included.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +100,7 @@ pub struct Versions {
 
 impl Versions {
     /// The versions of this build, as it is shipped.
-    pub const SHIPPED: Versions = Versions { min: 1, max: FIFTH };
+    pub const SHIPPED: Versions = Versions { min: 1, max: 6 };
 
     pub fn contains(&self, version: Version) -> bool {
         (self.min..=self.max).contains(&version)

@@ -1,7 +1,7 @@
 //! The encoding of everything that replication stores or sends.
 //!
 //! openraft's own serde shapes change between releases. So each of its types has a plain record here, encoded by
-//! [`holdfast_ledger::codec`] behind its version byte. The messages between nodes are made of records too. Entries are
+//! [`holdfast_ledger::storage::codec`] behind its version byte. The messages between nodes are made of records too. Entries are
 //! hot: they have a fixed header that is encoded by hand, followed by the unchanged payload. The leader encodes an
 //! entry's payload once, and every node stores, sends and applies the same bytes.
 //!
@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::{BufMut, Bytes, BytesMut};
-use holdfast_ledger::codec::{self, CodecError};
+use holdfast_ledger::storage::codec::{self, CodecError};
 use openraft::{EntryPayload, Membership};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

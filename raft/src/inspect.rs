@@ -10,9 +10,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use holdfast_ledger::State;
-use holdfast_ledger::codec;
 use holdfast_ledger::command::Batch;
 use holdfast_ledger::outcome::Applied;
+use holdfast_ledger::storage::codec;
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 

@@ -7,12 +7,12 @@
 
 use bytes::Bytes;
 use holdfast_ledger::State;
-use holdfast_ledger::codec::CodecError;
 use holdfast_ledger::entities::{Order, Payment, Ticket};
-use holdfast_ledger::forms::Versioned;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
-use holdfast_ledger::store::{Read, StoreError};
+use holdfast_ledger::storage::codec::CodecError;
+use holdfast_ledger::storage::forms::Versioned;
+use holdfast_ledger::storage::store::{Read, StoreError};
 use holdfast_ledger::version::Version;
 use serde::{Deserialize, Serialize};
 

@@ -10,7 +10,7 @@ use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Node;
 use holdfast_raft::state::StateStore;
 

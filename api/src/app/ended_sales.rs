@@ -14,7 +14,7 @@ use holdfast_ledger::event::{Event, EventBody};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page, TicketFilter};
-use holdfast_ledger::store::{Read, StoreError};
+use holdfast_ledger::storage::store::{Read, StoreError};
 
 /// Maximum number of runs. Each passes over up to 2,000 tickets.
 const RUNS_MAX: usize = 500;

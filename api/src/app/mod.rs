@@ -29,7 +29,7 @@ use holdfast_ledger::entities::{Session, SignedIn};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 use holdfast_raft::shown::{Shown, Subject};

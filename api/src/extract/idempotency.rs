@@ -3,10 +3,10 @@
 //! The ledger stores the key with a hash of its command and with the answer, for each user. So a retry gets the first
 //! answer from every node and under every leader.
 
-use holdfast_ledger::codec;
 use holdfast_ledger::command::{Command, IdempotencyKey};
 use holdfast_ledger::limits::IDEMPOTENCY_KEY_BYTES_MAX;
 use holdfast_ledger::outcome::Refusal;
+use holdfast_ledger::storage::codec;
 use http::{HeaderMap, HeaderName};
 use xxhash_rust::xxh3::xxh3_128;
 

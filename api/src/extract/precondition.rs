@@ -4,60 +4,17 @@
 //! The ledger itself checks the versions of edits and cancellations, in the entry that decides. For all other changes
 //! the version is compared here, right before the command is proposed.
 
-use holdfast_ledger::command::{Command, IdempotencyKey};
-use holdfast_ledger::id::{OrderId, PaymentId, TicketId, UserId};
+use holdfast_ledger::command::{Command, IdempotencyKey, Target};
+use holdfast_ledger::id::{PaymentId, UserId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, header};
 
 use super::session::Caller;
 use crate::app::{App, Done, Ledger, Reading, RefusedCommand};
 use crate::wire::error::{ApiError, refused};
-
-/// The entity that a command changes.
-enum Changed {
-    Ticket(TicketId),
-    Order(OrderId),
-    Payment(PaymentId),
-    User(UserId),
-    /// The ledger compares the version itself.
-    Checked,
-    /// A new entity, or one without an entity tag.
-    Untagged,
-}
-
-fn changed(command: &Command, caller: &Caller) -> Changed {
-    match command {
-        Command::EditTicket { .. } | Command::ReviseTicket { .. } | Command::CancelOrder { .. } => Changed::Checked,
-        Command::SchedulePrice { ticket, .. }
-        | Command::RelistTicket { ticket, .. }
-        | Command::WithdrawTicket { ticket }
-        | Command::JoinLine { ticket }
-        | Command::LeaveLine { ticket }
-        | Command::WatchTicket { ticket }
-        | Command::UnwatchTicket { ticket }
-        | Command::AdmitTicket { ticket, .. } => Changed::Ticket(*ticket),
-        Command::ExtendLock { order }
-        | Command::ReleaseLock { order }
-        | Command::RequestRefund { order }
-        | Command::AskRefund { order, .. }
-        | Command::RefuseRefund { order, .. }
-        | Command::BeginPayment { order, .. } => Changed::Order(*order),
-        Command::RetryCapture { payment } => Changed::Payment(*payment),
-        Command::SetRoles { user, .. }
-        | Command::BanUser { user }
-        | Command::UnbanUser { user }
-        | Command::CorrectEmail { user, .. }
-        | Command::EraseUser { user } => Changed::User(*user),
-        Command::ChangeEmail { .. }
-        | Command::ChangePassword { .. }
-        | Command::RequestVerification
-        | Command::ClaimOperator { .. } => Changed::User(caller.signed_in.user),
-        _ => Changed::Untagged,
-    }
-}
 
 /// Proposes a command of a request that takes no idempotency key, if `If-Match` allows it.
 pub async fn propose(
@@ -80,7 +37,7 @@ pub async fn check(
     command: &Command,
 ) -> Result<(), ApiError> {
     let Some(wanted) = if_match(headers)? else { return Ok(()) };
-    let entity = changed(command, caller);
+    let entity = command.target(caller.signed_in.user);
     let find = |state: &Ledger| {
         let is_repeat = match key {
             Some(key) => query::is_remembered(state, caller.signed_in.user, &key.key)?,
@@ -89,7 +46,7 @@ pub async fn check(
         Ok(if is_repeat { None } else { version(state, &entity, wanted)? })
     };
     let seen = match entity {
-        Changed::Checked => return Ok(()),
+        Target::Checked => return Ok(()),
         _ => app.read(Consistency::Linearizable, find).await?,
     };
     compare(&seen, wanted)
@@ -98,16 +55,16 @@ pub async fn check(
 /// Refuses a change of an account with 412 if `If-Match` names another version than the present one. For callers who
 /// are not signed in: a mailed link names the user.
 pub async fn check_account(app: &App, headers: &HeaderMap, user: UserId) -> Result<(), ApiError> {
-    check_version(app, headers, Changed::User(user)).await
+    check_version(app, headers, Target::User(user)).await
 }
 
 /// Refuses a change of a payment with 412 if `If-Match` names another version than the present one. For services, which
 /// are not users.
 pub async fn check_payment(app: &App, headers: &HeaderMap, payment: PaymentId) -> Result<(), ApiError> {
-    check_version(app, headers, Changed::Payment(payment)).await
+    check_version(app, headers, Target::Payment(payment)).await
 }
 
-async fn check_version(app: &App, headers: &HeaderMap, entity: Changed) -> Result<(), ApiError> {
+async fn check_version(app: &App, headers: &HeaderMap, entity: Target) -> Result<(), ApiError> {
     let Some(wanted) = if_match(headers)? else { return Ok(()) };
     let find = |state: &Ledger| version(state, &entity, wanted);
     compare(&app.read(Consistency::Linearizable, find).await?, wanted)
@@ -131,15 +88,15 @@ fn compare(present: &Reading<Option<u64>>, wanted: u64) -> Result<(), ApiError> 
 }
 
 /// Returns the present version of an entity; `None` if it does not exist, for which the ledger refuses the command.
-fn version(state: &Ledger, entity: &Changed, wanted: u64) -> Result<Option<u64>, StoreError> {
+fn version(state: &Ledger, entity: &Target, wanted: u64) -> Result<Option<u64>, StoreError> {
     Ok(match entity {
-        Changed::Ticket(id) => query::ticket(state, *id)?.map(|ticket| ticket.version),
-        Changed::Order(id) => query::order(state, *id)?.map(|order| order.version),
-        Changed::Payment(id) => query::payment(state, *id)?.map(|payment| payment.version),
-        Changed::User(id) => query::user(state, *id)?.map(|user| user.version),
-        Changed::Checked => None,
+        Target::Ticket(id) => query::ticket(state, *id)?.map(|ticket| ticket.version),
+        Target::Order(id) => query::order(state, *id)?.map(|order| order.version),
+        Target::Payment(id) => query::payment(state, *id)?.map(|payment| payment.version),
+        Target::User(id) => query::user(state, *id)?.map(|user| user.version),
+        Target::Checked => None,
         // It never had a tag, so none matches.
-        Changed::Untagged => Some(if wanted == 0 { u64::MAX } else { 0 }),
+        Target::Untagged => Some(if wanted == 0 { u64::MAX } else { 0 }),
     })
 }
 

@@ -6,7 +6,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::state::Meta;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::{Consistency, Progress, Status};
 use holdfast_raft::types::NodeRecord;
 use http::StatusCode;

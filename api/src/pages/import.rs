@@ -9,7 +9,7 @@ use askama::Template;
 use axum::response::{IntoResponse, Response};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use holdfast_intake::Unread;
+use holdfast_intake::ParseError;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::file::report::{Report, Shared, shared};
 use holdfast_intake::file::tickets::{Columns, Header};
@@ -202,16 +202,16 @@ impl ImportPage {
 }
 
 /// Reads the posted file with the options of the form.
-fn read(form: &ImportForm) -> Result<Listing, Unread> {
+fn read(form: &ImportForm) -> Result<Listing, ParseError> {
     let picked = BASE64_URL_SAFE_NO_PAD.decode(form.get(FILE));
-    let picked =
-        picked.map_err(|_| Unread { code: "malformed", message: "The file arrived damaged. Pick it again".into() })?;
+    let picked = picked
+        .map_err(|_| ParseError { code: "malformed", message: "The file arrived damaged. Pick it again".into() })?;
     let bytes = if picked.is_empty() { form.raw("csv").as_bytes() } else { &picked };
     let options = options(form)?;
     Listing::of(file::read(bytes, Some(form.get("encoding")), FILE_BYTES_MAX)?, &options)
 }
 
-fn options(form: &ImportForm) -> Result<Options, Unread> {
+fn options(form: &ImportForm) -> Result<Options, ParseError> {
     let given = |name: &str| Some(form.get(name)).filter(|text| !text.is_empty());
     let header = given("headerLine").or_else(|| given("header"));
     let columns = match header.and_then(|line| line.parse().ok()) {

@@ -4,7 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
-use holdfast_ledger::version::THIRD;
+use holdfast_ledger::version::Feature;
 use http::{StatusCode, Uri};
 use serde_json::json;
 use xxhash_rust::xxh3::xxh3_64;
@@ -203,7 +203,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         refresh_s,
         leads_on: false,
         has_answered: false,
-        takes_requests: visit.version >= THIRD,
+        takes_requests: Feature::RefundRequests.enabled(visit.version),
     })
 }
 

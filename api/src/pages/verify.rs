@@ -6,7 +6,7 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
-use holdfast_ledger::version::THIRD;
+use holdfast_ledger::version::Feature;
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -188,7 +188,7 @@ async fn verdict(visit: &Visit, token: &str) -> Result<Verdict, PageError> {
 /// Returns whether the ticket is valid and the visitor sells it. Before version 3 of the cluster nobody is let in here.
 async fn sells(visit: &Visit, verdict: &Verdict) -> Result<bool, PageError> {
     let (Some(viewer), Some(ticket)) = (&visit.viewer, &verdict.ticket_id) else { return Ok(false) };
-    if !verdict.valid || visit.version < THIRD {
+    if !verdict.valid || !Feature::DoorAdmissions.enabled(visit.version) {
         return Ok(false);
     }
     let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(ticket))).json().await?;

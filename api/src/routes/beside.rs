@@ -9,7 +9,7 @@ use holdfast_ledger::entities::{Admission, Order, OrderStatus, RefundAnswer, Ref
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use serde::Serialize;
 use utoipa::ToSchema;

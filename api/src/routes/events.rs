@@ -10,7 +10,7 @@ use holdfast_events::wire::{self, Structured};
 use holdfast_ledger::event::Event;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Events};
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::request::Parts;
 use http::{HeaderMap, StatusCode, header};

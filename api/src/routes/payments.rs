@@ -17,7 +17,7 @@ use holdfast_ledger::limits::{ORDER_PAYMENTS_MAX, PROVIDER_TEXT_BYTES_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};

@@ -12,7 +12,7 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Ticket;
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::query::{self, Position};
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
 use serde::Serialize;
 use utoipa::ToSchema;

@@ -17,7 +17,7 @@ use holdfast_ledger::id::{OrderId, PaymentId, UserId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, Cursor, Page};
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::{FIRST, Version};
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! `holdfast backup prune`: removes old backups and the files that only they need.
+//! Removes old backups and the files that only they need.
 //!
 //! It keeps the newest `--keep` *good* backups, whose manifest is intact and whose files are all there with their
 //! lengths, and removes everything older. So there is always a good one. Damaged backups that are newer stay, to be
@@ -13,29 +13,12 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::json;
 
-use super::StoreArgs;
 use super::marks::{self, PRUNING_MAX};
 use super::store::Store;
 use crate::failure::{Exit, Failure};
 
 /// How long a file is kept that no manifest names: it may belong to a backup that is being made.
 pub const UNFINISHED: Duration = Duration::from_secs(3_600);
-
-#[derive(Debug, Args)]
-pub struct PruneArgs {
-    /// Number of good backups to keep
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
-    keep: u32,
-    /// Age from which a file that belongs to no backup is removed; a younger one may belong to a backup that is being
-    /// made
-    #[arg(long, value_name = "SECONDS", default_value_t = UNFINISHED.as_secs())]
-    unfinished_s: u64,
-    /// Only list what would be removed
-    #[arg(long)]
-    dry_run: bool,
-    #[command(flatten)]
-    pub store: StoreArgs,
-}
 
 /// The backups that were removed and kept.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,28 +28,6 @@ pub struct Pruned {
     pub removed: Vec<String>,
     pub files: usize,
     pub bytes: u64,
-}
-
-pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
-    let store = Store::open(&args.store.from, false)?;
-    let pruned = prune(&store, args.keep as usize, Duration::from_secs(args.unfinished_s), args.dry_run).await?;
-    if args.store.json {
-        say!(
-            "{}",
-            json!({
-                "kept": pruned.kept, "removed": pruned.removed, "removed_files": pruned.files,
-                "removed_bytes": pruned.bytes, "done": !args.dry_run,
-            })
-        );
-        return Ok(());
-    }
-    pruned.kept.iter().for_each(|name| say!("stays  {name}"));
-    pruned.removed.iter().for_each(|name| say!("goes   {name}"));
-    say!("and {} files, {} bytes, that no backup has any more", pruned.files, pruned.bytes);
-    if args.dry_run {
-        say!("Nothing was done: this was --dry-run.");
-    }
-    Ok(())
 }
 
 /// Removes all backups that are older than the newest `keep` good ones, and the files that no backup names and that are

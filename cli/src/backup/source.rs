@@ -26,18 +26,18 @@ pub enum Source {
 impl Source {
     /// Asks the first node that answers to make a snapshot and to keep it.
     pub async fn hold(reach: &Reach) -> Result<Source, Failure> {
-        let operators = Operators::new(reach).map_err(|problem| problem.failure)?;
-        let patient = Operators::patient(reach, HOLD_WAIT).map_err(|problem| problem.failure)?;
+        let operators = Operators::new(reach).map_err(|problem| problem)?;
+        let patient = Operators::patient(reach, HOLD_WAIT).map_err(|problem| problem)?;
         let mut last = Failure::usage("--operator: an address is needed");
         for address in operators.addresses.clone() {
             // A halted node would use up the long wait.
             if let Err(problem) = operators.ask_at::<Value>(&address, "/cluster/status", None::<&Value>).await {
-                last = problem.failure;
+                last = problem;
                 continue;
             }
             match patient.look_at::<HeldView>(&address, "/backup", &Value::Null).await {
                 Ok(held) => return Ok(Source::There { operators, address, held }),
-                Err(problem) => last = problem.failure,
+                Err(problem) => last = problem,
             }
         }
         Err(last)
@@ -95,7 +95,7 @@ impl Source {
             }
             Source::There { operators, address, held } => {
                 let path = format!("/backup/{}/{number}?offset={offset}", held.id);
-                operators.bytes_at(address, &path).await.map_err(|problem| problem.failure)
+                operators.bytes_at(address, &path).await.map_err(|problem| problem)
             }
         }
     }

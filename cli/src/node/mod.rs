@@ -5,9 +5,25 @@
 //! hands leadership over first, while it still serves, and then answers the requests under way. A node whose storage
 //! failed stops at once, with one line and a separate exit code.
 
+mod backups;
+pub(crate) mod bootstrap;
+pub(crate) mod contacts;
+pub(crate) mod event_broker;
+pub(crate) mod keys;
 mod leader;
+pub(crate) mod notifications;
+pub mod observe;
+pub(crate) mod open_files;
+pub mod operator;
+mod payments;
+pub mod pprof;
+mod public_listener;
+mod resolved_settings;
 mod running;
+pub(crate) mod service_manager;
+pub mod settings;
 mod start;
+pub(crate) mod traces;
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
@@ -18,13 +34,18 @@ use holdfast_raft::node::{Consistency, Node};
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
-use crate::event_broker::Carrier;
+use crate::data_dir::leftovers::Leftovers;
+use crate::data_dir::offline;
 use crate::failure::Failure;
-use crate::leftovers::Leftovers;
-use crate::open_files::OpenFiles;
-use crate::public_listener::PublicListener;
-use crate::settings::Resolved;
-use crate::{observe, offline, service_manager, stop, tls, traces};
+use crate::node::event_broker::Carrier;
+use crate::node::observe;
+use crate::node::open_files::OpenFiles;
+use crate::node::public_listener::PublicListener;
+use crate::node::service_manager;
+use crate::node::settings::Resolved;
+use crate::node::traces;
+use crate::stop;
+use crate::tls;
 use running::{End, Running, Secrets};
 
 /// Time limit for handing over and flushing at the end. A node that exceeds it replays its log instead.

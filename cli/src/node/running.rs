@@ -24,17 +24,23 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use super::Addresses;
-use crate::event_broker::{Carrier, EventBroker};
+use crate::backup;
+use crate::commands::keys;
+use crate::commands::keys::{PUBLISHED_WAIT, Rotation};
+use crate::commands::notifications;
+use crate::commands::payments;
+use crate::data_dir::{Folder, SEED_BYTES};
 use crate::failure::Failure;
-use crate::folder::{Folder, SEED_BYTES};
-use crate::keys::{PUBLISHED_WAIT, Rotation};
-use crate::observe::Serving;
-use crate::open_files::OpenFiles;
-use crate::operator::{self, JoinTokens};
-use crate::public_listener::PublicListener;
-use crate::settings::{Payments, Resolved};
+use crate::node::bootstrap;
+use crate::node::event_broker::{Carrier, EventBroker};
+use crate::node::observe;
+use crate::node::observe::Serving;
+use crate::node::open_files::OpenFiles;
+use crate::node::operator::{self, JoinTokens};
+use crate::node::public_listener::PublicListener;
+use crate::node::service_manager;
+use crate::node::settings::{Payments, Resolved};
 use crate::stop::raised;
-use crate::{backup, bootstrap, keys, notifications, observe, payments, service_manager};
 
 /// Interval between two attempts to publish the node's key while there is no quorum.
 const KEY_INTERVAL: Duration = Duration::from_millis(200);

@@ -11,13 +11,15 @@ use holdfast_raft::transport::grpc::Grpc;
 use holdfast_raft::transport::tls::Tls;
 use tokio::net::TcpListener;
 
+use crate::data_dir::Folder;
+use crate::data_dir::offline;
 use crate::failure::Failure;
-use crate::folder::Folder;
-use crate::open_files::OpenFiles;
-use crate::operator::{self, Join, Order, WaitingView};
-use crate::public_listener::PublicListener;
-use crate::settings::Resolved;
-use crate::{offline, service_manager, versions};
+use crate::node::open_files::OpenFiles;
+use crate::node::operator::{self, Join, Order, WaitingView};
+use crate::node::public_listener::PublicListener;
+use crate::node::service_manager;
+use crate::node::settings::Resolved;
+use crate::versions;
 
 /// Completes the settings with an operator's order. If they do not tell how a new folder begins, the node waits for
 /// `holdfast cluster init` or `add`. `listeners`: the public one and the operators'.

@@ -14,7 +14,7 @@ use holdfast_services::payments::sandbox_server::ChargeView;
 use serde_json::Value;
 
 use crate::failure::Failure;
-use crate::operator::StatusView;
+use crate::node::operator::StatusView;
 use crate::testbed::faulty_network::Net;
 use crate::tls::{self, OperatorClient};
 

@@ -15,8 +15,8 @@ use holdfast_events::wire::{self, Envelope, header};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::query;
 
+use crate::data_dir::offline;
 use crate::failure::Failure;
-use crate::offline;
 
 /// Number of rows of the outbox that are read at once.
 const ROWS_PAGE: usize = 100;

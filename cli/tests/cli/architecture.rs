@@ -64,7 +64,7 @@ const ABSENCES: &[Absence] = &[
         name: "bincode is named in one file",
         folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "cli/src", "sim/src"],
         words: &["bincode"],
-        except: &["ledger/src/codec.rs"],
+        except: &["ledger/src/storage/codec.rs"],
     },
     Absence {
         name: "replication knows no HTTP of clients and no broker",

@@ -1,42 +1,6 @@
-//! Tests of the `holdfast` program as a process: its output, the faults that it survives, and the code that it must not
-//! contain.
+//! Checks of the structure of the repository. They start no process but cargo.
 
 #![cfg(not(madsim))]
 
-mod alerts;
 mod architecture;
-mod backups;
-mod bank;
-mod bench;
-mod browser;
-mod companions;
-mod crash;
-mod deployment;
-mod documents;
-mod events;
-mod faults;
-mod flags;
-mod formats;
-mod full_disk;
-mod generated_client;
-mod import;
 mod imports;
-mod listening;
-mod members;
-mod mirror;
-mod namespaces;
-mod network;
-mod node;
-mod observe;
-mod operating;
-mod ownership;
-mod packages;
-mod proxies;
-mod refusals;
-mod rush;
-mod services;
-mod setup;
-mod support;
-mod tls;
-mod traces;
-mod upgrade;

@@ -74,7 +74,7 @@ impl Default for Settings {
 
 /// The reason why a session ended.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-enum Ended {
+enum RelayError {
     /// Another node leads now.
     #[error("this node does not lead any more")]
     NotLeading,
@@ -137,11 +137,13 @@ impl<O: Outbox> Relay<O> {
             }
             let Err(ended) = self.session(&mut backoff).await;
             let pause = match &ended {
-                Ended::NotLeading => continue,
-                Ended::Stopped(_) => self.settings.stopped_pause,
+                RelayError::NotLeading => continue,
+                RelayError::Stopped(_) => self.settings.stopped_pause,
                 // Another relay was faster, or a late publish has arrived. The next session shows which.
-                Ended::Broker(BrokerError::WrongLast(_)) | Ended::Lost(_) | Ended::MovedOn => self.settings.backoff_min,
-                Ended::Broker(_) | Ended::Ledger(_) => {
+                RelayError::Broker(BrokerError::WrongLast(_)) | RelayError::Lost(_) | RelayError::MovedOn => {
+                    self.settings.backoff_min
+                }
+                RelayError::Broker(_) | RelayError::Ledger(_) => {
                     let pause = backoff;
                     backoff = (backoff * 2).min(self.settings.backoff_max);
                     pause

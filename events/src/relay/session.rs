@@ -13,7 +13,7 @@ use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_raft::node::Unavailable;
 use tokio::time::{Instant, sleep_until};
 
-use super::{Ended, Relay};
+use super::{Relay, RelayError};
 use crate::broker::{
     Acknowledged, BrokerError, Connection, Message, Stored, StreamSettings, ledger_stream, newest_lineage,
 };
@@ -70,24 +70,24 @@ enum Step {
 impl<O: Outbox> Relay<O> {
     /// Runs a session until it fails, and returns the reason. `backoff` starts again once an event was published, or
     /// the session has lasted.
-    pub(super) async fn session(&self, backoff: &mut Duration) -> Result<Infallible, Ended> {
+    pub(super) async fn session(&self, backoff: &mut Duration) -> Result<Infallible, RelayError> {
         self.board.opens();
         let opening = tokio::time::timeout(self.settings.ack_timeout * 2, self.open()).await;
         let away = || BrokerError::Away("no answer in time".into());
-        let opened = opening.map_err(|_| Ended::Broker(away()))??;
+        let opened = opening.map_err(|_| RelayError::Broker(away()))??;
         self.board.relays(&opened.stream, opened.last);
         self.pump(opened, backoff).await
     }
 
     /// Connects, creates the stream if necessary, and checks that it ends with the right row.
-    async fn open(&self) -> Result<Opened, Ended> {
+    async fn open(&self) -> Result<Opened, RelayError> {
         let connection = self.broker.connect().await?;
         // Events in the stream beyond these figures do not come from this ledger.
         let figures = self.outbox.figures().await?;
         self.board.read(&figures);
         let Figures { lineage, last: emitted, first: kept, .. } = figures;
         if let Some(newer) = newest_lineage(&*connection).await?.filter(|newest| *newest > lineage) {
-            return Err(Ended::Stopped(format!(
+            return Err(RelayError::Stopped(format!(
                 "the broker holds events of lineage {newer} and this ledger is of lineage {lineage}: an older ledger must not publish beside it"
             )));
         }
@@ -97,7 +97,7 @@ impl<O: Outbox> Relay<O> {
         let has = connection.state(&stream).await?.map_or(0, |state| state.last).max(first - 1);
         if has < figures.acked {
             self.outbox.acknowledge(has, figures.losses + 1).await?;
-            return Err(Ended::Lost(has));
+            return Err(RelayError::Lost(has));
         }
         let settings = StreamSettings::ledger(lineage, first);
         let mut state = connection.ensure(&settings).await?;
@@ -108,13 +108,13 @@ impl<O: Outbox> Relay<O> {
             state = connection.ensure(&settings).await?;
         }
         if state.last > emitted {
-            return Err(Ended::Stopped(format!(
+            return Err(RelayError::Stopped(format!(
                 "{stream} ends with event {} and the ledger has emitted {emitted}: the stream is another ledger's, or this ledger has lost its end",
                 state.last
             )));
         }
         if state.last + 1 < first {
-            return Err(Ended::Stopped(format!(
+            return Err(RelayError::Stopped(format!(
                 "{stream} ends with event {} and events before {first} are no longer stored: remove the stream, and it is created again from {first}",
                 state.last
             )));
@@ -131,7 +131,7 @@ impl<O: Outbox> Relay<O> {
 
     /// Returns the number of the first stored event of the present lineage, or one past the last event if there is
     /// none.
-    async fn first_of_lineage(&self, figures: &Figures) -> Result<u64, Ended> {
+    async fn first_of_lineage(&self, figures: &Figures) -> Result<u64, RelayError> {
         let (mut low, mut high) = (figures.first, figures.last + 1);
         while low < high {
             let middle = low + (high - low) / 2;
@@ -145,18 +145,18 @@ impl<O: Outbox> Relay<O> {
         Ok(low)
     }
 
-    async fn row(&self, seq: u64) -> Result<Option<Event>, Ended> {
+    async fn row(&self, seq: u64) -> Result<Option<Event>, RelayError> {
         let rows = self.outbox.rows(seq - 1, 1).await?;
         Ok(rows.events.into_iter().next().filter(|event| event.seq == seq))
     }
 
     /// Checks that message L is row L. A message that the stream has dropped by age cannot be compared.
-    async fn check_end(&self, opened: &Opened) -> Result<(), Ended> {
+    async fn check_end(&self, opened: &Opened) -> Result<(), RelayError> {
         let Some(row) = self.row(opened.last).await? else { return Ok(()) };
         let Some(stored) = opened.connection.message(&opened.stream, opened.last).await? else { return Ok(()) };
         match difference(&row, &opened.cluster, &stored) {
             None => Ok(()),
-            Some(what) => Err(Ended::Stopped(format!(
+            Some(what) => Err(RelayError::Stopped(format!(
                 "message {} of {} is not event {} of this ledger ({what}): the stream is another ledger's",
                 opened.last, opened.stream, opened.last
             ))),
@@ -164,7 +164,7 @@ impl<O: Outbox> Relay<O> {
     }
 
     /// Checks that the stream still ends with `confirmed` or a later event.
-    async fn look_at_end(&self, opened: &Opened, confirmed: u64) -> Result<(), Ended> {
+    async fn look_at_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
         let state = tokio::time::timeout(self.settings.ack_timeout, opened.connection.state(&opened.stream)).await;
         match state.map_err(|_| BrokerError::Away("no answer in time".into()))?? {
             Some(state) if state.last >= confirmed => Ok(()),
@@ -175,7 +175,7 @@ impl<O: Outbox> Relay<O> {
         }
     }
 
-    async fn pump(&self, opened: Opened, backoff: &mut Duration) -> Result<Infallible, Ended> {
+    async fn pump(&self, opened: Opened, backoff: &mut Duration) -> Result<Infallible, RelayError> {
         let now = Instant::now();
         let mut window =
             Window { acks: FuturesOrdered::new(), sent: opened.last, confirmed: opened.last, due: now, seen: now };
@@ -187,7 +187,7 @@ impl<O: Outbox> Relay<O> {
                 let rows = self.outbox.rows(window.sent, PAGE_ROWS).await?;
                 self.board.read(&rows.figures);
                 if rows.figures.losses != opened.losses {
-                    return Err(Ended::MovedOn);
+                    return Err(RelayError::MovedOn);
                 }
                 mirror.told = mirror.told.max(rows.figures.acked);
                 (index, more) = (rows.index, rows.figures.last > window.sent + rows.events.len() as u64);
@@ -212,7 +212,7 @@ impl<O: Outbox> Relay<O> {
                         mirror.told = 0;
                     }
                 }
-                Step::Look if !self.outbox.leads() => return Err(Ended::NotLeading),
+                Step::Look if !self.outbox.leads() => return Err(RelayError::NotLeading),
                 Step::Look => {
                     if window.acks.is_empty() && window.seen.elapsed() >= self.settings.stream_look {
                         self.look_at_end(&opened, window.confirmed).await?;
@@ -229,11 +229,11 @@ impl<O: Outbox> Relay<O> {
     }
 
     /// Sends events while the window has room, each on the condition that the stream ends right before it.
-    async fn send(&self, opened: &Opened, window: &mut Window, queue: &mut VecDeque<Event>) -> Result<(), Ended> {
+    async fn send(&self, opened: &Opened, window: &mut Window, queue: &mut VecDeque<Event>) -> Result<(), RelayError> {
         while window.acks.len() < self.settings.window_max {
             let Some(event) = queue.pop_front() else { break };
             if event.seq != window.sent + 1 || event.lineage != opened.lineage {
-                return Err(Ended::MovedOn);
+                return Err(RelayError::MovedOn);
             }
             if window.acks.is_empty() {
                 window.due = Instant::now() + self.settings.ack_timeout;
@@ -260,7 +260,7 @@ impl<O: Outbox> Relay<O> {
         (mirror.told, mirror.told_at) = (confirmed, Instant::now());
     }
 
-    async fn next(&self, window: &mut Window, mirror: &mut Mirror, idle: bool, index: u64) -> Result<Step, Ended> {
+    async fn next(&self, window: &mut Window, mirror: &mut Mirror, idle: bool, index: u64) -> Result<Step, RelayError> {
         let expected = window.confirmed + 1;
         let waiting = !window.acks.is_empty();
         let telling = mirror.telling.is_some();
@@ -277,13 +277,13 @@ impl<O: Outbox> Relay<O> {
                 let seq = acknowledged?;
                 if seq != expected && !at_work(Bug::SkipOutboxOnLeaderChange) && !at_work(Bug::RelayWithoutFence) {
                     let what = format!("event {expected} was stored as message {seq}");
-                    return Err(Ended::Broker(BrokerError::WrongLast(what)));
+                    return Err(RelayError::Broker(BrokerError::WrongLast(what)));
                 }
                 Step::Acknowledged(expected)
             }
             told = told, if telling => Step::Mirrored(told),
             () = sleep_until(window.due), if waiting => {
-                return Err(Ended::Broker(BrokerError::Away("no acknowledgement in time".into())));
+                return Err(RelayError::Broker(BrokerError::Away("no acknowledgement in time".into())));
             }
             () = self.outbox.applied_beyond(index), if idle => Step::Applied,
             () = sleep_until(look) => Step::Look,

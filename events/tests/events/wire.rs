@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use holdfast_events::wire::{self, Body, Malformed, Message, header};
-use holdfast_ledger::codec;
 use holdfast_ledger::entities::{
     CancelReason, Fence, Holding, LeftReason, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus, RefundAnswer,
 };
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
 use holdfast_ledger::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
+use holdfast_ledger::storage::codec;
 use serde_json::{Value, json};
 
 const CLUSTER: &str = "c1";

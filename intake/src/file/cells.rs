@@ -7,7 +7,7 @@ use super::garbled;
 use super::sheet::Cell;
 use crate::price::Price;
 use crate::text::tidy;
-use crate::{Unread, currency, digits, moment};
+use crate::{ParseError, currency, digits, moment};
 
 /// Texts that spreadsheets show instead of a value that they cannot compute or fit into its column, also in German,
 /// Spanish and French.
@@ -29,7 +29,7 @@ pub(super) fn is_nothing(text: &str) -> bool {
 }
 
 /// Returns the text of a cell, unless a spreadsheet has turned it into a date or a number.
-pub(super) fn text(cell: &Cell, column: Column) -> Result<Option<String>, Unread> {
+pub(super) fn text(cell: &Cell, column: Column) -> Result<Option<String>, ParseError> {
     garbled::check(cell.text())?;
     let is_place = matches!(column, Column::Section | Column::Row | Column::Seat);
     let text = match column {
@@ -42,14 +42,14 @@ pub(super) fn text(cell: &Cell, column: Column) -> Result<Option<String>, Unread
         return Err(changed(&text));
     }
     if text == "#NV" || SHEET_ERRORS.split(' ').any(|error| text.starts_with(error)) {
-        return Err(Unread::invalid(format!("“{text}” is an error of the spreadsheet, not a value")));
+        return Err(ParseError::invalid(format!("“{text}” is an error of the spreadsheet, not a value")));
     }
     if is_place && moment::is_made_of_numbers(day(&text)) {
         return Err(changed(&text));
     }
     if (is_place || column == Column::ExternalId) && is_shortened(&text) {
         let message = format!("“{text}” is a number that the spreadsheet has shortened. Format the column as text");
-        return Err(Unread::invalid(message));
+        return Err(ParseError::invalid(message));
     }
     Ok(Some(text).filter(|text| !text.is_empty()))
 }
@@ -93,22 +93,22 @@ fn is_shortened(text: &str) -> bool {
 }
 
 /// Returns the price in a workbook's number, whose decimals are certain.
-pub(super) fn exact(number: &str, currency: Currency) -> Result<Price, Unread> {
+pub(super) fn exact(number: &str, currency: Currency) -> Result<Price, ParseError> {
     let minor = number.parse::<Decimal>().and_then(|amount| amount.to_minor(currency));
-    let minor = minor.map_err(|error| Unread::invalid(format!("“{number}” is no price in {currency}: {error}")))?;
+    let minor = minor.map_err(|error| ParseError::invalid(format!("“{number}” is no price in {currency}: {error}")))?;
     Ok(Price { minor, currency })
 }
 
 /// Returns the currency that a cell or a header names. `$` is the expected currency, if that is a dollar.
-pub(super) fn currency_named(text: &str, expected: Currency) -> Result<Currency, Unread> {
+pub(super) fn currency_named(text: &str, expected: Currency) -> Result<Currency, ParseError> {
     if currency::candidates(text).contains(&expected) { Ok(expected) } else { currency::read(text) }
 }
 
 /// Returns the refusal of a date in the place of a text or a price.
-pub(super) fn changed(date: &str) -> Unread {
+pub(super) fn changed(date: &str) -> ParseError {
     let message =
         format!("“{date}” is a date here: the spreadsheet has changed what was typed. Format the column as text");
-    Unread::invalid(message)
+    ParseError::invalid(message)
 }
 
 #[cfg(test)]

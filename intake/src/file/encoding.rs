@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-use crate::Unread;
+use crate::ParseError;
 
 /// Encodings that can be chosen for a file that does not name its own, with what they are for.
 pub const ENCODINGS: [(&str, &str); 14] = [
@@ -26,7 +26,7 @@ pub const ENCODINGS: [(&str, &str); 14] = [
 ];
 
 /// Returns the text of a file, and a note if its encoding was guessed from its letters.
-pub(super) fn decode(bytes: &[u8], chosen: Option<&str>) -> Result<(String, Option<String>), Unread> {
+pub(super) fn decode(bytes: &[u8], chosen: Option<&str>) -> Result<(String, Option<String>), ParseError> {
     if let Some((encoding, mark)) = Encoding::for_bom(bytes) {
         return Ok((strict(encoding, &bytes[mark..])?, None));
     }
@@ -36,7 +36,7 @@ pub(super) fn decode(bytes: &[u8], chosen: Option<&str>) -> Result<(String, Opti
     if let Some(name) = chosen.filter(|name| !name.is_empty()) {
         let encoding = Encoding::for_label(name.as_bytes());
         let encoding =
-            encoding.ok_or_else(|| Unread::invalid(format!("“{name}” is no encoding. Use one such as utf-8")))?;
+            encoding.ok_or_else(|| ParseError::invalid(format!("“{name}” is no encoding. Use one such as utf-8")))?;
         return Ok((strict(encoding, bytes)?, None));
     }
     if let Ok(text) = std::str::from_utf8(bytes) {
@@ -46,7 +46,7 @@ pub(super) fn decode(bytes: &[u8], chosen: Option<&str>) -> Result<(String, Opti
         let message = format!(
             "The file is in UTF-8, but line {line} has a character that is not. Type it again, and save the file"
         );
-        return Err(Unread { code: "encoding", message });
+        return Err(ParseError { code: "encoding", message });
     }
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
@@ -60,17 +60,17 @@ pub(super) fn decode(bytes: &[u8], chosen: Option<&str>) -> Result<(String, Opti
         let message = format!(
             "The file is not in UTF-8, and seems to be in {name}. Choose its encoding, or save it as “CSV UTF-8”"
         );
-        return Err(Unread { code: "encoding", message });
+        return Err(ParseError { code: "encoding", message });
     }
     if has_foreign_accents(&western) {
         let message = "The file is not in UTF-8, and its accents are those of an old Mac or of DOS. Choose its encoding, \
              or save it as “CSV UTF-8”";
-        return Err(Unread { code: "encoding", message: message.into() });
+        return Err(ParseError { code: "encoding", message: message.into() });
     }
     if has_turkish_letters(&western) {
         let message = "The file is not in UTF-8, and seems to be in windows-1254 (Turkish). Choose its encoding, or save \
              it as “CSV UTF-8”";
-        return Err(Unread { code: "encoding", message: message.into() });
+        return Err(ParseError { code: "encoding", message: message.into() });
     }
     let note = "The file is not in UTF-8. It was read as windows-1252 (Western Europe): look whether accents are right";
     Ok((western, Some(note.to_string())))
@@ -115,19 +115,21 @@ fn has_turkish_letters(text: &str) -> bool {
     text.contains(['þ', 'Þ', 'ð', 'Ð', 'Ý']) && !text.to_lowercase().contains(['á', 'é', 'í', 'ó', 'ú', 'æ'])
 }
 
-fn strict(encoding: &'static Encoding, bytes: &[u8]) -> Result<String, Unread> {
+fn strict(encoding: &'static Encoding, bytes: &[u8]) -> Result<String, ParseError> {
     let text = encoding.decode_without_bom_handling_and_without_replacement(bytes);
     let broken = || {
         let name = encoding.name().to_lowercase();
-        Unread { code: "encoding", message: format!("The file has bytes that are no text in {name}") }
+        ParseError { code: "encoding", message: format!("The file has bytes that are no text in {name}") }
     };
     without_nul(text.ok_or_else(broken)?.into_owned())
 }
 
 /// Refuses texts with the character 0, which are programs, pictures, or texts in a rare encoding.
-fn without_nul(text: String) -> Result<String, Unread> {
+fn without_nul(text: String) -> Result<String, ParseError> {
     match text.contains('\0') {
-        true => Err(Unread { code: "encoding", message: "This is no text file. Use CSV or an Excel workbook".into() }),
+        true => {
+            Err(ParseError { code: "encoding", message: "This is no text file. Use CSV or an Excel workbook".into() })
+        }
         false => Ok(text),
     }
 }

@@ -4,7 +4,7 @@ use std::io::Cursor;
 
 use zip::ZipArchive;
 
-use crate::Unread;
+use crate::ParseError;
 
 const SAVE: &str = "Open it in a spreadsheet, and save it as “.xlsx” or CSV";
 
@@ -31,9 +31,9 @@ const PARTS: &[(&str, &str)] = &[
 const COMPOUND: &[u8] = b"\xd0\xcf\x11\xe0";
 
 /// Refuses a file of a known format that is not read. All others pass.
-pub(super) fn check(bytes: &[u8]) -> Result<(), Unread> {
+pub(super) fn check(bytes: &[u8]) -> Result<(), ParseError> {
     if bytes.starts_with(COMPOUND) {
-        return Err(Unread::invalid(match has_password(bytes) {
+        return Err(ParseError::invalid(match has_password(bytes) {
             true => "This workbook is protected by a password. Save a copy without one".to_string(),
             false => format!("This is a workbook of Excel 2003 or older (.xls), or another old document. {SAVE}"),
         }));
@@ -43,7 +43,7 @@ pub(super) fn check(bytes: &[u8]) -> Result<(), Unread> {
         |start: &str| text.get(..start.len()).is_some_and(|first| first.eq_ignore_ascii_case(start.as_bytes()));
     let beginning = BEGINNINGS.iter().find(|(start, _)| begins(start));
     match beginning.map(|(_, format)| *format).or_else(|| format_of_archive(bytes)) {
-        Some(format) => Err(Unread::invalid(format!("This is {format}. {SAVE}"))),
+        Some(format) => Err(ParseError::invalid(format!("This is {format}. {SAVE}"))),
         None => Ok(()),
     }
 }

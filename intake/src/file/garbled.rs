@@ -5,13 +5,13 @@
 
 use encoding_rs::{MACINTOSH, WINDOWS_1252};
 
-use crate::Unread;
+use crate::ParseError;
 
 /// Letters outside Western Europe that show a garbled text. Fewer can be a coincidence: `Spaß…` has the bytes of one.
 const LETTERS_MIN: usize = 3;
 
 /// Refuses a garbled text, and one in which letters were lost.
-pub(super) fn check(text: &str) -> Result<(), Unread> {
+pub(super) fn check(text: &str) -> Result<(), ParseError> {
     let message = match original(text) {
         Some(original) => format!(
             "“{text}” is “{original}” in a wrong encoding. Import the original file, or open it in the spreadsheet as \
@@ -22,7 +22,7 @@ pub(super) fn check(text: &str) -> Result<(), Unread> {
         }
         None => return Ok(()),
     };
-    Err(Unread { code: "encoding", message })
+    Err(ParseError { code: "encoding", message })
 }
 
 /// Returns the text that was garbled, if this is one.

@@ -7,7 +7,7 @@ use zip::ZipArchive;
 
 use super::report::Shared;
 use super::sheet::{Row, Sheet};
-use crate::Unread;
+use crate::ParseError;
 
 /// Groups of neighbouring columns that are looked at.
 const GROUPS_MAX: usize = 256;
@@ -46,12 +46,12 @@ impl Hidden {
 
     /// Leaves hidden rows out, and notes it: people hide those that are not for sale. Hidden columns stay, and are
     /// marked. They often hold an id or a currency, without which the visible ones would be read wrongly.
-    pub fn leave_out(&self, sheet: &mut Sheet) -> Result<(), Unread> {
+    pub fn leave_out(&self, sheet: &mut Sheet) -> Result<(), ParseError> {
         let is_seen = |row: &Row| self.rows.binary_search(&row.line).is_err();
         let lines: Vec<u64> = sheet.rows.iter().filter(|row| !is_seen(row)).map(|row| row.line).collect();
         if lines.len() == sheet.rows.len() {
             let message = "The workbook hides all rows of its list. Show those that are for sale";
-            return Err(Unread { code: "empty", message: message.into() });
+            return Err(ParseError { code: "empty", message: message.into() });
         }
         sheet.rows.retain(is_seen);
         let width = sheet.rows.iter().map(|row| row.cells.len()).max().unwrap_or_default();

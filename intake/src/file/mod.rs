@@ -28,14 +28,14 @@ pub use encoding::ENCODINGS;
 pub use sheet::{Cell, Row, Sheet};
 pub use tickets::{Line, Listing, Options, Ticket};
 
-use crate::Unread;
+use crate::ParseError;
 
 /// Reads a file's rows. `encoding` is the name of one of [`ENCODINGS`] for a file whose encoding cannot be recognised.
 /// A file of more than `bytes_max` bytes is refused before it is read.
-pub fn read(bytes: &[u8], encoding: Option<&str>, bytes_max: usize) -> Result<Sheet, Unread> {
+pub fn read(bytes: &[u8], encoding: Option<&str>, bytes_max: usize) -> Result<Sheet, ParseError> {
     if bytes.len() > bytes_max {
         let message = format!("The file has {} MB, and at most {} MB are read", mb(bytes.len()), mb(bytes_max));
-        return Err(Unread { code: "too_large", message });
+        return Err(ParseError { code: "too_large", message });
     }
     foreign::check(bytes)?;
     // The first bytes of a ZIP archive, which a workbook is.

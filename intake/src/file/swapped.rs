@@ -4,7 +4,7 @@
 //! month 25. So a column with such texts has no date after the 12th of a month, and each of its dates looks right.
 
 use super::sheet::{Cell, Row};
-use crate::{Unread, moment};
+use crate::{ParseError, moment};
 
 /// Returns a text that a spreadsheet has kept in a column of dates, if it has probably swapped the dates beside it.
 pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
@@ -24,14 +24,14 @@ pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
 }
 
 /// Returns the refusal of a date that may be swapped.
-pub(super) fn refusal(cell: &Cell, kept: &str) -> Option<Unread> {
+pub(super) fn refusal(cell: &Cell, kept: &str) -> Option<ParseError> {
     let Cell::Date(date) = cell else { return None };
     let (month, day) = month_and_day(date)?;
     let message = format!(
         "“{date}” may have day and month swapped: the spreadsheet did not take “{kept}” for a date. Import the original \
          file, or type all dates again with the year first"
     );
-    (month != day).then(|| Unread::ambiguous(message))
+    (month != day).then(|| ParseError::ambiguous(message))
 }
 
 /// Returns the month and the day of a date in ISO 8601, with two digits each.

@@ -16,7 +16,7 @@ use super::{cut, header, swapped};
 use crate::moment::{self, DateOrder, Zone};
 use crate::price::{self, DecimalMark, Price};
 use crate::text::tidy;
-use crate::{Unread, yes_no};
+use crate::{ParseError, yes_no};
 
 /// The choices of a person for a file. All else is read from the file itself.
 #[derive(Debug, Clone)]
@@ -58,9 +58,9 @@ pub struct Header {
 
 impl Listing {
     /// Reads the rows below the header.
-    pub fn of(sheet: Sheet, options: &Options) -> Result<Listing, Unread> {
+    pub fn of(sheet: Sheet, options: &Options) -> Result<Listing, ParseError> {
         let Sheet { rows, mut notes, hidden_columns, is_split_by_commas } = sheet;
-        let empty = || Unread { code: "empty", message: "The file has no lines".into() };
+        let empty = || ParseError { code: "empty", message: "The file has no lines".into() };
         let below = header::find(&rows, &options.columns, &hidden_columns).ok_or_else(empty)?;
         let first = &rows[header::first(&rows).ok_or_else(empty)?];
         let numbers = header::numbers(first);
@@ -75,7 +75,7 @@ impl Listing {
         notes.extend(header::read_though_hidden(&columns, &hidden_columns));
         let (header, rows) = (named.line, &rows[below..]);
         if rows.is_empty() {
-            return Err(Unread {
+            return Err(ParseError {
                 code: "empty",
                 message: "The file has no lines below the one that names the columns".into(),
             });
@@ -83,7 +83,7 @@ impl Listing {
         if rows.len() > options.lines_max {
             let message =
                 format!("The file has {} lines, and at most {} are read at once", rows.len(), options.lines_max);
-            return Err(Unread { code: "too_large", message });
+            return Err(ParseError { code: "too_large", message });
         }
         let mut lines = match missing.is_empty() {
             true => Reader::new(&columns, rows, options)?.lines(rows, &mut notes),
@@ -147,7 +147,11 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    fn new(columns: &'a [(String, Option<Column>)], rows: &[Row], options: &'a Options) -> Result<Reader<'a>, Unread> {
+    fn new(
+        columns: &'a [(String, Option<Column>)],
+        rows: &[Row],
+        options: &'a Options,
+    ) -> Result<Reader<'a>, ParseError> {
         let at = |wanted: Column| columns.iter().position(|(_, column)| *column == Some(wanted));
         let texts = |column: Column| {
             let at = at(column);
@@ -247,7 +251,7 @@ impl<'a> Reader<'a> {
     }
 
     fn read(&self, row: &Row, faults: &mut Vec<Fault>) -> Option<Ticket> {
-        let mut keep = |column: Column, unread: Unread| {
+        let mut keep = |column: Column, unread: ParseError| {
             faults.push(Fault { column: Some(column), code: unread.code, message: unread.message });
         };
         let mut text = |column: Column| {
@@ -261,7 +265,7 @@ impl<'a> Reader<'a> {
         let (section, seat_row, seat) = (text(Column::Section), text(Column::Row), text(Column::Seat));
         let title = text(Column::Title).or_else(|| event_name.clone());
         if title.is_none() {
-            keep(Column::Title, Unread { code: "required", message: "Title is required".into() });
+            keep(Column::Title, ParseError { code: "required", message: "Title is required".into() });
         }
         let price = self.price(row).map_err(|unread| keep(Column::Price, unread)).ok();
         let sells = self.cell(row, Column::SellsAfterStart).map(|cell| yes_no::read(cell.text())).transpose();
@@ -290,7 +294,7 @@ impl<'a> Reader<'a> {
         &self,
         row: &Row,
         venue: Option<&str>,
-        keep: &mut impl FnMut(Column, Unread),
+        keep: &mut impl FnMut(Column, ParseError),
     ) -> (Option<u64>, Option<u64>, Option<Zone>) {
         let named = self.cell(row, Column::TimeZone).map(|cell| Zone::read(cell.text())).transpose();
         let named = named.map_err(|unread| keep(Column::TimeZone, unread)).ok().flatten();
@@ -310,13 +314,13 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the refusal of a date in which day and month may be swapped.
-    fn swapped(&self, row: &Row, column: Column) -> Option<Unread> {
+    fn swapped(&self, row: &Row, column: Column) -> Option<ParseError> {
         let (_, kept) = self.kept_texts.iter().find(|(of, _)| *of == column)?;
         swapped::refusal(self.cell(row, column)?, kept)
     }
 
-    fn price(&self, row: &Row) -> Result<Price, Unread> {
-        let missing = || Unread { code: "required", message: "Price is required".into() };
+    fn price(&self, row: &Row) -> Result<Price, ParseError> {
+        let missing = || ParseError { code: "required", message: "Price is required".into() };
         let cell = self.cell(row, Column::Price).ok_or_else(missing)?;
         let expected = match self.cell(row, Column::Currency) {
             Some(cell) => price::Expected {

@@ -8,7 +8,7 @@ use calamine::{DataRef, Dimensions, ExcelDateTime, Reader, SheetType, SheetVisib
 use super::header;
 use super::hidden::Hidden;
 use super::sheet::{Cell, Row, Sheet};
-use crate::{Unread, currency};
+use crate::{ParseError, currency};
 
 /// A workbook is compressed. Beyond this size, in bytes, its content is refused instead of unpacked.
 const UNPACKED_BYTES_MAX: u64 = 64 << 20;
@@ -19,9 +19,9 @@ const SHEETS_MAX: usize = 16;
 /// Excel keeps this many digits of a number.
 const DIGITS_MAX: usize = 15;
 
-pub(super) fn read(bytes: &[u8]) -> Result<Sheet, Unread> {
+pub(super) fn read(bytes: &[u8]) -> Result<Sheet, ParseError> {
     check_unpacked(bytes, UNPACKED_BYTES_MAX)?;
-    let unread = |_| Unread::invalid("This workbook cannot be read. Save it again as “.xlsx”, or as CSV");
+    let unread = |_| ParseError::invalid("This workbook cannot be read. Save it again as “.xlsx”, or as CSV");
     let mut workbook: Xlsx<_> = Xlsx::new(Cursor::new(bytes)).map_err(unread)?;
     let sheets = workbook.sheets_metadata().iter().enumerate();
     let visible =
@@ -54,8 +54,8 @@ pub(super) fn read(bytes: &[u8]) -> Result<Sheet, Unread> {
 
 /// Refuses an archive that would fill the memory. The check measures the content, and does not trust the sizes in the
 /// archive's directory.
-fn check_unpacked(bytes: &[u8], bytes_max: u64) -> Result<(), Unread> {
-    let unread = |_| Unread::invalid("This file begins like a workbook and is none. It may be incomplete");
+fn check_unpacked(bytes: &[u8], bytes_max: u64) -> Result<(), ParseError> {
+    let unread = |_| ParseError::invalid("This file begins like a workbook and is none. It may be incomplete");
     let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(unread)?;
     let mut left = bytes_max;
     for at in 0..archive.len() {
@@ -67,13 +67,13 @@ fn check_unpacked(bytes: &[u8], bytes_max: u64) -> Result<(), Unread> {
     Ok(())
 }
 
-fn too_large(bytes_max: u64) -> Unread {
+fn too_large(bytes_max: u64) -> ParseError {
     let message = format!("The workbook holds more than {} MB. Save the one sheet as CSV", bytes_max >> 20);
-    Unread { code: "too_large", message }
+    ParseError { code: "too_large", message }
 }
 
-fn rows(workbook: &mut Xlsx<Cursor<&[u8]>>, name: &str) -> Result<Vec<Row>, Unread> {
-    let unread = |_| Unread::invalid(format!("The sheet “{name}” cannot be read. Save it as CSV"));
+fn rows(workbook: &mut Xlsx<Cursor<&[u8]>>, name: &str) -> Result<Vec<Row>, ParseError> {
+    let unread = |_| ParseError::invalid(format!("The sheet “{name}” cannot be read. Save it as CSV"));
     let merged = workbook.merge_cells_by_sheet_name(name).map_err(unread)?;
     let mut cells = workbook.worksheet_cells_reader(name).map_err(unread)?;
     let unit = |style: &Style| unit(&style.number_format.as_ref()?.format_code);
@@ -125,7 +125,7 @@ fn unit(format: &str) -> Option<String> {
 
 /// Gives each row below the first of a merged cell its value. One venue can stand beside many seats, or a name over
 /// both lines of a header. Sideways, a merged cell is a title, and counts once.
-fn fill_down(rows: &mut [Row], merged: &[Dimensions]) -> Result<(), Unread> {
+fn fill_down(rows: &mut [Row], merged: &[Dimensions]) -> Result<(), ParseError> {
     let mut bytes_left = UNPACKED_BYTES_MAX;
     for area in merged {
         let (top, bottom, column) = (u64::from(area.start.0) + 1, u64::from(area.end.0) + 1, area.start.1 as usize);

@@ -13,7 +13,7 @@ use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::{AmbiguousOffset, Offset};
 
-use crate::Unread;
+use crate::ParseError;
 use crate::text::tidy;
 use parts::{Place, Written};
 
@@ -27,11 +27,11 @@ pub struct Expected<'a> {
 }
 
 /// Reads a moment, in milliseconds since the Unix epoch.
-pub fn read(text: &str, expected: Expected<'_>) -> Result<u64, Unread> {
+pub fn read(text: &str, expected: Expected<'_>) -> Result<u64, ParseError> {
     let text = tidy(text);
     if is_day_number(&text) {
         let message = format!("“{text}” is a number of days, as spreadsheets count them. Format the column as a date");
-        return Err(Unread::invalid(message));
+        return Err(ParseError::invalid(message));
     }
     let Written { at, place } = parts::read(&text, expected.order)?;
     let offset = match (&place, expected.zone) {
@@ -40,13 +40,15 @@ pub fn read(text: &str, expected: Expected<'_>) -> Result<u64, Unread> {
         (Place::Abbreviation(short), Some(zone)) => offset_of(&text, at, zone, Some(short))?,
         (Place::Abbreviation(short), None) => {
             let message = format!("“{short}” names several time zones. Write the offset from UTC, such as -07:00");
-            return Err(Unread::ambiguous(message));
+            return Err(ParseError::ambiguous(message));
         }
         (Place::Unnamed, None) => {
-            return Err(Unread { code: "no_zone", message: format!("“{text}” needs the time zone of the venue") });
+            return Err(ParseError {
+                code: "no_zone", message: format!("“{text}” needs the time zone of the venue")
+            });
         }
     };
-    let past = || Unread::invalid(format!("“{text}” is before 1970 or after 9999"));
+    let past = || ParseError::invalid(format!("“{text}” is before 1970 or after 9999"));
     let moment = offset.to_timestamp(at).map_err(|_| past())?;
     u64::try_from(moment.as_millisecond()).map_err(|_| past())
 }
@@ -91,13 +93,13 @@ pub(crate) fn is_made_of_numbers(text: &str) -> bool {
 
 /// Returns the offset of a zone at a local time. An abbreviation must be the zone's at that time. When clocks go back,
 /// it also distinguishes the two hours with the same name.
-fn offset_of(text: &str, at: DateTime, zone: &Zone, abbreviation: Option<&str>) -> Result<Offset, Unread> {
+fn offset_of(text: &str, at: DateTime, zone: &Zone, abbreviation: Option<&str>) -> Result<Offset, ParseError> {
     let is_meant = |offset: &Offset| abbreviation.is_none_or(|short| is_called(&zone.abbreviation(at, *offset), short));
     match zone.zone().to_ambiguous_timestamp(at).offset() {
         AmbiguousOffset::Unambiguous { offset } if is_meant(&offset) => Ok(offset),
         AmbiguousOffset::Gap { .. } => {
             let message = format!("“{text}” does not exist in {}: the clocks go forward then", zone.city());
-            Err(Unread::invalid(message))
+            Err(ParseError::invalid(message))
         }
         AmbiguousOffset::Fold { before, after } => match (is_meant(&before), is_meant(&after)) {
             (true, false) => Ok(before),
@@ -106,12 +108,12 @@ fn offset_of(text: &str, at: DateTime, zone: &Zone, abbreviation: Option<&str>) 
                 let (city, at) = (zone.city(), at.strftime("%Y-%m-%dT%H:%M").to_string());
                 let message =
                     format!("“{text}” comes twice in {city}, as the clocks go back. Write {at}{before} or {at}{after}");
-                Err(Unread::ambiguous(message))
+                Err(ParseError::ambiguous(message))
             }
         },
         AmbiguousOffset::Unambiguous { offset } => {
             let (short, own) = (abbreviation.unwrap_or_default(), zone.abbreviation(at, offset));
-            Err(Unread::invalid(format!("“{text}” is in {short}, and the venue has {own} then")))
+            Err(ParseError::invalid(format!("“{text}” is in {short}, and the venue has {own} then")))
         }
     }
 }
@@ -133,7 +135,7 @@ mod tests {
     /// 25 July 2027, 19:10 in Los Angeles.
     const GAME_MS: u64 = 1_816_567_800_000;
 
-    fn in_los_angeles(text: &str) -> Result<u64, Unread> {
+    fn in_los_angeles(text: &str) -> Result<u64, ParseError> {
         let zone = Zone::read("America/Los_Angeles").unwrap();
         read(text, Expected { zone: Some(&zone), order: None })
     }

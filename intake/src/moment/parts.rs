@@ -5,7 +5,7 @@ use jiff::fmt::temporal::{Pieces, PiecesOffset};
 use jiff::tz::Offset;
 
 use super::zone::Zone;
-use crate::{Unread, digits};
+use crate::{ParseError, digits};
 
 /// Which number comes first in `01/02/2027`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -70,20 +70,20 @@ enum Token {
 
 use Token::{Mark, Number, Word};
 
-pub(super) fn read(text: &str, order: Option<DateOrder>) -> Result<Written, Unread> {
+pub(super) fn read(text: &str, order: Option<DateOrder>) -> Result<Written, ParseError> {
     let ascii = digits::ascii(text);
     if is_span(&ascii) {
         let message = format!(
             "“{text}” can name an end or an offset from UTC after its time. Write the start alone, or 2027-07-25T19:10-07:00"
         );
-        return Err(Unread::ambiguous(message));
+        return Err(ParseError::ambiguous(message));
     }
     if let Some(written) = iso(&ascii) {
         return written;
     }
-    let unread = || Unread::invalid(format!("“{text}” is no date and time. Write it as 2027-07-25 19:10"));
+    let unread = || ParseError::invalid(format!("“{text}” is no date and time. Write it as 2027-07-25 19:10"));
     let no_date = |tokens: &[Token]| match date_of(tokens, None) {
-        Ok(dates) if dates.is_empty() => Unread::invalid(format!("“{text}” names a day that does not exist")),
+        Ok(dates) if dates.is_empty() => ParseError::invalid(format!("“{text}” names a day that does not exist")),
         _ => unread(),
     };
     let (ascii, zone) = take_zone(&ascii);
@@ -106,13 +106,13 @@ pub(super) fn read(text: &str, order: Option<DateOrder>) -> Result<Written, Unre
         [] => Err(match dates.first() {
             Some(date) => {
                 let date = date.strftime("%-d %B %Y is a %A");
-                Unread::invalid(format!("“{text}” names another weekday than its date has: {date}"))
+                ParseError::invalid(format!("“{text}” names another weekday than its date has: {date}"))
             }
             None => no_date(&tokens),
         }),
         [first, second, ..] => {
             let [first, second] = [first, second].map(|date| date.strftime("%-d %B %Y").to_string());
-            Err(Unread::ambiguous(format!("“{text}” can be {first} or {second}. Write the year first: 2027-07-25")))
+            Err(ParseError::ambiguous(format!("“{text}” can be {first} or {second}. Write the year first: 2027-07-25")))
         }
     }
 }
@@ -160,12 +160,12 @@ pub(super) fn is_time_of_day(text: &str) -> bool {
     is_time && tokens.iter().all(|token| matches!(token, Word(word) if is_filler(word)))
 }
 
-fn no_time(text: &str) -> Unread {
-    Unread { code: "no_time", message: format!("“{text}” has no time of day. Write it as 2027-07-25 19:10") }
+fn no_time(text: &str) -> ParseError {
+    ParseError { code: "no_time", message: format!("“{text}” has no time of day. Write it as 2027-07-25 19:10") }
 }
 
 /// Reads ISO 8601 and similar forms, as programs write them. `None` if the text has another form.
-fn iso(text: &str) -> Option<Result<Written, Unread>> {
+fn iso(text: &str) -> Option<Result<Written, ParseError>> {
     let pieces = Pieces::parse(text).ok()?;
     let Some(time) = pieces.time() else { return Some(Err(no_time(text))) };
     let place = match (pieces.offset(), pieces.time_zone_annotation().is_some()) {

@@ -5,7 +5,7 @@ use jiff::tz::{Offset, TimeZone};
 use jiff::{Timestamp, tz};
 
 use super::places;
-use crate::Unread;
+use crate::ParseError;
 use crate::text::tidy;
 
 /// Names of the time of a region, in lower case, with a zone that has it.
@@ -67,7 +67,7 @@ pub struct Shown {
 
 impl Zone {
     /// Reads the name of a zone, such as `America/Los_Angeles`, that of a city, or what people call their time.
-    pub fn read(text: &str) -> Result<Zone, Unread> {
+    pub fn read(text: &str) -> Result<Zone, ParseError> {
         let text = tidy(text);
         let name = text.replace(' ', "_");
         let named = |known: &&str| known.eq_ignore_ascii_case(&name);
@@ -78,16 +78,16 @@ impl Zone {
         if found.is_none() && SEVERAL.contains(&name.to_lowercase().as_str()) {
             let message =
                 format!("“{text}” can be several places. Use the name of the time zone, such as Europe/Madrid");
-            return Err(Unread::ambiguous(message));
+            return Err(ParseError::ambiguous(message));
         }
         // Older names, such as `US/Pacific`, are known to the database and not offered.
         let name = found.or_else(|| zones.iter().copied().find(of_city)).unwrap_or(&name);
         if WITHOUT_SUMMER.iter().any(|known| known.eq_ignore_ascii_case(name)) {
             let message = format!("“{text}” can mean several time zones. Name a city, such as New York");
-            return Err(Unread::ambiguous(message));
+            return Err(ParseError::ambiguous(message));
         }
         let zone = tz::db().get(name).ok().filter(|zone| zone.iana_name().is_some());
-        let unread = || Unread::invalid(format!("“{text}” is no time zone. Use a name such as Europe/Berlin"));
+        let unread = || ParseError::invalid(format!("“{text}” is no time zone. Use a name such as Europe/Berlin"));
         zone.map(Zone).ok_or_else(unread)
     }
 

@@ -1,6 +1,6 @@
 //! One form of a file beside its original: the same tickets, a refusal, or a misread.
 
-use holdfast_intake::Unread;
+use holdfast_intake::ParseError;
 use holdfast_intake::file::tickets::Columns;
 use holdfast_intake::file::{self, Listing, Options, Ticket};
 use holdfast_ledger::money::Currency;
@@ -27,7 +27,7 @@ pub fn options() -> Options {
     }
 }
 
-pub fn read_with(bytes: &[u8], options: &Options) -> Result<Listing, Unread> {
+pub fn read_with(bytes: &[u8], options: &Options) -> Result<Listing, ParseError> {
     Listing::of(file::read(bytes, None, BYTES_MAX)?, options)
 }
 

@@ -9,7 +9,7 @@
 
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, upto: u64, losses: u32) -> Decided {
     caller.system()?;

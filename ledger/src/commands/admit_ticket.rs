@@ -13,8 +13,8 @@ use crate::id::{OrderId, TicketId};
 use crate::limits::GATE_LETTERS_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::in_one_line;
 
 pub(super) fn run<S: Write>(
@@ -63,12 +63,12 @@ mod tests {
     use crate::command::{Actor, Command};
     use crate::market::{Market, OPENING_MS};
     use crate::outcome::{Refusal, Reply, Settled};
-    use crate::version::THIRD;
+    use crate::version::Feature;
 
     #[test]
     fn an_order_with_a_due_lock_has_expired() {
         let mut market = Market::open();
-        market.ask(&Actor::System, Command::RaiseVersion { to: THIRD, certificate: None });
+        market.ask(&Actor::System, Command::RaiseVersion { to: Feature::DoorAdmissions.since(), certificate: None });
         let (seller, ticket, order) = (market.seller.clone(), market.locked, market.live);
         let admit = || Command::AdmitTicket { ticket, order, gate: String::new() };
         let deadline_ms = OPENING_MS + market.state.meta().policy.lock_ttl_ms;
@@ -81,7 +81,7 @@ mod tests {
     #[test]
     fn nobody_is_let_in_while_a_refund_is_on_its_way() {
         let mut market = Market::open();
-        market.ask(&Actor::System, Command::RaiseVersion { to: THIRD, certificate: None });
+        market.ask(&Actor::System, Command::RaiseVersion { to: Feature::DoorAdmissions.since(), certificate: None });
         let (seller, ticket, order, payment) = (market.seller.clone(), market.sold, market.paid, market.charge);
         let admit = |market: &mut Market| {
             let command = Command::AdmitTicket { ticket, order, gate: String::new() };

@@ -11,8 +11,8 @@ use crate::entry::{Caller, Decided, Entry};
 use crate::id::OrderId;
 use crate::limits::{REASON_LETTERS_MAX, REFUND_REQUESTS_PER_USER_MAX};
 use crate::outcome::{Bound, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::in_one_line;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, reason: &str) -> Decided {

@@ -14,7 +14,7 @@ use crate::id::{OrderId, PaymentId};
 use crate::limits::ORDER_PAYMENTS_MAX;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
-use crate::store::{StoreError, Write};
+use crate::storage::store::{StoreError, Write};
 use crate::validate::check_provider_text;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, token: &str) -> Decided {

@@ -9,7 +9,7 @@ use crate::entities::CancelReason;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::OrderId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, version: Option<u64>) -> Decided {
     let mut order = entry.own_lock(caller, id)?;

@@ -11,8 +11,8 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::UserId;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, email: &str) -> Decided {
     change(entry, caller.user()?, email)

@@ -9,8 +9,8 @@ use crate::entities::{Personal, Purpose};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::outcome::Reply;
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::check_password_hash;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, password_hash: &str) -> Decided {

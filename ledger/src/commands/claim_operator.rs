@@ -9,8 +9,8 @@ use crate::entities::{Bootstrap, Roles};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, token_hash: &[u8]) -> Decided {
     let (id, session) = caller.session()?;

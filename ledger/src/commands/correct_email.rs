@@ -9,7 +9,7 @@ use super::change_email::change;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::UserId;
 use crate::outcome::Refusal;
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId, email: &str) -> Decided {
     caller.operator()?;

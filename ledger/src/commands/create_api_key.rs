@@ -9,11 +9,11 @@
 use crate::entities::{ApiKey, Scopes};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::ApiKeyId;
-use crate::keys;
 use crate::limits::{API_KEYS_PER_USER_MAX, KEY_NAME_LETTERS_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::is_text;
 
 pub(super) fn run<S: Write>(

@@ -12,11 +12,11 @@ use crate::command::NewTicket;
 use crate::entities::{Holding, Ticket, Timing};
 use crate::entry::{Caller, Decided, Entry, Stop, settle};
 use crate::id::{TicketId, UserId};
-use crate::keys;
 use crate::limits::BULK_TICKETS_MAX;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::{check_details, check_external_id, check_timing, check_title, price_minor};
 
 /// The timing of a ticket whose seller has named no time zone.

@@ -8,8 +8,8 @@ use crate::entities::{Disabled, Webhook};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::WebhookId;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::check_provider_text;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: WebhookId, reason: &str) -> Decided {

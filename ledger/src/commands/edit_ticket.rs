@@ -13,7 +13,7 @@ use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
-use crate::store::Write;
+use crate::storage::store::Write;
 use crate::validate::{check_details, check_title, price_minor};
 
 /// The new values.

@@ -6,7 +6,7 @@ use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::OrderId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
     let mut order = entry.own_lock(caller, id)?;

@@ -10,10 +10,10 @@
 use crate::entities::{Holding, Place, PlaceStatus, Ticket};
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{PlaceId, TicketId, UserId};
-use crate::keys;
 use crate::outcome::{Bound, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {
     let user_id = caller.user()?;

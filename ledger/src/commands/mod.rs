@@ -7,7 +7,7 @@
 use crate::command::Command;
 use crate::entry::{Caller, Decided, Entry};
 use crate::outcome::Refusal;
-use crate::store::Write;
+use crate::storage::store::Write;
 
 mod ack_outbox;
 mod admit_ticket;

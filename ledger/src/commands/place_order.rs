@@ -17,7 +17,7 @@ use crate::id::{OrderId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, wanted: &[Wanted]) -> Decided {
     let user = caller.user()?;

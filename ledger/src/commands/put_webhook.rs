@@ -12,8 +12,8 @@ use crate::id::WebhookId;
 use crate::limits::{PREVIOUS_SECRET_MS, SECRET_BYTES, URL_BYTES_MAX, WEBHOOKS_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::query;
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 /// The new values.
 pub(super) struct Put<'a> {

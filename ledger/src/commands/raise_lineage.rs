@@ -5,7 +5,7 @@
 
 use crate::entry::{Caller, Decided, Entry};
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, lineage: u16) -> Decided {
     caller.system()?;

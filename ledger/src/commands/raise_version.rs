@@ -11,8 +11,8 @@ use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::meta::{Meta, WordIndex};
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
-use crate::version::{SECOND, Version};
+use crate::storage::store::Write;
+use crate::version::{Feature, Version};
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) -> Decided {
     caller.operator()?;
@@ -20,7 +20,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     if to <= meta.version {
         return Err(Refusal::Invalid { field: Field::Version }.into());
     }
-    if meta.version < SECOND {
+    if !Feature::FoldedSearchWords.enabled(meta.version) {
         begin_second(meta);
     }
     meta.version = to;

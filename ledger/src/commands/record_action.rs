@@ -11,7 +11,7 @@ use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::limits::ACTION_URL_BYTES_MAX;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, url: &str) -> Decided {
     caller.payments()?;

@@ -11,7 +11,7 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId) -> Decided {
     caller.payments()?;

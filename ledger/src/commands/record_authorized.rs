@@ -18,7 +18,7 @@ use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
-use crate::store::{StoreError, Write};
+use crate::storage::store::{StoreError, Write};
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, fence: Fence) -> Decided {
     caller.payments()?;

@@ -13,8 +13,8 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::version::FOURTH;
+use crate::storage::store::Write;
+use crate::version::Feature;
 
 /// The reason for the refund that is open after a dispute was lost and then won.
 const WON_AFTER_ALL: &str = "dispute_won";
@@ -29,7 +29,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         return unchanged();
     }
     let has_moved = status == Dispute::Lost || payment.dispute == Some(Dispute::Lost);
-    let counts = has_moved && entry.state.meta.version >= FOURTH;
+    let counts = has_moved && Feature::LostDisputeEndsOrder.enabled(entry.state.meta.version);
     let refund = match counts {
         true => refund_after(&payment, status, entry.order_required(payment.order)?.status),
         false => payment.refund.clone(),
@@ -65,8 +65,8 @@ mod tests {
     use crate::entities::{Holding, Order, Ticket};
     use crate::invariants::check_invariants;
     use crate::market::Market;
-    use crate::tables::Table;
-    use crate::version::{THIRD, Version};
+    use crate::storage::tables::Table;
+    use crate::version::Version;
 
     /// Returns a market at `version` whose paid order has lost a dispute, after a refund of 5.00 of its 20.00.
     fn after_a_loss(version: Version) -> Market {
@@ -94,9 +94,9 @@ mod tests {
 
     #[test]
     fn a_lost_dispute_ends_the_order_since_version_4() {
-        let market = after_a_loss(THIRD);
+        let market = after_a_loss(3);
         assert_eq!(order(&market), (OrderStatus::Complete, 500));
-        let market = after_a_loss(FOURTH);
+        let market = after_a_loss(Feature::LostDisputeEndsOrder.since());
         assert_eq!(order(&market), (OrderStatus::Refunded, 2_000));
         let ticket: Ticket = market.row(Table::Tickets, market.sold.as_bytes());
         assert_eq!((ticket.holding, ticket.refunded), (Holding::Free, Some(market.paid)));
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn a_dispute_that_is_won_after_all_leaves_the_refund_to_an_operator() {
-        let mut market = after_a_loss(FOURTH);
+        let mut market = after_a_loss(Feature::LostDisputeEndsOrder.since());
         assert_eq!(refund(&market), None);
         dispute(&mut market, Dispute::Won);
         assert_eq!((order(&market), market.state.meta().payments_troubled), ((OrderStatus::Refunded, 500), 1));
@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn a_refund_that_fails_after_a_loss_is_no_trouble() {
-        let mut market = after_a_loss(FOURTH);
+        let mut market = after_a_loss(Feature::LostDisputeEndsOrder.since());
         let payment = market.charge;
         market.ask(&Actor::System, Command::RecordRefundFailed { payment, failure: "lost_card".into() });
         assert_eq!((refund(&market), market.state.meta().payments_troubled), (None, 0));
@@ -126,8 +126,11 @@ mod tests {
     /// The loss was recorded at version 3, so the order is still complete.
     #[test]
     fn an_older_loss_ends_the_order_when_an_operator_requests_the_refund() {
-        let mut market = after_a_loss(THIRD);
-        market.ask(&Actor::System, Command::RaiseVersion { to: FOURTH, certificate: None });
+        let mut market = after_a_loss(3);
+        market.ask(
+            &Actor::System,
+            Command::RaiseVersion { to: Feature::LostDisputeEndsOrder.since(), certificate: None },
+        );
         assert_eq!(order(&market), (OrderStatus::Complete, 500));
         let order_id = market.paid;
         market.ask(&Actor::System, Command::RequestRefund { order: order_id });

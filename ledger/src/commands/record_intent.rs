@@ -10,7 +10,7 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 use crate::validate::check_provider_text;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, intent_id: &str) -> Decided {

@@ -14,9 +14,9 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 use crate::validate::check_provider_text;
-use crate::version::FOURTH;
+use crate::version::Feature;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, failure: &str) -> Decided {
     caller.payments()?;
@@ -29,7 +29,8 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         PaymentStatus::Refunded => {}
         _ => return Err(Refusal::PaymentConflict.into()),
     }
-    let is_returned = payment.dispute == Some(Dispute::Lost) && entry.state.meta.version >= FOURTH;
+    let is_returned =
+        payment.dispute == Some(Dispute::Lost) && Feature::LostDisputeEndsOrder.enabled(entry.state.meta.version);
     entry.update_payment(id, &mut payment, EventType::PaymentUpdated, |payment| {
         payment.status = PaymentStatus::Captured;
         payment.next = None;

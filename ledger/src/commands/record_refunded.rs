@@ -7,8 +7,8 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::version::SECOND;
+use crate::storage::store::Write;
+use crate::version::Feature;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId) -> Decided {
     caller.payments()?;
@@ -16,7 +16,8 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     match (payment.status, payment.next) {
         (PaymentStatus::Captured, Some(PaymentStep::Refund)) => {}
         // The refund is older than version 2 of the cluster, and its order has not followed it yet.
-        (PaymentStatus::Refunded, _) if entry.state.meta.version >= SECOND && payment.refunded_minor == 0 => {}
+        (PaymentStatus::Refunded, _)
+            if Feature::OrderRefunds.enabled(entry.state.meta.version) && payment.refunded_minor == 0 => {}
         (PaymentStatus::Refunded, _) => return unchanged(),
         _ => return Err(Refusal::PaymentConflict.into()),
     }

@@ -6,10 +6,10 @@
 
 use crate::entities::Session;
 use crate::entry::{Caller, Decided, Entry, unchanged};
-use crate::keys;
 use crate::outcome::Reply;
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 const REFRESH_INTERVAL_MS: u64 = 60_000;
 

@@ -11,7 +11,7 @@ use crate::id::OrderId;
 use crate::limits::REASON_LETTERS_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
-use crate::store::Write;
+use crate::storage::store::Write;
 use crate::validate::in_one_line;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, reason: &str) -> Decided {

@@ -9,8 +9,8 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::limits::{KEY_ID_BYTES_MAX, NODE_KEYS_MAX, PUBLIC_KEY_BYTES};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::query;
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, key_id: &str, public_key: &[u8]) -> Decided {
     caller.system()?;

@@ -11,8 +11,8 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::limits::{KEY_ID_BYTES_MAX, PUBLIC_KEY_BYTES, SERVICE_KEYS_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::query;
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(
     entry: &mut Entry<S>,

@@ -6,8 +6,8 @@
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::WebhookId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: WebhookId) -> Decided {
     caller.operator_or_notifications()?;

@@ -13,8 +13,8 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::OrderId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::version::FOURTH;
+use crate::storage::store::Write;
+use crate::version::Feature;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
     caller.operator()?;
@@ -26,7 +26,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
         _ => return Err(refused.into()),
     };
     let mut payment = entry.payment(paid_by)?.ok_or(Refusal::PaymentNotFound)?;
-    if payment.dispute == Some(Dispute::Lost) && entry.state.meta.version >= FOURTH {
+    if payment.dispute == Some(Dispute::Lost) && Feature::LostDisputeEndsOrder.enabled(entry.state.meta.version) {
         entry.settle_refund(&payment)?;
         return Ok(Reply::Payment { payment: paid_by, order: id });
     }

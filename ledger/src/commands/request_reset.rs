@@ -10,7 +10,7 @@ use crate::entry::{Decided, Entry};
 use crate::event::EventType;
 use crate::id::UserId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
     let mut user = entry.user(id)?.filter(|user| !user.erased).ok_or(Refusal::UserNotFound)?;

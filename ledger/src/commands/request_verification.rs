@@ -6,7 +6,7 @@ use crate::entities::Purpose;
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::outcome::Reply;
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller) -> Decided {
     let id = caller.user()?;

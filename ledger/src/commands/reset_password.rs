@@ -10,8 +10,8 @@ use crate::entry::{Decided, Entry};
 use crate::event::EventType;
 use crate::id::{RequestId, UserId};
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::check_password_hash;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, id: UserId, request: RequestId, password_hash: &str) -> Decided {

@@ -12,7 +12,7 @@ use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 use crate::validate::{check_details, check_timing, check_title, price_minor};
 
 /// The new values. `None` leaves a field unchanged.

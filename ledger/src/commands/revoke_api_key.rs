@@ -6,10 +6,10 @@
 
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::ApiKeyId;
-use crate::keys;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, key: ApiKeyId) -> Decided {
     let key = keys::pair(caller.user()?.0, key.0);

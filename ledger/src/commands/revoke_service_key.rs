@@ -4,8 +4,8 @@
 
 use crate::entry::{Caller, Decided, Entry};
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, key_id: &str) -> Decided {
     caller.operator()?;

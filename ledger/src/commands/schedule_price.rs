@@ -11,7 +11,7 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 use crate::validate::price_minor;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId, price: Option<Decimal>) -> Decided {

@@ -8,8 +8,8 @@ use crate::entities::Bootstrap;
 use crate::entry::{Caller, Decided, Entry};
 use crate::limits::TOKEN_HASH_BYTES;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, token_hash: &[u8]) -> Decided {
     caller.system()?;

@@ -12,7 +12,7 @@ use crate::limits::{
     SWEEP_ENTRIES_MAX, USER_INTERESTS_MAX,
 };
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 const YEAR_MS: u64 = 366 * DAY_MS;

@@ -9,7 +9,7 @@
 use crate::entry::{Decided, Entry};
 use crate::id::UserId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, id: UserId, epoch: u32, agent: &str) -> Decided {
     let mut user = entry.user(id)?.filter(|user| !user.erased).ok_or(Refusal::UserNotFound)?;

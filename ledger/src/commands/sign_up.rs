@@ -10,8 +10,8 @@ use crate::entities::{Personal, Roles, User};
 use crate::entry::{Decided, Entry};
 use crate::id::UserId;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::validate::check_password_hash;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, email: &str, password_hash: &str, agent: &str) -> Decided {

@@ -7,7 +7,7 @@
 use crate::entry::{Caller, Decided, Entry};
 use crate::outcome::Reply;
 use crate::planted::{Bug, at_work};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller) -> Decided {
     caller.system()?;

@@ -4,10 +4,10 @@
 
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::TicketId;
-use crate::keys;
 use crate::outcome::Reply;
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {
     let user_id = caller.user()?;

@@ -9,7 +9,7 @@ use crate::entities::Holding;
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::TicketId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
+use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {
     let user = caller.user()?;

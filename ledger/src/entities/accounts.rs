@@ -50,7 +50,7 @@ pub struct User {
     /// No new lock is granted before this time.
     pub cooldown_until_ms: u64,
     /// Orders with live locks, a few of them. The others have rows in
-    /// [`Table::LocksByUser`](crate::tables::Table::LocksByUser). Since version 5 of the cluster.
+    /// [`Table::LocksByUser`](crate::storage::tables::Table::LocksByUser). Since version 5 of the cluster.
     #[serde(skip)]
     pub locks: Vec<OrderId>,
 }

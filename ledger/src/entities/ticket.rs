@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::Change;
 use crate::id::{OrderId, PlaceId, UserId};
 use crate::money::Currency;
-use crate::version::{SECOND, Version};
+use crate::version::{Feature, Version};
 
 /// The holder of a ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,7 +103,7 @@ impl Ticket {
     /// Returns the time from which no new lock is granted, in a cluster at `version`. The seller's own end of the sale
     /// has priority. Since version 2, the sale otherwise ends when the event begins, unless the seller continues it.
     pub fn sale_ends_ms(&self, version: Version) -> Option<u64> {
-        let at_start = version >= SECOND && !self.timing.sells_after_start;
+        let at_start = Feature::TicketTiming.enabled(version) && !self.timing.sells_after_start;
         self.details.sale_ends_ms.or(self.details.starts_ms.filter(|_| at_start))
     }
 

@@ -3,9 +3,9 @@
 use super::Scan;
 use crate::entities::{Admission, Holding, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket, User};
 use crate::id::{ID_BYTES, OrderId, TicketId, UserId};
-use crate::keys;
-use crate::store::{Read, StoreError};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
 
 impl<S: Read> Scan<'_, S> {
     /// Checks that a request is that of the order's buyer. While it is open, the order is paid.

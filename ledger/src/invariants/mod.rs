@@ -15,16 +15,16 @@ use crate::entities::{
     ApiKey, Bootstrap, IdempotencyRecord, NodeKey, Order, PaymentStatus, Personal, Request, ServiceKey, Session, User,
     Webhook,
 };
-use crate::forms::Versioned;
 use crate::id::{ID_BYTES, Id, OrderId, SessionId, TicketId, UserId};
-use crate::keys;
 use crate::limits::{
     API_KEYS_PER_USER_MAX, NODE_KEYS_MAX, PUBLIC_KEY_BYTES, SERVICE_KEYS_MAX, TOKEN_HASH_BYTES, WEBHOOKS_MAX,
 };
-use crate::rows::{damaged, decode, row_hash};
 use crate::state::{Meta, State};
-use crate::store::{Order as Direction, Read, StoreError, prefix_end};
-use crate::tables::Table;
+use crate::storage::forms::Versioned;
+use crate::storage::keys;
+use crate::storage::rows::{damaged, decode, row_hash};
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
+use crate::storage::tables::Table;
 
 mod after_sale;
 mod record;

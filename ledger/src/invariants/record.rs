@@ -1,15 +1,15 @@
 //! Checks the records: the outbox is dense, and no entity's versions have a gap in events or history.
 
 use super::Scan;
-use crate::audit::row_digest;
 use crate::entities::{AuditRow, Change};
+use crate::entry::audit::row_digest;
 use crate::event::{Event, EventType};
-use crate::event_row::EventRow;
 use crate::id::{ID_BYTES, Id};
-use crate::keys;
-use crate::rows::damaged;
-use crate::store::{Order as Direction, Read, StoreError, prefix_end};
-use crate::tables::Table;
+use crate::storage::event_row::EventRow;
+use crate::storage::keys;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
+use crate::storage::tables::Table;
 
 impl<S: Read> Scan<'_, S> {
     pub(super) fn check_outbox(&mut self) -> Result<(), StoreError> {
@@ -97,7 +97,7 @@ impl<S: Read> Scan<'_, S> {
         self.holds(dense && stored > 0, || format!("the history of {entity} up to version {version} has a gap"));
         let now = self.state.meta().index;
         for (key, row) in &rows {
-            let change: Change = crate::rows::decode(Table::History, key, row)?;
+            let change: Change = crate::storage::rows::decode(Table::History, key, row)?;
             self.holds(change.index <= now && key.len() == ID_BYTES + 8, || {
                 damaged(Table::History, key, "from the future").to_string()
             });

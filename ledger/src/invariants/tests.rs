@@ -8,8 +8,8 @@ use crate::entities::{
 };
 use crate::event::Event;
 use crate::market::Market;
-use crate::store::Write;
-use crate::version::{FIFTH, THIRD};
+use crate::storage::store::Write;
+use crate::version::Feature;
 
 impl Market {
     /// Writes a wrong row, and updates the state hash.
@@ -178,7 +178,7 @@ fn finds_gaps_in_versions_and_events() {
 #[test]
 fn finds_locks_and_changes_that_are_missing_in_rows() {
     let lock = |m: &mut Market| {
-        let raise = crate::command::Command::RaiseVersion { to: FIFTH, certificate: None };
+        let raise = crate::command::Command::RaiseVersion { to: Feature::InlineIndexes.since(), certificate: None };
         m.ask(&crate::command::Actor::System, raise);
         let (buyer, ticket) = (m.buyer.clone(), m.free);
         m.lock(&buyer, ticket)
@@ -234,7 +234,7 @@ fn finds_changes_of_the_audit() {
         two(m);
         m.change(Table::Audit, first, |row: &mut AuditRow| {
             row.index += 1;
-            row.hash = crate::audit::row_digest(1, row);
+            row.hash = crate::entry::audit::row_digest(1, row);
         });
     });
     finds("the audit ends with row 1", |m| {
@@ -340,7 +340,7 @@ fn finds_requests_and_admissions_that_disagree() {
     use crate::command::{Actor, Command};
     let ask = |m: &mut Market| {
         let (buyer, seller, ticket, order) = (m.buyer.clone(), m.seller.clone(), m.sold, m.paid);
-        m.ask(&Actor::System, Command::RaiseVersion { to: THIRD, certificate: None });
+        m.ask(&Actor::System, Command::RaiseVersion { to: Feature::RefundRequests.since(), certificate: None });
         m.ask(&buyer, Command::AskRefund { order, reason: "We are ill".into() });
         m.ask(&seller, Command::AdmitTicket { ticket, order, gate: "4".into() });
         assert_eq!(check_invariants(&m.state), Ok(()));

@@ -1,13 +1,13 @@
 //! Checks tickets, orders and payments: holders, prices, and the movement of money.
 
 use super::Scan;
-use crate::changes::{is_available, is_listed};
 use crate::entities::{Dispute, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket, User};
+use crate::entry::changes::{is_available, is_listed};
 use crate::id::{OrderId, PaymentId, TicketId};
-use crate::keys;
 use crate::money::PRICE_MINOR_MAX;
-use crate::store::{Read, StoreError};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
 
 impl<S: Read> Scan<'_, S> {
     pub(super) fn check_ticket(&mut self, key: &[u8], ticket: &Ticket) -> Result<(), StoreError> {

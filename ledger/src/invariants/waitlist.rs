@@ -4,9 +4,9 @@
 use super::Scan;
 use crate::entities::{Holding, Place, PlaceStatus, Ticket};
 use crate::id::{PlaceId, TicketId};
-use crate::keys;
-use crate::store::{Read, StoreError};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
 
 impl<S: Read> Scan<'_, S> {
     /// Checks that the place of the buyer with the offer agrees with the ticket.

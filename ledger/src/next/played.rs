@@ -6,15 +6,15 @@
 //! entry. Use this file as the pattern for a real version, and then make this the version after it.
 
 use super::Next;
-use crate::codec::{self, CodecError};
 use crate::command::Command;
 use crate::entities::{Ticket, TicketNext};
 use crate::entry::{Caller, Decided, Entry};
-use crate::forms::Versioned;
 use crate::id::TicketId;
 use crate::outcome::{Refusal, Reply};
-use crate::store::Write;
-use crate::tables::Table;
+use crate::storage::codec::{self, CodecError};
+use crate::storage::forms::Versioned;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::version::{Version, Versions};
 
 /// The version that is played.
@@ -73,7 +73,7 @@ mod tests {
     use crate::market::Market;
 
     fn row(market: &Market) -> Vec<u8> {
-        use crate::store::Read;
+        use crate::storage::store::Read;
         let row = market.state.store().get(Table::Tickets, market.free.as_bytes());
         row.expect("a store in memory").expect("a ticket").to_vec()
     }

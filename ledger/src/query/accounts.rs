@@ -4,12 +4,12 @@ use super::pages::id_at_end;
 use crate::email;
 use crate::entities::{ApiKey, Bootstrap, IdempotencyRecord, Personal, Request, Session, User};
 use crate::id::{ApiKeyId, RequestId, SessionId, UserId};
-use crate::keys;
 use crate::limits::{API_KEYS_PER_USER_MAX, SESSIONS_PER_USER_MAX};
-use crate::rows::decode;
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError, prefix_end};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::rows::decode;
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
+use crate::storage::tables::Table;
 
 pub fn user<S: Read>(state: &State<S>, id: UserId) -> Result<Option<User>, StoreError> {
     state.row(Table::Users, id.as_bytes())

@@ -3,10 +3,10 @@
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::entities::{Admission, Order, RefundRequest};
 use crate::id::{OrderId, TicketId};
-use crate::keys;
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
 
 /// Returns the buyer's request for the money of an order, if there is one.
 pub fn refund_request<S: Read>(state: &State<S>, order: OrderId) -> Result<Option<RefundRequest>, StoreError> {

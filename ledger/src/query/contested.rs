@@ -8,12 +8,12 @@ use super::orders::order;
 use super::tickets::ticket;
 use crate::command::Wanted;
 use crate::entities::{Holding, Session, SignedIn};
-use crate::keys;
 use crate::outcome::Refusal;
 use crate::planted::{Bug, at_work};
 use crate::state::State;
-use crate::store::{Read, StoreError};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
 
 /// Returns the refusal of an order for this ticket, if somebody has the ticket at `now_ms`. `None` means that the order
 /// has to be placed to know its outcome. `key`: the request's idempotency key.
@@ -65,7 +65,7 @@ mod tests {
     use crate::command::{Actor, Command, Seen};
     use crate::id::TicketId;
     use crate::market::{Market, OPENING_MS};
-    use crate::store::MemoryStore;
+    use crate::storage::store::MemoryStore;
 
     fn refusal(state: &State<MemoryStore>, buyer: &Actor, key: Option<&str>, ticket: TicketId) -> Option<Refusal> {
         let Actor::User(signed_in) = buyer else { panic!("{buyer:?} is not signed in") };

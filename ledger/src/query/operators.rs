@@ -5,10 +5,10 @@ use super::tickets::tickets_of_seller_where;
 use crate::email;
 use crate::entities::{AuditRow, Holding, Order, Payment, Personal, Ticket, User};
 use crate::id::{OrderId, PaymentId, TicketId, UserId};
-use crate::rows::damaged;
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError};
-use crate::tables::Table;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
 
 /// Returns the orders with a live lock, in the order in which the locks expire.
 pub fn locks_live<S: Read>(

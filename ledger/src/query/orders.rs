@@ -4,8 +4,8 @@ use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::entities::{Order, Payment};
 use crate::id::{OrderId, PaymentId, UserId};
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError};
-use crate::tables::Table;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
 
 pub fn order<S: Read>(state: &State<S>, id: OrderId) -> Result<Option<Order>, StoreError> {
     state.row(Table::Orders, id.as_bytes())

@@ -7,10 +7,10 @@ use bytes::Bytes;
 
 use crate::id::Id;
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
-use crate::rows::damaged;
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError, prefix_end};
-use crate::tables::Table;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
+use crate::storage::tables::Table;
 
 /// The number of index rows read at once.
 const SCAN_CHUNK_MIN: usize = 32;

@@ -3,14 +3,14 @@
 use super::pages::{Cursor, List, Page, page};
 use crate::entities::Change;
 use crate::event::Event;
-use crate::event_row::{EventRow, ROW_EVENTS_MAX};
 use crate::id::Id;
-use crate::keys;
 use crate::limits::PAGE_ROWS_MAX;
-use crate::rows::damaged;
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError};
-use crate::tables::Table;
+use crate::storage::event_row::{EventRow, ROW_EVENTS_MAX};
+use crate::storage::keys;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
 
 /// The stored events after a number.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,13 +2,13 @@
 
 use super::pages::id_at_end;
 use crate::entities::{NodeKey, ServiceKey, Webhook};
-use crate::forms::Versioned;
 use crate::id::WebhookId;
 use crate::limits::{NODE_KEYS_MAX, SERVICE_KEYS_MAX, WEBHOOKS_MAX};
-use crate::rows::{damaged, decode};
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError};
-use crate::tables::Table;
+use crate::storage::forms::Versioned;
+use crate::storage::rows::{damaged, decode};
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
 
 pub fn service_key<S: Read>(state: &State<S>, key_id: &str) -> Result<Option<ServiceKey>, StoreError> {
     state.row(Table::ServiceKeys, key_id.as_bytes())

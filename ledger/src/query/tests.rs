@@ -11,9 +11,9 @@ use crate::market::{Market, OPENING_MS};
 use crate::money::Decimal;
 use crate::outcome::Reply;
 use crate::state::State;
-use crate::store::{MemoryStore, StoreError};
-use crate::tables::Table;
-use crate::version::{SECOND, THIRD};
+use crate::storage::store::{MemoryStore, StoreError};
+use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// Returns all rows, page by page.
 fn all<T>(limit: usize, page: impl Fn(Option<&Cursor>, usize) -> Result<Page<T>, StoreError>) -> Vec<T> {
@@ -170,7 +170,7 @@ fn failed_captures_of_version_1_are_listed_after_the_raise() {
         rows.into_iter().map(|(id, _)| id).collect::<Vec<_>>()
     };
     assert!(listed(&market).is_empty(), "version 1 has no list");
-    market.ask(&Actor::System, Command::RaiseVersion { to: SECOND, certificate: None });
+    market.ask(&Actor::System, Command::RaiseVersion { to: Feature::OrderRefunds.since(), certificate: None });
     assert_eq!(listed(&market), [failed]);
     assert_eq!(check_invariants(&market.state), Ok(()));
 }
@@ -182,7 +182,7 @@ fn requests_for_a_refund_are_listed_oldest_first_until_answered() {
     let payment = market.begin(&buyer, live);
     let fence = market.row::<Payment>(Table::Payments, payment.as_bytes()).fence;
     market.ask(&Actor::System, Command::RecordAuthorized { payment, fence });
-    market.ask(&Actor::System, Command::RaiseVersion { to: THIRD, certificate: None });
+    market.ask(&Actor::System, Command::RaiseVersion { to: Feature::RefundRequests.since(), certificate: None });
     for (time_ms, order) in [(OPENING_MS + 1, live), (OPENING_MS + 2, paid)] {
         let asked = market.ask_at(time_ms, &buyer, None, Command::AskRefund { order, reason: "We are ill".into() });
         assert!(asked.settled.is_ok(), "{asked:?}");
@@ -205,7 +205,7 @@ fn requests_for_a_refund_are_listed_oldest_first_until_answered() {
 fn an_admission_names_its_order_time_and_gate() {
     let mut market = Market::open();
     let (seller, ticket, order) = (market.seller.clone(), market.sold, market.paid);
-    market.ask(&Actor::System, Command::RaiseVersion { to: THIRD, certificate: None });
+    market.ask(&Actor::System, Command::RaiseVersion { to: Feature::RefundRequests.since(), certificate: None });
     assert_eq!(admission(&market.state, ticket), Ok(None));
     market.ask(&seller, Command::AdmitTicket { ticket, order, gate: "North 2".into() });
     let admitted = Admission { order, gate: "North 2".into(), admitted_ms: OPENING_MS };

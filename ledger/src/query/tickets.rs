@@ -2,15 +2,15 @@
 
 use super::orders::order;
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use crate::changes::{is_available, is_listed};
 use crate::entities::{Holding, Ticket, User};
+use crate::entry::changes::{is_available, is_listed};
+use crate::entry::search_words::folded;
 use crate::id::{TicketId, UserId};
-use crate::keys;
 use crate::money::{Currency, Decimal};
-use crate::search_words::folded;
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
 
 /// A filter of the available tickets. All given conditions must hold.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

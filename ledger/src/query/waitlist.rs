@@ -2,12 +2,12 @@
 
 use crate::entities::{Place, PlaceStatus};
 use crate::id::{PlaceId, TicketId, UserId};
-use crate::keys;
 use crate::limits::{LINE_PLACES_MAX, USER_INTERESTS_MAX};
-use crate::rows::decode;
 use crate::state::State;
-use crate::store::{Order as Direction, Read, StoreError, prefix_end};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::rows::decode;
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
+use crate::storage::tables::Table;
 
 /// The position of a user in the line for a ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

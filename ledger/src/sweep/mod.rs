@@ -3,10 +3,10 @@
 //! The remaining rows stay due: the leader proposes ticks while [`State::has_due`] returns true.
 
 use crate::entry::Entry;
-use crate::keys;
 use crate::state::State;
-use crate::store::{Read, StoreError, Write};
-use crate::tables::Table;
+use crate::storage::keys;
+use crate::storage::store::{Read, StoreError, Write};
+use crate::storage::tables::Table;
 
 impl<S: Read> State<S> {
     /// Reads the earliest times at which something expires.

@@ -7,8 +7,8 @@ use crate::limits::{LEASES_PER_SWEEP_BEFORE_4, LEASES_PER_SWEEP_MAX};
 use crate::market::{Market, OPENING_MS};
 use crate::outcome::{Refusal, Reply};
 use crate::query;
-use crate::tables::Table;
-use crate::version::{FOURTH, SECOND};
+use crate::storage::tables::Table;
+use crate::version::Feature;
 
 fn market_with(change: impl FnOnce(&mut Policy)) -> Market {
     let mut market = Market::open();
@@ -41,7 +41,10 @@ fn due_locks_end_in_order_and_in_bounded_numbers() {
 
 #[test]
 fn many_locks_that_end_at_once_end_in_several_entries() {
-    for (version, leases) in [(SECOND, LEASES_PER_SWEEP_BEFORE_4), (FOURTH, LEASES_PER_SWEEP_MAX)] {
+    for (version, leases) in [
+        (Feature::BoundedSweep.since(), LEASES_PER_SWEEP_BEFORE_4),
+        (Feature::LargerSweep.since(), LEASES_PER_SWEEP_MAX),
+    ] {
         let mut market = market_with(|policy| policy.locks_per_user_max = 1_000);
         market.ask(&Actor::System, Command::RaiseVersion { to: version, certificate: None });
         let (seller, buyer) = (market.seller.clone(), market.buyer.clone());

@@ -6,7 +6,7 @@ use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
-use holdfast_ledger::store::MemoryStore;
+use holdfast_ledger::storage::store::MemoryStore;
 use proptest::prelude::*;
 
 use crate::model::Model;

@@ -7,7 +7,7 @@ use holdfast_ledger::command::Batch;
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::outcome::{Applied, Refusal, Reply, Settled};
 use holdfast_ledger::state::{Meta, State};
-use holdfast_ledger::store::MemoryStore;
+use holdfast_ledger::storage::store::MemoryStore;
 use holdfast_ledger::version::Version;
 use proptest::prelude::*;
 

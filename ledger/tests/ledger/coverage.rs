@@ -7,8 +7,8 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::{Outcome, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
-use holdfast_ledger::store::MemoryStore;
-use holdfast_ledger::version::{FIRST, THIRD, Version};
+use holdfast_ledger::storage::store::MemoryStore;
+use holdfast_ledger::version::{FIRST, Version};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
@@ -206,5 +206,5 @@ fn walks_reach_every_answer_and_event() {
 
 #[test]
 fn walks_of_version_3_reach_its_answers() {
-    check(THIRD, EXPECTED_LATER);
+    check(3, EXPECTED_LATER);
 }

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use holdfast_ledger::entities::{Order, Payment, Place, Ticket, User};
 use holdfast_ledger::event::EventType;
-use holdfast_ledger::forms::Versioned;
 use holdfast_ledger::id::Id;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
-use holdfast_ledger::store::{self, MemoryStore, Read};
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::forms::Versioned;
+use holdfast_ledger::storage::store::{self, MemoryStore, Read};
+use holdfast_ledger::storage::tables::Table;
 use proptest::prelude::*;
 
 use crate::story::events_after;

@@ -1,11 +1,11 @@
-//! A second store, as different from [`MemoryStore`](holdfast_ledger::store::MemoryStore) as possible. Its maps are
+//! A second store, as different from [`MemoryStore`](holdfast_ledger::storage::store::MemoryStore) as possible. Its maps are
 //! unordered, with new seeds in every process and every instance, and a range is sorted when it is read.
 
 use std::collections::HashMap;
 
 use bytes::Bytes;
-use holdfast_ledger::store::{MemoryStore, Order, Read, StoreError, Write};
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::store::{MemoryStore, Order, Read, StoreError, Write};
+use holdfast_ledger::storage::tables::Table;
 
 #[derive(Clone, Default)]
 pub struct HashStore {

@@ -5,7 +5,7 @@ use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::outcome::{Applied, Reply};
 use holdfast_ledger::state::State;
-use holdfast_ledger::store::{MemoryStore, Write};
+use holdfast_ledger::storage::store::{MemoryStore, Write};
 use holdfast_ledger::version::{FIRST, Version, Versions};
 use proptest::prelude::*;
 

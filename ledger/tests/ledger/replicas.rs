@@ -1,10 +1,10 @@
 //! Replicas that apply the same entries have the same rows, byte for byte, on every kind of store.
 
-use holdfast_ledger::codec;
 use holdfast_ledger::command::Batch;
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::state::State;
-use holdfast_ledger::store::{MemoryStore, Write};
+use holdfast_ledger::storage::codec;
+use holdfast_ledger::storage::store::{MemoryStore, Write};
 use holdfast_ledger::version::Version;
 use proptest::prelude::*;
 
@@ -72,7 +72,7 @@ proptest! {
         log_of(&mut state, &policy, version, &steps);
         let rows = rows(state.store());
         let (table, key, _) = &rows[row.index(rows.len())];
-        prop_assume!(*table != holdfast_ledger::tables::Table::Meta);
+        prop_assume!(*table != holdfast_ledger::storage::tables::Table::Meta);
         let mut store = state.store().clone();
         store.delete(*table, key).expect("a store in memory");
         let damaged = State::open(store).expect("damage is found by the scan, not at opening");

@@ -1,11 +1,11 @@
 //! Tests of the leader's ticker: ticks come to an end, leave nothing due, and the next deadline is never late.
 
-use holdfast_ledger::codec;
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::entities::{Order, Policy};
 use holdfast_ledger::state::State;
-use holdfast_ledger::store::{self, MemoryStore, Read};
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::codec;
+use holdfast_ledger::storage::store::{self, MemoryStore, Read};
+use holdfast_ledger::storage::tables::Table;
 use proptest::prelude::*;
 
 use crate::walk::{Walker, policy, walk};

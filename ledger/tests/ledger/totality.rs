@@ -1,14 +1,14 @@
 //! Apply is total: every value that can be decoded has an outcome, nothing panics, and a refusal changes nothing.
 
 use bytes::Bytes;
-use holdfast_ledger::codec;
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::outcome::Applied;
 use holdfast_ledger::state::State;
-use holdfast_ledger::store::MemoryStore;
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::codec;
+use holdfast_ledger::storage::store::MemoryStore;
+use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::{FIRST, Version, Versions};
 use proptest::collection::vec;
 use proptest::prelude::*;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
-use holdfast_ledger::store::MemoryStore;
+use holdfast_ledger::storage::store::MemoryStore;
 
 use crate::hash_store::HashStore;
 use crate::story::{Story, replay, stories};

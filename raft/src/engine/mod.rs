@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-pub use holdfast_ledger::store::Order;
+pub use holdfast_ledger::storage::store::Order;
 
 use crate::runtime::WatchReceiver;
 

@@ -5,7 +5,7 @@
 //! know are not damage. Nothing is changed then, and a build that knows the version continues with them.
 
 use bytes::Bytes;
-use holdfast_ledger::codec;
+use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::Versions;
 use openraft::EntryPayload;
 

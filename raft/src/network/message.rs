@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use holdfast_ledger::State;
-use holdfast_ledger::store::Read;
+use holdfast_ledger::storage::store::Read;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest, VoteResponse};
 use serde::{Deserialize, Serialize};
 

@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use holdfast_ledger::State;
 use holdfast_ledger::command::Submitted;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
 use openraft::type_config::TypeConfigExt;
 use openraft_rt::WatchReceiver as _;

@@ -1,9 +1,9 @@
 //! Proposals in their encoded form: groups of commands, and the entry that carries several groups.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use holdfast_ledger::codec;
 use holdfast_ledger::command::Submitted;
 use holdfast_ledger::limits::ENTRY_COMMANDS_MAX;
+use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::{FIRST, Version, Versions};
 
 use crate::network::message::MessageError;

@@ -2,10 +2,10 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use holdfast_ledger::codec;
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::outcome::{Outcome, Reply};
+use holdfast_ledger::storage::codec;
 use tokio::sync::Semaphore;
 
 use super::*;

@@ -10,7 +10,7 @@ use std::collections::HashMap;
 
 use bytes::Bytes;
 use foldhash::fast::RandomState;
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::tables::Table;
 
 use super::key::Key;
 use super::overlay::{ROW_OVERHEAD_BYTES, Row, by_number};

@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_ledger::State;
-use holdfast_ledger::store::Read as _;
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::store::Read as _;
+use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Versions;
 use openraft::storage::SnapshotMeta as OpenraftMeta;
 

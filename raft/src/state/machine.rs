@@ -10,10 +10,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use futures_util::{Stream, TryStreamExt};
-use holdfast_ledger::codec::CodecError;
 use holdfast_ledger::command::Batch;
 use holdfast_ledger::outcome::Applied;
 use holdfast_ledger::planted::{Bug, at_work};
+use holdfast_ledger::storage::codec::CodecError;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::SnapshotOf;
@@ -252,8 +252,8 @@ impl RaftSnapshotBuilder<TypeConfig> for SnapshotBuilder {
 #[cfg(test)]
 mod tests {
     use futures_util::stream;
-    use holdfast_ledger::codec;
     use holdfast_ledger::command::{Actor, Command, Submitted};
+    use holdfast_ledger::storage::codec;
 
     use super::*;
     use crate::damage::Fatal;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use bytes::Bytes;
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::tables::Table;
 
 use super::key::Key;
 use crate::engine::{self, Batch, ChangedRow, Order};

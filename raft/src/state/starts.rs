@@ -4,7 +4,7 @@
 //! mark of every deleted row until it rewrites its files. A search from the beginning would pass all of these marks. So
 //! a search begins where an earlier one has found the first row.
 
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::tables::Table;
 
 use super::key::Key;
 use super::overlay::by_number;

@@ -11,8 +11,8 @@ use std::iter::Peekable;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
-use holdfast_ledger::store::{Order, Read, StoreError, Write};
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::store::{Order, Read, StoreError, Write};
+use holdfast_ledger::storage::tables::Table;
 
 use super::cache::{self, RowCache, Rows};
 use super::key::Key;
@@ -248,7 +248,7 @@ impl Write for StateStore {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_ledger::store::MemoryStore;
+    use holdfast_ledger::storage::store::MemoryStore;
     use rand::rngs::SmallRng;
     use rand::{RngExt, SeedableRng};
 

@@ -26,7 +26,7 @@ pub mod sim;
 pub mod tls;
 
 /// Size limit of a frame, in bytes: the largest entry, and the frame around it.
-pub const FRAME_BYTES_MAX: usize = holdfast_ledger::codec::VALUE_BYTES_MAX + (1 << 20);
+pub const FRAME_BYTES_MAX: usize = holdfast_ledger::storage::codec::VALUE_BYTES_MAX + (1 << 20);
 
 /// Maximum number of frames that wait in one direction of a connection, before the sender has to wait.
 pub const FRAMES_QUEUED_MAX: usize = 64;

@@ -20,7 +20,7 @@ const PAGE_ROWS: usize = 100;
 /// Why a request of a service to the cluster was not carried out.
 ///
 /// This is the one error of the client. It is made from [`Unreachable`] and from refusals of the routes. The payments
-/// saga turns it into `Halt`, and the notifications turn it into `HandlerError`. Both determine whether the work is
+/// saga turns it into `StepError`, and the notifications turn it into `HandlerError`. Both determine whether the work is
 /// tried again.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {

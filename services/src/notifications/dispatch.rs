@@ -17,7 +17,7 @@ use super::format::{Details, duration, money};
 use super::mime::{Mail, Sender};
 use super::occasion::{self, Occasion};
 use super::sent_log::{SendState, SentLog};
-use super::transport::{Post, Undelivered};
+use super::transport::{DeliveryError, Post};
 use super::{RETRY_MAX, found};
 use crate::client::Signed;
 
@@ -313,16 +313,16 @@ impl Mailer {
         match self.post.deliver(&mail).await {
             Ok(()) => count(letter, "sent"),
             // Another try would get the same answer.
-            Err(Undelivered::Never(why)) => {
+            Err(DeliveryError::Never(why)) => {
                 tracing::warn!("mail {}: refused: {why}", letter.name);
                 count(letter, "refused");
             }
-            Err(Undelivered::Refused(why)) => {
+            Err(DeliveryError::Refused(why)) => {
                 count(letter, "waits");
                 let waited_ms = (self.api.now_s() * 1_000).saturating_sub(letter.time_ms);
                 return Err(HandlerError::Later(refused_pause(waited_ms), why));
             }
-            Err(Undelivered::Later(why)) => {
+            Err(DeliveryError::Later(why)) => {
                 count(letter, "later");
                 return Err(HandlerError::Away(why));
             }

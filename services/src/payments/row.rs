@@ -2,7 +2,7 @@
 
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::id::{OrderId, PaymentId};
-use holdfast_ledger::version::{SECOND, Version};
+use holdfast_ledger::version::{Feature, Version};
 use serde::Deserialize;
 
 /// One attempt to pay for an order.
@@ -66,7 +66,7 @@ impl PaymentRow {
     /// Returns whether the ledger accepts reports of pending and failed refunds, disputes, faults, and repeated
     /// captures.
     pub fn takes_reports(&self) -> bool {
-        self.cluster_version >= SECOND
+        Feature::OrderRefunds.enabled(self.cluster_version)
     }
 
     /// Returns the digits of the time at which the payment began.
@@ -99,7 +99,7 @@ impl PaymentRow {
             dispute: None,
             fault: None,
             tries: 0,
-            cluster_version: SECOND,
+            cluster_version: Feature::OrderRefunds.since(),
             created_at: String::new(),
             age_ms: 0,
             idle_ms: 0,

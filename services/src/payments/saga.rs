@@ -22,7 +22,7 @@ use tracing::{debug, info, warn};
 use super::provider::PaymentProvider;
 use super::rests::{Cause, Pauses, Rests};
 use super::row::PaymentRow;
-use super::step::{Halt, advance, report_fault};
+use super::step::{StepError, advance, report_fault};
 use crate::client::{RequestError, Signed};
 
 /// Steps of one payment, repeats included, before it is put back for the next look.
@@ -308,7 +308,7 @@ impl Saga {
                 Err(halt) => halt,
             };
             match halt {
-                Halt::Overtaken(code) => {
+                StepError::Overtaken(code) => {
                     debug!(payment = %id, ?step, %code, "the ledger is at another step; the payment is read again");
                     match self.read(id).await {
                         Ok(next) => row = next,
@@ -323,15 +323,15 @@ impl Saga {
     }
 
     /// Puts a payment back until its next look.
-    async fn rest(&self, row: &PaymentRow, step: PaymentStep, halt: Halt) -> PaymentProgress {
+    async fn rest(&self, row: &PaymentRow, step: PaymentStep, halt: StepError) -> PaymentProgress {
         let payment = row.id;
         let (cause, taken) = match halt {
-            Halt::Waits => (Cause::Waits, PaymentProgress::Waits),
-            Halt::Fault(why) => {
+            StepError::Waits => (Cause::Waits, PaymentProgress::Waits),
+            StepError::Fault(why) => {
                 report_fault(&self.0.api, row, step, &why).await;
                 (Cause::Failed, PaymentProgress::Fault(why))
             }
-            Halt::Away(why) | Halt::Overtaken(why) => {
+            StepError::Away(why) | StepError::Overtaken(why) => {
                 warn!(%payment, ?step, %why, "a step was not answered; it is asked again");
                 (Cause::Failed, PaymentProgress::Away(why))
             }
@@ -356,12 +356,12 @@ fn steps(step: PaymentStep, outcome: &'static str) -> metrics::Counter {
     metrics::counter!("holdfast_payments_steps_total", "step" => step, "outcome" => outcome)
 }
 
-fn outcome_name(advanced: &Result<PaymentRow, Halt>) -> &'static str {
+fn outcome_name(advanced: &Result<PaymentRow, StepError>) -> &'static str {
     match advanced {
         Ok(_) => "recorded",
-        Err(Halt::Waits) => "waits",
-        Err(Halt::Overtaken(_)) => "overtaken",
-        Err(Halt::Away(_)) => "away",
-        Err(Halt::Fault(_)) => "fault",
+        Err(StepError::Waits) => "waits",
+        Err(StepError::Overtaken(_)) => "overtaken",
+        Err(StepError::Away(_)) => "away",
+        Err(StepError::Fault(_)) => "fault",
     }
 }

@@ -26,7 +26,7 @@ const NO_FENCE: &str = "0.0";
 
 /// The reason why a payment cannot continue now.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Halt {
+pub enum StepError {
     /// The buyer, their bank or the provider's balance decides when the payment continues.
     Waits,
     /// Nobody answered, or the step cannot be taken at the moment: ask again.
@@ -37,23 +37,23 @@ pub enum Halt {
     Fault(String),
 }
 
-impl From<RequestError> for Halt {
-    fn from(error: RequestError) -> Halt {
+impl From<RequestError> for StepError {
+    fn from(error: RequestError) -> StepError {
         match error {
-            RequestError::Refused { status: 404 | 409, code, .. } => Halt::Overtaken(code),
+            RequestError::Refused { status: 404 | 409, code, .. } => StepError::Overtaken(code),
             // Anything else is an error of configuration, such as a key that is not registered. It lasts until an
             // operator corrects it.
-            other => Halt::Away(other.to_string()),
+            other => StepError::Away(other.to_string()),
         }
     }
 }
 
-impl From<ProviderError> for Halt {
-    fn from(error: ProviderError) -> Halt {
+impl From<ProviderError> for StepError {
+    fn from(error: ProviderError) -> StepError {
         match error {
-            ProviderError::Unreachable(why) => Halt::Away(why),
+            ProviderError::Unreachable(why) => StepError::Away(why),
             ProviderError::Declined(code) | ProviderError::Refused(code) | ProviderError::Fault(code) => {
-                Halt::Fault(code)
+                StepError::Fault(code)
             }
         }
     }
@@ -67,7 +67,7 @@ pub async fn advance(
     row: &PaymentRow,
     step: PaymentStep,
     just_seen: bool,
-) -> Result<PaymentRow, Halt> {
+) -> Result<PaymentRow, StepError> {
     let work = Work { api, provider, row, just_seen };
     let Some(intent_id) = &row.intent_id else { return work.begin(step).await };
     match step {
@@ -105,22 +105,22 @@ impl Work<'_> {
         }
     }
 
-    async fn record(&self, what: &str, body: impl Serialize) -> Result<PaymentRow, Halt> {
+    async fn record(&self, what: &str, body: impl Serialize) -> Result<PaymentRow, StepError> {
         let path = format!("/api/services/payments/{}/{what}", self.row.id);
         Ok(self.api.post(&path, &body).await?)
     }
 
-    async fn record_failure(&self, what: &str, code: &str) -> Result<PaymentRow, Halt> {
+    async fn record_failure(&self, what: &str, code: &str) -> Result<PaymentRow, StepError> {
         self.record(what, json!({ "failure": cut(code) })).await
     }
 
-    async fn record_done(&self, what: &str) -> Result<PaymentRow, Halt> {
+    async fn record_done(&self, what: &str) -> Result<PaymentRow, StepError> {
         self.record(what, Value::Object(Default::default())).await
     }
 
     /// Takes the first step: creates an intent, and records it before anything is confirmed. A payment that is voided
     /// without an intent is void at once.
-    async fn begin(&self, step: PaymentStep) -> Result<PaymentRow, Halt> {
+    async fn begin(&self, step: PaymentStep) -> Result<PaymentRow, StepError> {
         if step == PaymentStep::Void {
             return self.record_done("voided").await;
         }
@@ -132,7 +132,7 @@ impl Work<'_> {
             order: self.row.order_id,
             ledger: self.api.key_id().to_string(),
             amount_minor: self.row.amount_minor,
-            currency: self.row.currency.parse().map_err(|_| Halt::Fault("a currency that is none".into()))?,
+            currency: self.row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?,
             token: self.row.token.clone().unwrap_or_default(),
         };
         match self.provider.create_intent(&self.key("intent"), &charge).await {
@@ -142,7 +142,7 @@ impl Work<'_> {
         }
     }
 
-    async fn authorize(&self, intent_id: &str) -> Result<PaymentRow, Halt> {
+    async fn authorize(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         if !self.just_seen || !self.row.is_awaited() {
             let intent = self.inspect(intent_id).await?;
             if intent.standing != Standing::Created || !self.row.is_awaited() {
@@ -158,7 +158,7 @@ impl Work<'_> {
                 self.held(intent_id).await
             }
             Ok(Authorization::Waits { action_url: Some(url) }) => self.send_to_bank(url).await,
-            Err(ProviderError::Unreachable(why)) => Err(Halt::Away(why)),
+            Err(ProviderError::Unreachable(why)) => Err(StepError::Away(why)),
             Ok(Authorization::Waits { action_url: None }) => self.settle(self.inspect(intent_id).await?, None).await,
             Err(refusal) => self.settle(self.inspect(intent_id).await?, Some(refusal)).await,
         }
@@ -166,9 +166,9 @@ impl Work<'_> {
 
     /// Records that the money is held. If the ledger does not know the payment, because a backup without it was
     /// restored meanwhile, nobody would ever capture or void it. So the money is released here.
-    async fn held(&self, intent_id: &str) -> Result<PaymentRow, Halt> {
+    async fn held(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let recorded = self.record_authorized().await;
-        if matches!(&recorded, Err(Halt::Overtaken(code)) if code == "payment_not_found") {
+        if matches!(&recorded, Err(StepError::Overtaken(code)) if code == "payment_not_found") {
             warn!(payment = %self.row.id, order = %self.row.order_id,
                 "the ledger does not know this payment: its money is released");
             self.provider.void(&self.key("void"), intent_id).await?;
@@ -176,13 +176,13 @@ impl Work<'_> {
         recorded
     }
 
-    async fn record_authorized(&self) -> Result<PaymentRow, Halt> {
+    async fn record_authorized(&self) -> Result<PaymentRow, StepError> {
         self.record("authorized", json!({ "fence": self.row.fence })).await
     }
 
     /// Decides about an authorisation by the state of its charge. `refusal` is the provider's answer if it did not
     /// confirm.
-    async fn settle(&self, intent: Intent, refusal: Option<ProviderError>) -> Result<PaymentRow, Halt> {
+    async fn settle(&self, intent: Intent, refusal: Option<ProviderError>) -> Result<PaymentRow, StepError> {
         match intent.standing {
             Standing::Held => self.held(&intent.id).await,
             Standing::Captured => self.record_authorized().await,
@@ -197,37 +197,39 @@ impl Work<'_> {
             Standing::Voided => self.record_failure("declined", "canceled").await,
             // Nothing is left to let go. The void finds that out, and ends the payment.
             Standing::Refunded if !self.row.is_awaited() => self.give_up().await,
-            Standing::Refunded => Err(Halt::Fault("the provider gave the money back before it was asked for".into())),
+            Standing::Refunded => {
+                Err(StepError::Fault("the provider gave the money back before it was asked for".into()))
+            }
             Standing::Created | Standing::Waits if !self.row.is_awaited() => self.give_up().await,
             Standing::Created => match refusal {
                 Some(ProviderError::Declined(code)) => self.record_failure("declined", &code).await,
                 Some(error) => Err(error.into()),
-                None => Err(Halt::Away("the provider has not begun".into())),
+                None => Err(StepError::Away("the provider has not begun".into())),
             },
             Standing::Waits => match (intent.action_url, refusal) {
                 (Some(url), _) => self.send_to_bank(url).await,
                 // The bank wants to ask the buyer and cannot.
-                (None, Some(ProviderError::Fault(why))) => Err(Halt::Fault(why)),
-                (None, _) => Err(Halt::Waits),
+                (None, Some(ProviderError::Fault(why))) => Err(StepError::Fault(why)),
+                (None, _) => Err(StepError::Waits),
             },
         }
     }
 
     /// Records the page on which the bank asks the buyer. Only the buyer can then continue.
-    async fn send_to_bank(&self, url: String) -> Result<PaymentRow, Halt> {
+    async fn send_to_bank(&self, url: String) -> Result<PaymentRow, StepError> {
         if self.row.action_url.as_ref() != Some(&url) {
             self.record("action", json!({ "url": url })).await?;
         }
-        Err(Halt::Waits)
+        Err(StepError::Waits)
     }
 
     /// Gives up a payment for which no order waits any more. The ledger decides this, and then requests a void, unless
     /// an authorisation has just completed the order.
-    async fn give_up(&self) -> Result<PaymentRow, Halt> {
+    async fn give_up(&self) -> Result<PaymentRow, StepError> {
         self.record("authorized", json!({ "fence": NO_FENCE })).await
     }
 
-    async fn capture(&self, intent_id: &str) -> Result<PaymentRow, Halt> {
+    async fn capture(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         if !self.just_seen {
             let standing = self.inspect(intent_id).await?.standing;
             // The built-in bank of a node that leads since a moment ago does not remember that it holds the money.
@@ -237,7 +239,7 @@ impl Work<'_> {
         }
         match self.provider.capture(&self.key_of_try("capture"), intent_id).await {
             Ok(()) => self.record_done("captured").await,
-            Err(ProviderError::Unreachable(why)) => Err(Halt::Away(why)),
+            Err(ProviderError::Unreachable(why)) => Err(StepError::Away(why)),
             Err(ProviderError::Declined(code) | ProviderError::Refused(code) | ProviderError::Fault(code)) => {
                 self.settle_capture(self.inspect(intent_id).await?.standing, code).await
             }
@@ -245,11 +247,11 @@ impl Work<'_> {
     }
 
     /// Decides about a capture by the state of its charge. `code` is the provider's reason if it did not capture.
-    async fn settle_capture(&self, standing: Standing, code: String) -> Result<PaymentRow, Halt> {
+    async fn settle_capture(&self, standing: Standing, code: String) -> Result<PaymentRow, StepError> {
         match standing {
             Standing::Captured | Standing::Refunded => self.record_done("captured").await,
             Standing::Held if !self.row.takes_reports() => {
-                Err(Halt::Fault(format!("a capture is refused while the money is held: {code}")))
+                Err(StepError::Fault(format!("a capture is refused while the money is held: {code}")))
             }
             Standing::Voided | Standing::Declined if self.row.takes_reports() => {
                 warn!(payment = %self.row.id, order = %self.row.order_id, %code,
@@ -260,35 +262,37 @@ impl Work<'_> {
         }
     }
 
-    async fn void(&self, intent_id: &str) -> Result<PaymentRow, Halt> {
+    async fn void(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let code = match self.provider.void(&self.key("void"), intent_id).await {
             Ok(()) => return self.record_done("voided").await,
-            Err(ProviderError::Unreachable(why)) => return Err(Halt::Away(why)),
+            Err(ProviderError::Unreachable(why)) => return Err(StepError::Away(why)),
             Err(error) => error.to_string(),
         };
         match self.inspect(intent_id).await?.standing {
             Standing::Voided | Standing::Declined | Standing::Refunded => self.record_done("voided").await,
             Standing::Captured => self.give_back(intent_id).await,
-            standing => Err(Halt::Fault(format!("a void is refused ({code}) of a charge that is {standing:?}"))),
+            standing => Err(StepError::Fault(format!("a void is refused ({code}) of a charge that is {standing:?}"))),
         }
     }
 
     /// Refunds money that was taken for an order which a restored ledger did not complete. The buyer has got nothing
     /// for it.
-    async fn give_back(&self, intent_id: &str) -> Result<PaymentRow, Halt> {
+    async fn give_back(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         match self.provider.refund(&self.key("refund"), intent_id).await? {
             Refund::Arrived => self.record_done("voided").await,
-            Refund::Pending => Err(Halt::Waits),
-            Refund::Failed(why) => Err(Halt::Fault(format!("a charge without an order cannot be given back: {why}"))),
+            Refund::Pending => Err(StepError::Waits),
+            Refund::Failed(why) => {
+                Err(StepError::Fault(format!("a charge without an order cannot be given back: {why}")))
+            }
         }
     }
 
-    async fn refund(&self, intent_id: &str) -> Result<PaymentRow, Halt> {
+    async fn refund(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let refusal = match self.provider.refund(&self.key_of_try("refund"), intent_id).await {
             Ok(Refund::Arrived) => return self.record_done("refunded").await,
             Ok(Refund::Pending) => return self.wait_for_refund().await,
             Ok(Refund::Failed(why)) => return self.fail_refund(&why).await,
-            Err(ProviderError::Unreachable(why)) => return Err(Halt::Away(why)),
+            Err(ProviderError::Unreachable(why)) => return Err(StepError::Away(why)),
             Err(refusal) => refusal,
         };
         match (self.inspect(intent_id).await?.standing, refusal) {
@@ -296,23 +300,23 @@ impl Work<'_> {
             // A disputed charge, for example: the provider will not change its mind.
             (_, ProviderError::Refused(code) | ProviderError::Declined(code)) => self.fail_refund(&code).await,
             (standing, refusal) => {
-                Err(Halt::Fault(format!("a refund is refused ({refusal}) of a charge that is {standing:?}")))
+                Err(StepError::Fault(format!("a refund is refused ({refusal}) of a charge that is {standing:?}")))
             }
         }
     }
 
     /// Records that the money is on its way, once, and waits until it has arrived or come back.
-    async fn wait_for_refund(&self) -> Result<PaymentRow, Halt> {
+    async fn wait_for_refund(&self) -> Result<PaymentRow, StepError> {
         if self.row.takes_reports() && self.row.refund != Some(RefundStatus::Pending) {
             self.record_done("refund-pending").await?;
         }
-        Err(Halt::Waits)
+        Err(StepError::Waits)
     }
 
     /// Records that the refund did not arrive. An operator may request it again.
-    async fn fail_refund(&self, why: &str) -> Result<PaymentRow, Halt> {
+    async fn fail_refund(&self, why: &str) -> Result<PaymentRow, StepError> {
         if !self.row.takes_reports() {
-            return Err(Halt::Fault(format!("a refund failed: {why}")));
+            return Err(StepError::Fault(format!("a refund failed: {why}")));
         }
         warn!(payment = %self.row.id, order = %self.row.order_id, %why, "a refund failed: an operator has to look");
         let failed = self.record_failure("refund-failed", why).await?;
@@ -324,11 +328,11 @@ impl Work<'_> {
     }
 
     /// Looks at the charge, and makes sure that it is this payment's.
-    async fn inspect(&self, intent_id: &str) -> Result<Intent, Halt> {
+    async fn inspect(&self, intent_id: &str) -> Result<Intent, StepError> {
         let intent = self.provider.inspect(intent_id).await?;
         match intent.payment {
             Some(payment) if payment != self.row.id => {
-                Err(Halt::Fault(format!("the charge {intent_id} belongs to another payment: {payment}")))
+                Err(StepError::Fault(format!("the charge {intent_id} belongs to another payment: {payment}")))
             }
             _ => Ok(intent),
         }

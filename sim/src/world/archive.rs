@@ -11,7 +11,7 @@ use holdfast_ledger::entities::{CancelReason, PaymentStatus};
 use holdfast_ledger::event::{Event, EventBody};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::{Consistency, Node, Status};
 use holdfast_raft::state::StateStore;
 

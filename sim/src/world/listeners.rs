@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_services::notifications::Mail;
-use holdfast_services::notifications::transport::{Post, Undelivered};
+use holdfast_services::notifications::transport::{DeliveryError, Post};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
@@ -86,7 +86,7 @@ impl SentMail {
 }
 
 impl Post for SentMail {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), Undelivered>> {
+    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let (delay_ms, draw) = {
                 let rng = &mut self.inside().rng;
@@ -94,13 +94,13 @@ impl Post for SentMail {
             };
             sleep(Duration::from_millis(delay_ms)).await;
             if draw < LATER_PERCENT {
-                return Err(Undelivered::Later("the server is busy".into()));
+                return Err(DeliveryError::Later("the server is busy".into()));
             }
             self.trace.note(format_args!("mail {} to {}", mail.name(), mail.reader()));
             let (name, reader, text) = (mail.name().into(), mail.reader().into(), mail.text().into());
             self.inside().mails.push(PostedMail { name, reader, text });
             if draw < LATER_PERCENT + LOST_ANSWERS_PERCENT {
-                return Err(Undelivered::Later("the connection broke after the mail".into()));
+                return Err(DeliveryError::Later("the connection broke after the mail".into()));
             }
             Ok(())
         }

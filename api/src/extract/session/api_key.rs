@@ -11,7 +11,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use holdfast_ledger::entities::{KeyHolder, Scopes};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 
 use crate::app::signing_key::base64url_encode;

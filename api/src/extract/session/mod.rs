@@ -14,7 +14,7 @@ use holdfast_ledger::command::{Actor, Service};
 use holdfast_ledger::entities::{KeyHolder, SignedIn};
 use holdfast_ledger::id::{ApiKeyId, SessionId};
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, header};

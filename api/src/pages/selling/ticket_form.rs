@@ -195,7 +195,8 @@ fn typed(form: &Form, currency: &str) -> Result<(Price, Map<String, Value>), Pag
 
 /// Returns the times of a form, which are in the venue's time zone.
 fn typed_times(form: &Form) -> Result<Map<String, Value>, PageError> {
-    let wrong = |field: &str, unread: &holdfast_intake::Unread| PageError::field(field, unread.code, &unread.message);
+    let wrong =
+        |field: &str, unread: &holdfast_intake::ParseError| PageError::field(field, unread.code, &unread.message);
     let named = given(form.get("timeZone")).map(Zone::read).transpose();
     let zone = named.map_err(|unread| wrong("timeZone", &unread))?.or_else(|| Zone::of_venue(form.get("venue")));
     let mut times = Map::new();

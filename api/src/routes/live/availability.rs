@@ -10,7 +10,7 @@ use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use serde::Serialize;
 use serde_json::json;
 

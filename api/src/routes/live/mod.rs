@@ -23,7 +23,7 @@ use axum::response::Response;
 use bytes::Bytes;
 use futures_util::{StreamExt, stream};
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::request::Parts;
 use http::{HeaderValue, StatusCode, header};

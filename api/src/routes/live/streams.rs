@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_ledger::entities::{Order, Payment, Refund};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 

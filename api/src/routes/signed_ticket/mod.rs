@@ -25,8 +25,8 @@ use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
-use holdfast_ledger::version::SECOND;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderValue, StatusCode, header};
 use qrcode::render::svg::Color;
@@ -86,7 +86,7 @@ impl Bought {
 
 /// Returns the short form of a signed ticket, if all nodes of the cluster know it.
 fn code(app: &App, order: OrderId, ticket: TicketId) -> Option<String> {
-    let is_known = app.cluster_version() >= SECOND;
+    let is_known = Feature::ShortTicketCodes.enabled(app.cluster_version());
     is_known.then(|| ticket_code::sign(&app.tokens.key(), &app.settings.issuer, order, ticket))
 }
 

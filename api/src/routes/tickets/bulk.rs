@@ -13,7 +13,7 @@ use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::BULK_TICKETS_MAX;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};

@@ -22,8 +22,8 @@ use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
-use holdfast_ledger::version::{FIRST, SECOND};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::{FIRST, Feature};
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
@@ -135,7 +135,7 @@ pub async fn relist(
     let ticket = path_id(&id, "id")?;
     chargeable::new_price(&app, ticket, price).await?;
     if !versioned::is_second(&app).await? {
-        return Err(refused(&Refusal::VersionTooLow { needs: SECOND, version: FIRST }, 0));
+        return Err(refused(&Refusal::VersionTooLow { needs: Feature::TicketTiming.since(), version: FIRST }, 0));
     }
     let command = Command::RelistTicket { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;

@@ -1,6 +1,6 @@
 //! The price of a ticket as clients send it.
 
-use holdfast_intake::{Unread, price};
+use holdfast_intake::{ParseError, price};
 use holdfast_ledger::money::{Currency, Decimal, MoneyError, PRICE_MINOR_MAX};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -48,7 +48,7 @@ pub fn read(
 }
 
 /// Reads a price as people write it: `12,50`, or `€12.50` if that is the ticket's currency.
-fn written_in(text: &str, currency: Option<Currency>) -> Result<Decimal, Unread> {
+fn written_in(text: &str, currency: Option<Currency>) -> Result<Decimal, ParseError> {
     match currency {
         Some(currency) => {
             let price = price::read(text, price::Expected::chosen(currency))?;

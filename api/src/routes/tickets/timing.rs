@@ -2,10 +2,10 @@
 //! start.
 
 use holdfast_intake::moment::{self, Zone};
-use holdfast_intake::{Unread, yes_no};
-use holdfast_ledger::codec;
+use holdfast_intake::{ParseError, yes_no};
 use holdfast_ledger::entities::Timing;
 use holdfast_ledger::limits::TIME_MS_MAX;
+use holdfast_ledger::storage::codec;
 use serde::Serialize;
 
 use crate::wire::fields::{self, Complaints, Raw};
@@ -38,8 +38,8 @@ impl TimeMembers<'_> {
     }
 
     pub fn timing(&self, complaints: &mut Complaints) -> AskedTiming {
-        let mut keep = |field, unread: Unread| complaints.add(field, unread.code, unread.message);
-        let no_text = |what: &str| Unread { code: "invalid", message: format!("Must be {what}") };
+        let mut keep = |field, unread: ParseError| complaints.add(field, unread.code, unread.message);
+        let no_text = |what: &str| ParseError { code: "invalid", message: format!("Must be {what}") };
         let zone = self.time_zone.map(|raw| match (raw.get(), fields::text(Some(raw))) {
             ("null", _) => Ok(None),
             (_, Some(name)) => Zone::read(&name).map(|zone| Some(zone.name().to_string())),

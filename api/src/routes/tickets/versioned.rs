@@ -5,9 +5,9 @@
 //! consists of the older command and of these members. So a repeat is recognised even if the version was raised in
 //! between.
 
-use holdfast_ledger::codec;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::version::SECOND;
+use holdfast_ledger::storage::codec;
+use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 
@@ -46,7 +46,7 @@ impl Versioned {
 
 /// Returns whether the cluster has reached version 2. A node that is behind asks the leader.
 pub(super) async fn is_second(app: &App) -> Result<bool, ApiError> {
-    let is_second = |state: &Ledger| Ok(state.meta().version >= SECOND);
+    let is_second = |state: &Ledger| Ok(Feature::TicketTiming.enabled(state.meta().version));
     let is_here = app.read(Consistency::Stale, is_second).await?.value;
     Ok(is_here || app.read(Consistency::Linearizable, is_second).await?.value)
 }

@@ -6,7 +6,7 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::version::{FIRST, SECOND, Version};
+use holdfast_ledger::version::{FIRST, Feature, Version};
 use holdfast_raft::node::Consistency;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -117,7 +117,7 @@ impl Views {
     /// Returns whether the sale of a new ticket with these details would have ended already. The rule is that of
     /// [`Ticket::sale_ends_ms`].
     pub fn would_have_ended(&self, details: &TicketDetails, timing: &Timing) -> bool {
-        let at_start = self.version >= SECOND && !timing.sells_after_start;
+        let at_start = Feature::TicketTiming.enabled(self.version) && !timing.sells_after_start;
         self.has_passed(details.sale_ends_ms.or(details.starts_ms.filter(|_| at_start)))
     }
 

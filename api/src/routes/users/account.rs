@@ -10,7 +10,7 @@ use holdfast_ledger::entities::{Personal, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};

@@ -9,7 +9,7 @@ use holdfast_ledger::entities::{ApiKey, Scopes};
 use holdfast_ledger::id::ApiKeyId;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
-use holdfast_ledger::version::SECOND;
+use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -98,8 +98,9 @@ pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, Ap
     let find = |state: &Ledger| Ok((state.meta().version, query::api_keys_of_user(state, user)?));
     let seen = app.read(Consistency::Linearizable, find).await?;
     let (version, keys) = seen.value;
-    if version < SECOND {
-        return Err(refused(&Refusal::VersionTooLow { needs: SECOND, version }, seen.now_ms).log_index(seen.index));
+    if !Feature::ApiKeys.enabled(version) {
+        return Err(refused(&Refusal::VersionTooLow { needs: Feature::ApiKeys.since(), version }, seen.now_ms)
+            .log_index(seen.index));
     }
     let views: Vec<_> = keys.iter().map(|(id, key)| KeyView::new(*id, key, None)).collect();
     Ok(json(StatusCode::OK, &views, seen.index))

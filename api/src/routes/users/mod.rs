@@ -23,7 +23,7 @@ use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::EMAIL_BYTES_MAX;
 use holdfast_ledger::outcome::{Field, Refusal, Reply};
 use holdfast_ledger::query;
-use holdfast_ledger::store::StoreError;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::header;
 use utoipa_axum::router::OpenApiRouter;

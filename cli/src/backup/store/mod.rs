@@ -19,10 +19,10 @@ use sha2::{Digest, Sha256};
 use tokio::time::timeout;
 
 use super::manifest::{FileView, Manifest};
+use crate::data_dir::make_private;
+use crate::data_dir::ownership;
 use crate::failure::{Exit, Failure};
-use crate::folder::make_private;
 use crate::hex::hex;
-use crate::ownership;
 
 /// The longest file of a backup, in bytes.
 pub const FILE_BYTES_MAX: u64 = 64 << 30;

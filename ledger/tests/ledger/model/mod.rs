@@ -25,7 +25,7 @@ use holdfast_ledger::entities::{
 use holdfast_ledger::id::{OrderId, PaymentId, PlaceId, RequestId, SessionId, TicketId, UserId};
 use holdfast_ledger::money::{Currency, Decimal};
 use holdfast_ledger::outcome::{Field, Outcome, Refusal, Reply, Settled};
-use holdfast_ledger::version::{FOURTH, SECOND, Version};
+use holdfast_ledger::version::{Feature, Version};
 
 pub struct Account {
     /// The address, as the user wrote it. `None` after an erasure.
@@ -157,8 +157,10 @@ impl Model {
         }
         let settled = self.decide(&submitted.actor, &submitted.command);
         let try_again = match &settled {
-            Err(Refusal::TicketReserved { .. } | Refusal::PaymentInProgress { .. }) => self.version >= SECOND,
-            Err(Refusal::LineClosed { .. }) => self.version >= FOURTH,
+            Err(Refusal::TicketReserved { .. } | Refusal::PaymentInProgress { .. }) => {
+                Feature::RetryableRefusals.enabled(self.version)
+            }
+            Err(Refusal::LineClosed { .. }) => Feature::RetryableLineClosed.enabled(self.version),
             Err(
                 Refusal::Forbidden
                 | Refusal::CoolingDown { .. }

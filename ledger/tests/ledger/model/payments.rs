@@ -4,7 +4,7 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{CancelReason, Dispute, Fence, Holding, OrderStatus, PaymentStatus, PaymentStep};
 use holdfast_ledger::id::{OrderId, PaymentId, TicketId, UserId};
 use holdfast_ledger::outcome::{Refusal, Reply, Settled};
-use holdfast_ledger::version::FOURTH;
+use holdfast_ledger::version::Feature;
 
 use super::{Model, Order, Payment, over};
 
@@ -191,7 +191,8 @@ impl Model {
             return Err(Refusal::NotRefundable { order: id });
         }
         let payment = *order.payments.last().expect("a complete order was paid");
-        if self.version >= FOURTH && self.payments[&payment].dispute == Some(Dispute::Lost) {
+        if Feature::LostDisputeEndsOrder.enabled(self.version) && self.payments[&payment].dispute == Some(Dispute::Lost)
+        {
             return Ok(Reply::Payment { payment, order: id });
         }
         match (self.payments[&payment].status, self.payments[&payment].next) {

@@ -3,7 +3,7 @@
 use holdfast_ledger::entities::{TicketDetails, Timing};
 use holdfast_ledger::id::Id;
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::store::Write;
+use holdfast_ledger::storage::store::Write;
 
 use super::{DAY_MS, Fallible, Story};
 

@@ -36,11 +36,11 @@
 use holdfast_ledger::command::{Command, NewTicket, Seen, Service, Wanted};
 use holdfast_ledger::entities::{Dispute, Fence, Operation, Payment, Policy, Roles, Scopes, Step, TicketDetails};
 use holdfast_ledger::event::EventType;
-use holdfast_ledger::forms::Versioned;
 use holdfast_ledger::id::{ApiKeyId, OrderId, PaymentId, RequestId, TicketId, UserId, WebhookId};
 use holdfast_ledger::money::Decimal;
-use holdfast_ledger::store::Write;
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::forms::Versioned;
+use holdfast_ledger::storage::store::Write;
+use holdfast_ledger::storage::tables::Table;
 
 use super::arguments::{Arguments, certificate, currency, details, duration, number, subject, timing};
 use super::{Fallible, Story};

@@ -2,19 +2,20 @@
 
 use std::fmt::Write as _;
 
+use holdfast_ledger::State;
 use holdfast_ledger::entities::{
     Admission, AuditActor, AuditRow, AuditSubject, Dispute, Holding, Order, OrderStatus, Payment, Place, PlaceStatus,
     Refund, RefundAnswer, RefundRequest, Ticket, Timing, User, Webhook,
 };
 use holdfast_ledger::event::{Event, EventBody, More};
-use holdfast_ledger::forms::Versioned;
 use holdfast_ledger::id::{Id, OrderId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Outcome, Refusal, Reply};
-use holdfast_ledger::store::{self, Read};
-use holdfast_ledger::tables::Table;
-use holdfast_ledger::{State, query};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::forms::Versioned;
+use holdfast_ledger::storage::store::{self, Read};
+use holdfast_ledger::storage::tables::Table;
 
 use super::names::Names;
 use super::{DAY_MS, Fallible};

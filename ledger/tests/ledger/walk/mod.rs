@@ -5,7 +5,7 @@
 //! of them make sense.
 
 use holdfast_ledger::entities::{Dispute, Policy};
-use holdfast_ledger::version::{FIRST, SECOND, Version, Versions};
+use holdfast_ledger::version::{FIRST, Version, Versions};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
@@ -224,7 +224,7 @@ pub fn versioned_walk(steps_max: usize) -> impl Strategy<Value = (Version, Vec<S
 pub fn walk_at(version: Version, steps_max: usize) -> impl Strategy<Value = Vec<Step>> {
     let ask = match version {
         FIRST => ask().boxed(),
-        SECOND => prop_oneof![4 => ask().boxed(), 1 => asks_since_version_2()].boxed(),
+        2 => prop_oneof![4 => ask().boxed(), 1 => asks_since_version_2()].boxed(),
         _ => prop_oneof![8 => ask().boxed(), 2 => asks_since_version_2(), 2 => asks_since_version_3()].boxed(),
     };
     let sell = |user| Ask::Sell { user, price: 1, euro: false, sale_ends: false, external: None };

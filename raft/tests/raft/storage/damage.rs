@@ -2,8 +2,8 @@
 
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::id::{Id, UserId};
-use holdfast_ledger::store::{Order, Read};
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::store::{Order, Read};
+use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::damage::{Damage, StorageFault};
 use holdfast_raft::disk::{Disk, Purpose, SimDisk};

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::stream;
-use holdfast_ledger::codec;
 use holdfast_ledger::command::Batch;
+use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::disk::{SharedDisk, SimDisk};
 use holdfast_raft::snapshot::SnapshotFiles;

@@ -6,8 +6,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use holdfast_ledger::store::{Order, Read, StoreError, Write};
-use holdfast_ledger::tables::Table;
+use holdfast_ledger::storage::store::{Order, Read, StoreError, Write};
+use holdfast_ledger::storage::tables::Table;
 use holdfast_raft::disk::{Disk, Purpose, SimDisk};
 use holdfast_raft::engine::{Durability, SharedEngine};
 use holdfast_raft::state::StateStore;

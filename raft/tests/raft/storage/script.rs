@@ -3,7 +3,7 @@
 use holdfast_ledger::State;
 use holdfast_ledger::command::Batch;
 use holdfast_ledger::entities::Policy;
-use holdfast_ledger::store::MemoryStore;
+use holdfast_ledger::storage::store::MemoryStore;
 use holdfast_raft::types::{Entry, LogId, Vote};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};

@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
-use super::{Post, Undelivered};
+use super::{DeliveryError, Post};
 use crate::notifications::Mail;
 
 /// A folder for mails.
@@ -56,14 +56,14 @@ fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
 }
 
 impl Post for Folder {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), Undelivered>> {
+    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         let (place, name, bytes) = (self.place.clone(), mail.name().to_string(), mail.bytes().to_vec());
         async move {
             let written = tokio::task::spawn_blocking(move || place.put(&name, &bytes)).await;
             match written {
                 Ok(Ok(())) => Ok(()),
-                Ok(Err(error)) => Err(Undelivered::Later(format!("the folder of mails: {error}"))),
-                Err(_) => Err(Undelivered::Later("the folder of mails: writing was interrupted".into())),
+                Ok(Err(error)) => Err(DeliveryError::Later(format!("the folder of mails: {error}"))),
+                Err(_) => Err(DeliveryError::Later("the folder of mails: writing was interrupted".into())),
             }
         }
         .boxed()

@@ -16,7 +16,7 @@ pub use smtp::{Smtp, SmtpUrlError};
 
 /// The reason why a mail was not taken.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Undelivered {
+pub enum DeliveryError {
     /// It was not taken now, or nobody knows whether it was. The same mail may be posted again.
     #[error("{0}")]
     Later(String),
@@ -30,5 +30,5 @@ pub enum Undelivered {
 
 /// Takes mails.
 pub trait Post: Send + Sync + 'static {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), Undelivered>>;
+    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>>;
 }

@@ -19,7 +19,7 @@ use lettre::transport::smtp::{Error, SmtpTransport};
 use lettre::{Transport, address::Envelope};
 use tokio::sync::{Semaphore, oneshot};
 
-use super::{Post, Undelivered};
+use super::{DeliveryError, Post};
 use crate::notifications::Mail;
 
 /// The longest that the RFC allows any step: the answer to the final dot.
@@ -87,11 +87,11 @@ impl Smtp {
     }
 
     /// Notes an answer. The log has each refusal of the sender once, however many mails wait.
-    fn note(&self, handed_over: &Result<(), Undelivered>) {
+    fn note(&self, handed_over: &Result<(), DeliveryError>) {
         let refusal = match handed_over {
-            Ok(()) | Err(Undelivered::Never(_)) => None,
-            Err(Undelivered::Refused(why)) => Some(why.clone()),
-            Err(Undelivered::Later(_)) => return,
+            Ok(()) | Err(DeliveryError::Never(_)) => None,
+            Err(DeliveryError::Refused(why)) => Some(why.clone()),
+            Err(DeliveryError::Later(_)) => return,
         };
         let mut noted = self.refusal();
         if let Some(why) = refusal.as_ref().filter(|_| *noted != refusal) {
@@ -101,8 +101,8 @@ impl Smtp {
     }
 
     /// Sends a mail in a separate thread. The process does not wait for the thread at its end.
-    async fn hand_over(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), Undelivered> {
-        let broken = || Undelivered::Later("the mail was not handed over completely".into());
+    async fn hand_over(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
+        let broken = || DeliveryError::Later("the mail was not handed over completely".into());
         let (transport, (answer, answered)) = (self.transport.clone(), oneshot::channel());
         let conversation = move || {
             // Nobody waits any more if the service has stopped.
@@ -128,7 +128,7 @@ impl Drop for Smtp {
 }
 
 impl Post for Smtp {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), Undelivered>> {
+    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let _place = self.places.acquire().await.expect("the places are never closed");
             let handed_over = self.hand_over(mail.envelope().clone(), mail.bytes().to_vec()).await;
@@ -146,7 +146,7 @@ fn is_local(url: &str) -> bool {
 
 /// Converts an error to its meaning for the mail. The server's own words are left out, because they often repeat the
 /// reader's address.
-fn meaning(error: &Error) -> Undelivered {
+fn meaning(error: &Error) -> DeliveryError {
     let enhanced = error.source().and_then(|source| enhanced_code(&source.to_string()));
     let said = match (error.status(), &enhanced) {
         (Some(code), Some(enhanced)) => format!("the SMTP server answered {code} {enhanced}"),
@@ -156,12 +156,12 @@ fn meaning(error: &Error) -> Undelivered {
     };
     match error.status().map(u16::from) {
         Some(code) if error.is_permanent() && is_about_the_reader(code, enhanced.as_deref()) => {
-            Undelivered::Never(said)
+            DeliveryError::Never(said)
         }
-        Some(_) if error.is_permanent() => Undelivered::Refused(said),
+        Some(_) if error.is_permanent() => DeliveryError::Refused(said),
         // The reader's address has letters that this server does not take.
-        None if error.is_client() => Undelivered::Never(said),
-        _ => Undelivered::Later(said),
+        None if error.is_client() => DeliveryError::Never(said),
+        _ => DeliveryError::Later(said),
     }
 }
 

@@ -320,9 +320,9 @@ async fn banned_and_erased_users_get_no_mail() {
 struct Choosy(SentMails);
 
 impl Post for Choosy {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), Undelivered>> {
+    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         if mail.name().starts_with("locked.") {
-            return std::future::ready(Err(Undelivered::Refused("its policy".into()))).boxed();
+            return std::future::ready(Err(DeliveryError::Refused("its policy".into()))).boxed();
         }
         self.0.deliver(mail)
     }

@@ -23,7 +23,7 @@ use holdfast_ledger::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, 
 use holdfast_ledger::money::Currency;
 use holdfast_services::client::{Api, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
-use holdfast_services::notifications::transport::{Post, Undelivered};
+use holdfast_services::notifications::transport::{DeliveryError, Post};
 use holdfast_services::notifications::{Mail, Notifications, SentLog, Settings};
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -121,7 +121,7 @@ impl SentMails {
 }
 
 impl Post for SentMails {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), Undelivered>> {
+    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         self.0.lock().unwrap().push(mail.clone());
         std::future::ready(Ok(())).boxed()
     }

@@ -11,7 +11,7 @@ use futures_util::future::BoxFuture;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities;
-use holdfast_ledger::version::{FIRST, FOURTH, Versions};
+use holdfast_ledger::version::{FIRST, Feature, Versions};
 use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::account::AccountWatch;
@@ -147,7 +147,7 @@ async fn a_part_stays_refunded_when_the_rest_is_refused() {
 #[tokio::test]
 async fn open_disputes_are_looked_at_when_the_service_starts() {
     let world = World::new(usual()).await;
-    world.reaches(FOURTH).await;
+    world.reaches(Feature::LostDisputeEndsOrder.since()).await;
     let bank = Arc::new(Sandbox::default());
     let saga = world.start(bank.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;

@@ -13,7 +13,7 @@ use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::Id;
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::version::FOURTH;
+use holdfast_ledger::version::Feature;
 use holdfast_services::client::{OverHttp, Patience, Signed};
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{Charge, Dispute, PaymentProvider};
@@ -237,7 +237,7 @@ async fn refunds_are_found_among_the_accounts_events() {
 #[tokio::test]
 async fn a_lost_dispute_about_a_part_leaves_the_order_complete() {
     let world = World::new(usual()).await;
-    world.reaches(FOURTH).await;
+    world.reaches(Feature::LostDisputeEndsOrder.since()).await;
     let bank = Arc::new(Sandbox::default());
     let url = serve(sandbox_server::routes(bank.clone())).await;
     let stripe = Arc::new(Stripe::new(&url, "sk_test_1").unwrap().at_most(0));

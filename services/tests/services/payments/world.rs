@@ -10,7 +10,7 @@ use holdfast_api::{App, CardForm, PasswordCost, STRIPE_SCRIPT, Settings, Signing
 use holdfast_ledger::command::{Actor, Command, Service, Submitted};
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::outcome::Reply;
-use holdfast_ledger::version::{SECOND, Version};
+use holdfast_ledger::version::{Feature, Version};
 use holdfast_raft::clock::SystemClock;
 use holdfast_raft::disk::Folder;
 use holdfast_raft::node::{Node, Options, Start};
@@ -62,7 +62,7 @@ impl World {
         let router = router(&node, Settings { payment_wait: Duration::from_millis(50), ..Settings::default() });
         let world = World { node, router, folder };
         // A new cluster raises its version by itself, and with it the rules that nobody has set.
-        world.reaches(SECOND).await;
+        world.reaches(Feature::OrderRefunds.since()).await;
         for command in [Command::SetPolicy(policy), register, key(Service::Payments).register()] {
             world.as_system(command).await;
         }

@@ -1,0 +1,155 @@
+//! `holdfast backup`: copies the state of a running node, and makes new clusters from such copies.
+
+mod drill;
+mod prune;
+mod restore;
+
+use std::path::Path;
+use std::time::Instant;
+
+use clap::{Args, Subcommand};
+use holdfast_ledger::version::FIRST;
+use serde_json::json;
+
+use crate::backup::source::Source;
+use crate::backup::{Store, create};
+use crate::failure::{Exit, Failure};
+use crate::operator_client::Reach;
+use crate::versions;
+
+/// The most damaged files that a message lists.
+const DAMAGED_SHOWN_MAX: usize = 16;
+
+/// Back a cluster up, and restore one from a backup
+#[derive(Debug, Subcommand)]
+pub enum BackupCommand {
+    /// Copy the state of a running node; files that the store has already are not copied again
+    Create(CreateArgs),
+    /// List the backups in a store
+    List(StoreArgs),
+    /// Read a whole backup and compare all checksums
+    Verify(FromArgs),
+    /// Make a new cluster of one node from a backup, in an empty folder
+    Restore(restore::RestoreArgs),
+    /// Restore a backup into a temporary folder, compare the state's hash, and check all invariants
+    Drill(drill::DrillArgs),
+    /// Remove old backups and the files that only they need
+    Prune(prune::PruneArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct CreateArgs {
+    /// Folder, or s3://bucket/prefix with AWS_* variables
+    #[arg(long, value_name = "STORE")]
+    to: String,
+    #[command(flatten)]
+    reach: Reach,
+}
+
+#[derive(Debug, Args)]
+pub struct StoreArgs {
+    /// Folder, or s3://bucket/prefix with AWS_* variables
+    #[arg(long, value_name = "STORE")]
+    from: String,
+    /// Print one JSON object, for errors as well
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct FromArgs {
+    /// Name of the backup [default: the newest]
+    #[arg(long, value_name = "NAME")]
+    backup: Option<String>,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+pub async fn run(command: BackupCommand) -> Result<(), Failure> {
+    let (json, done) = match command {
+        BackupCommand::Create(args) => (args.reach.json, create(&args).await),
+        BackupCommand::List(args) => (args.json, list(&args).await),
+        BackupCommand::Verify(args) => (args.store.json, verify(&args).await),
+        BackupCommand::Restore(args) => (args.from.store.json, restore::run(&args).await),
+        BackupCommand::Drill(args) => (args.from.store.json, drill::run(&args).await),
+        BackupCommand::Prune(args) => (args.store.json, prune::run(&args).await),
+    };
+    done.inspect_err(|failure| {
+        if json {
+            say!("{}", failure.json());
+        }
+    })
+}
+
+async fn create(args: &CreateArgs) -> Result<(), Failure> {
+    let began = Instant::now();
+    let is_new = !Path::new(&args.to).exists();
+    let store = Store::open(&args.to, true)?;
+    let source = Source::hold(&args.reach).await.inspect_err(|_| {
+        if is_new {
+            // This removes the folder that was just made. It would not remove one with files in it.
+            let _ = std::fs::remove_dir(&args.to);
+        }
+    })?;
+    let made = create::copy(&source, &store).await;
+    source.release().await;
+    let (manifest, copied) = made?;
+    // From the snapshot to the last file.
+    let seconds = began.elapsed().as_secs_f64();
+    if args.reach.json {
+        say!(
+            "{}",
+            json!({
+                "backup": manifest.name(), "copied_files": copied.files, "copied_bytes": copied.bytes, "seconds": seconds,
+                "manifest": manifest,
+            })
+        );
+    } else {
+        say!("backup:      {} in {}", manifest.name(), args.to);
+        say!("state:       up to log entry {}, hash {}", manifest.index, manifest.state_hash);
+        say!("cluster:     {}, at version {}", manifest.cluster_id, manifest.cluster_version.unwrap_or(FIRST));
+        say!(
+            "copied:      {} of {} files, {} of {} bytes",
+            copied.files,
+            manifest.files.len(),
+            copied.bytes,
+            manifest.bytes()
+        );
+        say!("time:        {seconds:.1} s");
+    }
+    Ok(())
+}
+
+async fn list(args: &StoreArgs) -> Result<(), Failure> {
+    let names = Store::open(&args.from, false)?.names().await?;
+    match args.json {
+        true => say!("{}", json!({ "backups": names })),
+        false => names.iter().for_each(|name| say!("{name}")),
+    }
+    Ok(())
+}
+
+async fn verify(args: &FromArgs) -> Result<(), Failure> {
+    let store = Store::open(&args.store.from, false)?;
+    let manifest = store.manifest(args.backup.as_deref()).await?;
+    manifest.check_version(versions::known())?;
+    let mut damaged = Vec::new();
+    for file in &manifest.files {
+        match store.read_file(file, |_| Ok(())).await {
+            Err(failure) if failure.exit == Exit::Damaged => damaged.push(failure.message),
+            read => read?,
+        }
+    }
+    if !damaged.is_empty() {
+        let (count, all) = (damaged.len(), manifest.files.len());
+        damaged.truncate(DAMAGED_SHOWN_MAX);
+        let message = format!("backup {}: {count} of {all} files: {}", manifest.name(), damaged.join("; "));
+        return Err(Failure::new(Exit::Damaged, message));
+    }
+    let (name, files, bytes) = (manifest.name(), manifest.files.len(), manifest.bytes());
+    match args.store.json {
+        true => say!("{}", json!({ "backup": name, "files": files, "bytes": bytes, "holds": true })),
+        false => say!("backup {name} holds: {files} files, {bytes} bytes"),
+    }
+    Ok(())
+}

@@ -1,0 +1,206 @@
+//! `holdfast cluster init` and `add`: orders for nodes that wait.
+
+use std::time::{Duration, Instant};
+
+use clap::Args;
+use holdfast_raft::membership_plan::{ChangeRefusal, Plan, Standing};
+use holdfast_raft::types::Intent;
+use serde_json::{Value, json};
+
+use super::catch_up::Bar;
+use super::{planned, refused, show, token};
+use crate::failure::{ErrorCode, Failure};
+use crate::node::operator::{Order, WaitingView};
+use crate::operator_client::{Operators, Reach};
+
+const LOOK_INTERVAL: Duration = Duration::from_millis(200);
+const NOTHING: Option<&Value> = None;
+/// A learner that is at most this many entries behind has caught up, as the leader sees it by default.
+const CAUGHT_UP_ENTRIES: u64 = 1_000;
+
+/// Options of both orders.
+#[derive(Debug, Args)]
+struct Welcoming {
+    /// Time to wait until the nodes have started, are members and have caught up, in seconds
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    wait: u64,
+    /// Only check whether it can be done
+    #[arg(long)]
+    dry_run: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct InitArgs {
+    #[command(flatten)]
+    how: Welcoming,
+    #[command(flatten)]
+    pub reach: Reach,
+}
+
+#[derive(Debug, Args)]
+pub struct AddArgs {
+    /// Operator address of the node that waits
+    #[arg(value_name = "ADDR")]
+    node: String,
+    /// The node stays a learner, which serves stale reads and never votes
+    #[arg(long, conflicts_with = "in_place_of")]
+    learner: bool,
+    /// The node takes this member's place once it has caught up and that member is away
+    #[arg(long, value_name = "NODE")]
+    in_place_of: Option<u64>,
+    #[command(flatten)]
+    how: Welcoming,
+    #[command(flatten)]
+    pub reach: Reach,
+}
+
+/// Begins a cluster on the first of the addresses; the others join it. All nodes must be waiting for this.
+pub async fn init(args: &InitArgs) -> Result<(), Failure> {
+    let operators = Operators::new(&args.reach)?;
+    let deadline = Instant::now() + Duration::from_secs(args.how.wait);
+    for address in &operators.addresses {
+        started(&operators, address, deadline).await?;
+    }
+    let (first, others) = operators.addresses.split_first().expect("clap gives at least the default");
+    if args.how.dry_run {
+        return report(args.reach.json, None, "Nothing was done: this was --dry-run. All of them wait.");
+    }
+    order(&operators, first, &Order::Init).await?;
+    let deadline = Instant::now() + Duration::from_secs(args.how.wait);
+    let mut plan = until(&operators, deadline, "the first node leads", |plan| !plan.members.is_empty()).await?;
+    for address in others {
+        let (join, token) = token::fetch(&operators).await?;
+        let welcome = Order::Welcome { join: vec![join], intent: Intent::Voter, token: Some(token.token) };
+        order(&operators, address, &welcome).await?;
+    }
+    let nodes = operators.addresses.len();
+    let all_live = |plan: &Plan| plan.members.iter().filter(|member| member.live).count() >= nodes;
+    plan = match others.is_empty() {
+        true => plan,
+        false => until(&operators, deadline, "all nodes are members", all_live).await?,
+    };
+    let sentence = "The cluster is there. Learners become voters as they catch up. `holdfast cluster claim-token` makes the first operator of the pages.";
+    report(args.reach.json, Some(&plan), sentence)
+}
+
+/// Adds a node that waits, and returns once it has caught up.
+pub async fn add(args: &AddArgs) -> Result<(), Failure> {
+    let operators = Operators::new(&args.reach)?;
+    let newcomer = started(&operators, &args.node, Instant::now() + Duration::from_secs(args.how.wait)).await?;
+    let plan = planned(&operators, None).await?;
+    let intent = match args.in_place_of {
+        Some(node_id) if !plan.before.members.contains(&node_id) => {
+            return Err(refused(&ChangeRefusal::NotAMember { node_id }));
+        }
+        Some(node_id) => Intent::InPlaceOf(node_id),
+        None if args.learner => Intent::Learner,
+        None => Intent::Voter,
+    };
+    let same = plan.members.iter().find(|member| {
+        member.peer_addr == newcomer.peer_addr
+            && member.instance != newcomer.instance
+            && args.in_place_of != Some(member.node_id)
+    });
+    if let Some(member) = same {
+        return Err(Failure::refused(
+            "address_in_use".into(),
+            format!(
+                "node {0} is at {1}: if that one is gone for good, add --in-place-of {0}",
+                member.node_id, member.peer_addr
+            ),
+        ));
+    }
+    if args.how.dry_run {
+        return report(args.reach.json, Some(&plan), "Nothing was done: this was --dry-run. The node can be added.");
+    }
+    let (join, token) = token::fetch(&operators).await?;
+    order(&operators, &args.node, &Order::Welcome { join: vec![join], intent, token: Some(token.token) }).await?;
+    let plan = caught_up(&operators, &newcomer, args.how.wait).await?;
+    report(args.reach.json, Some(&plan), "The node is a member and has caught up.")
+}
+
+/// Waits until the member with the newcomer's folder answers the leader and is hardly behind.
+async fn caught_up(operators: &Operators, newcomer: &WaitingView, wait_s: u64) -> Result<Plan, Failure> {
+    let mut bar = Bar::new("catching up");
+    let deadline = Instant::now() + Duration::from_secs(wait_s);
+    let is_there = |member: &Standing| {
+        member.instance == newcomer.instance
+            && member.live
+            && (member.voter || member.lag_entries.is_some_and(|lag| lag <= CAUGHT_UP_ENTRIES))
+    };
+    let plan = until(operators, deadline, "the node has caught up", |plan| {
+        let newcomer = plan.members.iter().find(|member| member.instance == newcomer.instance);
+        newcomer.and_then(|member| member.lag_entries).into_iter().for_each(|lag| bar.behind(lag));
+        plan.members.iter().any(is_there)
+    })
+    .await;
+    bar.end();
+    plan
+}
+
+/// Waits until a node has started, and checks that it waits for an order.
+async fn started(operators: &Operators, address: &str, deadline: Instant) -> Result<WaitingView, Failure> {
+    let mut is_told = false;
+    loop {
+        match waiting(operators, address).await {
+            Err(problem) if problem.code == ErrorCode::Unreachable && Instant::now() < deadline => {
+                if !is_told {
+                    say_aside!("{}; waiting for it", problem.message);
+                    is_told = true;
+                }
+                tokio::time::sleep(LOOK_INTERVAL).await;
+            }
+            answer => return answer,
+        }
+    }
+}
+
+/// Checks that a node waits for an order.
+async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Failure> {
+    let asked = operators.ask_at(address, "/cluster/waiting", NOTHING).await;
+    asked.map_err(|problem: Failure| match problem.code {
+        ErrorCode::Unreachable if !problem.message.contains("no answer") => Failure::refused(
+            "not_waiting".into(),
+            format!("--operator {address}: this node belongs to a cluster already: `holdfast cluster status`"),
+        ),
+        _ => problem,
+    })
+}
+
+async fn order(operators: &Operators, address: &str, order: &Order) -> Result<(), Failure> {
+    operators.ask_at::<Value>(address, "/cluster/order", Some(order)).await.map(|_| ())
+}
+
+/// Looks at the members until `reached` is true. A node that has just got its order is away for a moment.
+async fn until(
+    operators: &Operators,
+    deadline: Instant,
+    what: &str,
+    mut reached: impl FnMut(&Plan) -> bool,
+) -> Result<Plan, Failure> {
+    loop {
+        let looked = planned(operators, None).await;
+        match looked {
+            Ok(plan) if reached(&plan) => return Ok(plan),
+            _ if Instant::now() < deadline => tokio::time::sleep(LOOK_INTERVAL).await,
+            Ok(_) => {
+                let message =
+                    format!("gave up waiting until {what}; see `holdfast cluster status` and the nodes' logs");
+                return Err(Failure::coded(crate::failure::Exit::Unknown, ErrorCode::TimedOut, message));
+            }
+            Err(problem) => return Err(problem),
+        }
+    }
+}
+
+fn report(json: bool, plan: Option<&Plan>, sentence: &str) -> Result<(), Failure> {
+    if json {
+        say!("{}", json!({ "done": plan.is_some(), "cluster": plan, "message": sentence }));
+        return Ok(());
+    }
+    if let Some(plan) = plan {
+        say!("{}", show::members(plan));
+    }
+    say!("{sentence}");
+    Ok(())
+}

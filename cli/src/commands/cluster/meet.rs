@@ -1,0 +1,90 @@
+//! `holdfast cluster meet`: helps nodes to find each other after all of them have moved.
+//!
+//! A node that has moved sends its new address to every member that it can reach. If all have moved, it can reach none.
+//! This command asks each node for its address and sends the list to all of them. The ledger is not changed, and
+//! nothing can be lost, because nodes check each other on every connection. The next leader writes the addresses into
+//! the log.
+
+use std::time::{Duration, Instant};
+
+use clap::Args;
+use serde_json::{Value, json};
+
+use super::{leaderless, planned, show};
+use crate::failure::{ErrorCode, Exit, Failure};
+use crate::node::operator::{StatusView, Whereabout, Whereabouts};
+use crate::operator_client::{Operators, Reach};
+
+/// How long the nodes may take to start.
+const START_WAIT: Duration = Duration::from_secs(30);
+/// How long the nodes may take to connect and to elect a leader.
+const LEADER_WAIT: Duration = Duration::from_secs(30);
+const LOOK_INTERVAL: Duration = Duration::from_millis(200);
+
+#[derive(Debug, Args)]
+pub struct MeetArgs {
+    #[command(flatten)]
+    pub reach: Reach,
+}
+
+pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
+    let operators = Operators::new(&args.reach)?;
+    let answering = started(&operators).await;
+    let Some((_, first)) = answering.first() else {
+        let message = "no node answers: name their operators' addresses with --operator";
+        return Err(Failure::coded(Exit::Unreachable, ErrorCode::Unreachable, message));
+    };
+    let cluster_id = first.cluster_id.clone();
+    if let Some((address, _)) = answering.iter().find(|(_, status)| status.cluster_id != cluster_id) {
+        let message = format!("--operator {address}: this node belongs to another cluster than the first one");
+        return Err(Failure::refused(ErrorCode::OtherCluster, message));
+    }
+    let nodes = answering
+        .iter()
+        .filter_map(|(_, status)| Some(Whereabout { node_id: status.node_id, peer_addr: status.peer_addr.clone()? }));
+    let all = Whereabouts { cluster_id, nodes: nodes.collect() };
+    for (address, _) in &answering {
+        operators.ask_at::<Value>(address, "/cluster/addresses", Some(&all)).await?;
+    }
+    if !args.reach.json {
+        all.nodes.iter().for_each(|node| say!("node {} is at {}", node.node_id, node.peer_addr));
+    }
+    let started = Instant::now();
+    loop {
+        match planned(&operators, None).await {
+            Ok(plan) if show::has_quorum(&plan) => {
+                match args.reach.json {
+                    true => say!("{}", json!({ "nodes": all.nodes, "cluster": plan })),
+                    false => say!("{}\n{}", show::members(&plan), show::outlook(&plan)),
+                }
+                return Ok(());
+            }
+            Err(problem) if started.elapsed() > LEADER_WAIT => {
+                return Err(leaderless::look(&operators, problem).await);
+            }
+            Ok(plan) if started.elapsed() > LEADER_WAIT => {
+                return Err(Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, show::outlook(&plan)));
+            }
+            _ => tokio::time::sleep(LOOK_INTERVAL).await,
+        }
+    }
+}
+
+/// Returns the status of the nodes that answer. Waits a while for the others, because a node that gets the list later
+/// may find no other.
+async fn started(operators: &Operators) -> Vec<(String, StatusView)> {
+    let started = Instant::now();
+    let mut is_told = false;
+    loop {
+        let answering = leaderless::answering(operators).await;
+        if answering.len() == operators.addresses.len() || started.elapsed() > START_WAIT {
+            return answering;
+        }
+        if !is_told {
+            let (there, all) = (answering.len(), operators.addresses.len());
+            say_aside!("{there} of {all} nodes answer; the others have {} seconds to start", START_WAIT.as_secs());
+            is_told = true;
+        }
+        tokio::time::sleep(LOOK_INTERVAL).await;
+    }
+}

@@ -1,0 +1,263 @@
+//! `holdfast cluster`: looks at the members and changes them, through an operator's listener.
+//!
+//! The leader plans every change first, and the plan is shown: the voters before and after, and how many may fail. A
+//! refused plan names the reason and what to do instead. The exit code is 7 then, and nothing was done. A change names
+//! the membership that it was planned on, so the cluster makes exactly the change that was shown, or none.
+//!
+//! It deliberately makes one change at a time. Several at once would be faster and hard to follow.
+
+mod catch_up;
+mod claim_token;
+mod follow;
+mod init;
+mod leaderless;
+mod meet;
+mod raise;
+mod recover;
+mod rejoin;
+mod show;
+mod token;
+
+use clap::{Args, Subcommand};
+use holdfast_raft::membership_plan::{Change, ChangeRefusal, Plan};
+use serde_json::json;
+
+use crate::failure::{ErrorCode, Exit, Failure};
+use crate::node::operator::Asked;
+use crate::operator_client::{Operators, Reach};
+
+/// Look at the cluster's members and change them
+#[derive(Debug, Subcommand)]
+pub enum ClusterCommand {
+    /// Begin a cluster with nodes that wait; done once in its life
+    Init(init::InitArgs),
+    /// Show the members, and what one more failure would do
+    Status(StatusArgs),
+    /// Show how many may fail, and a change that was left unfinished; --resume or --undo ends it
+    Plan(PlanArgs),
+    /// Add a node that waits
+    Add(init::AddArgs),
+    /// Turn a learner that has caught up into a voter
+    Promote(OneArgs),
+    /// Turn a voter into a learner, which serves stale reads and stays one
+    Demote(OneArgs),
+    /// Replace a member by a learner that has caught up, in one step
+    Replace(ReplaceArgs),
+    /// Remove a member from the cluster; a leader hands leadership over first
+    Remove(OneArgs),
+    /// Hand leadership to a voter
+    Transfer(OneArgs),
+    /// Show the cluster's version, and which versions the members know
+    Version(raise::VersionArgs),
+    /// Raise the cluster's version, once every member runs a build that knows it; there is no way back
+    Raise(raise::RaiseArgs),
+    /// Show a new token for the first operator, while nobody has claimed that role
+    ClaimToken(claim_token::ClaimTokenArgs),
+    /// Tell nodes the new addresses of the others, after all have moved; nothing is lost
+    Meet(meet::MeetArgs),
+    /// Make a token with which one node can join by --join, within an hour
+    Token(token::TokenArgs),
+    /// Give a node whose data is damaged or lost a new id, which takes the place of the old one
+    Rejoin(rejoin::RejoinArgs),
+    /// Begin a new cluster with one member's data, after the quorum is lost for good
+    Recover(recover::RecoverArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct StatusArgs {
+    /// Keep running, and print a line whenever the cluster can bear more or fewer failures than before
+    #[arg(long)]
+    follow: bool,
+    #[command(flatten)]
+    reach: Reach,
+}
+
+#[derive(Debug, Args)]
+pub struct PlanArgs {
+    /// Complete the change that was left unfinished
+    #[arg(long, conflicts_with = "undo")]
+    resume: bool,
+    /// Take back the change that was left unfinished
+    #[arg(long)]
+    undo: bool,
+    #[command(flatten)]
+    make: Make,
+}
+
+/// Options of every change.
+#[derive(Debug, Clone, Args)]
+pub struct Make {
+    /// Only show the plan
+    #[arg(long)]
+    dry_run: bool,
+    /// Time to wait until the newcomer has caught up, in seconds
+    #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=86_400))]
+    wait: u64,
+    #[command(flatten)]
+    reach: Reach,
+}
+
+#[derive(Debug, Args)]
+pub struct OneArgs {
+    /// The node's id, as `holdfast cluster status` shows it
+    #[arg(value_name = "NODE")]
+    node_id: u64,
+    #[command(flatten)]
+    make: Make,
+}
+
+#[derive(Debug, Args)]
+pub struct ReplaceArgs {
+    /// The member that leaves
+    #[arg(value_name = "NODE")]
+    node_id: u64,
+    /// The learner that takes its place
+    #[arg(long, value_name = "NODE")]
+    by: u64,
+    #[command(flatten)]
+    make: Make,
+}
+
+pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
+    let (json, done) = match command {
+        ClusterCommand::Init(args) => (args.reach.json, init::init(&args).await),
+        ClusterCommand::Add(args) => (args.reach.json, init::add(&args).await),
+        ClusterCommand::Version(args) => (args.reach.json, raise::version(&args).await),
+        ClusterCommand::Raise(args) => (args.reach.json, raise::raise(&args).await),
+        ClusterCommand::ClaimToken(args) => (args.reach.json, claim_token::run(&args).await),
+        ClusterCommand::Meet(args) => (args.reach.json, meet::run(&args).await),
+        ClusterCommand::Token(args) => (args.reach.json, token::run(&args).await),
+        ClusterCommand::Rejoin(args) => (args.reach.json, rejoin::run(&args).await),
+        ClusterCommand::Recover(args) => (args.json, recover::run(&args).await),
+        ClusterCommand::Status(args) if args.follow => (args.reach.json, follow::run(&args.reach).await),
+        // Its errors are part of what it prints.
+        ClusterCommand::Status(args) => (false, status(&args.reach).await),
+        ClusterCommand::Plan(args) => {
+            let change = args.resume.then_some(Change::Resume).or(args.undo.then_some(Change::Undo));
+            let done = match change {
+                Some(change) => make(&args.make, change).await,
+                None => look(&args.make.reach).await,
+            };
+            (args.make.reach.json, done)
+        }
+        ClusterCommand::Promote(OneArgs { node_id, make: how }) => {
+            (how.reach.json, make(&how, Change::Promote { node_id }).await)
+        }
+        ClusterCommand::Demote(OneArgs { node_id, make: how }) => {
+            (how.reach.json, make(&how, Change::Demote { node_id }).await)
+        }
+        ClusterCommand::Remove(OneArgs { node_id, make: how }) => {
+            (how.reach.json, make(&how, Change::Remove { node_id }).await)
+        }
+        ClusterCommand::Transfer(OneArgs { node_id, make: how }) => {
+            (how.reach.json, make(&how, Change::Transfer { to: node_id }).await)
+        }
+        ClusterCommand::Replace(ReplaceArgs { node_id, by, make: how }) => {
+            (how.reach.json, make(&how, Change::Replace { node_id, by }).await)
+        }
+    };
+    done.map_err(|problem| {
+        if json {
+            say!("{}", problem.json());
+        }
+        problem
+    })
+}
+
+/// Asks the leader to plan a change.
+async fn planned(operators: &Operators, change: Option<Change>) -> Result<Plan, Failure> {
+    operators.look("/cluster/plan", &Asked { change, basis: None }).await
+}
+
+/// Shows the members. Without a quorum this fails, after it has shown the known state. In JSON, the error is part of
+/// the one object.
+async fn status(reach: &Reach) -> Result<(), Failure> {
+    let (plan, problem) = match standing(reach).await {
+        Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
+        Ok(plan) => {
+            let problem = Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, show::outlook(&plan));
+            (Some(plan), Some(problem))
+        }
+        Err(problem) => (None, Some(problem)),
+    };
+    if reach.json {
+        let mut all = plan.as_ref().map_or_else(|| json!({}), |plan| json!(plan));
+        if let Some(plan) = &plan {
+            all["outlook"] = show::outlook(plan).into();
+        }
+        if let Some(problem) = &problem {
+            all["error"] = problem.json()["error"].take();
+        }
+        say!("{all}");
+    } else if let Some(plan) = &plan {
+        say!("{}", show::members(plan));
+        say!("{}", show::version(plan));
+        say!("{}", show::tolerance(&plan.before));
+        show::plan(plan);
+        if problem.is_none() {
+            say!("{}", show::outlook(plan));
+        }
+    }
+    problem.map_or(Ok(()), Err)
+}
+
+/// Asks the leader for the state of the members, or finds out why there is none.
+async fn standing(reach: &Reach) -> Result<Plan, Failure> {
+    let operators = Operators::new(reach)?;
+    match planned(&operators, None).await {
+        Err(problem) if problem.code == ErrorCode::NoLeader => Err(leaderless::look(&operators, problem).await),
+        plan => plan,
+    }
+}
+
+async fn look(reach: &Reach) -> Result<(), Failure> {
+    let plan = planned(&Operators::new(reach)?, None).await?;
+    if reach.json {
+        say!("{}", json!(plan));
+        return Ok(());
+    }
+    say!("{}", show::tolerance(&plan.before));
+    match plan.unfinished {
+        Some(_) => show::plan(&plan),
+        None => say!("No change of the voters was left unfinished."),
+    }
+    Ok(())
+}
+
+/// Plans a change, shows the plan, and makes it.
+async fn make(how: &Make, change: Change) -> Result<(), Failure> {
+    let operators = Operators::new(&how.reach)?;
+    let plan = planned(&operators, Some(change.clone())).await?;
+    let plan = catch_up::wait(&operators, plan, how.wait).await?;
+    if !how.reach.json {
+        show::plan(&plan);
+    }
+    if let Some(refusal) = &plan.refusal {
+        return Err(refused(refusal));
+    }
+    if how.dry_run {
+        return said(how, &plan, false, None);
+    }
+    let asked = Asked { change: Some(change), basis: Some(plan.basis) };
+    let after: Option<Plan> = operators.ask("/cluster/change", &asked).await?;
+    said(how, &plan, true, after)
+}
+
+fn refused(refusal: &ChangeRefusal) -> Failure {
+    Failure::refused(refusal.code().into(), refusal)
+}
+
+/// Prints the plan and its result.
+fn said(how: &Make, plan: &Plan, done: bool, after: Option<Plan>) -> Result<(), Failure> {
+    if how.reach.json {
+        say!("{}", json!({ "plan": plan, "done": done, "cluster": after }));
+    } else if done {
+        say!("done");
+        if let Some(after) = after {
+            say!("{}", show::members(&after));
+        }
+    } else {
+        say!("Nothing was done: this was --dry-run.");
+    }
+    Ok(())
+}

@@ -1,0 +1,132 @@
+//! `holdfast cluster recover`: begins a new cluster with one member's data, after the quorum is lost for good.
+//!
+//! This is the last resort. Everything that a majority acknowledged and this folder does not have is lost, and nothing
+//! here can tell how much that is. The folder whose last entry has the highest term loses least, and within that term
+//! the one with the highest index. This is the order by which Raft elects. Other folders that can still be read are
+//! compared first.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use clap::Args;
+use holdfast_raft::disk;
+use holdfast_raft::format::LogIdRecord;
+use holdfast_raft::new_cluster;
+use serde_json::json;
+
+use crate::backup::raise_lineage;
+use crate::commands::certs;
+use crate::data_dir::offline;
+use crate::failure::Failure;
+use crate::failure::{ErrorCode, Failure};
+
+#[derive(Debug, Args)]
+pub struct RecoverArgs {
+    /// Folder of the stopped node whose data the new cluster gets
+    #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
+    data: PathBuf,
+    /// Folder of another stopped member that can still be read; repeat it for each
+    #[arg(long, value_name = "DIR")]
+    other: Vec<PathBuf>,
+    /// Confirm that everything is lost that a majority acknowledged and this folder does not have
+    #[arg(long)]
+    yes_lose_what_is_missing: bool,
+    /// One JSON object, for errors as well
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// The end of a folder's log.
+struct End {
+    last: LogIdRecord,
+    /// The last entry that the folder knows to be committed.
+    committed: u64,
+}
+
+impl End {
+    async fn of(data: &Path) -> Result<End, Failure> {
+        let (_folder, inspection) = offline::open(data).await?;
+        let last = inspection.end().unwrap_or(LogIdRecord { term: 0, index: 0 });
+        let committed = inspection.bounds().committed.unwrap_or(0).max(inspection.applied());
+        inspection.close().await.map_err(|fault| offline::failure(data, &fault))?;
+        Ok(End { last, committed })
+    }
+}
+
+/// Describes an entry in words.
+fn named(entry: LogIdRecord) -> String {
+    format!("entry {} of term {}", entry.index, entry.term)
+}
+
+pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
+    let End { last, committed } = End::of(&args.data).await?;
+    let mut farthest: Option<(LogIdRecord, &Path)> = None;
+    for other in &args.other {
+        farthest = farthest.max(Some((End::of(other).await?.last, other)));
+    }
+    if !args.json {
+        let data = args.data.display();
+        say!("{data}: its log ends at {}, and {committed} was known there to be committed.", named(last));
+        match farthest {
+            Some((there, other)) => say!("{}: its log ends at {}.", other.display(), named(there)),
+            None => say!(
+                "No other folder was compared (--other): it is not known here what others have beyond {last}.",
+                last = named(last)
+            ),
+        }
+        say!(
+            "A later term counts more than a higher entry: entries that only the older term has were never acknowledged."
+        );
+        say!(
+            "Lost is what was acknowledged after {}. Orders, payments and events of it are missing in the ledger.",
+            named(last)
+        );
+    }
+    if let Some((there, other)) = farthest.filter(|(there, _)| *there > last) {
+        let message = format!(
+            "the log in {} ends at {}, and this one at {}: recover from that folder",
+            other.display(),
+            named(there),
+            named(last)
+        );
+        return Err(Failure::refused(ErrorCode::AnotherIsFarther, message));
+    }
+    if !args.yes_lose_what_is_missing {
+        let message = "nothing was done: add --yes-lose-what-is-missing if no quorum will ever come back";
+        return Err(Failure::refused(ErrorCode::NotConfirmed, message));
+    }
+    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", args.data.display()));
+    let folder = crate::data_dir::Folder::take_existing(&args.data)?;
+    let disk = disk::Folder::open(&args.data).map_err(complain)?;
+    let founded =
+        new_cluster::from_member(Arc::new(disk)).await.map_err(|fault| offline::failure(&args.data, &fault))?;
+    let lineage = raise_lineage(&args.data, &founded).await?;
+    drop(folder);
+    let cluster = format!("{:032x}", founded.place.cluster_id);
+    if args.json {
+        say!(
+            "{}",
+            json!({ "cluster_id": cluster, "node_id": founded.place.node_id, "lineage": lineage, "last_index": last.index, "last_term": last.term })
+        );
+    } else {
+        say!(
+            "It is the only voter of the new cluster {cluster}, lineage {lineage}. Start it, and let empty nodes join it."
+        );
+        say!("Never start the other members on their old folders: they belong to the old cluster.");
+        say!("{}", certs::for_new_cluster(&cluster));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_later_term_counts_more_than_a_higher_entry() {
+        let at = |term, index| LogIdRecord { term, index };
+        let (paid, stale) = (at(3, 900), at(2, 1_400));
+        assert!(paid > stale && at(3, 901) > paid);
+        assert_eq!(named(paid), "entry 900 of term 3");
+    }
+}

@@ -1,0 +1,51 @@
+//! Checks whether certificates can be used, and for how many days.
+
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use holdfast_api::server::Certificate;
+
+use super::Finding;
+use crate::failure::{Exit, Failure};
+use crate::node::settings::Resolved;
+use crate::tls;
+
+const DAY_S: u64 = 86_400;
+/// Certificates are usually renewed weeks before they end. One with fewer days was probably forgotten.
+const DAYS_FEW: u64 = 14;
+
+pub fn look(settings: &Resolved) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    if let Some(files) = settings.tls.clone() {
+        findings.push(match tls::load(files) {
+            Err(failure) => Finding::failed("--tls-cert", &failure, "issue it again: holdfast certs issue"),
+            Ok(tls) => match settings.data.join("identity").exists().then(|| tls::check(&tls, &settings.data)) {
+                Some(Err(failure)) => Finding::failed("--tls-cert", &failure, "take this node's own certificate"),
+                _ => days("--tls-cert", tls.not_after_s()),
+            },
+        });
+    }
+    if let Some(files) = settings.http_tls.clone() {
+        findings.push(match Certificate::load(files) {
+            Err(error) => {
+                let failure = Failure::cannot_start(error);
+                Finding::failed(
+                    "--http-tls-cert",
+                    &failure,
+                    "name the chain and the key that belongs to it, both as PEM",
+                )
+            }
+            Ok(certificate) => days("--http-tls-cert", certificate.not_after_s()),
+        });
+    }
+    findings
+}
+
+fn days(check: &'static str, not_after_s: u64) -> Finding {
+    let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+    let mend = "renew it: the files are read again without a restart";
+    match not_after_s.checked_sub(now_s).map(|left| left / DAY_S) {
+        None => Finding::bad(check, Exit::CannotStart, "it has run out", mend),
+        Some(left) if left < DAYS_FEW => Finding::warning(check, format!("good for {left} days"), mend),
+        Some(left) => Finding::good(check, format!("good for {left} days")),
+    }
+}

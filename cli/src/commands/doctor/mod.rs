@@ -1,0 +1,125 @@
+//! `holdfast doctor`: lists everything that would stop a node from starting or serving, and how to mend it.
+//!
+//! It changes nothing: it makes no folder and no key. It also works while the node is running.
+//!
+//! It deliberately does not read the stored ledger: `holdfast verify` does.
+
+mod backups;
+mod certificates;
+mod cluster;
+mod folder;
+mod listeners;
+mod machine;
+
+use clap::Args;
+use comfy_table::{Table, presets};
+use serde::Serialize;
+
+use crate::commands::serve::ServeArgs;
+use crate::failure::{Exit, Failure};
+use crate::node::settings::Resolved;
+
+/// List everything that would stop a node from starting or serving, and how to mend it
+///
+/// Takes the settings of `holdfast serve`: flags, variables, or the file of --config. The exit code is the one that the
+/// node would end with.
+#[derive(Debug, Args)]
+pub struct DoctorArgs {
+    #[command(flatten)]
+    node: ServeArgs,
+    /// Print one JSON object
+    #[arg(long)]
+    json: bool,
+}
+
+/// How bad a finding is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum State {
+    Good,
+    /// The node works, but perhaps not for long or not for everybody.
+    Warning,
+    /// The node does not start or does not serve.
+    Bad,
+}
+
+/// The result of one check.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+struct Finding {
+    check: &'static str,
+    state: State,
+    found: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    mend: String,
+    #[serde(skip)]
+    exit: Option<Exit>,
+}
+
+impl Finding {
+    fn good(check: &'static str, found: impl Into<String>) -> Finding {
+        Finding { check, state: State::Good, found: found.into(), mend: String::new(), exit: None }
+    }
+
+    fn warning(check: &'static str, found: impl Into<String>, mend: impl Into<String>) -> Finding {
+        Finding { state: State::Warning, mend: mend.into(), ..Finding::good(check, found) }
+    }
+
+    fn bad(check: &'static str, exit: Exit, found: impl Into<String>, mend: impl Into<String>) -> Finding {
+        Finding { state: State::Bad, mend: mend.into(), exit: Some(exit), ..Finding::good(check, found) }
+    }
+
+    /// Reports a failure that would end the node.
+    fn failed(check: &'static str, failure: &Failure, mend: impl Into<String>) -> Finding {
+        Finding::bad(check, failure.exit, &failure.message, mend)
+    }
+}
+
+pub async fn run(args: DoctorArgs) -> Result<(), Failure> {
+    let mut findings = Vec::new();
+    match args.node.settings().and_then(|settings| settings.resolve()) {
+        Ok(settings) => findings.extend(of_node(&settings).await),
+        Err(failure) => {
+            findings.push(Finding::failed("settings", &failure, "correct the flag, the variable or the file"))
+        }
+    }
+    findings.extend(machine::look());
+    let bad: Vec<&Finding> = findings.iter().filter(|finding| finding.state == State::Bad).collect();
+    if args.json {
+        say!("{}", serde_json::json!({ "ok": bad.is_empty(), "checks": findings }));
+    } else {
+        show(&findings);
+    }
+    match bad.first() {
+        None => Ok(()),
+        Some(first) => {
+            let exit = first.exit.unwrap_or(Exit::Failed);
+            Err(Failure::new(exit, format!("{} of {} checks fail; first, {}", bad.len(), findings.len(), first.check)))
+        }
+    }
+}
+
+async fn of_node(settings: &Resolved) -> Vec<Finding> {
+    let runs = folder::is_used(&settings.data);
+    let mut findings = vec![Finding::good("settings", "complete")];
+    findings.extend(folder::look(&settings.data, runs));
+    findings.extend(listeners::look(settings, runs));
+    findings.extend(certificates::look(settings));
+    findings.extend(cluster::look(settings).await);
+    findings.extend(backups::look(settings).await);
+    findings
+}
+
+fn show(findings: &[Finding]) {
+    let mut table = Table::new();
+    table.load_style(presets::UTF8_FULL_CONDENSED).set_header(["check", "", "found", "what to do"]);
+    table.set_content_arrangement(comfy_table::ContentArrangement::Dynamic);
+    for finding in findings {
+        let state = match finding.state {
+            State::Good => "ok",
+            State::Warning => "look",
+            State::Bad => "BAD",
+        };
+        table.add_row([finding.check, state, &finding.found, &finding.mend]);
+    }
+    say!("{table}");
+}

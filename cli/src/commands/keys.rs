@@ -1,0 +1,158 @@
+//! `holdfast keys`: shows and changes the signing keys of nodes through an operator listener.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use comfy_table::{Table, presets};
+use serde_json::{Value, json};
+
+use crate::commands::service;
+use crate::failure::{Exit, Failure};
+use crate::node::keys::views::KeysView;
+use crate::operator_client::{Operators, Reach};
+
+/// Time limit for an answer of the operator listener, which waits for a change with --now.
+const ANSWER_WAIT: Duration = Duration::from_secs(20);
+
+/// The keys that nodes sign sessions and tickets with
+#[derive(Debug, Subcommand)]
+pub enum KeysCommand {
+    /// Show the keys of all nodes
+    List(ListArgs),
+    /// Replace the signing key of one node: the first address that answers
+    ///
+    /// The next key is published first and signs a little later. The old key stays published until none of its sessions
+    /// can be refreshed any more, and then is retired. Tickets that it has signed stay valid.
+    Rotate(RotateArgs),
+    /// Accept no session of a key any more; its users must sign in again
+    ///
+    /// Use this for a key that may have leaked. If its node still signs with it, rotate that node with --now
+    /// instead.
+    Retire(RetireArgs),
+    /// Make the key of a service and register its public half, or register that of an existing key
+    Service(ServiceArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct ListArgs {
+    #[command(flatten)]
+    reach: Reach,
+}
+
+#[derive(Debug, Args)]
+pub struct RotateArgs {
+    #[command(flatten)]
+    reach: Reach,
+    /// Sign with the next key and retire the old one at once; users with a token of it must sign in again
+    #[arg(long)]
+    now: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct RetireArgs {
+    /// Id of the key, as `holdfast keys list` shows it
+    #[arg(value_name = "KEY_ID")]
+    key_id: String,
+    #[command(flatten)]
+    reach: Reach,
+}
+
+#[derive(Debug, Args)]
+pub struct ServiceArgs {
+    /// payments or notifications
+    #[arg(value_parser = ["payments", "notifications"], value_name = "SERVICE")]
+    service: String,
+    /// File of the secret half; if missing, it is created, readable only by its owner
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+    #[command(flatten)]
+    reach: Reach,
+}
+
+pub async fn run(command: KeysCommand) -> Result<(), Failure> {
+    let (json, done) = match command {
+        KeysCommand::List(args) => (args.reach.json, list(&args.reach).await),
+        KeysCommand::Rotate(args) => (args.reach.json, rotate(&args).await),
+        KeysCommand::Retire(args) => (args.reach.json, retire(&args).await),
+        KeysCommand::Service(args) => (args.reach.json, register(&args).await),
+    };
+    done.map_err(|problem| {
+        if json {
+            say!("{}", problem.json());
+        }
+        problem
+    })
+}
+
+async fn list(reach: &Reach) -> Result<(), Failure> {
+    let (_, view) = ask(reach, "/keys", None).await?;
+    match reach.json {
+        true => say!("{}", json!(view)),
+        false => show(&view),
+    }
+    Ok(())
+}
+
+async fn rotate(args: &RotateArgs) -> Result<(), Failure> {
+    let (address, view) = ask(&args.reach, "/keys/rotate", Some(json!({ "now": args.now }))).await?;
+    match &view.next {
+        _ if args.reach.json => say!("{}", json!(view)),
+        Some(next) => say!("{} is published and signs in {} s at {address}", next.key_id, next.signs_in_s),
+        None => say!("{} signs from now on at {address}", view.signing),
+    }
+    Ok(())
+}
+
+async fn retire(args: &RetireArgs) -> Result<(), Failure> {
+    let (_, view) = ask(&args.reach, "/keys/retire", Some(json!({ "key_id": args.key_id }))).await?;
+    match args.reach.json {
+        true => say!("{}", json!(view)),
+        false => say!("{} is retired", args.key_id),
+    }
+    Ok(())
+}
+
+async fn register(args: &ServiceArgs) -> Result<(), Failure> {
+    let operators = Operators::at(&args.reach.at.operator, ANSWER_WAIT)?;
+    let was_there = args.key.exists();
+    let registered = service::register(&args.service, &args.key, &operators).await;
+    let key_id = registered.inspect_err(|failure| {
+        // A key that may be registered stays, so that another attempt registers the same one.
+        if !was_there && failure.exit != Exit::Unknown {
+            let _ = std::fs::remove_file(&args.key);
+        }
+    })?;
+    match args.reach.json {
+        true => say!("{}", json!({ "service": args.service, "key_id": key_id })),
+        false => say!("{} may act with the key {key_id}", args.service),
+    }
+    Ok(())
+}
+
+fn show(view: &KeysView) {
+    let mut table = Table::new();
+    table.load_style(presets::UTF8_FULL_CONDENSED).set_header(["key", "state"]);
+    for key in &view.keys {
+        let state = if key.retired_ms.is_some() {
+            "retired: only tickets that it has signed stay valid".to_string()
+        } else if key.key_id == view.signing {
+            "signs here".to_string()
+        } else if let Some(next) = view.next.as_ref().filter(|next| next.key_id == key.key_id) {
+            format!("signs here in {} s", next.signs_in_s)
+        } else if let Some(old) = view.replaced.iter().find(|old| old.key_id == key.key_id) {
+            format!("signed here; retires in {} min", old.retires_in_s.div_ceil(60))
+        } else {
+            "of another node".to_string()
+        };
+        table.add_row([key.key_id.as_str(), &state]);
+    }
+    say!("{table}");
+}
+
+/// Sends a request to the first node that answers: a POST with `body`, or a GET without. Returns its address as well.
+async fn ask(reach: &Reach, path: &str, body: Option<Value>) -> Result<(String, KeysView), Failure> {
+    let operators = Operators::at(&reach.at.operator, ANSWER_WAIT)?;
+    let (address, view) = operators.ask_first(path, body.as_ref()).await?;
+    Ok((address.to_string(), view))
+}

@@ -1,0 +1,173 @@
+//! `holdfast notifications`: the service that sends mails and posts events to webhooks.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use clap::Args;
+use holdfast_events::broker::SharedBroker;
+use holdfast_ledger::command::Service;
+use holdfast_services::client::Signed;
+use holdfast_services::health::{self, Readiness};
+use holdfast_services::notifications::transport::{Folder, Post, Smtp};
+use holdfast_services::notifications::{Notifications, Sender, SentLog, Settings};
+use tokio::task::JoinHandle;
+
+use crate::addresses::ListenAddress;
+use crate::commands::nats_args::NatsArgs;
+use crate::commands::service::{self, ApiArgs};
+use crate::failure::Failure;
+use crate::stop;
+
+/// Names of sent mails and posts that are remembered.
+const SENT_NAMES_MAX: u64 = 100_000;
+/// The sender of mails that go into a folder, or to a mail server on this machine.
+const LOCAL_SENDER: &str = "Tickets <tickets@localhost>";
+/// The time between two checks of what the service needs.
+const READY_INTERVAL: Duration = Duration::from_secs(2);
+
+/// Send mails to buyers and sellers, and post signed events to webhooks
+///
+/// Any number of copies may run, because they share the events. The broker keeps the events that are still to be sent.
+/// --data only prevents that mails are sent twice after a restart.
+#[derive(Debug, Args)]
+pub struct NotificationsArgs {
+    #[command(flatten)]
+    api: ApiArgs,
+    #[command(flatten)]
+    nats: NatsArgs,
+    /// Mail server, such as smtp://localhost:25 or smtps://user:password@mail.example.org; without, mails go to
+    /// --outbox
+    #[arg(long, env = "HOLDFAST_SMTP", hide_env_values = true, conflicts_with = "outbox", value_name = "URL")]
+    smtp: Option<String>,
+    /// Folder for mails as .eml files; created if missing
+    #[arg(long, env = "HOLDFAST_OUTBOX", default_value = "holdfast-mail", value_name = "DIR")]
+    outbox: PathBuf,
+    /// Folder that remembers what was sent; without, only until the process ends
+    #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// Sender of the mails, such as "Tickets <tickets@example.org>": an address from which the mail server accepts
+    /// mails. Needed with --smtp, unless the server is on this machine
+    #[arg(long, env = "HOLDFAST_FROM", value_name = "ADDRESS")]
+    from: Option<Sender>,
+    /// URL of the pages, with which links in mails begin; default: the first --api
+    #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
+    public_url: Option<String>,
+    /// Post events to loopback and private addresses as well
+    #[arg(long, env = "HOLDFAST_ALLOW_PRIVATE")]
+    allow_private: bool,
+    /// Address of /livez, /readyz and /metrics; port 0: any free one
+    #[arg(long, env = "HOLDFAST_LISTEN", value_name = "ADDR")]
+    listen: Option<ListenAddress>,
+    /// Stop when standard input is closed: a parent's children do not outlive it
+    #[arg(long, hide = true)]
+    stop_with_stdin: bool,
+}
+
+pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
+    let smtp = match &args.smtp {
+        Some(url) => Some(Arc::new(Smtp::new(url).map_err(|error| Failure::usage(format!("--smtp: {error}")))?)),
+        None => None,
+    };
+    let sender = sender(args.from, smtp.as_deref())?;
+    let broker: SharedBroker = Arc::new(args.nats.servers()?);
+    let api = args.api.signed(Service::Notifications)?;
+    // Folders are made last, so that a refused command leaves none behind.
+    let post: Arc<dyn Post> = match &smtp {
+        Some(smtp) => smtp.clone(),
+        None => Arc::new(folder(&args.outbox)?),
+    };
+    let sent = sent_log(args.data.as_deref())?;
+    let public_url = args.public_url.or_else(|| args.api.api.first().cloned()).unwrap_or_default();
+    let settings = Settings {
+        public_url: public_url.trim_end_matches('/').to_string(),
+        sender,
+        allow_private: args.allow_private,
+    };
+
+    let stopping = stop::flag(args.stop_with_stdin);
+    let readiness = Readiness::new(&["api", service::NATS]);
+    if let Some(smtp) = smtp {
+        tokio::spawn(watch_mail(smtp, readiness.clone()));
+    }
+    let served = match args.listen.map(|typed| typed.resolve("--listen")).transpose()? {
+        Some(address) => {
+            let routes = health::routes(health::install_metrics(), readiness.clone());
+            Some(service::listen(address, routes, stopping.clone()).await?)
+        }
+        None => {
+            say!("ready");
+            None
+        }
+    };
+    let watching = [
+        tokio::spawn(watch_api(api.clone(), readiness.clone())),
+        tokio::spawn(service::watch_nats(broker.clone(), readiness)),
+    ];
+    Notifications::new(api, broker, post, sent, settings).run(stopping).await;
+    watching.iter().for_each(JoinHandle::abort);
+    if let Some(served) = served {
+        // Requests that run are answered, or end with their own time limit.
+        let _ = served.await;
+    }
+    Ok(())
+}
+
+/// Returns the sender of the mails. Other machines' servers refuse the default one.
+fn sender(typed: Option<Sender>, smtp: Option<&Smtp>) -> Result<Sender, Failure> {
+    match typed {
+        Some(sender) => Ok(sender),
+        None if smtp.is_none_or(Smtp::is_local) => {
+            if smtp.is_some() {
+                tracing::warn!(
+                    "mails come from {LOCAL_SENDER}, which servers elsewhere refuse: set --from to send there"
+                );
+            }
+            Ok(LOCAL_SENDER.parse().expect("our own address is one"))
+        }
+        None => Err(Failure::usage("--from: needed with --smtp, an address from which the mail server accepts mails")),
+    }
+}
+
+fn folder(path: &Path) -> Result<Folder, Failure> {
+    Folder::new(path).map_err(|error| Failure::cannot_start(format!("--outbox {}: {error}", path.display())))
+}
+
+/// Opens the log of sent names in `data`; without a folder it is in memory.
+fn sent_log(data: Option<&Path>) -> Result<SentLog, Failure> {
+    let Some(data) = data else { return Ok(SentLog::memory(SENT_NAMES_MAX)) };
+    let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
+    std::fs::create_dir_all(data).map_err(|error| complain(&error))?;
+    SentLog::open(&data.join("sent"), SENT_NAMES_MAX).map_err(|error| complain(&error))
+}
+
+/// Notes whether the mail server accepts the sender.
+async fn watch_mail(smtp: Arc<Smtp>, readiness: Readiness) {
+    loop {
+        readiness.set("mail", !smtp.is_refused());
+        tokio::time::sleep(READY_INTERVAL).await;
+    }
+}
+
+async fn watch_api(api: Signed, readiness: Readiness) {
+    loop {
+        let answered = api.get::<serde_json::Value>("/api/services/webhooks").await;
+        readiness.set("api", answered.is_ok());
+        tokio::time::sleep(READY_INTERVAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mail_server_elsewhere_needs_a_senders_address() {
+        let smtp = |url: &str| Smtp::new(url).expect("a server's URL");
+        assert!(sender(None, None).is_ok() && sender(None, Some(&smtp("smtp://localhost:25"))).is_ok());
+        let refusal = sender(None, Some(&smtp("smtps://mail.example.org"))).expect_err("a refusal");
+        assert!(refusal.to_string().contains("--from"), "{refusal}");
+        let typed = "Tickets <tickets@example.org>".parse().ok();
+        assert!(sender(typed, Some(&smtp("smtps://mail.example.org"))).is_ok());
+    }
+}

@@ -1,0 +1,46 @@
+//! `holdfast serve`: one node of a cluster.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use crate::addresses;
+use crate::failure::Failure;
+use crate::node;
+use crate::node::settings::Settings;
+use crate::tls::{self, TlsArgs};
+
+/// Run one node of a cluster
+///
+/// Every flag can also be set by a variable HOLDFAST_* or in the TOML file of --config, under the flag's name without
+/// the leading dashes. A flag wins over a variable, and a variable over the file.
+#[derive(Debug, Args)]
+pub struct ServeArgs {
+    /// TOML file with the same settings
+    #[arg(long, env = "HOLDFAST_CONFIG", value_name = "FILE")]
+    pub config: Option<PathBuf>,
+    #[command(flatten)]
+    pub settings: Settings,
+    /// Stop when standard input is closed, so that the node does not outlive its parent
+    #[arg(long, hide = true)]
+    pub stop_with_stdin: bool,
+}
+
+impl ServeArgs {
+    /// Combines flags, variables and the file.
+    pub fn settings(self) -> Result<Settings, Failure> {
+        let file = self.config.as_deref().map(Settings::read).transpose()?.unwrap_or_default();
+        let TlsArgs { tls_cert, tls_key, tls_ca } = tls::given();
+        let operator = self.settings.operator.clone().or_else(addresses::listen_by_old_variable);
+        Ok(Settings { tls_cert, tls_key, tls_ca, operator, ..self.settings }.over(file))
+    }
+}
+
+pub async fn run(args: ServeArgs) -> Result<(), Failure> {
+    let stop_with_stdin = args.stop_with_stdin;
+    let settings = args.settings()?.resolve()?;
+    node::run(settings, stop_with_stdin, |addresses| {
+        say!("ready: {}  operator: http://{}", addresses.url, addresses.operator);
+    })
+    .await
+}

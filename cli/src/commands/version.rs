@@ -1,0 +1,30 @@
+//! `holdfast version`: the build, and the cluster versions that it knows.
+
+use clap::Args;
+use holdfast_ledger::next::NEXT;
+use holdfast_raft::version::Build;
+use serde_json::json;
+
+use crate::versions::known;
+
+/// Show the build of this program, and the versions of a cluster that it knows
+#[derive(Debug, Args)]
+pub struct VersionArgs {
+    /// Print one JSON object
+    #[arg(long)]
+    json: bool,
+}
+
+/// Runs `holdfast version`. It shows whether a build can act as a version that it does not know yet. Such a build is
+/// only for tests, and must not be shipped.
+pub fn show(args: &VersionArgs) {
+    let Build { name, versions } = Build::of(known());
+    let plays = NEXT.map(|next| next.versions.max);
+    if args.json {
+        return say!("{}", json!({ "build": name, "versions": versions, "plays": plays }));
+    }
+    say!("holdfast {name} knows {versions} of clusters");
+    if let Some(next) = plays {
+        say!("This build is for tests: HOLDFAST_NEXT_VERSION makes it act as version {next}.");
+    }
+}

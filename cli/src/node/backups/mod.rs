@@ -1,0 +1,6 @@
+//! Scheduled backups and their drills.
+
+mod job;
+mod turns;
+
+pub use job::{Schedule, run};

@@ -1,0 +1,26 @@
+//! Makes a new token for the first operator, until one was used.
+
+use axum::Json;
+use axum::extract::State;
+use holdfast_raft::node::Node;
+use serde::{Deserialize, Serialize};
+
+use super::members::Declined;
+use crate::node::bootstrap;
+
+/// A token that makes an account the first operator's.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct ClaimTokenView {
+    pub token: String,
+}
+
+/// `POST /cluster/claim-token`: makes a token that replaces earlier ones. Answers 409 once there was a first operator.
+pub async fn give(State(node): State<Node>) -> Result<Json<ClaimTokenView>, Declined> {
+    let claimed = || {
+        let message =
+            "the first operator's role was claimed already: its holder gives roles to others, at /operator/users";
+        Declined::for_good(message)
+    };
+    let token = bootstrap::offer(&node).await?.ok_or_else(claimed)?;
+    Ok(Json(ClaimTokenView { token }))
+}

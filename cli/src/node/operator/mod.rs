@@ -1,0 +1,177 @@
+//! The operators' listener: joining, the cluster's status and its policy; and the requests that a joining node sends
+//! there.
+//!
+//! It is separate from the public listener, because its callers may change the cluster. It has no accounts. So it asks
+//! for certificates, or listens on loopback or on a network that the operator trusts (`--insecure`).
+//!
+//! It deliberately decides nothing. The leader makes the plans and the refusals, and turns joined nodes into voters.
+
+mod addresses;
+mod audit;
+mod authorize;
+mod backup;
+mod claim;
+mod error_answer;
+mod events;
+mod inspect;
+mod join;
+mod members;
+mod profile;
+mod service_keys;
+mod tokens;
+mod version;
+mod views;
+mod waiting;
+
+pub use addresses::{Whereabout, Whereabouts};
+pub use authorize::require_operator;
+pub use backup::backup_routes;
+pub use claim::ClaimTokenView;
+pub(crate) use error_answer::retry_after;
+pub use events::relay_routes;
+pub use inspect::{AuditPage, ScanView};
+pub use join::ask_to_join;
+pub use members::Asked;
+pub use service_keys::service_named;
+pub use tokens::{JoinTokens, TokenView};
+pub use version::Raise;
+pub use views::{Join, Joined, MemberView, NewServiceKey, StatusView, place};
+pub use waiting::{Order, WaitingView, wait};
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use axum::extract::rejection::JsonRejection;
+use axum::extract::{DefaultBodyLimit, State};
+use axum::http::StatusCode;
+use axum::routing::{get, post};
+use axum::{Extension, Json, Router};
+use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::entities::{Operation, Policy};
+use holdfast_raft::node::{Consistency, JoinRequest, Node};
+use holdfast_services::payments::sandbox::Sandbox;
+use holdfast_services::payments::sandbox_server;
+use serde_json::Value;
+
+use crate::hex::parse_hex;
+use crate::node::observe::Serving;
+
+use audit::AuditActor;
+use error_answer::ErrorAnswer;
+use members::Declined;
+
+/// The longest body that the operators' listener reads, in bytes.
+const BODY_BYTES_MAX: usize = 64 << 10;
+
+/// Returns the routes of the operators' listener.
+///
+/// `serving` shows whether the public listener accepts requests. `sandbox` is the built-in bank, if it runs in this
+/// process.
+pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, tokens: Arc<JoinTokens>) -> Router {
+    let book = sandbox.map(sandbox_server::book);
+    Router::new()
+        .route("/cluster/status", get(status))
+        .route("/cluster/join", post(join))
+        .route("/cluster/addresses", post(addresses::learn))
+        .route("/cluster/claim-token", post(claim::give))
+        .route("/cluster/plan", post(members::plan))
+        .route("/cluster/change", post(members::change))
+        .route("/cluster/version", get(version::look))
+        .route("/cluster/raise", post(version::raise))
+        .route("/cluster/policy", get(policy).put(set_policy))
+        .route("/cluster/service-keys", post(service_keys::register))
+        .route("/events/rows", get(events::rows))
+        .route("/audit", post(inspect::audit))
+        .route("/verify", post(inspect::scan))
+        .route("/debug/profile", get(profile::profile))
+        .merge(version::next_routes())
+        .layer(DefaultBodyLimit::max(BODY_BYTES_MAX))
+        .layer(Extension(tokens.clone()))
+        .layer(Extension(serving))
+        .with_state(node.clone())
+        .merge(tokens::routes(tokens, node))
+        .merge(book.unwrap_or_default())
+}
+
+async fn status(State(node): State<Node>, Extension(serving): Extension<Serving>) -> Json<StatusView> {
+    let status = StatusView::from(node.status());
+    let peer_addr = Some(node.advertised_addr().to_string());
+    Json(StatusView { ready: status.ready && serving.get(), peer_addr, ..status })
+}
+
+async fn join(
+    State(node): State<Node>,
+    by: AuditActor,
+    Extension(tokens): Extension<Arc<JoinTokens>>,
+    body: Result<Json<Join>, JsonRejection>,
+) -> Result<Json<Joined>, ErrorAnswer> {
+    let Json(join) = body?;
+    let instance = parse_hex(&join.instance)
+        .ok_or_else(|| ErrorAnswer(StatusCode::BAD_REQUEST, "instance: not 32 hex digits".into()))?;
+    if !tokens.lets_in(join.token.as_deref(), instance) {
+        let message = "a token of this node is needed, which no other node has used: holdfast cluster token";
+        return Err(ErrorAnswer(StatusCode::FORBIDDEN, message.into()));
+    }
+    let Join { peer_addr, http_addr, intent, versions, .. } = join;
+    let request = JoinRequest { instance, peer_addr, http_addr, intent, versions };
+    let known: BTreeSet<_> = node.status().members.into_iter().map(|(id, _, _)| id).collect();
+    let admitted = node.admit(request).await?;
+    // A node that missed the answer asks again, and is not added twice.
+    if !known.contains(&admitted.node_id) {
+        by.ended(&node, Operation::AddMember, Some(admitted.node_id), true).await;
+    }
+    Ok(Json(Joined { cluster_id: format!("{:032x}", admitted.cluster_id), node_id: admitted.node_id }))
+}
+
+async fn policy(State(node): State<Node>) -> Result<Json<Policy>, Declined> {
+    Ok(Json(node.read(Consistency::Linearizable, |state| Ok(state.meta().policy.clone())).await?))
+}
+
+/// `PUT /cluster/policy`: changes the rules in the body and keeps the others.
+async fn set_policy(
+    State(node): State<Node>,
+    by: AuditActor,
+    body: Result<Json<Value>, JsonRejection>,
+) -> Result<Json<Policy>, Declined> {
+    let Json(changes) = body?;
+    let current = node.read(Consistency::Linearizable, |state| Ok(state.meta().policy.clone())).await?;
+    let policy = changed(&current, changes).map_err(|message| Declined::malformed(&message))?;
+    by.asks(&node, Operation::SetPolicy, None).await?;
+    let command = Command::SetPolicy(policy.clone());
+    let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+    match answer.outcome.settled {
+        Ok(_) => Ok(Json(policy)),
+        Err(refusal) => Err(Declined::malformed(&format!("the ledger refuses this: {}", refusal.code()))),
+    }
+}
+
+/// Returns `current` with the fields of `changes`.
+fn changed(current: &Policy, changes: Value) -> Result<Policy, String> {
+    let Value::Object(changes) = changes else {
+        return Err("a JSON object of policy fields is expected".into());
+    };
+    let mut merged = serde_json::to_value(current).map_err(|error| error.to_string())?;
+    for (name, value) in changes {
+        match merged.get_mut(&name) {
+            Some(slot) => *slot = value,
+            None => return Err(format!("{name}: no such rule")),
+        }
+    }
+    serde_json::from_value(merged).map_err(|error| error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_policy_change_keeps_other_fields() {
+        let policy = changed(&Policy::default(), json!({ "locks_per_user_max": 7 })).unwrap();
+        assert_eq!(policy, Policy { locks_per_user_max: 7, ..Policy::default() });
+        assert!(changed(&policy, json!({ "lock_ttl": 7 })).unwrap_err().contains("lock_ttl"));
+        assert!(changed(&policy, json!({ "lock_ttl_ms": -7 })).is_err());
+        assert!(changed(&policy, json!([])).is_err());
+    }
+}

@@ -1,0 +1,116 @@
+//! A node that belongs to no cluster yet waits for the order to begin one or to join one.
+//!
+//! It stores nothing and admits no peer. The operators' listener takes one order. The public listener reports that the
+//! process is alive and not ready. So all nodes of a deployment start alike, `holdfast cluster init` makes a cluster of
+//! them once, and no restart can begin a second one.
+
+use axum::extract::State;
+use axum::extract::rejection::JsonRejection;
+use axum::http::StatusCode;
+use axum::middleware::from_fn;
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use holdfast_api::server;
+use holdfast_raft::transport::tls::Tls;
+use holdfast_raft::types::Intent;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use tokio::net::TcpListener;
+use tokio::sync::{mpsc, watch};
+
+use super::authorize::require_operator;
+use super::error_answer::{ErrorAnswer, retry_after};
+use crate::failure::Failure;
+use crate::node::public_listener::{PublicListener, shared};
+use crate::node::settings::{JOIN_ADDRESSES_MAX, host_and_port};
+use crate::stop::raised;
+
+/// A node that waits.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WaitingView {
+    /// The random id of its data folder, 32 hex digits.
+    pub instance: String,
+    pub peer_addr: String,
+    pub http_addr: String,
+}
+
+/// An order to a waiting node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "snake_case")]
+pub enum Order {
+    /// Begin a cluster, as its only voter.
+    Init,
+    /// Join the cluster that answers at one of these operator addresses.
+    Welcome { join: Vec<String>, intent: Intent, token: Option<String> },
+}
+
+#[derive(Clone)]
+struct Waiting {
+    view: WaitingView,
+    /// It has room for one order. A second one is refused.
+    orders: mpsc::Sender<Order>,
+}
+
+/// Serves both listeners until an order comes. They stay open for the node that starts then.
+pub async fn wait(
+    public: &PublicListener,
+    operator: &TcpListener,
+    tls: Option<Tls>,
+    view: WaitingView,
+) -> Result<Order, Failure> {
+    let (orders, mut ordered) = mpsc::channel(1);
+    let (stop, stopping) = watch::channel(false);
+    let complain = |error: std::io::Error| Failure::cannot_start(format!("waiting for an order: {error}"));
+    let operator = server::serve_members(
+        public.limits,
+        tls,
+        shared(operator).map_err(complain)?,
+        operator_routes(Waiting { view, orders }),
+        raised(stopping.clone()),
+    );
+    let public = public.shared().map_err(complain)?.serve(public_routes(), raised(stopping));
+    let served = tokio::spawn(async move { tokio::join!(operator, public) });
+    let order = ordered.recv().await;
+    stop.send_replace(true);
+    // The order is answered before the node starts.
+    let _ = served.await;
+    order.ok_or_else(|| Failure::cannot_start("waiting for an order: the listener has ended"))
+}
+
+fn operator_routes(waiting: Waiting) -> Router {
+    Router::new()
+        .route("/cluster/waiting", get(|State(waiting): State<Waiting>| async move { Json(waiting.view) }))
+        .route("/cluster/order", post(order))
+        .fallback(|| async {
+            let body = json!({ "error": "this node belongs to no cluster yet: `holdfast cluster init` or `add`", "code": "waiting" });
+            (StatusCode::SERVICE_UNAVAILABLE, retry_after(StatusCode::SERVICE_UNAVAILABLE), Json(body))
+        })
+        .with_state(waiting)
+        .layer(from_fn(require_operator))
+}
+
+fn public_routes() -> Router {
+    let not_ready = || async {
+        let status = StatusCode::SERVICE_UNAVAILABLE;
+        (status, retry_after(status), "waiting for `holdfast cluster init` or `add`\n")
+    };
+    Router::new().route("/livez", get(|| async { "ok\n" })).fallback(not_ready)
+}
+
+/// `POST /cluster/order`: takes the order.
+async fn order(
+    State(waiting): State<Waiting>,
+    body: Result<Json<Order>, JsonRejection>,
+) -> Result<Json<Value>, ErrorAnswer> {
+    let Json(order) = body?;
+    if let Order::Welcome { join, .. } = &order {
+        let bad = |failure: Failure| ErrorAnswer(StatusCode::BAD_REQUEST, failure.to_string());
+        if join.is_empty() || join.len() > JOIN_ADDRESSES_MAX {
+            return Err(ErrorAnswer(StatusCode::BAD_REQUEST, format!("join: 1 to {JOIN_ADDRESSES_MAX} addresses")));
+        }
+        join.iter().try_for_each(|address| host_and_port("join", address)).map_err(bad)?;
+    }
+    let told_already = |_| ErrorAnswer(StatusCode::CONFLICT, "this node has been told already".into());
+    waiting.orders.try_send(order).map_err(told_already)?;
+    Ok(Json(json!({ "accepted": true })))
+}

@@ -1,0 +1,147 @@
+//! The settings of a node after their defaults are filled in, and the checks on them.
+
+use std::net::SocketAddr;
+use std::ops::RangeInclusive;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::ValueEnum;
+use holdfast_api::server::CertificateFiles;
+use holdfast_api::{CardForm, PasswordCost, RateLimits, TrustedProxies};
+use holdfast_raft::transport::tls::TlsFiles;
+use holdfast_raft::types::Intent;
+use serde::Deserialize;
+
+use crate::backup::Schedule;
+use crate::failure::Failure;
+use crate::node::event_broker::EventBroker;
+
+/// Maximum number of addresses in `--join`.
+pub const JOIN_ADDRESSES_MAX: usize = 16;
+/// Maximum number of origins in `--cors-origins`.
+const CORS_ORIGINS_MAX: usize = 64;
+
+/// Where payments are processed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Payments {
+    /// Beside the node, in its process: no money moves
+    Beside,
+    /// Elsewhere, by `holdfast payments`
+    Elsewhere,
+    /// Elsewhere, with Stripe: a price that Stripe cannot charge is refused when a ticket is put on sale
+    Stripe,
+}
+
+/// The settings of one node, complete and checked.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Resolved {
+    pub data: PathBuf,
+    pub http: SocketAddr,
+    pub peer: SocketAddr,
+    pub operator: SocketAddr,
+    pub metrics: Option<SocketAddr>,
+    pub http_advertise: Option<String>,
+    pub peer_advertise: Option<String>,
+    pub public_url: Option<String>,
+    /// The certificate for clients. `None`: no TLS at the public listener.
+    pub http_tls: Option<CertificateFiles>,
+    pub trusted_proxies: TrustedProxies,
+    pub rate_limits: RateLimits,
+    /// Time that a client's connection may be idle.
+    pub idle_timeout: Duration,
+    pub cors_origins: Vec<String>,
+    /// Where buyers reach a person: an e-mail address or a page.
+    pub help_address: Option<String>,
+    pub terms_url: Option<String>,
+    pub bootstrap: bool,
+    pub join: Vec<String>,
+    pub join_token: Option<String>,
+    pub require_join_token: bool,
+    /// The role that it asks for when it joins.
+    pub intent: Intent,
+    pub voters_target: u32,
+    pub password_cost: PasswordCost,
+    pub payments: Payments,
+    pub bus: EventBroker,
+    /// The certificate between nodes and on the operator listener. `None`: no TLS there.
+    pub tls: Option<TlsFiles>,
+    pub backups: Option<Schedule>,
+    /// The provider's card form on the order's page.
+    pub card_form: Option<CardForm>,
+}
+
+impl Resolved {
+    /// Compares the settings with their bounds and with each other.
+    pub fn check(&self, insecure: bool) -> Result<(), Failure> {
+        for (flag, address) in [("--peer", self.peer), ("--operator", self.operator)] {
+            if !address.ip().is_loopback() && self.tls.is_none() && !insecure {
+                return Err(Failure::usage(format!(
+                    "{flag} {address}: not a loopback address, and this listener is not encrypted: use --tls-cert, --tls-key and --tls-ca, or --insecure if the network is trusted"
+                )));
+            }
+        }
+        for (flag, listens, advertised) in [
+            ("--http-advertise", self.http, &self.http_advertise),
+            ("--peer-advertise", self.peer, &self.peer_advertise),
+        ] {
+            match advertised {
+                Some(text) => host_and_port(flag, text)?,
+                None if listens.ip().is_unspecified() => {
+                    return Err(Failure::usage(format!(
+                        "{flag}: needed, as {listens} is not an address others can reach"
+                    )));
+                }
+                None => {}
+            }
+        }
+        if self.bootstrap && !self.join.is_empty() {
+            return Err(Failure::usage("--bootstrap and --join: only one of them can be meant"));
+        }
+        if self.join.len() > JOIN_ADDRESSES_MAX {
+            return Err(Failure::usage(format!("--join: more than {JOIN_ADDRESSES_MAX} addresses")));
+        }
+        self.join.iter().try_for_each(|address| host_and_port("--join", address))?;
+        if self.cors_origins.len() > CORS_ORIGINS_MAX {
+            return Err(Failure::usage(format!("--cors-origins: more than {CORS_ORIGINS_MAX} origins")));
+        }
+        self.cors_origins.iter().try_for_each(|origin| is_origin("--cors-origins", origin))?;
+        // clap checks flags and variables, but these values may come from the file.
+        within("--voters-target", self.voters_target, 1..=9)?;
+        within("--password-memory-kib", self.password_cost.memory_kib, 8..=1 << 20)?;
+        within("--password-passes", self.password_cost.passes, 1..=100)?;
+        match &self.public_url {
+            Some(url) if !url.starts_with("http://") && !url.starts_with("https://") => {
+                Err(Failure::usage(format!("--public-url {url}: not an http:// or https:// URL")))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+fn within(flag: &str, value: u32, range: RangeInclusive<u32>) -> Result<(), Failure> {
+    match range.contains(&value) {
+        true => Ok(()),
+        false => Err(Failure::usage(format!("{flag} {value}: not in {}..={}", range.start(), range.end()))),
+    }
+}
+
+/// Refuses a text that no browser sends as `Origin`. An origin has a scheme and a host in lower case, and a port if
+/// that is not the scheme's own.
+fn is_origin(flag: &str, text: &str) -> Result<(), Failure> {
+    let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
+    let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-:[]".contains(&byte);
+    match host {
+        Some(host) if !host.is_empty() && host.bytes().all(is_plain) => Ok(()),
+        _ => Err(Failure::usage(format!("{flag} {text}: not an origin, such as https://shop.example"))),
+    }
+}
+
+/// Refuses a text that is not `host:port`.
+pub fn host_and_port(flag: &str, text: &str) -> Result<(), Failure> {
+    let port = text.rsplit_once(':').filter(|(host, _)| !host.is_empty()).map(|(_, port)| port.parse::<u16>());
+    match port {
+        Some(Ok(1..)) => Ok(()),
+        _ => Err(Failure::usage(format!("{flag} {text}: not HOST:PORT"))),
+    }
+}

@@ -1,0 +1,172 @@
+//! The cluster version and the admission class of each command. The matches have no wildcard, so a new command does not
+//! compile until it is named in both.
+
+#![deny(clippy::wildcard_enum_match_arm)]
+
+use super::{Actor, Command, Submitted};
+use crate::version::{FIRST, Feature, Version};
+
+impl Submitted {
+    /// Returns the lowest cluster version that accepts the command from this actor.
+    pub fn needs(&self) -> Version {
+        let actor = if matches!(self.actor, Actor::ApiKey(_)) { Feature::ApiKeys.since() } else { FIRST };
+        self.command.needs().max(actor)
+    }
+}
+
+impl Command {
+    /// Returns whether the command begins something new for a user or seller. An overloaded node sheds such commands
+    /// first, so that buyers who hold a lock can still pay for it or release it.
+    pub fn begins(&self) -> bool {
+        match self {
+            Command::SignUp { .. }
+            | Command::CreateTicket(_)
+            | Command::CreateTickets(_)
+            | Command::ListTicket { .. }
+            | Command::ListTickets(_)
+            | Command::PlaceOrder { .. }
+            | Command::JoinLine { .. }
+            | Command::WatchTicket { .. } => true,
+            Command::SignIn { .. }
+            | Command::SignOut { .. }
+            | Command::RefreshSession
+            | Command::ChangeEmail { .. }
+            | Command::ChangePassword { .. }
+            | Command::RequestReset { .. }
+            | Command::ResetPassword { .. }
+            | Command::RequestVerification
+            | Command::VerifyEmail { .. }
+            | Command::ClaimOperator { .. }
+            | Command::SetRoles { .. }
+            | Command::BanUser { .. }
+            | Command::UnbanUser { .. }
+            | Command::EraseUser { .. }
+            | Command::EditTicket { .. }
+            | Command::SchedulePrice { .. }
+            | Command::WithdrawTicket { .. }
+            | Command::CancelOrder { .. }
+            | Command::ExtendLock { .. }
+            | Command::ReleaseLock { .. }
+            | Command::LeaveLine { .. }
+            | Command::UnwatchTicket { .. }
+            | Command::BeginPayment { .. }
+            | Command::RecordIntent { .. }
+            | Command::RecordAction { .. }
+            | Command::RecordAuthorized { .. }
+            | Command::RecordDeclined { .. }
+            | Command::RecordCaptured { .. }
+            | Command::RecordCaptureFailed { .. }
+            | Command::RecordVoided { .. }
+            | Command::RequestRefund { .. }
+            | Command::RecordRefunded { .. }
+            | Command::RegisterServiceKey { .. }
+            | Command::RevokeServiceKey { .. }
+            | Command::PutWebhook { .. }
+            | Command::RemoveWebhook { .. }
+            | Command::RetireNodeKey { .. }
+            | Command::Tick
+            | Command::SetPolicy(_)
+            | Command::RegisterNodeKey { .. }
+            | Command::AckOutbox { .. }
+            | Command::SetBootstrapToken { .. }
+            | Command::RaiseLineage { .. }
+            | Command::NoteOperation { .. }
+            | Command::RaiseVersion { .. }
+            | Command::ReviseTicket { .. }
+            | Command::RelistTicket { .. }
+            | Command::RecordRefundPending { .. }
+            | Command::RecordRefundFailed { .. }
+            | Command::RecordExternalRefund { .. }
+            | Command::RecordDispute { .. }
+            | Command::RecordAuthorizationCancelled { .. }
+            | Command::RecordFault { .. }
+            | Command::RetryCapture { .. }
+            | Command::CorrectEmail { .. }
+            | Command::CreateApiKey { .. }
+            | Command::RevokeApiKey { .. }
+            | Command::DisableWebhook { .. }
+            | Command::EnableWebhook { .. }
+            | Command::AskRefund { .. }
+            | Command::RefuseRefund { .. }
+            | Command::AdmitTicket { .. } => false,
+            #[cfg(feature = "next-version")]
+            Command::ForgetLocks { .. } => false,
+        }
+    }
+
+    /// Returns the lowest cluster version that accepts the command. Older nodes cannot decode it.
+    pub fn needs(&self) -> Version {
+        match self {
+            Command::SignUp { .. }
+            | Command::SignIn { .. }
+            | Command::SignOut { .. }
+            | Command::RefreshSession
+            | Command::ChangeEmail { .. }
+            | Command::ChangePassword { .. }
+            | Command::RequestReset { .. }
+            | Command::ResetPassword { .. }
+            | Command::RequestVerification
+            | Command::VerifyEmail { .. }
+            | Command::ClaimOperator { .. }
+            | Command::SetRoles { .. }
+            | Command::BanUser { .. }
+            | Command::UnbanUser { .. }
+            | Command::EraseUser { .. }
+            | Command::CreateTicket(_)
+            | Command::CreateTickets(_)
+            | Command::EditTicket { .. }
+            | Command::SchedulePrice { .. }
+            | Command::WithdrawTicket { .. }
+            | Command::PlaceOrder { .. }
+            | Command::CancelOrder { .. }
+            | Command::ExtendLock { .. }
+            | Command::ReleaseLock { .. }
+            | Command::JoinLine { .. }
+            | Command::LeaveLine { .. }
+            | Command::WatchTicket { .. }
+            | Command::UnwatchTicket { .. }
+            | Command::BeginPayment { .. }
+            | Command::RecordIntent { .. }
+            | Command::RecordAction { .. }
+            | Command::RecordAuthorized { .. }
+            | Command::RecordDeclined { .. }
+            | Command::RecordCaptured { .. }
+            | Command::RecordCaptureFailed { .. }
+            | Command::RecordVoided { .. }
+            | Command::RequestRefund { .. }
+            | Command::RecordRefunded { .. }
+            | Command::RegisterServiceKey { .. }
+            | Command::RevokeServiceKey { .. }
+            | Command::PutWebhook { .. }
+            | Command::RemoveWebhook { .. }
+            | Command::RetireNodeKey { .. }
+            | Command::Tick
+            | Command::SetPolicy(_)
+            | Command::RegisterNodeKey { .. }
+            | Command::AckOutbox { .. }
+            | Command::SetBootstrapToken { .. }
+            | Command::RaiseLineage { .. }
+            | Command::NoteOperation { .. }
+            | Command::RaiseVersion { .. } => FIRST,
+            Command::ListTicket { .. }
+            | Command::ListTickets(_)
+            | Command::ReviseTicket { .. }
+            | Command::RelistTicket { .. } => Feature::TicketTiming.since(),
+            Command::RecordRefundPending { .. }
+            | Command::RecordRefundFailed { .. }
+            | Command::RecordExternalRefund { .. }
+            | Command::RecordDispute { .. }
+            | Command::RecordAuthorizationCancelled { .. }
+            | Command::RecordFault { .. }
+            | Command::RetryCapture { .. } => Feature::OrderRefunds.since(),
+            Command::CorrectEmail { .. } | Command::DisableWebhook { .. } | Command::EnableWebhook { .. } => {
+                Feature::OperatorCorrections.since()
+            }
+            Command::CreateApiKey { .. } | Command::RevokeApiKey { .. } => Feature::ApiKeys.since(),
+            Command::AskRefund { .. } | Command::RefuseRefund { .. } => Feature::RefundRequests.since(),
+            Command::AdmitTicket { .. } => Feature::DoorAdmissions.since(),
+            #[cfg(feature = "next-version")]
+            Command::ForgetLocks { .. } => crate::version::Versions::SHIPPED.max + 1,
+        }
+    }
+}

@@ -1,0 +1,403 @@
+//! The commands of the ledger. The rules of each are in a separate file under `commands/`.
+//!
+//! A command contains a caller's request, and their knowledge at that time. [`State::apply`](crate::State::apply)
+//! decides about it. Every value that can be decoded gets an [`Outcome`](crate::outcome::Outcome), whatever it
+//! contains.
+
+mod actor;
+mod arguments;
+mod classes;
+mod target;
+
+use serde::{Deserialize, Serialize};
+
+use crate::entities::{Dispute, Fence, Operation, Policy, Roles, Scopes, Step, TicketDetails, Timing};
+use crate::event_type::EventType;
+use crate::id::{ApiKeyId, OrderId, PaymentId, RequestId, SessionId, TicketId, UserId, WebhookId};
+use crate::money::Decimal;
+use crate::version::Version;
+
+pub use crate::entities::Service;
+pub use actor::Actor;
+pub use arguments::{NewTicket, Seen, Wanted};
+pub use target::Target;
+
+/// One entry of the log: one or more commands, stamped with the leader's time.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Batch {
+    /// The leader's clock at the proposal, in milliseconds since the Unix epoch. Ledger time is the highest value so
+    /// far.
+    pub time_ms: u64,
+    /// At most [`ENTRY_COMMANDS_MAX`](crate::limits::ENTRY_COMMANDS_MAX).
+    pub commands: Vec<Submitted>,
+}
+
+/// A command, its caller, and their idempotency key.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Submitted {
+    pub actor: Actor,
+    pub idempotency: Option<IdempotencyKey>,
+    pub command: Command,
+}
+
+/// A caller's key for a request, and the hash of the request. Keys are scoped to the user.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IdempotencyKey {
+    /// 1 to 255 bytes.
+    pub key: String,
+    pub request_hash: u128,
+}
+
+/// All commands.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Command {
+    // Users.
+    /// Creates an account and its first session. Actor: anybody.
+    SignUp {
+        email: String,
+        password_hash: String,
+        /// A description by which the user recognises the session. Truncated if it is too long.
+        agent: String,
+    },
+    /// Opens a session for a user whose password the proposer has checked under `epoch`. Actor: anybody.
+    SignIn {
+        user: UserId,
+        epoch: u32,
+        agent: String,
+    },
+    /// Ends this session or another one. Actor: the user.
+    SignOut {
+        session: SessionId,
+    },
+    /// Extends the session to its full lifetime from now. Actor: the user.
+    RefreshSession,
+    /// Changes the address. The new one is not verified yet. Actor: the user.
+    ChangeEmail {
+        email: String,
+    },
+    /// Changes the password, and ends the user's other sessions. This one continues under the new epoch. Actor: the
+    /// user.
+    ChangePassword {
+        password_hash: String,
+    },
+    /// Requests a mail for a user who has lost their password. Actor: anybody.
+    RequestReset {
+        user: UserId,
+    },
+    /// Sets a new password with a mailed link, which the proposer has checked. Ends all sessions. Actor: anybody.
+    ResetPassword {
+        user: UserId,
+        request: RequestId,
+        password_hash: String,
+    },
+    /// Requests a mail that verifies the address. Actor: the user.
+    RequestVerification,
+    /// Verifies the address with a mailed link, which the proposer has checked. Actor: anybody.
+    VerifyEmail {
+        user: UserId,
+        request: RequestId,
+    },
+    /// Makes the user an operator, once in the lifetime of a cluster. Actor: the user.
+    ClaimOperator {
+        /// SHA-256 of the token.
+        token_hash: Vec<u8>,
+    },
+    /// Sets a user's roles. Actor: operator-admin or the system.
+    SetRoles {
+        user: UserId,
+        roles: Roles,
+    },
+    /// Ends the user's sessions, releases their locks, cancels their unpaid orders, and voids their authorised
+    /// payments. Actor: operator-admin or the system.
+    BanUser {
+        user: UserId,
+    },
+    /// Ends a ban. Actor: operator-admin or the system.
+    UnbanUser {
+        user: UserId,
+    },
+    /// Erases the personal data. Orders remain. Actor: the user, operator-admin or the system.
+    EraseUser {
+        user: UserId,
+    },
+
+    // Tickets.
+    /// Creates a ticket. Actor: a seller.
+    CreateTicket(NewTicket),
+    /// Creates up to [`BULK_TICKETS_MAX`](crate::limits::BULK_TICKETS_MAX) tickets, each with its own outcome. Actor: a
+    /// seller.
+    CreateTickets(Vec<NewTicket>),
+    /// Changes a ticket. Refused if `version` is given and the ticket has another one. `None` as `details` leaves them
+    /// unchanged. Actor: the ticket's seller.
+    EditTicket {
+        ticket: TicketId,
+        title: String,
+        price: Decimal,
+        version: Option<u64>,
+        details: Option<TicketDetails>,
+    },
+    /// Schedules a price. It takes effect at release, or at once if the ticket is free. `None` cancels it. Actor: the
+    /// ticket's seller.
+    SchedulePrice {
+        ticket: TicketId,
+        price: Option<Decimal>,
+    },
+    /// Takes a ticket off sale, or at its release if it is locked. Actor: the ticket's seller.
+    WithdrawTicket {
+        ticket: TicketId,
+    },
+
+    // Orders.
+    /// Locks tickets of one currency, all or none. Actor: a user.
+    PlaceOrder {
+        tickets: Vec<Wanted>,
+    },
+    /// Cancels an order. Refused if `version` is given and the order has another one. Actor: the order's user.
+    CancelOrder {
+        order: OrderId,
+        version: Option<u64>,
+    },
+    /// Extends the lock of an order. Actor: the order's user.
+    ExtendLock {
+        order: OrderId,
+    },
+    /// Ends a live lock. Actor: operator-admin or the system.
+    ReleaseLock {
+        order: OrderId,
+    },
+    /// Joins the line for a ticket that another user holds. Actor: a user.
+    JoinLine {
+        ticket: TicketId,
+    },
+    /// Leaves the line for a ticket. Actor: a user.
+    LeaveLine {
+        ticket: TicketId,
+    },
+    /// Requests a message when the ticket's price changes. Actor: a user.
+    WatchTicket {
+        ticket: TicketId,
+    },
+    /// Ends the messages about a ticket's price. Actor: a user.
+    UnwatchTicket {
+        ticket: TicketId,
+    },
+
+    // Payments.
+    /// Begins an attempt to pay, with the provider's token. Actor: the order's user.
+    BeginPayment {
+        order: OrderId,
+        token: String,
+    },
+    /// Records the provider's id of the attempt, before it is confirmed. Actor: payments or the system, as for all
+    /// commands below that name none.
+    RecordIntent {
+        payment: PaymentId,
+        intent_id: String,
+    },
+    /// Records the page that the buyer has to visit before their bank decides (3-D Secure).
+    RecordAction {
+        payment: PaymentId,
+        url: String,
+    },
+    /// Records that the provider holds the money. Completes the order, or requests a void.
+    RecordAuthorized {
+        payment: PaymentId,
+        fence: Fence,
+    },
+    RecordDeclined {
+        payment: PaymentId,
+        failure: String,
+    },
+    RecordCaptured {
+        payment: PaymentId,
+    },
+    RecordCaptureFailed {
+        payment: PaymentId,
+        failure: String,
+    },
+    RecordVoided {
+        payment: PaymentId,
+    },
+    /// Requests a refund. Actor: operator-admin or the system.
+    RequestRefund {
+        order: OrderId,
+    },
+    RecordRefunded {
+        payment: PaymentId,
+    },
+
+    // Services and webhooks. Actor: operator-admin or the system.
+    /// Publishes the public half of a service's signing key.
+    RegisterServiceKey {
+        service: Service,
+        key_id: String,
+        public_key: Vec<u8>,
+    },
+    RevokeServiceKey {
+        key_id: String,
+    },
+    /// Registers an address for events, or changes one. `None` as `secret` keeps the present one. Without types, it
+    /// receives all events.
+    PutWebhook {
+        webhook: Option<WebhookId>,
+        url: String,
+        secret: Option<String>,
+        event_types: Vec<EventType>,
+    },
+    /// Removes a webhook. Actor: also the notifications service, if the receiver is gone.
+    RemoveWebhook {
+        webhook: WebhookId,
+    },
+    /// Withdraws the trust in sessions that a node's key has signed.
+    RetireNodeKey {
+        key_id: String,
+    },
+
+    // The cluster. Actor: the system.
+    /// Ends due locks and drops old rows, at most `sweep_entries_max` of each kind.
+    Tick,
+    SetPolicy(Policy),
+    /// Publishes the public half of a node's signing key.
+    RegisterNodeKey {
+        key_id: String,
+        public_key: Vec<u8>,
+    },
+    /// Acknowledges that the stream has all events up to `upto`. Those past retention may be dropped.
+    AckOutbox {
+        upto: u64,
+        /// How often the stream has lost events. If it equals the ledger's number, new events are acknowledged. If it
+        /// is one higher, the stream has no events after `upto`, whatever was acknowledged before. With any other
+        /// number the command is outdated, and changes nothing.
+        losses: u32,
+    },
+    /// Sets the hash of the one-use token that appoints the first operator.
+    SetBootstrapToken {
+        /// SHA-256 of the token.
+        token_hash: Vec<u8>,
+    },
+    /// Continues a restored or recovered ledger under a higher lineage.
+    RaiseLineage {
+        lineage: u16,
+    },
+    /// Adds an operation on the cluster itself, made at a node's operator listener, to the audit. Changes nothing else.
+    NoteOperation {
+        operation: Operation,
+        step: Step,
+        /// The member that the operation concerns.
+        node: Option<u64>,
+        /// SHA-256 of the client's certificate.
+        certificate: Option<[u8; 32]>,
+    },
+    /// Raises the version of the cluster. Actor: operator-admin or the system.
+    RaiseVersion {
+        to: Version,
+        /// SHA-256 of the client's certificate.
+        certificate: Option<[u8; 32]>,
+    },
+
+    // Since version 2 of the cluster.
+    /// Like `CreateTicket`, with the time zone of the venue. Actor: a seller.
+    ListTicket {
+        new: NewTicket,
+        timing: Timing,
+    },
+    /// Like `CreateTickets`, with time zones. Actor: a seller.
+    ListTickets(Vec<(NewTicket, Timing)>),
+    /// Changes the given fields. The price changes only while the ticket is free. The other fields may be corrected
+    /// while a buyer has it. Refused if `version` is given and the ticket has another one. Actor: the ticket's seller.
+    ReviseTicket {
+        ticket: TicketId,
+        title: Option<String>,
+        price: Option<Decimal>,
+        details: Option<TicketDetails>,
+        timing: Option<Timing>,
+        version: Option<u64>,
+    },
+    /// Puts a withdrawn or refunded ticket on sale again. Actor: the ticket's seller.
+    RelistTicket {
+        ticket: TicketId,
+        price: Option<Decimal>,
+    },
+    /// Records that the provider has accepted the refund, and the money is on its way. Actor: payments or the system,
+    /// as for the commands up to `RecordFault`.
+    RecordRefundPending {
+        payment: PaymentId,
+    },
+    /// Records that the refund did not arrive, even if it was recorded as complete before.
+    RecordRefundFailed {
+        payment: PaymentId,
+        failure: String,
+    },
+    /// Records a refund that was made at the provider, without the ledger. A repeated or older sum changes nothing.
+    RecordExternalRefund {
+        payment: PaymentId,
+        /// The sum of all refunds of the payment so far, in minor units.
+        amount_refunded_minor: u64,
+    },
+    RecordDispute {
+        payment: PaymentId,
+        status: Dispute,
+    },
+    /// Records that the authorisation of a complete order ended at the provider before its capture. Cancels the order.
+    RecordAuthorizationCancelled {
+        payment: PaymentId,
+    },
+    /// Records that a fault on our side keeps the service from asking the provider. The payment and its order wait
+    /// unchanged.
+    RecordFault {
+        payment: PaymentId,
+        reason: String,
+    },
+    /// Requests a failed capture again. Actor: operator-admin, payments or the system.
+    RetryCapture {
+        payment: PaymentId,
+    },
+    /// Corrects a user's address. Actor: operator-admin or the system.
+    CorrectEmail {
+        user: UserId,
+        email: String,
+    },
+    /// Creates a key with which a program may act for the user. Actor: the user.
+    CreateApiKey {
+        name: String,
+        scopes: Scopes,
+        /// SHA-256 of the token.
+        token_hash: [u8; 32],
+    },
+    /// Revokes an API key. Actor: the user.
+    RevokeApiKey {
+        key: ApiKeyId,
+    },
+    /// Stops the events to an address until it is enabled again. Actor: operator-admin, notifications or the system.
+    DisableWebhook {
+        webhook: WebhookId,
+        reason: String,
+    },
+    /// Enables an address again. Actor: operator-admin or the system.
+    EnableWebhook {
+        webhook: WebhookId,
+    },
+
+    // Since version 3 of the cluster.
+    /// Asks for the money of a complete order. Actor: the order's user.
+    AskRefund {
+        order: OrderId,
+        reason: String,
+    },
+    /// Refuses the buyer's request. Actor: operator-admin or the system.
+    RefuseRefund {
+        order: OrderId,
+        reason: String,
+    },
+    /// Records that the holder of a ticket was let in. Actor: the ticket's seller, operator-admin or the system.
+    AdmitTicket {
+        ticket: TicketId,
+        order: OrderId,
+        gate: String,
+    },
+    /// The additional command of the tests' next version. Actor: operator-admin or the system.
+    #[cfg(feature = "next-version")]
+    ForgetLocks {
+        ticket: TicketId,
+    },
+}

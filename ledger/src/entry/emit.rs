@@ -1,0 +1,108 @@
+//! The events that changes of entities emit.
+//!
+//! `changes.rs` makes the changes, `outbox.rs` stores the events, and `history.rs` the changes behind them.
+
+use crate::entities::{Change, Order, OrderStatus, Payment, Place, Ticket, User};
+use crate::entry::Entry;
+use crate::event::{EventBody, EventType, More};
+use crate::id::{OrderId, PaymentId, PlaceId, TicketId, UserId};
+pub(crate) use crate::storage::event_row::Emitted;
+use crate::storage::store::{StoreError, Write};
+
+impl<S: Write> Entry<'_, S> {
+    /// Emits the event that the original application sends beside `order:cancelled`. It repeats the order's version,
+    /// because it is no separate change.
+    pub fn emit_expiration(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+        let body = EventBody::Expiration { order: id };
+        let event_type = EventType::ExpirationComplete;
+        self.add_event(Emitted { event_type, entity: id.0, version: order.version, body, more: More::Nothing })
+    }
+
+    /// Writes the event and the history of a change. The entity's row has no changes.
+    pub fn emit(&mut self, emitted: Emitted) -> Result<(), StoreError> {
+        self.add_change(&emitted, None, None)?;
+        self.add_event(emitted)
+    }
+
+    /// Writes the event and the history of a change. The caller then writes the entity's row, which has its last
+    /// changes. `about` is the order that a change of a ticket or payment concerns.
+    pub fn emit_before_row(
+        &mut self,
+        emitted: Emitted,
+        about: Option<OrderId>,
+        last_changes: &mut Vec<Change>,
+    ) -> Result<(), StoreError> {
+        self.add_change(&emitted, about, Some(last_changes))?;
+        self.add_event(emitted)
+    }
+}
+
+pub(crate) fn ticket_event(event_type: EventType, id: TicketId, ticket: &Ticket) -> Emitted {
+    let body = EventBody::Ticket {
+        title: ticket.title.clone(),
+        price_minor: ticket.price_minor,
+        price_version: ticket.price_version,
+        currency: ticket.currency,
+        user: ticket.seller,
+        holding: ticket.holding,
+        withdrawn: ticket.withdrawn,
+    };
+    let more = More::Ticket {
+        starts_ms: ticket.details.starts_ms,
+        timing: ticket.timing.clone(),
+        details_version: ticket.details_version,
+        refunded: ticket.refunded.is_some(),
+    };
+    Emitted { event_type, entity: id.0, version: ticket.version, body, more }
+}
+
+pub(crate) fn order_event(event_type: EventType, id: OrderId, order: &Order) -> Emitted {
+    let body = EventBody::Order {
+        user: order.user,
+        status: order.status,
+        deadline_ms: order.deadline_ms,
+        currency: order.currency,
+        tickets: order.lines.iter().map(|line| (line.ticket, line.price_minor)).collect(),
+        reason: match order.status {
+            OrderStatus::Cancelled(reason) => Some(reason),
+            _ => None,
+        },
+    };
+    let more = More::Order { refunded_minor: order.refunded_minor };
+    Emitted { event_type, entity: id.0, version: order.version, body, more }
+}
+
+pub(crate) fn payment_event(event_type: EventType, id: PaymentId, payment: &Payment) -> Emitted {
+    let body = EventBody::Payment {
+        payment: id,
+        order: payment.order,
+        user: payment.user,
+        attempt: payment.attempt,
+        status: payment.status,
+        next: payment.next,
+        amount_minor: payment.amount_minor,
+        currency: payment.currency,
+        fence: payment.fence,
+        intent_id: payment.intent_id.clone(),
+        failure: payment.failure.clone(),
+    };
+    let more = More::Payment {
+        refunded_minor: payment.refunded_minor,
+        refund: payment.refund.clone(),
+        dispute: payment.dispute,
+        fault: payment.fault.clone(),
+    };
+    Emitted { event_type, entity: id.0, version: payment.version, body, more }
+}
+
+pub(crate) fn place_event(event_type: EventType, id: PlaceId, place: &Place) -> Emitted {
+    let Place { version, ticket, user, status, .. } = *place;
+    let body = EventBody::Place { place: id, ticket, user, status };
+    Emitted { event_type, entity: id.0, version, body, more: More::Nothing }
+}
+
+pub(crate) fn user_event(event_type: EventType, id: UserId, user: &User) -> Emitted {
+    let User { banned, erased, verified, epoch, .. } = *user;
+    let body = EventBody::User { user: id, banned, erased, verified, epoch };
+    Emitted { event_type, entity: id.0, version: user.version, body, more: More::Nothing }
+}

@@ -1,0 +1,146 @@
+//! The outbox: the stored events, several in a row.
+//!
+//! A lock causes two events. In separate rows, they would cost each node as much as the order and the ticket. So since
+//! version 4 of the cluster, the events of an entry share rows. A row's key is the number of its last event. The first
+//! row at or after a number is then the one that contains it. An older row has one event, so it follows the same rule.
+
+use crate::entry::Entry;
+use crate::state::State;
+use crate::storage::event_row::{Emitted, EventRow, Front, ROW_EVENTS_MAX};
+use crate::storage::store::{Order, Read, StoreError, Write};
+use crate::storage::tables::Table;
+use crate::version::Feature;
+
+impl<S: Read> State<S> {
+    /// Returns at most `max` rows from the one with event `from_seq` to the last that ends before `to_seq`.
+    pub(crate) fn event_rows(
+        &self,
+        from_seq: u64,
+        to_seq: Option<u64>,
+        max: usize,
+    ) -> Result<Vec<EventRow>, StoreError> {
+        let (from, to) = (from_seq.to_be_bytes(), to_seq.map(u64::to_be_bytes));
+        let to = to.as_ref().map(|to| &to[..]);
+        let rows = self.store.range(Table::Outbox, &from, to, Order::Ascending, max)?;
+        rows.iter().map(|(key, row)| crate::storage::rows::decode(Table::Outbox, key, row)).collect()
+    }
+
+    pub(crate) fn read_outbox_front(&mut self) -> Result<(), StoreError> {
+        let first = self.event_rows(self.meta.outbox_first, None, 1)?;
+        self.fronts.outbox = first.first().map(Front::from);
+        Ok(())
+    }
+
+    /// Returns whether a sweep would drop events. The stream must have them, and their retention must have ended.
+    pub(crate) fn outbox_is_due(&self) -> bool {
+        self.fronts.outbox.is_some_and(|first| {
+            first.last_seq <= self.meta.outbox_acked
+                && first.time_ms + self.meta.policy.outbox_retention_ms <= self.meta.now_ms
+        })
+    }
+
+    /// Returns the number of events that the stream does not have yet.
+    pub(crate) fn outbox_waiting(&self) -> u64 {
+        self.meta.event_seq - self.meta.outbox_acked
+    }
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Adds an event to the outbox, under the next number.
+    pub fn add_event(&mut self, emitted: Emitted) -> Result<(), StoreError> {
+        let meta = &mut self.state.meta;
+        meta.event_seq += 1;
+        let (first_seq, time_ms) = (meta.event_seq, meta.now_ms);
+        let (lineage, index, version) = (meta.lineage, meta.index, meta.version);
+        let begin = || EventRow { first_seq, lineage, index, time_ms, events: Vec::new() };
+        let row = self.events.get_or_insert_with(begin);
+        row.events.push(emitted);
+        let is_full = row.events.len() >= ROW_EVENTS_MAX || !Feature::BatchedOutboxRows.enabled(version);
+        if is_full { self.write_events() } else { Ok(()) }
+    }
+
+    /// Writes the events that are not yet in a row.
+    pub fn write_events(&mut self) -> Result<(), StoreError> {
+        let Some(row) = self.events.take() else { return Ok(()) };
+        self.state.fronts.outbox.get_or_insert(Front::from(&row));
+        let key = row.last_seq().to_be_bytes();
+        if Feature::BatchedOutboxRows.enabled(self.state.meta.version) {
+            return self.state.insert(Table::Outbox, &key, &row);
+        }
+        row.into_events().try_for_each(|event| self.state.insert(Table::Outbox, &key, &event))
+    }
+
+    /// Drops the oldest rows whose events the stream has, once their retention has ended; at most `max`.
+    pub fn sweep_outbox(&mut self, max: usize) -> Result<(), StoreError> {
+        if !self.state.outbox_is_due() {
+            return Ok(());
+        }
+        let (first, acked) = (self.state.meta.outbox_first, self.state.meta.outbox_acked);
+        let retention_ms = self.state.meta.policy.outbox_retention_ms;
+        for row in self.state.event_rows(first, Some(acked + 1), max)? {
+            if row.time_ms + retention_ms > self.now_ms() {
+                break;
+            }
+            self.state.remove(Table::Outbox, &row.last_seq().to_be_bytes())?;
+            self.meta().outbox_first = row.last_seq() + 1;
+        }
+        self.state.read_outbox_front()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{Actor, Batch, Command, Submitted};
+    use crate::invariants::check_invariants;
+    use crate::limits::PAGE_ROWS_MAX;
+    use crate::market::{Market, OPENING_MS};
+    use crate::query;
+
+    /// Opens a market whose first events are in separate rows, and sells 40 more tickets in one entry.
+    fn market() -> (Market, u64) {
+        let mut market = Market::open();
+        market.ask(&Actor::System, Command::RaiseVersion { to: Feature::BatchedOutboxRows.since(), certificate: None });
+        let before = market.state.meta().event_seq;
+        let sold = Command::CreateTickets((100..140).map(|seat| Market::seat("Row 9", seat)).collect());
+        let commands = vec![Submitted { actor: market.seller.clone(), idempotency: None, command: sold }];
+        let applied = market.state.apply(market.state.meta().index + 1, &Batch { time_ms: OPENING_MS, commands });
+        assert_eq!(applied.expect("a store in memory").events, 40);
+        (market, before)
+    }
+
+    fn seqs(market: &Market, after_seq: u64, limit: usize) -> Vec<u64> {
+        let found = query::events(&market.state, after_seq, limit).expect("a store in memory");
+        found.events.iter().map(|event| event.seq).collect()
+    }
+
+    #[test]
+    fn events_of_an_entry_share_rows_and_are_read_from_any_number() {
+        let (market, before) = market();
+        let rows = market.state.event_rows(before + 1, None, 100).expect("a store in memory");
+        assert_eq!(rows.iter().map(|row| row.events.len()).collect::<Vec<_>>(), [ROW_EVENTS_MAX, 40 - ROW_EVENTS_MAX]);
+        let last = before + 40;
+        for after_seq in 0..=last {
+            assert_eq!(seqs(&market, after_seq, PAGE_ROWS_MAX), (after_seq + 1..=last).collect::<Vec<_>>());
+            let few: Vec<u64> = (after_seq + 1..=last).take(3).collect();
+            assert_eq!(seqs(&market, after_seq, 3), few);
+        }
+        assert_eq!(check_invariants(&market.state), Ok(()));
+    }
+
+    #[test]
+    fn a_row_is_dropped_when_the_stream_has_all_its_events() {
+        let (mut market, before) = market();
+        let old_ms = OPENING_MS + market.state.meta().policy.outbox_retention_ms;
+        let mut first_kept = |upto: u64| {
+            market.ask(&Actor::System, Command::AckOutbox { upto, losses: 0 });
+            market.ask_at(old_ms, &Actor::System, None, Command::Tick);
+            assert!(!market.state.outbox_is_due(), "no tick is proposed in vain");
+            assert_eq!(check_invariants(&market.state), Ok(()));
+            market.state.meta().outbox_first
+        };
+        let first_row = ROW_EVENTS_MAX as u64;
+        assert_eq!(first_kept(before + first_row - 1), before + 1);
+        assert_eq!(first_kept(before + first_row), before + first_row + 1);
+    }
+}

@@ -1,0 +1,76 @@
+//! Refunds: an order follows the refunds of its payment. Since version 2 of the cluster.
+//!
+//! A partial refund leaves the order complete. A full one ends it, and takes the tickets from the buyer. They stay off
+//! sale until their seller puts them on sale again, because the seller may have promised the seat to another buyer.
+//!
+//! Since version 4, a lost dispute ends the order like a full refund, because the bank has returned the money.
+
+use crate::entities::{CancelReason, Dispute, Holding, Order, OrderStatus, Payment, PaymentStatus};
+use crate::entry::Entry;
+use crate::event::EventType;
+use crate::id::OrderId;
+use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+use crate::version::Feature;
+
+impl<S: Write> Entry<'_, S> {
+    /// Updates the order after its payment's refunded amount or dispute has changed.
+    pub fn settle_refund(&mut self, payment: &Payment) -> Result<(), StoreError> {
+        let version = self.state.meta.version;
+        if !Feature::OrderRefunds.enabled(version) {
+            return Ok(());
+        }
+        let is_lost = Feature::LostDisputeEndsOrder.enabled(version) && payment.dispute == Some(Dispute::Lost);
+        let refunded_minor = if is_lost { payment.amount_minor } else { payment.refunded_minor };
+        let id = payment.order;
+        let mut order = self.order_required(id)?;
+        let is_back = is_lost || payment.status == PaymentStatus::Refunded;
+        let ends = is_back && order.status == OrderStatus::Complete;
+        if !ends && order.refunded_minor == refunded_minor {
+            return Ok(());
+        }
+        if ends && is_lost {
+            // Nobody has granted the request, and there is no money left to ask for.
+            self.drop_refund_request(id, &order)?;
+        } else if ends {
+            self.grant_refund_request(id, &mut order)?;
+        }
+        let more = refunded_minor > order.refunded_minor;
+        let event_type = if more { EventType::OrderRefunded } else { EventType::OrderUpdated };
+        self.update_order(id, &mut order, event_type, |order| {
+            order.refunded_minor = refunded_minor;
+            if ends {
+                order.status = OrderStatus::Refunded;
+            }
+        })?;
+        if ends { self.take_tickets_back(id, &order) } else { Ok(()) }
+    }
+
+    /// Cancels a complete order whose money was never captured.
+    pub fn cancel_unpaid(&mut self, id: OrderId) -> Result<(), StoreError> {
+        let mut order = self.order_required(id)?;
+        assert!(order.status == OrderStatus::Complete, "only a complete order has lost its authorisation");
+        self.update_order(id, &mut order, EventType::OrderCancelled, |order| {
+            order.status = OrderStatus::Cancelled(CancelReason::PaymentFailed);
+        })?;
+        self.drop_refund_request(id, &order)?;
+        self.take_tickets_back(id, &order)
+    }
+
+    /// Takes an order's tickets from their buyer, with their admissions. They stay off sale.
+    fn take_tickets_back(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+        for line in &order.lines {
+            let mut ticket = self.ticket_required(line.ticket)?;
+            assert_eq!(ticket.holding, Holding::Sold { order: id }, "a complete order has its tickets");
+            self.change_ticket(line.ticket, &mut ticket, Some(id), |ticket| {
+                ticket.holding = Holding::Free;
+                ticket.withdrawn = true;
+                ticket.refunded = Some(id);
+            })?;
+            if self.state.store.get(Table::Admissions, line.ticket.as_bytes())?.is_some() {
+                self.state.remove(Table::Admissions, line.ticket.as_bytes())?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,252 @@
+//! The words by which a search finds a ticket.
+//!
+//! In version 1 of the cluster they are runs of letters and digits in lower case. Since version 2, accents and widths
+//! are ignored too, and `AC/DC` is also one word. In scripts without blanks between words, a search may begin at any
+//! letter.
+//!
+//! After the raise to version 2 the sweep rewrites the words of existing tickets, a few in each entry. Until then a
+//! search finds them by their old words. With each ticket, the sweep also lists its failed payment, because version 1
+//! has no such list.
+//!
+//! Unicode never changes the case and the normal forms of an assigned character, so every build derives the same words.
+
+use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
+
+use crate::entities::{Holding, Ticket, TicketDetails};
+use crate::entry::Entry;
+use crate::entry::changes::is_listed;
+use crate::id::TicketId;
+use crate::limits::{
+    FOLDED_PER_ENTRY_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX, WORDS_PER_TICKET_MAX, WORDS_PER_TITLE_MAX,
+};
+use crate::meta::WordIndex;
+use crate::state::State;
+use crate::storage::keys;
+use crate::storage::rows::{damaged, decode};
+use crate::storage::store::{Order, StoreError, Write};
+use crate::storage::tables::Table;
+
+impl<S> State<S> {
+    /// Returns the words under which a ticket is indexed now.
+    pub(crate) fn ticket_words(&self, id: TicketId, ticket: &Ticket) -> Vec<String> {
+        let is_folded = match self.meta.words {
+            WordIndex::Plain => false,
+            WordIndex::Folding { upto } => id <= upto,
+            WordIndex::Folded => true,
+        };
+        let words = if is_folded { folded_ticket_words } else { ticket_words };
+        words(&ticket.title, &ticket.details)
+    }
+
+    /// Returns the words of a search, at most `max`.
+    pub(crate) fn searched_words(&self, text: &str, max: usize) -> Vec<String> {
+        if self.meta.words == WordIndex::Plain { words(text, max) } else { folded_words(text, max) }
+    }
+
+    /// Returns whether tickets wait for their new words.
+    pub(crate) fn words_are_due(&self) -> bool {
+        matches!(self.meta.words, WordIndex::Folding { .. })
+    }
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Rewrites the words of the next tickets, at most `max`.
+    pub fn sweep_words(&mut self, max: usize) -> Result<(), StoreError> {
+        let WordIndex::Folding { upto } = self.state.meta.words else { return Ok(()) };
+        let (from, limit) = ([upto.as_bytes(), &[0][..]].concat(), max.min(FOLDED_PER_ENTRY_MAX));
+        let rows = self.state.store.range(Table::Tickets, &from, None, Order::Ascending, limit)?;
+        for (key, row) in &rows {
+            let id = TicketId(keys::id_at(key, 0).ok_or_else(|| damaged(Table::Tickets, key, "short key"))?);
+            let ticket: Ticket = decode(Table::Tickets, key, row)?;
+            if is_listed(&ticket) {
+                let before = ticket_words(&ticket.title, &ticket.details);
+                self.change_words(id, &before, &folded_ticket_words(&ticket.title, &ticket.details))?;
+            }
+            if let Holding::Sold { order } = ticket.holding {
+                self.list_old_trouble(order)?;
+            }
+            self.meta().words = WordIndex::Folding { upto: id };
+        }
+        if rows.len() < limit {
+            self.meta().words = WordIndex::Folded;
+        }
+        Ok(())
+    }
+
+    /// Replaces the indexed words of a ticket.
+    pub fn change_words(&mut self, id: TicketId, before: &[String], after: &[String]) -> Result<(), StoreError> {
+        for word in before.iter().filter(|word| !after.contains(word)) {
+            self.state.unmark(Table::TicketsByWord, &keys::word(word, id.0))?;
+        }
+        for word in after.iter().filter(|word| !before.contains(word)) {
+            self.state.mark(Table::TicketsByWord, &keys::word(word, id.0))?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns the first words of a text, each once, at most `max`.
+fn words(text: &str, max: usize) -> Vec<String> {
+    let mut words = Vec::new();
+    collect(&mut words, text, max);
+    words
+}
+
+/// Returns the words under which a ticket is indexed in version 1: those of its title, event and venue.
+fn ticket_words(title: &str, details: &TicketDetails) -> Vec<String> {
+    let mut words = Vec::new();
+    for text in [Some(title), details.event_name.as_deref(), details.venue.as_deref()].into_iter().flatten() {
+        collect(&mut words, text, WORDS_PER_TICKET_MAX);
+    }
+    words
+}
+
+fn collect(words: &mut Vec<String>, text: &str, max: usize) {
+    for part in text.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty()) {
+        if words.len() >= max {
+            return;
+        }
+        add(words, part.to_lowercase());
+    }
+}
+
+/// Adds a word unless it is there already. A long one is truncated.
+fn add(words: &mut Vec<String>, mut word: String) {
+    while word.len() > WORD_BYTES_MAX {
+        word.pop();
+    }
+    if !words.contains(&word) {
+        words.push(word);
+    }
+}
+
+/// Returns the form in which texts are compared: in lower case, without accents, and with one form for letters of all
+/// widths.
+pub(crate) fn folded(text: &str) -> String {
+    let plain = text.nfkd().filter(|c| !is_accent(*c)).nfc().flat_map(char::to_lowercase).filter(|c| !is_accent(*c));
+    let mut folded = String::with_capacity(text.len());
+    for c in plain {
+        match c {
+            'ß' => folded.push_str("ss"),
+            'æ' => folded.push_str("ae"),
+            'œ' => folded.push_str("oe"),
+            'ø' => folded.push('o'),
+            'ł' => folded.push('l'),
+            'đ' => folded.push('d'),
+            'ı' => folded.push('i'),
+            'ς' => folded.push('σ'),
+            c => folded.push(c),
+        }
+    }
+    folded
+}
+
+/// Returns whether people omit this mark when they search: accents of Latin, Greek and Cyrillic letters, and vowel
+/// points of Hebrew and Arabic.
+fn is_accent(c: char) -> bool {
+    matches!(c, '\u{300}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{64b}'..='\u{65f}' | '\u{670}')
+}
+
+/// Returns whether this is a letter, a digit, or a mark that belongs to one.
+fn is_of_word(c: char) -> bool {
+    c.is_alphanumeric() || is_combining_mark(c)
+}
+
+/// Returns whether the script of this letter has no blanks between words: Thai to Burmese, Khmer, kana, and Chinese
+/// characters.
+fn is_unspaced(c: char) -> bool {
+    matches!(c, '\u{e00}'..='\u{eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{30ff}'
+        | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{3ffff}')
+}
+
+/// Returns the first folded words of a text, each once, at most `max`.
+fn folded_words(text: &str, max: usize) -> Vec<String> {
+    let mut words = Vec::new();
+    for part in folded(text).split(|c| !is_of_word(c)).filter(|part| !part.is_empty()) {
+        if words.len() >= max {
+            break;
+        }
+        add(&mut words, part.to_string());
+    }
+    words
+}
+
+/// Returns the words under which a ticket is indexed since version 2: those of its title, event and venue.
+fn folded_ticket_words(title: &str, details: &TicketDetails) -> Vec<String> {
+    let names = [details.event_name.as_deref(), details.venue.as_deref()].into_iter().flatten();
+    let mut words = Vec::new();
+    for (text, max) in std::iter::once((title, WORDS_PER_TITLE_MAX)).chain(names.map(|name| (name, WORDS_PER_NAME_MAX)))
+    {
+        let max = words.len() + max;
+        for token in folded(text).split_whitespace() {
+            index_token(&mut words, token, max);
+        }
+    }
+    words
+}
+
+/// Adds the words of a text without blanks: its parts, and all parts as one word. If the script of a part has no
+/// blanks, each end of the part is a word too.
+fn index_token(words: &mut Vec<String>, token: &str, max: usize) {
+    let parts: Vec<&str> = token.split(|c| !is_of_word(c)).filter(|part| !part.is_empty()).collect();
+    let whole = (parts.len() > 1).then(|| parts.concat());
+    let ends = |part: &&str| {
+        let part = part.to_string();
+        let starts: Vec<usize> =
+            part.char_indices().filter(|(at, c)| *at == 0 || is_unspaced(*c)).map(|(at, _)| at).collect();
+        starts.into_iter().map(move |at| part[at..].to_string())
+    };
+    for word in parts.iter().flat_map(ends).chain(whole) {
+        if words.len() >= max {
+            return;
+        }
+        add(words, word);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_are_lower_case_cut_bounded_and_listed_once() {
+        assert_eq!(words("Dodgers @ Giants: DODGERS, Row 7!", 9), ["dodgers", "giants", "row", "7"]);
+        assert_eq!(words("one two three", 2), ["one", "two"]);
+        assert_eq!(words("Ça ça ЩИ", 9), ["ça", "щи"]);
+        assert_eq!(words(&"ä".repeat(100), 9), ["ä".repeat(WORD_BYTES_MAX / 2)]);
+        assert_eq!(words(" \0-", 9), Vec::<String>::new());
+    }
+
+    #[test]
+    fn a_ticket_is_found_by_title_event_and_venue() {
+        let details = TicketDetails {
+            event_name: Some("Opening Night".into()),
+            venue: Some("Arena".into()),
+            ..TicketDetails::default()
+        };
+        assert_eq!(ticket_words("Floor", &details), ["floor", "opening", "night", "arena"]);
+    }
+
+    #[test]
+    fn accents_widths_and_punctuation_are_ignored() {
+        let words = |text: &str| folded_ticket_words(text, &TicketDetails::default());
+        assert_eq!(words("Beyoncé, Row 4"), ["beyonce", "row", "4"]);
+        assert_eq!(words("AC/DC"), ["ac", "dc", "acdc"]);
+        assert_eq!(words("Ｓtraße ŁÓDŹ"), ["strasse", "lodz"]);
+        assert_eq!(words("İstanbul"), words("istanbul"));
+        assert_eq!(words("ﾄﾞｰﾑ"), words("ドーム"));
+        assert!(words("東京ドーム公演").contains(&"ドーム公演".to_string()));
+        assert_eq!(folded_words("東京ドーム", 5), ["東京ドーム"]);
+        assert_eq!(words(&"a b c d ".repeat(20)), ["a", "b", "c", "d"]);
+    }
+
+    #[test]
+    fn a_long_title_leaves_room_for_the_event() {
+        let title: String = (0..100).map(|number| format!("word{number} ")).collect();
+        let details = TicketDetails { event_name: Some("Eurovision".into()), ..TicketDetails::default() };
+        let words = folded_ticket_words(&title, &details);
+        assert_eq!(words.len(), WORDS_PER_TITLE_MAX + 1);
+        assert_eq!(words.last().map(String::as_str), Some("eurovision"));
+    }
+}

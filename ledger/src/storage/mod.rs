@@ -1,0 +1,11 @@
+//! How the state is stored: tables, keys, the formats of rows, and the traits that a storage engine implements.
+
+pub mod codec;
+pub mod forms;
+pub mod store;
+pub mod tables;
+
+pub(crate) mod event_row;
+pub(crate) mod keys;
+pub(crate) mod row_chunks;
+pub(crate) mod rows;

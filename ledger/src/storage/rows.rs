@@ -1,0 +1,125 @@
+//! Reads and writes rows. Only this file encodes, decodes and hashes them.
+//!
+//! The state hash is the sum of the rows' hashes. So every write subtracts the old row's hash and adds the new one's. A
+//! row that cannot be decoded is a fault of the disk, and so is a missing index row. Both are reported as a
+//! [`StoreError`]. Rows are written in the form of the cluster's [version](crate::version). An index row is empty, and
+//! its form never changes.
+
+use bytes::Bytes;
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::meta::Meta;
+use crate::state::State;
+use crate::storage::codec;
+use crate::storage::forms::Versioned;
+use crate::storage::store::{Order, Read, StoreError, Write};
+use crate::storage::tables::Table;
+
+/// Returns a row's part of the state hash: XXH3-128 of table, length of the key, key and row.
+pub fn row_hash(table: Table, key: &[u8], row: &[u8]) -> u128 {
+    let mut scratch = Vec::with_capacity(5 + key.len() + row.len());
+    hash_through(&mut scratch, table, key, row)
+}
+
+fn hash_through(scratch: &mut Vec<u8>, table: Table, key: &[u8], row: &[u8]) -> u128 {
+    start(scratch, table, key);
+    scratch.extend_from_slice(row);
+    xxh3_128(scratch)
+}
+
+fn start(scratch: &mut Vec<u8>, table: Table, key: &[u8]) {
+    scratch.clear();
+    scratch.push(table as u8);
+    scratch.extend_from_slice(&(key.len() as u32).to_le_bytes());
+    scratch.extend_from_slice(key);
+}
+
+/// Encodes the meta row in the form of its own version.
+fn encoded(meta: &Meta) -> Bytes {
+    let mut bytes = Vec::with_capacity(512);
+    meta.write(meta.version, &mut bytes);
+    Bytes::from(bytes)
+}
+
+pub(crate) fn damaged(table: Table, key: &[u8], what: impl std::fmt::Display) -> StoreError {
+    let key: String = key.iter().map(|byte| format!("{byte:02x}")).collect();
+    StoreError(format!("row {key} of {table:?}: {what}"))
+}
+
+pub(crate) fn decode<T: Versioned>(table: Table, key: &[u8], row: &[u8]) -> Result<T, StoreError> {
+    T::read(row).map_err(|error| damaged(table, key, error))
+}
+
+impl<S: Read> State<S> {
+    /// Returns the sum of the hashes of all rows. It is equal on two replicas that have applied the same entries.
+    pub fn state_hash(&self) -> u128 {
+        let meta = Meta { rows_hash: 0, ..self.meta.clone() };
+        self.meta.rows_hash.wrapping_add(row_hash(Table::Meta, &[], &encoded(&meta)))
+    }
+
+    /// Returns the row at `key`, decoded.
+    pub(crate) fn row<T: Versioned>(&self, table: Table, key: &[u8]) -> Result<Option<T>, StoreError> {
+        self.store.get(table, key)?.map(|row| decode(table, key, &row)).transpose()
+    }
+
+    /// Returns a row that another row refers to.
+    pub(crate) fn row_required<T: Versioned>(&self, table: Table, key: &[u8]) -> Result<T, StoreError> {
+        self.row(table, key)?.ok_or_else(|| damaged(table, key, "missing"))
+    }
+
+    /// Returns at most `limit` keys of `table` that begin with `prefix`, ascending.
+    pub(crate) fn keys(&self, table: Table, prefix: &[u8], limit: usize) -> Result<Vec<Bytes>, StoreError> {
+        let to = crate::storage::store::prefix_end(prefix);
+        let rows = self.store.range(table, prefix, to.as_deref(), Order::Ascending, limit)?;
+        Ok(rows.into_iter().map(|(key, _)| key).collect())
+    }
+}
+
+impl<S: Write> State<S> {
+    /// Writes a row that may exist already.
+    pub(crate) fn put<T: Versioned>(&mut self, table: Table, key: &[u8], row: &T) -> Result<(), StoreError> {
+        if let Some(old) = self.store.get(table, key)? {
+            let hash = hash_through(&mut self.scratch, table, key, &old);
+            self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(hash);
+        }
+        self.insert(table, key, row)
+    }
+
+    /// Writes a row that does not exist yet.
+    pub(crate) fn insert<T: Versioned>(&mut self, table: Table, key: &[u8], row: &T) -> Result<(), StoreError> {
+        start(&mut self.scratch, table, key);
+        let row_starts = self.scratch.len();
+        row.write(self.rows_version(), &mut self.scratch);
+        self.meta.rows_hash = self.meta.rows_hash.wrapping_add(xxh3_128(&self.scratch));
+        let row = self.chunks.copy(&self.scratch[row_starts..]);
+        self.store.put(table, key, row)
+    }
+
+    /// Deletes a row that must exist.
+    pub(crate) fn remove(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
+        let old = self.store.get(table, key)?.ok_or_else(|| damaged(table, key, "missing"))?;
+        let hash = hash_through(&mut self.scratch, table, key, &old);
+        self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(hash);
+        self.store.delete(table, key)
+    }
+
+    /// Writes an index row that does not exist yet.
+    pub(crate) fn mark(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
+        self.insert(table, key, &())
+    }
+
+    /// Deletes an empty index row that must exist. It is not read first, because on disk the read would cost more than
+    /// all the rest.
+    pub(crate) fn unmark(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
+        start(&mut self.scratch, table, key);
+        codec::encode_into(&mut self.scratch, &());
+        self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(xxh3_128(&self.scratch));
+        self.store.delete(table, key)
+    }
+
+    /// Writes the meta row. It contains the sum of the other rows' hashes, and is not part of it.
+    pub(crate) fn write_meta(&mut self) -> Result<(), StoreError> {
+        let row = encoded(&self.meta);
+        self.store.put(Table::Meta, &[], row)
+    }
+}

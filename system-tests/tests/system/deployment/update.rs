@@ -1,0 +1,43 @@
+//! `deploy/kubernetes/update.sh`: it replaces one node after the other, and never a second one.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::path::Path;
+use std::process::Command;
+
+use super::deploy;
+use crate::support::text;
+
+/// Runs the update of pods that are old and ready or not. Returns the log of what happened to them.
+fn update(ready: [bool; 3]) -> Vec<String> {
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = |name: &str| dir.path().join(name);
+    for folder in ["pods", "bin"] {
+        fs::create_dir(path(folder)).expect("a folder");
+    }
+    let kubectl = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/deployment/kubectl.sh");
+    symlink(kubectl, path("bin/kubectl")).expect("a link");
+    for (number, ready) in ready.into_iter().enumerate() {
+        let state = if ready { "old yes\n" } else { "old no\n" };
+        fs::write(path("pods").join(format!("holdfast-{number}")), state).expect("written");
+    }
+    let search = format!("{}:{}", path("bin").display(), std::env::var("PATH").unwrap_or_default());
+    let mut script = Command::new("timeout");
+    script.arg("60").arg(deploy().join("kubernetes/update.sh")).env("PATH", search);
+    let ended = script.env("PODS", path("pods")).env("LOG", path("log")).output().expect("the script starts");
+    assert!(ended.status.success(), "{}{}", text(&ended.stdout), text(&ended.stderr));
+    fs::read_to_string(path("log")).expect("the log").lines().map(str::to_string).collect()
+}
+
+#[test]
+fn an_update_takes_one_node_at_a_time() {
+    for (ready, first) in [([true, true, true], "holdfast-0"), ([true, true, false], "holdfast-2")] {
+        let log = update(ready);
+        assert_eq!(log.len(), 6, "{log:?}");
+        assert!(log[0].starts_with(first), "the node that is away goes first: {log:?}");
+        for pair in log.chunks(2) {
+            let pod = pair[0].strip_suffix(" goes").expect("a pod goes");
+            assert_eq!(pair[1], format!("{pod} is ready"), "the next one waits for it: {log:?}");
+        }
+    }
+}

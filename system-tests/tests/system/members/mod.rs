@@ -1,0 +1,54 @@
+//! Real processes join, vote, hand over and leave, by the commands of `holdfast cluster`.
+
+mod bad_input;
+mod places;
+mod quorum;
+mod scaling;
+mod tokens;
+mod unfinished;
+
+use holdfast_cli::testbed::cluster::Cluster;
+use serde_json::Value;
+
+use crate::support::{holdfast, text};
+
+/// Runs `holdfast cluster … --json` against the node at `index`. Returns the exit code and the output.
+pub fn ask(cluster: &Cluster, index: usize, args: &[&str]) -> (i32, Value) {
+    let operator = cluster.members[index].operator.to_string();
+    let output = holdfast(&[&["cluster"], args, &["--json", "--operator", &operator]].concat());
+    let said = text(&output.stdout);
+    let json =
+        serde_json::from_str(&said).unwrap_or_else(|error| panic!("{args:?}: {error}: {said}{}", text(&output.stderr)));
+    (output.status.code().unwrap_or(-1), json)
+}
+
+/// Runs [`ask`], which must succeed.
+pub fn done(cluster: &Cluster, index: usize, args: &[&str]) -> Value {
+    let (code, json) = ask(cluster, index, args);
+    assert_eq!(code, 0, "{args:?}: {json}");
+    json
+}
+
+/// Runs [`ask`], which the cluster must refuse with this code.
+pub fn refused(cluster: &Cluster, index: usize, args: &[&str], code: &str) {
+    let (exit, json) = ask(cluster, index, args);
+    assert_eq!((exit, json["error"]["code"].as_str()), (7, Some(code)), "{args:?}: {json}");
+}
+
+/// Returns the id of the node at `index`.
+pub async fn id(cluster: &Cluster, index: usize) -> u64 {
+    cluster.status().await[index].as_ref().expect("it answers").node_id
+}
+
+/// Returns how many members vote, as the leader knows them.
+pub fn voters(cluster: &Cluster, index: usize) -> usize {
+    done(cluster, index, &["status"])["before"]["voters"].as_array().expect("voters").len()
+}
+
+/// Waits until `count` members vote.
+pub async fn wait_for_voters(cluster: &Cluster, index: usize, count: usize) {
+    let reached = |all: &[Option<holdfast_cli::node::operator::StatusView>]| {
+        all[index].as_ref().is_some_and(|status| status.members.iter().filter(|member| member.voter).count() == count)
+    };
+    cluster.wait_for("so many vote", reached).await.expect("so many vote");
+}
