@@ -17,6 +17,7 @@ pub mod stream_slots;
 pub mod ticket_code;
 pub mod token;
 pub mod visitor;
+pub mod worker_pool;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -52,6 +53,7 @@ use self::signing_key::SigningKey;
 use self::stream_slots::Slots;
 use self::token::Tokens;
 use self::visitor::TrustedProxies;
+use self::worker_pool::{PoolLimits, WorkerPool};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::headers::MIN_INDEX_WAIT;
 
@@ -126,6 +128,8 @@ pub struct Shared {
     pub tokens: Tokens,
     pub service_tokens: ServiceTokens,
     pub passwords: Passwords,
+    /// Parses files and decodes pictures.
+    pub file_workers: WorkerPool,
     pub limiter: Limiter,
     pub ledger_clock: LedgerClock,
     pub streams: Slots,
@@ -212,6 +216,7 @@ impl App {
             tokens: Tokens::new(signing_key, &settings.issuer),
             service_tokens: ServiceTokens::default(),
             passwords: Passwords::new(settings.password_cost),
+            file_workers: WorkerPool::new(PoolLimits::FILES),
             limiter: Limiter::new(settings.rate_limits.clone()),
             ledger_clock: LedgerClock::default(),
             streams: Slots::default(),

@@ -157,6 +157,16 @@ impl ApiError {
         ApiError::one(StatusCode::TOO_MANY_REQUESTS, "rate_limited", "Too many requests").retry_after(retry_after_s)
     }
 
+    /// Returns 429 with a message that names the limit.
+    pub fn over_limit(code: &'static str, message: impl Into<Cow<'static, str>>, retry_after_s: u64) -> ApiError {
+        ApiError::one(StatusCode::TOO_MANY_REQUESTS, code, message).retry_after(retry_after_s)
+    }
+
+    /// Returns 500: a bug of ours, which the log reports.
+    pub fn internal() -> ApiError {
+        ApiError::one(StatusCode::INTERNAL_SERVER_ERROR, "internal_error", SOMETHING_WRONG)
+    }
+
     /// Returns 503: the client may try again after a second.
     pub fn busy(code: &'static str, message: &'static str) -> ApiError {
         ApiError::one(StatusCode::SERVICE_UNAVAILABLE, code, message).retry_after(RETRY_UNAVAILABLE_S)
