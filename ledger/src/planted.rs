@@ -95,6 +95,36 @@ bugs! {
     AskAfterWrite = "ask-after-write",
     /// Rows are written in the newest form that the node's build knows, not in the form of the cluster's version.
     EncodeByBuild = "encode-by-build",
+    /// After a restore, the payments service charges without reconciling the ledger with the provider.
+    SkipReconciliation = "skip-reconciliation",
+    /// After a restore, only charges under the service's current key are reconciled.
+    ReconcileOwnKeyOnly = "reconcile-own-key-only",
+    /// A restore takes the lineage after its backup's, even if an earlier restore has used it.
+    ReuseLineage = "reuse-lineage",
+    /// A write that does not return goes unnoticed: the node stays ready, and keeps leading.
+    IgnoreHungDisk = "ignore-hung-disk",
+    /// A corrupt state is rebuilt from the snapshot, without verifying that first.
+    TrustSnapshot = "trust-snapshot",
+    /// A second process with a member's id is taken for that member.
+    AcceptSecondProcess = "accept-second-process",
+    /// The migration to shows skips the ticket at its cursor.
+    AdoptSkipsAtCursor = "adopt-skips-at-cursor",
+    /// An edit of a ticket's seat bypasses the index of seats.
+    SeatIndexSkipsEdit = "seat-index-skips-edit",
+    /// An order can be paid although its ticket's show or seat has changed since the buyer saw it.
+    PayAfterUnseenEdit = "pay-after-unseen-edit",
+    /// A late payment gets standing tickets although the category is full.
+    ReinstateBeyondCapacity = "reinstate-beyond-capacity",
+    /// A released ticket is counted twice in its category's stock.
+    ReleaseCountsTwice = "release-counts-twice",
+    /// Released seats are not merged with the free seats next to them.
+    RunsNotMerged = "runs-not-merged",
+    /// A run of free seats continues across the end of its segment.
+    RunAcrossAisle = "run-across-aisle",
+    /// A buyer's limit counts only bought tickets.
+    LimitIgnoresLocks = "limit-ignores-locks",
+    /// A guest is claimed without the link that proves the email address.
+    ClaimWithoutProof = "claim-without-proof",
 }
 
 impl fmt::Display for Bug {
