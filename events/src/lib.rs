@@ -9,6 +9,7 @@ pub mod dead;
 pub mod memory;
 #[cfg(not(madsim))]
 pub mod nats;
+pub mod order_number;
 pub mod outbox;
 pub mod overview;
 mod pause;
