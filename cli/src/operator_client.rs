@@ -59,7 +59,7 @@ impl Operators {
 
     /// Makes a client that waits for `answer_wait` for one answer.
     pub fn patient(reach: &Reach, answer_wait: Duration) -> Result<Operators, Failure> {
-        Ok(Operators::at(&reach.at.operator, answer_wait)?)
+        Operators::at(&reach.at.operator, answer_wait)
     }
 
     /// Makes a client of the listeners at these addresses.
@@ -112,7 +112,7 @@ impl Operators {
         let (status, answer) = self.send(method, address, path, body, changes).await?;
         if status.is_success() {
             let strange = |error| Failure::unreachable(format!("--operator {address}: {error}"));
-            return Ok(serde_json::from_value(answer).map_err(strange)?);
+            return serde_json::from_value(answer).map_err(strange);
         }
         Err(declined(address, status, &answer))
     }
@@ -208,7 +208,7 @@ impl Operators {
                     answer => return answer,
                 }
             }
-            let error = last.unwrap_or_else(|| Failure::usage("--operator: an address is needed").into());
+            let error = last.unwrap_or_else(|| Failure::usage("--operator: an address is needed"));
             // An address without a listener is no reason to wait.
             if error.code == ErrorCode::Unreachable || started.elapsed() > LOOK_WAIT {
                 return Err(error);
@@ -236,7 +236,7 @@ fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
                 "--operator {address}: {why}; it may or may not have been done: look with `holdfast cluster status`"
             ),
         ),
-        None => Failure::unreachable(format!("--operator {address}: no answer: {}", reason(error))).into(),
+        None => Failure::unreachable(format!("--operator {address}: no answer: {}", reason(error))),
     }
 }
 
@@ -316,7 +316,7 @@ mod tests {
         assert_eq!(operators.look::<u64>("/cluster/plan", &Value::Null).await.unwrap(), 7);
         assert_eq!(operators.ask_first::<u64>("/keys", None::<&Value>).await.unwrap().1, 7);
         let asked = operators.ask::<u64>("/cluster/plan", &Value::Null).await.unwrap_err();
-        assert_eq!(asked.failure.exit, Exit::Unknown, "it may have been done, so no other node is asked");
+        assert_eq!(asked.exit, Exit::Unknown, "it may have been done, so no other node is asked");
     }
 
     #[tokio::test]
@@ -348,10 +348,10 @@ mod tests {
         });
         let operators = Operators::at(&addresses, Duration::from_secs(5)).unwrap();
         let asked = operators.ask::<u64>("/cluster/change", &Value::Null).await.unwrap_err();
-        assert_eq!(asked.failure.exit, Exit::Unknown, "no other node is asked: {}", asked.failure);
+        assert_eq!(asked.exit, Exit::Unknown, "no other node is asked: {}", asked);
         assert_eq!(operators.look::<u64>("/cluster/plan", &Value::Null).await.unwrap(), 7);
         let read = operators.ask_at::<u64>(&addresses[0], "/cluster/status", None::<&Value>).await.unwrap_err();
-        assert_eq!(read.failure.exit, Exit::Unreachable, "a request that only reads has done nothing");
+        assert_eq!(read.exit, Exit::Unreachable, "a request that only reads has done nothing");
     }
 
     #[tokio::test]

@@ -31,7 +31,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Fewer nodes answer than a quorum needs; nothing is sold.
-          action: "Start those that are away; `holdfast cluster status` names them. If they are lost for good, see the end of docs/OPERATING.md."
+          action: "Start those that are away; `holdfast cluster status` names them. If they are lost for good, see the end of docs/BACKUPS.md."
       - alert: HoldfastNoLeader
         expr: holdfast_has_leader == 0
         for: 30s

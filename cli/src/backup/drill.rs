@@ -5,13 +5,11 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use std::time::Instant;
 
-use clap::Args;
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_raft::disk;
 use holdfast_raft::inspect::Inspection;
-use serde_json::json;
 
 use super::restore::unpack;
 use super::store::Store;

@@ -10,9 +10,6 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use clap::Args;
-use serde_json::json;
-
 use super::marks::{self, PRUNING_MAX};
 use super::store::Store;
 use crate::failure::{Exit, Failure};

@@ -1,9 +1,8 @@
 //! Makes a new cluster of one node from a backup.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
-use clap::Args;
 use holdfast_raft::clock::SystemClock;
 use holdfast_raft::disk::{self, Disk};
 use holdfast_raft::identity::Identity;
@@ -11,23 +10,20 @@ use holdfast_raft::new_cluster::{self, NewCluster, STATE_DIRECTORY};
 use holdfast_raft::node::{Options, Start};
 use holdfast_raft::settings::Settings;
 use holdfast_raft::transport::grpc::Grpc;
-use serde_json::json;
 
 use super::manifest::Manifest;
 use super::store::Store;
-use crate::commands::certs;
-use crate::data_dir::leftovers::Leftovers;
 use crate::data_dir::offline;
 use crate::data_dir::{KEPT, LOST_AND_FOUND};
 use crate::failure::{Exit, Failure};
 use crate::versions;
 
 /// The file with the identity of a node, in its data folder.
-const IDENTITY: &str = "identity";
+pub const IDENTITY: &str = "identity";
 
 /// Refuses a folder that holds more than a new volume, the machine's keys, and the random id of a node that only
 /// waited.
-fn check_empty(data: &Path) -> Result<(), Failure> {
+pub fn check_empty(data: &Path) -> Result<(), Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let identity = Identity::read(&disk::Folder::open(data).map_err(complain)?);
     let has_waited = identity.is_ok_and(|identity| identity.is_none_or(|identity| identity.place.is_none()));

@@ -26,8 +26,8 @@ pub enum Source {
 impl Source {
     /// Asks the first node that answers to make a snapshot and to keep it.
     pub async fn hold(reach: &Reach) -> Result<Source, Failure> {
-        let operators = Operators::new(reach).map_err(|problem| problem)?;
-        let patient = Operators::patient(reach, HOLD_WAIT).map_err(|problem| problem)?;
+        let operators = Operators::new(reach)?;
+        let patient = Operators::patient(reach, HOLD_WAIT)?;
         let mut last = Failure::usage("--operator: an address is needed");
         for address in operators.addresses.clone() {
             // A halted node would use up the long wait.
@@ -95,7 +95,7 @@ impl Source {
             }
             Source::There { operators, address, held } => {
                 let path = format!("/backup/{}/{number}?offset={offset}", held.id);
-                operators.bytes_at(address, &path).await.map_err(|problem| problem)
+                operators.bytes_at(address, &path).await
             }
         }
     }

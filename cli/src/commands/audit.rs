@@ -36,7 +36,7 @@ pub async fn run(command: AuditCommand) -> Result<(), Failure> {
     {
         say!("{}", problem.json());
     }
-    verified.map_err(|problem| problem)
+    verified
 }
 
 async fn verify(args: &VerifyArgs) -> Result<(), Failure> {
@@ -57,7 +57,7 @@ async fn verify(args: &VerifyArgs) -> Result<(), Failure> {
     if (chain.seq, chain.hash) != (page.dropped, page.anchor) {
         let message =
             format!("the audit begins after row {}, and not with row {} and its hash", chain.seq, page.dropped);
-        return Err(Failure::failed(message).into());
+        return Err(Failure::failed(message));
     }
     let (kept, newest) = (page.last - page.dropped, hex(&page.hash));
     match args.reach.json {

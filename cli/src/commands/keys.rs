@@ -77,11 +77,10 @@ pub async fn run(command: KeysCommand) -> Result<(), Failure> {
         KeysCommand::Retire(args) => (args.reach.json, retire(&args).await),
         KeysCommand::Service(args) => (args.reach.json, register(&args).await),
     };
-    done.map_err(|problem| {
+    done.inspect_err(|problem| {
         if json {
             say!("{}", problem.json());
         }
-        problem
     })
 }
 

@@ -40,9 +40,9 @@ pub struct ProfileArgs {
 pub async fn run(args: ProfileArgs) -> Result<(), Failure> {
     let reach = Reach { at: args.at, json: false };
     let wait = Duration::from_secs(args.seconds) + ANSWER_WAIT;
-    let operators = Operators::patient(&reach, wait).map_err(|problem| problem)?;
+    let operators = Operators::patient(&reach, wait)?;
     let path = format!("/debug/profile?seconds={}", args.seconds);
-    let answer = operators.bytes_at(&operators.addresses[0], &path).await.map_err(|problem| problem)?;
+    let answer = operators.bytes_at(&operators.addresses[0], &path).await?;
     let profile = Profile::decode(answer.clone())
         .map_err(|error| Failure::unreachable(format!("--operator: not a profile: {error}")))?;
     say!("{}", table(&profile));

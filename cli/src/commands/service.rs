@@ -59,7 +59,7 @@ impl ApiArgs {
         let api = api.map_err(|error| Failure::usage(format!("--api {error}")))?;
         let path =
             self.key.as_deref().ok_or_else(|| Failure::usage("--key: the file of the service's key is needed"))?;
-        let seed = folder::existing_seed(path)?.ok_or_else(|| {
+        let seed = data_dir::existing_seed(path)?.ok_or_else(|| {
             let name = service_name(service);
             Failure::usage(format!(
                 "--key {}: no such file; make it with: holdfast keys service {name} --key {}",
@@ -77,11 +77,11 @@ impl ApiArgs {
 pub async fn register(service: &str, path: &Path, operators: &Operators) -> Result<String, Failure> {
     let named = crate::node::operator::service_named(service);
     let named = named.ok_or_else(|| Failure::usage(format!("{service}: payments or notifications")))?;
-    let key = ServiceKey::from_seed(named, &folder::seed_in(path)?);
+    let key = ServiceKey::from_seed(named, &data_dir::seed_in(path)?);
     let public_key = hex(key.public_key());
     let body = NewServiceKey { service: service.into(), key_id: key.key_id().into(), public_key };
     let registered = operators.ask_first::<Value>("/cluster/service-keys", Some(&body)).await;
-    registered.map_err(|error| error)?;
+    registered?;
     Ok(key.key_id().to_string())
 }
 

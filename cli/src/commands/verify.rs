@@ -41,8 +41,7 @@ pub async fn run(args: VerifyArgs) -> Result<(), Failure> {
 
 /// Makes every node scan its state. Nodes at the same entry must have the same hash.
 async fn verify_running(operators: Vec<String>) -> Result<(), Failure> {
-    let operators =
-        Operators::new(&Reach { at: Addresses { operator: operators }, json: false }).map_err(|problem| problem)?;
+    let operators = Operators::new(&Reach { at: Addresses { operator: operators }, json: false })?;
     let mut hashes = BTreeMap::new();
     let mut table = Table::new();
     table.load_style(presets::UTF8_FULL_CONDENSED).set_header([
@@ -54,7 +53,7 @@ async fn verify_running(operators: Vec<String>) -> Result<(), Failure> {
     let mut bad = Vec::new();
     for address in &operators.addresses {
         let scanned = operators.look_at::<ScanView>(address, "/verify", &Value::Null).await;
-        let scan = scanned.map_err(|problem| problem)?;
+        let scan = scanned?;
         let holds = if scan.holds { "hold" } else { "DO NOT HOLD" };
         table.add_row([scan.node_id.to_string(), scan.index.to_string(), scan.state_hash.clone(), holds.to_string()]);
         bad.extend(scan.findings.iter().map(|finding| format!("node {}: {finding}", scan.node_id)));

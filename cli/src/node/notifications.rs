@@ -15,7 +15,7 @@ use holdfast_services::notifications::{Notifications, Settings};
 use holdfast_services::system_clock;
 use tokio::sync::watch;
 
-use super::{folder, sent_log};
+use crate::commands::notifications::{folder, sent_log};
 use crate::commands::service;
 use crate::data_dir::SEED_BYTES;
 use crate::failure::Failure;

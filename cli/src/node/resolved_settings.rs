@@ -12,8 +12,8 @@ use holdfast_raft::transport::tls::TlsFiles;
 use holdfast_raft::types::Intent;
 use serde::Deserialize;
 
-use crate::backup::Schedule;
 use crate::failure::Failure;
+use crate::node::backups::Schedule;
 use crate::node::event_broker::EventBroker;
 
 /// Maximum number of addresses in `--join`.

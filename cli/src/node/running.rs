@@ -24,19 +24,19 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use super::Addresses;
-use crate::backup;
-use crate::commands::keys;
-use crate::commands::keys::{PUBLISHED_WAIT, Rotation};
-use crate::commands::notifications;
-use crate::commands::payments;
 use crate::data_dir::{Folder, SEED_BYTES};
 use crate::failure::Failure;
+use crate::node::backups;
 use crate::node::bootstrap;
 use crate::node::event_broker::{Carrier, EventBroker};
+use crate::node::keys;
+use crate::node::keys::{PUBLISHED_WAIT, Rotation};
+use crate::node::notifications;
 use crate::node::observe;
 use crate::node::observe::Serving;
 use crate::node::open_files::OpenFiles;
 use crate::node::operator::{self, JoinTokens};
+use crate::node::payments;
 use crate::node::public_listener::PublicListener;
 use crate::node::service_manager;
 use crate::node::settings::{Payments, Resolved};
@@ -190,18 +190,18 @@ impl Running {
         let Running { node, settings, .. } = self;
         let mut tasks = vec![tokio::spawn(carrier.run())];
         if let Some(sandbox) = self.sandbox.clone() {
-            let service = payments::in_process::run(app.clone(), routes.clone(), payments, sandbox);
+            let service = payments::run(app.clone(), routes.clone(), payments, sandbox);
             tasks.push(tokio::spawn(service));
         }
         // A broker within this process has no other notifications service.
         if let Some(broker) = self.broker.clone().filter(|_| settings.bus == EventBroker::Inside) {
-            let inside = notifications::in_process::Inside { app: app.clone(), router: routes.clone(), broker };
+            let inside = notifications::Inside { app: app.clone(), router: routes.clone(), broker };
             tasks.push(tokio::spawn(inside.start(&settings.data, notifications, self.stop.subscribe())?));
         }
         let signing = app.clone();
         tasks.push(tokio::spawn(self.rotation.clone().run(move |key| signing.use_key(key))));
         if let Some(schedule) = settings.backups.clone() {
-            tasks.push(tokio::spawn(backup::run_job(node.clone(), schedule, settings.data.clone())));
+            tasks.push(tokio::spawn(backups::run(node.clone(), schedule, settings.data.clone())));
         }
         tasks.push(tokio::spawn(offer_operator(settings.bootstrap, node.clone(), self.addresses.url.clone())));
         Ok(tasks)

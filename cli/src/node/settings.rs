@@ -17,8 +17,8 @@ use holdfast_raft::types::Intent;
 use serde::Deserialize;
 
 use crate::addresses::{LISTEN, ListenAddress};
-use crate::backup::Schedule;
 use crate::failure::Failure;
+use crate::node::backups::Schedule;
 use crate::node::contacts;
 use crate::node::event_broker::EventBroker;
 use crate::tls::TlsArgs;

@@ -50,7 +50,7 @@ impl PolicyChange {
 async fn exchange(operators: &Operators, method: Method, body: Option<&Value>) -> Result<Value, Failure> {
     let address = &operators.addresses[0];
     let answer = operators.exchange(method, address, "/cluster/policy", body).await;
-    let (status, body) = answer.map_err(|error| error)?;
+    let (status, body) = answer?;
     match status.is_success() {
         true => Ok(body),
         false => Err(Failure::failed(format!("--operator {address}: {}", body["error"].as_str().unwrap_or("refused")))),

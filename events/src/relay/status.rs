@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use serde::Serialize;
 
-use super::Ended;
+use super::RelayError;
 use crate::outbox::Figures;
 
 /// The phases of the relay.
@@ -104,10 +104,10 @@ impl Board {
         });
     }
 
-    pub fn ended(&self, ended: &Ended) {
+    pub fn ended(&self, ended: &RelayError) {
         metrics::counter!("holdfast_relay_errors_total").increment(1);
         self.change(|status| {
-            status.phase = if matches!(ended, Ended::Stopped(_)) { Phase::Stopped } else { Phase::Retrying };
+            status.phase = if matches!(ended, RelayError::Stopped(_)) { Phase::Stopped } else { Phase::Retrying };
             status.errors += 1;
             let trouble = one_line(ended);
             if status.trouble.as_ref() == Some(&trouble) {

@@ -320,7 +320,7 @@ impl<S: Write> Entry<'_, S> {
     /// Updates the list of payments that an operator has to look at. Version 1 of the cluster has no such list.
     fn list_trouble(&mut self, id: PaymentId, payment: &mut Payment) -> Result<(), StoreError> {
         let (was, is) = (payment.troubled, payment.is_troubled());
-        if was == is || !Feature::FoldedSearchWords.enabled(self.state.meta.version) {
+        if was == is || !Feature::OrderRefunds.enabled(self.state.meta.version) {
             return Ok(());
         }
         payment.troubled = is;

@@ -130,13 +130,13 @@ of_one_form!(
     UserId,
 );
 of_two_forms! {
-    version_2:
+    EXTENDED:
     Event { more },
     Meta { words, payments_troubled },
     Webhook { disabled, previous },
 }
 of_two_forms! {
-    version_5:
+    INLINE:
     User { locks },
 }
 of_three_forms! {

@@ -36,8 +36,8 @@ fn sources(folder: &Path) -> String {
 }
 
 fn code() -> String {
-    let crates = ["ledger", "raft", "events", "api", "services", "cli", "sim"];
-    crates.iter().flat_map(|name| ["src", "tests"].map(|part| sources(&root().join(name).join(part)))).collect()
+    let crates = ["ledger", "raft", "events", "api", "services", "cli", "sim", "intake", "system-tests"];
+    crates.iter().map(|name| sources(&root().join(name))).collect()
 }
 
 /// Returns the names of all functions in some sources.

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use holdfast_cli::client::Client;
-use holdfast_cli::commands::profile::Profile;
 use holdfast_cli::node::observe::catalogue::{self, CATALOGUE, Kind, Of};
+use holdfast_cli::node::pprof::Profile;
 use holdfast_cli::testbed::cluster::Cluster;
 use prost::Message;
 use rustix::process::{Pid, Signal, kill_process};

@@ -18,8 +18,10 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
+/// Returns the pages of the operators' manual, in the order in which their commands run.
 pub fn manual() -> String {
-    fs::read_to_string(root().join("docs/OPERATING.md")).expect("docs/OPERATING.md")
+    let page = |name| fs::read_to_string(root().join("docs").join(name)).expect(name);
+    ["OPERATING.md", "CLUSTER.md", "BACKUPS.md"].map(page).concat()
 }
 
 /// Returns the blocks of commands in a page.

@@ -2,20 +2,12 @@
 
 use super::FromArgs;
 use crate::backup::drill::*;
-use crate::backup::restore::unpack;
 use crate::backup::store::Store;
-use crate::data_dir::make_private;
-use crate::data_dir::offline;
-use crate::failure::{Exit, Failure};
-use crate::versions;
+use crate::failure::Failure;
 use clap::Args;
-use holdfast_ledger::invariants::check_invariants;
-use holdfast_raft::disk;
-use holdfast_raft::inspect::Inspection;
 use serde_json::json;
 use std::path::PathBuf;
-use std::sync::Arc;
-use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use std::time::{SystemTime, UNIX_EPOCH};
 
 #[derive(Debug, Args)]
 pub struct DrillArgs {

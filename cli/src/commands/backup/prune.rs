@@ -1,14 +1,12 @@
 //! `holdfast backup prune`: removes old backups and the files that only they need.
 
 use super::StoreArgs;
-use crate::backup::marks::{self, PRUNING_MAX};
 use crate::backup::prune::*;
 use crate::backup::store::Store;
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use clap::Args;
 use serde_json::json;
-use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 #[derive(Debug, Args)]
 pub struct PruneArgs {

@@ -1,26 +1,15 @@
 //! `holdfast backup restore`: makes a new cluster of one node from a backup.
 
 use super::FromArgs;
-use crate::backup::manifest::Manifest;
 use crate::backup::restore::*;
 use crate::backup::store::Store;
 use crate::commands::certs;
 use crate::data_dir::leftovers::Leftovers;
-use crate::data_dir::offline;
-use crate::data_dir::{KEPT, LOST_AND_FOUND};
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use crate::versions;
 use clap::Args;
-use holdfast_raft::clock::SystemClock;
-use holdfast_raft::disk::{self, Disk};
-use holdfast_raft::identity::Identity;
-use holdfast_raft::new_cluster::{self, NewCluster, STATE_DIRECTORY};
-use holdfast_raft::node::{Options, Start};
-use holdfast_raft::settings::Settings;
-use holdfast_raft::transport::grpc::Grpc;
 use serde_json::json;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub struct RestoreArgs {

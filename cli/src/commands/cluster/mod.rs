@@ -156,11 +156,10 @@ pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
             (how.reach.json, make(&how, Change::Replace { node_id, by }).await)
         }
     };
-    done.map_err(|problem| {
+    done.inspect_err(|problem| {
         if json {
             say!("{}", problem.json());
         }
-        problem
     })
 }
 

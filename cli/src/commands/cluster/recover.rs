@@ -17,7 +17,6 @@ use serde_json::json;
 use crate::backup::raise_lineage;
 use crate::commands::certs;
 use crate::data_dir::offline;
-use crate::failure::Failure;
 use crate::failure::{ErrorCode, Failure};
 
 #[derive(Debug, Args)]

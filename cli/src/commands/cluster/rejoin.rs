@@ -49,8 +49,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
         let data = args.data.display();
         return Err(Failure::usage(format!(
             "--in-place-of: needed, as {data} does not say which member it was; see `holdfast cluster status`"
-        ))
-        .into());
+        )));
     };
     let plan = planned(&operators, None).await?;
     let join = allowed(&plan, old)?;

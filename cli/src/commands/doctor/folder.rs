@@ -35,7 +35,7 @@ const BAD_PLACES: [(u32, &str); 8] = [
 
 /// Returns whether a node is running on the folder.
 pub fn is_used(data: &Path) -> bool {
-    folder::is_used(data).unwrap_or(false)
+    data_dir::is_used(data).unwrap_or(false)
 }
 
 pub fn look(data: &Path, runs: bool) -> Vec<Finding> {
@@ -122,8 +122,8 @@ fn identity(data: &Path) -> Option<Finding> {
 }
 
 fn key(data: &Path) -> Finding {
-    let path = data.join(folder::KEY);
-    match folder::existing_seed(&path) {
+    let path = data.join(data_dir::KEY);
+    match data_dir::existing_seed(&path) {
         Err(failure) => Finding::failed(
             KEY,
             &failure,

@@ -129,12 +129,12 @@ fn sender(typed: Option<Sender>, smtp: Option<&Smtp>) -> Result<Sender, Failure>
     }
 }
 
-fn folder(path: &Path) -> Result<Folder, Failure> {
+pub fn folder(path: &Path) -> Result<Folder, Failure> {
     Folder::new(path).map_err(|error| Failure::cannot_start(format!("--outbox {}: {error}", path.display())))
 }
 
 /// Opens the log of sent names in `data`; without a folder it is in memory.
-fn sent_log(data: Option<&Path>) -> Result<SentLog, Failure> {
+pub fn sent_log(data: Option<&Path>) -> Result<SentLog, Failure> {
     let Some(data) = data else { return Ok(SentLog::memory(SENT_NAMES_MAX)) };
     let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     std::fs::create_dir_all(data).map_err(|error| complain(&error))?;
