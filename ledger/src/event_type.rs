@@ -52,4 +52,5 @@ event_types! {
     LineLeft = "line:left",
     LinePassed = "line:passed",
     OrderRefunded = "order:refunded",
+    UserApiKeyCreated = "user:api_key_created",
 }

@@ -40,6 +40,11 @@ impl Id {
         &self.0
     }
 
+    /// Returns the lineage under which this id was created.
+    pub fn lineage(&self) -> u16 {
+        u16::from_be_bytes([self.0[0], self.0[1]])
+    }
+
     /// Returns the log index of the entry that created this id.
     pub fn log_index(&self) -> u64 {
         let mut bytes = [0; 8];

@@ -97,3 +97,9 @@ pub const ORDER_TICKETS_MAX: usize = 100;
 pub const ORDER_PAYMENTS_MAX: usize = 10;
 /// The highest ledger time, in milliseconds since the Unix epoch: the end of the year 9999.
 pub const TIME_MS_MAX: u64 = 253_402_300_799_000;
+
+/// The revoked keys of the payments service that the ledger remembers.
+pub const REVOKED_KEYS_MAX: usize = 64;
+
+/// The tickets of a banned or erased seller that one step checks for locks.
+pub const CLOSING_TICKETS_MAX: usize = 200;

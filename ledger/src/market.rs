@@ -5,11 +5,12 @@ use crate::entities::{Payment, SignedIn};
 use crate::id::{OrderId, PaymentId, TicketId, UserId};
 use crate::limits::PUBLIC_KEY_BYTES;
 use crate::money::{Currency, Decimal};
-use crate::outcome::{Outcome, Reply};
+use crate::outcome::{Outcome, Reply, Settled};
 use crate::state::State;
 use crate::storage::forms::Versioned;
 use crate::storage::store::MemoryStore;
 use crate::storage::tables::Table;
+use crate::version::Versions;
 
 /// Ledger time when the market opens.
 pub(crate) const OPENING_MS: u64 = 1_000;
@@ -107,6 +108,18 @@ impl Market {
         let public_key = vec![7; PUBLIC_KEY_BYTES];
         market.ask(&Actor::System, Command::RegisterNodeKey { key_id: "node-1".into(), public_key });
         market
+    }
+
+    /// Opens the market, and raises it to the newest version.
+    pub fn newest() -> Market {
+        let mut market = Market::open();
+        market.ask(&Actor::System, Command::RaiseVersion { to: Versions::SHIPPED.max, certificate: None });
+        market
+    }
+
+    /// Applies a command at the current ledger time, without an idempotency key.
+    pub fn attempt(&mut self, actor: &Actor, command: Command) -> Settled {
+        self.ask_at(OPENING_MS, actor, None, command).settled
     }
 
     /// Returns a ticket to put on sale.

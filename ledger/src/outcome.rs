@@ -118,6 +118,8 @@ pub enum Bound {
     Places,
     /// A user's API keys.
     ApiKeys,
+    /// Tickets that a seller has listed.
+    Listings,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -313,6 +315,7 @@ impl Refusal {
                 Bound::Line => "line_full",
                 Bound::Places => "too_many_places",
                 Bound::ApiKeys => "too_many_api_keys",
+                Bound::Listings => "too_many_listings",
             },
             VersionMismatch { .. } => "version_mismatch",
             TicketReserved { .. } => "ticket_reserved",

@@ -2,6 +2,7 @@
 //!
 //! `apply.rs` applies entries, and `rows.rs` writes and hashes rows.
 
+use crate::entities::{Deployment, Quotas};
 #[cfg(feature = "planted")]
 use crate::planted::{Bug, at_work};
 use crate::storage::event_row::Front;
@@ -38,9 +39,21 @@ pub(crate) struct Fronts {
     pub idempotency_ms: Option<u64>,
     /// The first stored events.
     pub outbox: Option<Front>,
+    /// Whether locks on the tickets of a banned or erased seller may be left.
+    pub sellers_closing: bool,
 }
 
 impl<S: Read> State<S> {
+    /// Returns the settings that decide for the whole cluster.
+    pub fn deployment(&self) -> Result<Deployment, StoreError> {
+        Ok(self.row(Table::Deployment, &[])?.unwrap_or_default())
+    }
+
+    /// Returns the bounds on what one account may add.
+    pub fn quotas(&self) -> Result<Quotas, StoreError> {
+        Ok(self.row(Table::Quotas, &[])?.unwrap_or_default())
+    }
+
     /// Opens the state in `store`. An empty store contains the empty state.
     pub fn open(store: S) -> Result<State<S>, StoreError> {
         let mut state = State {
@@ -91,6 +104,7 @@ impl<S: Read> State<S> {
     pub fn has_due(&self) -> bool {
         self.lock_is_due()
             || self.line_is_closing()
+            || self.fronts.sellers_closing
             || self.request_is_due()
             || self.idempotency_is_due()
             || self.words_are_due()

@@ -80,6 +80,16 @@ features! {
     RetryableLineClosed = 4,
     /// The rows of tickets, orders and payments hold their last changes, and those of users their live locks.
     InlineIndexes = 5,
+    /// The payment provider and the use of a broker are decisions of the cluster, and a restored ledger records the
+    /// charges that it had lost.
+    Deployment = 6,
+    /// Time for which tickets were held and not paid counts towards the cool-down, however the hold ended.
+    UnpaidTimeCoolsDown = 6,
+    /// Operators bound the tickets that one account may list.
+    Quotas = 6,
+    /// API keys end at a password reset, and locks at their seller's ban. Without an administrator, the role can be
+    /// claimed again.
+    RightsEnd = 6,
     /// Shows, with their categories, seats and buyers.
     Shows = 6,
 }

@@ -79,6 +79,7 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::PaymentUpdated => "A payment changed its status.",
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
+        EventType::UserApiKeyCreated => "An API key was created for an account.",
         EventType::UserBanned => "An account was banned. Its tokens are no longer valid.",
         EventType::UserResetRequested => "A user asked for a link to choose a new password.",
         EventType::UserVerificationRequested => "A user asked for a link to confirm their address.",
@@ -104,7 +105,9 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::OrderRefunded => of::<Order>(),
         EventType::ExpirationComplete => of::<Expiration>(),
         EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => of::<Payment>(),
-        EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned => of::<User>(),
+        EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
+            of::<User>()
+        }
         EventType::UserResetRequested | EventType::UserVerificationRequested => of::<UserRequest>(),
         EventType::LineJoined
         | EventType::LineOffered

@@ -65,6 +65,11 @@ impl Command {
             | Command::RemoveWebhook { .. }
             | Command::RetireNodeKey { .. }
             | Command::Tick
+            | Command::SetQuotas(_)
+            | Command::SetDeployment { .. }
+            | Command::RecordReconciled { .. }
+            | Command::RecordLostCharge { .. }
+            | Command::SettleLostCharge { .. }
             | Command::SetPolicy(_)
             | Command::RegisterNodeKey { .. }
             | Command::AckOutbox { .. }
@@ -164,6 +169,11 @@ impl Command {
             }
             Command::CreateApiKey { .. } | Command::RevokeApiKey { .. } => Feature::ApiKeys.since(),
             Command::AskRefund { .. } | Command::RefuseRefund { .. } => Feature::RefundRequests.since(),
+            Command::SetQuotas(_) => Feature::Quotas.since(),
+            Command::SetDeployment { .. }
+            | Command::RecordReconciled { .. }
+            | Command::RecordLostCharge { .. }
+            | Command::SettleLostCharge { .. } => Feature::Deployment.since(),
             Command::AdmitTicket { .. } => Feature::DoorAdmissions.since(),
             #[cfg(feature = "next-version")]
             Command::ForgetLocks { .. } => crate::version::Versions::SHIPPED.max + 1,

@@ -11,10 +11,12 @@ mod target;
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{Dispute, Fence, Operation, Policy, Roles, Scopes, Step, TicketDetails, Timing};
+use crate::entities::{
+    Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Roles, Scopes, Step, TicketDetails, Timing,
+};
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, OrderId, PaymentId, RequestId, SessionId, TicketId, UserId, WebhookId};
-use crate::money::Decimal;
+use crate::money::{Currency, Decimal};
 use crate::version::Version;
 
 pub use crate::entities::Service;
@@ -394,6 +396,31 @@ pub enum Command {
         ticket: TicketId,
         order: OrderId,
         gate: String,
+    },
+
+    // Since version 6 of the cluster.
+    /// Sets the bounds on what one account may add. Actor: the system.
+    SetQuotas(Quotas),
+    /// Changes the given settings of the cluster. Actor: operator-admin; payments or the system only to raise them.
+    SetDeployment {
+        provider: Option<Provider>,
+        relays_events: Option<bool>,
+    },
+    /// Records that the ledger of this lineage was compared with the provider. Actor: payments or the system.
+    RecordReconciled {
+        lineage: u16,
+    },
+    /// Records money at the provider that a restored ledger does not know. Actor: payments or the system.
+    RecordLostCharge {
+        intent_id: String,
+        order: OrderId,
+        amount_minor: u64,
+        currency: Currency,
+    },
+    /// Decides about a lost charge. Actor: operator-admin; payments to record its refund; or the system.
+    SettleLostCharge {
+        intent_id: String,
+        status: LostChargeStatus,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -72,6 +72,11 @@ impl Command {
             | Command::RemoveWebhook { .. }
             | Command::RetireNodeKey { .. }
             | Command::Tick
+            | Command::SetQuotas(_)
+            | Command::SetDeployment { .. }
+            | Command::RecordReconciled { .. }
+            | Command::RecordLostCharge { .. }
+            | Command::SettleLostCharge { .. }
             | Command::SetPolicy(_)
             | Command::RegisterNodeKey { .. }
             | Command::AckOutbox { .. }

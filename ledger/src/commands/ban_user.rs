@@ -4,7 +4,7 @@
 //! - Their places in lines end. A ticket that is offered to them goes to the next buyer.
 //! - Their live locks are released and the orders cancelled. A payment that has begun stays open until the provider has
 //!   answered, and a later authorisation is voided. Complete orders remain, and an operator decides about them.
-//! - Their tickets stay listed, but nobody can lock them.
+//! - Their tickets stay listed, but nobody can lock them. Since version 6, other buyers' locks on them end.
 //!
 //! Stories: "ban releases locks", "a ban or an erasure ends the places".
 
@@ -30,5 +30,6 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
         user.banned = true;
         user.epoch += 1;
     })?;
+    entry.close_seller(id)?;
     Ok(Reply::Done)
 }

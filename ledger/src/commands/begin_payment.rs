@@ -7,7 +7,7 @@
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "two tabs".
 
-use crate::entities::{Order, OrderStatus, Payment, PaymentStatus, PaymentStep};
+use crate::entities::{Order, OrderStatus, Payment};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::{OrderId, PaymentId};
@@ -30,6 +30,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
             return Ok(Reply::Payment { payment: *payment, order: id });
         }
         (ended, _) => return Err(ended.refusal(id).into()),
+    }
+    if let Some(ticket) = entry.ticket_of_closed_seller(&order)? {
+        return Err(Refusal::SellerBanned { ticket }.into());
     }
     let max = entry.state.meta.policy.payment_attempts_max.min(ORDER_PAYMENTS_MAX as u32);
     if order.payments.len() as u32 >= max {
@@ -58,30 +61,7 @@ fn begin<S: Write>(entry: &mut Entry<S>, id: OrderId, order: &mut Order, token: 
             amount_minor += entry.ticket_required(line.ticket)?.price_minor;
         }
     }
-    let payment = Payment {
-        version: 0,
-        order: id,
-        user: order.user,
-        attempt: order.payments.len() as u32,
-        status: PaymentStatus::Requested,
-        next: Some(PaymentStep::Authorize),
-        amount_minor,
-        currency: order.currency,
-        fence: order.fence,
-        token: Some(token.to_string()),
-        intent_id: None,
-        action_url: None,
-        failure: None,
-        created_ms,
-        changed_ms: created_ms,
-        refunded_minor: 0,
-        refund: None,
-        dispute: None,
-        fault: None,
-        tries: 0,
-        troubled: false,
-        last_changes: Vec::new(),
-    };
+    let payment = Payment { amount_minor, token: Some(token.to_string()), ..Payment::requested(id, order, created_ms) };
     entry.create_payment(payment_id, payment)?;
     Ok(payment_id)
 }

@@ -1,4 +1,4 @@
-//! `ClaimOperator`: makes the holder of the bootstrap token an operator, once in the lifetime of a cluster. By a user.
+//! `ClaimOperator`: makes the holder of the bootstrap token an operator. By a user.
 //!
 //! The user's roles change, so the epoch rises and their other sessions end. The calling session continues under the
 //! new epoch.

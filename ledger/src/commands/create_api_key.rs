@@ -8,6 +8,7 @@
 
 use crate::entities::{ApiKey, Scopes};
 use crate::entry::{Caller, Decided, Entry};
+use crate::event::EventType;
 use crate::id::ApiKeyId;
 use crate::limits::{API_KEYS_PER_USER_MAX, KEY_NAME_LETTERS_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
@@ -15,6 +16,7 @@ use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
 use crate::validate::is_text;
+use crate::version::Feature;
 
 pub(super) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -33,5 +35,9 @@ pub(super) fn run<S: Write>(
     let key = ApiKeyId(entry.mint());
     let row = ApiKey { name: name.to_string(), scopes, token_hash: *token_hash, created_ms: entry.now_ms() };
     entry.state.insert(Table::ApiKeys, &keys::pair(user.0, key.0), &row)?;
+    if Feature::RightsEnd.enabled(entry.state.meta.version) {
+        let mut account = entry.user_required(user)?;
+        entry.update_user(user, &mut account, EventType::UserApiKeyCreated, |_| {})?;
+    }
     Ok(Reply::ApiKey { key })
 }

@@ -71,6 +71,7 @@ fn create<S: Write>(
             return Ok((id, false));
         }
     }
+    entry.take_ticket_quota(seller, 1)?;
     let id = TicketId(entry.mint());
     let ticket = Ticket {
         version: 0,

@@ -41,5 +41,6 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
         user.verified = false;
         user.epoch += 1;
     })?;
+    entry.close_seller(id)?;
     Ok(Reply::Done)
 }

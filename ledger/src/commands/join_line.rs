@@ -14,6 +14,7 @@ use crate::outcome::{Bound, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {
     let user_id = caller.user()?;
@@ -36,6 +37,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId)
     }
     if entry.state.outbox_waiting() >= policy.outbox_events_hard_max {
         return Err(Refusal::OutboxFull.into());
+    }
+    if Feature::UnpaidTimeCoolsDown.enabled(entry.state.meta.version) {
+        entry.check_cooldown(user_id)?;
     }
     let place_id = PlaceId(entry.mint());
     let joined_ms = entry.now_ms();

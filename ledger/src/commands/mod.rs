@@ -43,6 +43,8 @@ mod record_dispute;
 mod record_external_refund;
 mod record_fault;
 mod record_intent;
+mod record_lost_charge;
+mod record_reconciled;
 mod record_refund_failed;
 mod record_refund_pending;
 mod record_refunded;
@@ -65,8 +67,11 @@ mod revoke_api_key;
 mod revoke_service_key;
 mod schedule_price;
 mod set_bootstrap_token;
+mod set_deployment;
 mod set_policy;
+mod set_quotas;
 mod set_roles;
+mod settle_lost_charge;
 mod sign_in;
 mod sign_out;
 mod sign_up;
@@ -181,6 +186,15 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             create_api_key::run(entry, caller, name, *scopes, token_hash)
         }
         Command::RevokeApiKey { key } => revoke_api_key::run(entry, caller, *key),
+        Command::SetQuotas(quotas) => set_quotas::run(entry, caller, quotas),
+        Command::SetDeployment { provider, relays_events } => {
+            set_deployment::run(entry, caller, *provider, *relays_events)
+        }
+        Command::RecordReconciled { lineage } => record_reconciled::run(entry, caller, *lineage),
+        Command::RecordLostCharge { intent_id, order, amount_minor, currency } => {
+            record_lost_charge::run(entry, caller, intent_id, *order, *amount_minor, *currency)
+        }
+        Command::SettleLostCharge { intent_id, status } => settle_lost_charge::run(entry, caller, intent_id, *status),
         Command::DisableWebhook { webhook, reason } => disable_webhook::run(entry, caller, *webhook, reason),
         Command::EnableWebhook { webhook } => enable_webhook::run(entry, caller, *webhook),
 

@@ -121,8 +121,8 @@ fn check_seen(wanted: &Wanted, ticket: &Ticket) -> Result<(), Refusal> {
     })
 }
 
-fn check_limits<S: Write>(entry: &mut Entry<S>, user: UserId, tickets: u32) -> Result<(), Stop> {
-    let user = entry.user_required(user)?;
+fn check_limits<S: Write>(entry: &mut Entry<S>, id: UserId, tickets: u32) -> Result<(), Stop> {
+    let user = entry.user_required(id)?;
     let policy = &entry.state.meta.policy;
     if user.locks_live + tickets > policy.locks_per_user_max {
         return Err(Refusal::TooManyLocks { max: policy.locks_per_user_max }.into());
@@ -130,10 +130,8 @@ fn check_limits<S: Write>(entry: &mut Entry<S>, user: UserId, tickets: u32) -> R
     if tickets > policy.tickets_per_order_max {
         return Err(Refusal::TooManyTickets { max: policy.tickets_per_order_max }.into());
     }
-    if entry.now_ms() < user.cooldown_until_ms {
-        return Err(Refusal::CoolingDown { until_ms: user.cooldown_until_ms }.into());
-    }
-    if entry.state.outbox_waiting() >= policy.outbox_events_hard_max {
+    entry.check_cooldown(id)?;
+    if entry.state.outbox_waiting() >= entry.state.meta.policy.outbox_events_hard_max {
         return Err(Refusal::OutboxFull.into());
     }
     Ok(())

@@ -6,12 +6,13 @@
 //!
 //! Stories: "the version is raised once and audited", "a ticket is found without its accents".
 
-use crate::entities::Policy;
+use crate::entities::{Policy, Quotas};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::meta::{Meta, WordIndex};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
+use crate::storage::tables::Table;
 use crate::version::{Feature, Version};
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) -> Decided {
@@ -23,7 +24,11 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     if !Feature::FoldedSearchWords.enabled(meta.version) {
         begin_second(meta);
     }
+    let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
     meta.version = to;
+    if is_new && Feature::Quotas.enabled(to) {
+        entry.state.put(Table::Quotas, &[], &Quotas::NEW_CLUSTER)?;
+    }
     Ok(Reply::Done)
 }
 

@@ -35,6 +35,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         authorized(entry, id, &mut payment, PaymentStep::Void)?;
         return Err(Refusal::StaleFence.into());
     }
+    if order.status.holds_tickets() && entry.ticket_of_closed_seller(&order)?.is_some() {
+        entry.cancel_order(order_id, &mut order, CancelReason::Withdrawn)?;
+    }
     let stale_is_fine = at_work(Bug::AcceptStaleFence) && order.status != OrderStatus::Complete;
     if stale_is_fine || awaits(&order, id) || may_be_reinstated(entry, &order, id, &payment)? {
         entry.complete_order(order_id, &mut order)?;
@@ -55,9 +58,14 @@ fn may_be_reinstated<S: Write>(
     id: PaymentId,
     payment: &Payment,
 ) -> Result<bool, StoreError> {
-    let expired = order.status == OrderStatus::Cancelled(CancelReason::Expired);
     let begun_in_time = order.payments.last() == Some(&id) && payment.created_ms < order.deadline_ms;
-    if !expired || !begun_in_time || !entry.user_required(order.user)?.in_good_standing() {
+    Ok(begun_in_time && is_reinstatable(entry, order)?)
+}
+
+/// Returns whether the order has expired, and its tickets can still be sold to its buyer at the locked price.
+pub(super) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> Result<bool, StoreError> {
+    let expired = order.status == OrderStatus::Cancelled(CancelReason::Expired);
+    if !expired || !entry.user_required(order.user)?.in_good_standing() {
         return Ok(false);
     }
     for line in &order.lines {

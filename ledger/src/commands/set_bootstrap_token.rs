@@ -1,6 +1,6 @@
 //! `SetBootstrapToken`: sets the hash of the token that appoints the first operator. By the cluster.
 //!
-//! A new token replaces an unused one. After one was used, there is never another.
+//! A new token replaces an unused one. After one was used, there is another only while no administrator is left.
 //!
 //! Story: "the first operator is appointed once".
 
@@ -17,7 +17,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, token_hash: &
         return Err(Refusal::Invalid { field: Field::TokenHash }.into());
     }
     let before: Option<Bootstrap> = entry.state.row(Table::Bootstrap, &[])?;
-    if before.is_some_and(|before| before.claimed_by.is_some()) {
+    if let Some(before) = &before
+        && !entry.may_be_claimed_again(before)?
+    {
         return Err(Refusal::BootstrapClaimed.into());
     }
     let bootstrap = Bootstrap { token_hash: token_hash.to_vec(), set_ms: entry.now_ms(), claimed_by: None };

@@ -17,6 +17,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId, r
     if user.roles == roles {
         return unchanged();
     }
+    entry.list_administrator(id, roles.operator_admin)?;
     entry.close_sessions(id, &mut user)?;
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| {
         user.roles = roles;

@@ -51,5 +51,7 @@ fn new_user(created_ms: u64) -> User {
         expiries_in_row: 0,
         cooldown_until_ms: 0,
         locks: Vec::new(),
+        unpaid: Default::default(),
+        tickets_listed: 0,
     }
 }

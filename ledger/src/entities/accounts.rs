@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Policy;
 use crate::id::{OrderId, SessionId, UserId};
 
 /// The rights of a user beyond buying, as a set of flags.
@@ -53,9 +54,40 @@ pub struct User {
     /// [`Table::LocksByUser`](crate::storage::tables::Table::LocksByUser). Since version 5 of the cluster.
     #[serde(skip)]
     pub locks: Vec<OrderId>,
+    /// Since version 6 of the cluster.
+    #[serde(skip)]
+    pub unpaid: UnpaidHolds,
+    /// The number of tickets that this user has listed since version 6 of the cluster.
+    #[serde(skip)]
+    pub tickets_listed: u64,
+}
+
+/// The locks and offers of a user that ended without a payment since their last paid order.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnpaidHolds {
+    /// Their total duration, without that of expired locks, which are counted by number.
+    pub held_ms: u64,
+    /// The end of the last one.
+    pub ended_ms: u64,
 }
 
 impl User {
+    /// Returns the time before which the user gets no new lock. Unpaid holds count as one expired lock for each
+    /// `lock_ttl_ms` that they lasted together.
+    pub fn cools_down_until_ms(&self, policy: &Policy) -> u64 {
+        let expiries = u64::from(self.expiries_in_row) + self.unpaid.held_ms / policy.lock_ttl_ms;
+        let limit = u64::from(policy.cooldown_after_expiries);
+        match self.unpaid.held_ms > 0 && limit > 0 && expiries >= limit {
+            true => self.cooldown_until_ms.max(self.unpaid.ended_ms + policy.cooldown_ms),
+            false => self.cooldown_until_ms,
+        }
+    }
+
+    /// Returns whether the user can act as an administrator.
+    pub fn administers(&self) -> bool {
+        self.roles.operator_admin && self.in_good_standing()
+    }
+
     /// Returns whether the user is neither banned nor erased. Only then can their tickets be locked, and their expired
     /// orders be reinstated.
     pub fn in_good_standing(&self) -> bool {

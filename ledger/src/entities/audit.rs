@@ -68,6 +68,8 @@ pub enum AuditAction {
     EnableWebhook,
     RefuseRefund,
     AdmitTicket,
+    SetDeployment,
+    SettleLostCharge,
 }
 
 impl Operation {
@@ -122,6 +124,8 @@ impl AuditAction {
             AuditAction::EnableWebhook => "enable_webhook",
             AuditAction::RefuseRefund => "refuse_refund",
             AuditAction::AdmitTicket => "admit_ticket",
+            AuditAction::SetDeployment => "set_deployment",
+            AuditAction::SettleLostCharge => "settle_lost_charge",
         }
     }
 }
@@ -133,7 +137,7 @@ pub enum AuditSubject {
     User(UserId),
     Order(OrderId),
     Webhook(WebhookId),
-    /// A signing key, by its id.
+    /// A signing key or a charge, by its id.
     Key(String),
     /// A member, by its id.
     Node(u64),

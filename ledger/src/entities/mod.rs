@@ -12,23 +12,27 @@ use crate::outcome::Settled;
 mod accounts;
 mod admission;
 mod audit;
+mod deployment;
 mod keys;
 mod money_back;
 mod order;
 mod payment;
 mod place;
 mod policy;
+mod quotas;
 mod ticket;
 
-pub use accounts::{Bootstrap, Personal, Purpose, Request, Roles, Session, SignedIn, User};
+pub use accounts::{Bootstrap, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
 pub use admission::Admission;
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
+pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
 pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
+pub use quotas::Quotas;
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;
 pub use ticket::{Holding, Ticket, TicketDetails, Timing};

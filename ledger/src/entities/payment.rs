@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Change;
 use super::money_back::{Dispute, Refund};
-use super::order::Fence;
+use super::order::{Fence, Order};
 use crate::id::{OrderId, UserId};
 use crate::money::Currency;
 
@@ -91,6 +91,34 @@ pub struct Payment {
 }
 
 impl Payment {
+    /// Returns the newest attempt of an order, before the provider was called.
+    pub(crate) fn requested(id: OrderId, order: &Order, created_ms: u64) -> Payment {
+        Payment {
+            version: 0,
+            order: id,
+            user: order.user,
+            attempt: order.payments.len() as u32,
+            status: PaymentStatus::Requested,
+            next: Some(PaymentStep::Authorize),
+            amount_minor: order.total_minor(),
+            currency: order.currency,
+            fence: order.fence,
+            token: None,
+            intent_id: None,
+            action_url: None,
+            failure: None,
+            created_ms,
+            changed_ms: created_ms,
+            refunded_minor: 0,
+            refund: None,
+            dispute: None,
+            fault: None,
+            tries: 0,
+            troubled: false,
+            last_changes: Vec::new(),
+        }
+    }
+
     /// Returns whether the buyer has all the money back, or a refund is on its way to them.
     pub(crate) fn is_given_back(&self) -> bool {
         self.status == PaymentStatus::Refunded || self.next == Some(PaymentStep::Refund)

@@ -97,8 +97,11 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
             (AuditAction::PutWebhook, AuditSubject::Webhook(*webhook))
         }
         Command::RemoveWebhook { webhook } => (AuditAction::RemoveWebhook, AuditSubject::Webhook(*webhook)),
-        Command::SetPolicy(_) => (AuditAction::SetPolicy, AuditSubject::Cluster),
+        Command::SetPolicy(_) | Command::SetQuotas(_) => (AuditAction::SetPolicy, AuditSubject::Cluster),
         Command::SetBootstrapToken { .. } => (AuditAction::SetBootstrapToken, AuditSubject::Cluster),
+        Command::SetDeployment { .. } | Command::SettleLostCharge { .. } if caller.user().is_err() => return None,
+        Command::SetDeployment { .. } => (AuditAction::SetDeployment, AuditSubject::Cluster),
+        Command::SettleLostCharge { intent_id, .. } => (AuditAction::SettleLostCharge, key(intent_id)),
         Command::RaiseLineage { .. } => (AuditAction::RaiseLineage, AuditSubject::Cluster),
         Command::NoteOperation { operation, step, node, .. } => {
             (AuditAction::Operate(*operation, *step), node.map_or(AuditSubject::Cluster, AuditSubject::Node))
@@ -147,6 +150,8 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::RecordVoided { .. }
         | Command::RecordRefunded { .. }
         | Command::Tick
+        | Command::RecordReconciled { .. }
+        | Command::RecordLostCharge { .. }
         | Command::RegisterNodeKey { .. }
         | Command::AckOutbox { .. }
         | Command::ListTicket { .. }

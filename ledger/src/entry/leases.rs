@@ -4,7 +4,7 @@
 //! The sweep at the end of an entry only tidies up, and never changes a decision. `waitlist.rs` decides about a ticket
 //! whose lock has ended.
 
-use crate::entities::{CancelReason, Holding, Order, OrderStatus, Policy, Ticket, User};
+use crate::entities::{CancelReason, Holding, Order, OrderStatus, Ticket, User};
 use crate::entry::{Caller, Entry, Stop};
 use crate::event::EventType;
 use crate::id::{ID_BYTES, OrderId, PaymentId, PlaceId, TicketId, UserId};
@@ -53,10 +53,8 @@ impl<S: Write> Entry<'_, S> {
         })?;
         if reason == CancelReason::Expired {
             self.emit_expiration(id, order)?;
-            let mut user = self.user_required(order.user)?;
-            count_expiry(&mut user, order, &self.state.meta.policy);
-            self.put_user(order.user, &user);
         }
+        self.count_unpaid_lock(order, reason)?;
         for line in &order.lines {
             let mut ticket = self.ticket_required(line.ticket)?;
             assert_eq!(ticket.holding, Holding::Locked { order: id }, "a live order holds its tickets");
@@ -71,9 +69,7 @@ impl<S: Write> Entry<'_, S> {
         let event_type = if live { EventType::OrderCompleted } else { EventType::OrderReinstated };
         let expected = if live { Holding::Locked { order: id } } else { Holding::Free };
         self.update_order(id, order, event_type, |order| order.status = OrderStatus::Complete)?;
-        let mut user = self.user_required(order.user)?;
-        user.expiries_in_row = 0;
-        self.put_user(order.user, &user);
+        self.count_purchase(order)?;
         for line in &order.lines {
             let mut ticket = self.ticket_required(line.ticket)?;
             assert_eq!(ticket.holding, expected, "a ticket is sold once, to its holder");
@@ -222,12 +218,4 @@ impl<S: Write> Entry<'_, S> {
 
 fn order_at(table: Table, key: &[u8], at: usize) -> Result<OrderId, StoreError> {
     keys::id_at(key, at).map(OrderId).ok_or_else(|| damaged(table, key, "short key"))
-}
-
-/// Counts an unpaid lock. The cool-down begins at the deadline, not when the lock is reclaimed.
-fn count_expiry(user: &mut User, order: &Order, policy: &Policy) {
-    user.expiries_in_row = user.expiries_in_row.saturating_add(1);
-    if policy.cooldown_after_expiries > 0 && user.expiries_in_row >= policy.cooldown_after_expiries {
-        user.cooldown_until_ms = user.cooldown_until_ms.max(order.deadline_ms + policy.cooldown_ms);
-    }
 }

@@ -3,13 +3,17 @@
 //! The caller's session was checked when the request arrived, but may be out of date. So the actor is checked against
 //! the state again: an earlier ban or sign-out counts. Then come the idempotency key and the command.
 
+mod administrators;
 pub(crate) mod audit;
 pub(crate) mod changes;
+mod closing_sellers;
+mod cooldown;
 pub(crate) mod emit;
 pub(crate) mod history;
 pub(crate) mod idempotency;
 pub(crate) mod leases;
 pub(crate) mod outbox;
+mod quotas;
 pub(crate) mod refund_requests;
 pub(crate) mod refunds;
 pub(crate) mod requests;

@@ -61,6 +61,11 @@ impl<S: Write> Entry<'_, S> {
         place: PlaceId,
         status: PlaceStatus,
     ) -> Result<(), StoreError> {
+        if let Holding::Offered { user, deadline_ms, .. } = ticket.holding
+            && matches!(status, PlaceStatus::Passed | PlaceStatus::Left(LeftReason::User))
+        {
+            self.count_unpaid_offer(user, deadline_ms)?;
+        }
         self.end_place(place, ticket, status)?;
         self.free_ticket(id, ticket, None)
     }

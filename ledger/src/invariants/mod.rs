@@ -12,8 +12,8 @@ use std::collections::BTreeMap;
 
 use crate::email;
 use crate::entities::{
-    ApiKey, Bootstrap, IdempotencyRecord, NodeKey, Order, PaymentStatus, Personal, Request, ServiceKey, Session, User,
-    Webhook,
+    ApiKey, Bootstrap, IdempotencyRecord, LostCharge, NodeKey, Order, PaymentStatus, Personal, Request, ServiceKey,
+    Session, User, Webhook,
 };
 use crate::id::{ID_BYTES, Id, OrderId, SessionId, TicketId, UserId};
 use crate::limits::{
@@ -110,7 +110,8 @@ impl Counts {
 }
 
 /// The tables whose rows follow from others.
-const INDEXES: [Table; 19] = [
+const INDEXES: &[Table] = &[
+    Table::LostChargesUnsettled,
     Table::Personal,
     Table::UsersByEmail,
     Table::TicketsAvailable,
@@ -152,10 +153,11 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Payments, Scan::check_payment)?;
         self.each(Table::Places, Scan::check_place)?;
         self.each(Table::RefundRequests, Scan::check_refund_request)?;
+        self.each(Table::LostCharges, Scan::check_lost_charge)?;
         self.each(Table::Admissions, Scan::check_admission)?;
         let (counted, said) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == said, || format!("counters: the meta row has {said:?}, a scan {counted:?}"));
-        for table in INDEXES {
+        for &table in INDEXES {
             let (called_for, there) = (self.indexed.get(&table).copied().unwrap_or(0), self.count(table, &[])?);
             self.holds(called_for == there, || {
                 format!("{table:?} has {there} rows, its entities call for {called_for}")
@@ -370,6 +372,10 @@ impl<S: Read> Scan<'_, S> {
         let count = self.count(Table::Webhooks, &[])?;
         self.holds(count <= WEBHOOKS_MAX as u64, || format!("{count} webhooks"));
         Ok(())
+    }
+
+    fn check_lost_charge(&mut self, key: &[u8], charge: &LostCharge) -> Result<(), StoreError> {
+        if charge.status.is_settled() { Ok(()) } else { self.index(Table::LostChargesUnsettled, key, &()) }
     }
 
     fn check_watch(&mut self, key: &[u8], _: &()) -> Result<(), StoreError> {

@@ -10,6 +10,7 @@
 mod accounts;
 mod after_sale;
 mod contested;
+mod lost_charges;
 mod operators;
 mod orders;
 mod pages;
@@ -24,6 +25,7 @@ pub use accounts::{
 };
 pub use after_sale::{admission, refund_request, refund_requests_open};
 pub use contested::refusal_of_order;
+pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     audit, locks_live, orders, payments, payments_stuck, payments_troubled, sales_of_seller, users_by_email,
 };

@@ -5,8 +5,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::entities::{
-    Admission, ApiKey, AuditRow, Bootstrap, Change, IdempotencyRecord, NodeKey, Order, Payment, Personal, Place,
-    RefundRequest, Request, ServiceKey, Session, Ticket, User, Webhook,
+    Admission, ApiKey, AuditRow, Bootstrap, Change, Deployment, IdempotencyRecord, LostCharge, NodeKey, Order, Payment,
+    Personal, Place, Quotas, RefundRequest, Request, ServiceKey, Session, Ticket, User, Webhook,
 };
 use crate::event::Event;
 use crate::id::{PlaceId, TicketId, UserId};
@@ -17,6 +17,7 @@ use crate::version::{Feature, Version};
 /// The first bytes of rows in the formats of these features.
 const EXTENDED: Version = Feature::ExtendedRows.since();
 const INLINE: Version = Feature::InlineIndexes.since();
+const RIGHTS: Version = Feature::RightsEnd.since();
 
 /// A value whose form may depend on the version.
 pub trait Versioned: Serialize + DeserializeOwned {
@@ -63,31 +64,31 @@ macro_rules! of_two_forms {
     )+};
 }
 
-/// Implements the forms of rows to which version 2 has added fields, and version 5 some more. Each form is the one
+/// Implements the forms of rows to which two versions have added fields. Each form is the one
 /// before, followed by the new fields.
 macro_rules! of_three_forms {
-    ($($row:ident { $($second:ident),+; $($fifth:ident),+ }),+ $(,)?) => {$(
+    ($middle:ident, $last:ident: $($row:ident { $($second:ident),+; $($third:ident),+ }),+ $(,)?) => {$(
         impl $row {
             /// Appends the row in the form that a shipped build writes at `version`.
             pub(crate) fn write_shipped(&self, version: Version, bytes: &mut Vec<u8>) {
                 match version {
-                    ..EXTENDED => codec::encode_into(bytes, self),
-                    EXTENDED..INLINE => codec::encode_as(bytes, EXTENDED, &(self, $(&self.$second),+)),
-                    _ => codec::encode_as(bytes, INLINE, &(self, $(&self.$second,)+ $(&self.$fifth),+)),
+                    ..$middle => codec::encode_into(bytes, self),
+                    $middle..$last => codec::encode_as(bytes, $middle, &(self, $(&self.$second),+)),
+                    _ => codec::encode_as(bytes, $last, &(self, $(&self.$second,)+ $(&self.$third),+)),
                 }
             }
 
             /// Reads a row in any of its forms.
             pub(crate) fn read_shipped(bytes: &[u8]) -> Result<$row, CodecError> {
                 match codec::form(bytes)? {
-                    ..EXTENDED => codec::decode(bytes),
-                    EXTENDED..INLINE => {
-                        let (row, $($second),+) = codec::decode_as(bytes, EXTENDED)?;
+                    ..$middle => codec::decode(bytes),
+                    $middle..$last => {
+                        let (row, $($second),+) = codec::decode_as(bytes, $middle)?;
                         Ok($row { $($second,)+ ..row })
                     }
                     _ => {
-                        let (row, $($second,)+ $($fifth),+) = codec::decode_as(bytes, INLINE)?;
-                        Ok($row { $($second,)+ $($fifth,)+ ..row })
+                        let (row, $($second,)+ $($third),+) = codec::decode_as(bytes, $last)?;
+                        Ok($row { $($second,)+ $($third,)+ ..row })
                     }
                 }
             }
@@ -117,11 +118,14 @@ of_one_form!(
     AuditRow,
     Bootstrap,
     Change,
+    Deployment,
     IdempotencyRecord,
+    LostCharge,
     NodeKey,
     Personal,
     Place,
     PlaceId,
+    Quotas,
     RefundRequest,
     Request,
     ServiceKey,
@@ -135,11 +139,12 @@ of_two_forms! {
     Meta { words, payments_troubled },
     Webhook { disabled, previous },
 }
-of_two_forms! {
-    INLINE:
-    User { locks },
+of_three_forms! {
+    INLINE, RIGHTS:
+    User { locks; unpaid, tickets_listed },
 }
 of_three_forms! {
+    EXTENDED, INLINE:
     Order { refunded_minor; last_changes },
     Payment { refunded_minor, refund, dispute, fault, tries, troubled; last_changes },
     Ticket { timing, details_version, refunded; last_changes },

@@ -103,6 +103,18 @@ tables! {
     RefundRequestsOpen = 37,
     /// ticket → [`Admission`](crate::entities::Admission), for tickets whose holders were let in.
     Admissions = 38,
+    /// `()` → [`Deployment`](crate::entities::Deployment). At most one row.
+    Deployment = 70,
+    /// provider's id → [`LostCharge`](crate::entities::LostCharge).
+    LostCharges = 71,
+    /// provider's id → `()`, for lost charges that are not settled.
+    LostChargesUnsettled = 72,
+    /// `()` → [`Quotas`](crate::entities::Quotas). At most one row.
+    Quotas = 73,
+    /// user → `()`, for users who were made administrators since version 6.
+    Administrators = 74,
+    /// seller → the last ticket that was checked, while the locks on a banned or erased seller's tickets are being ended.
+    SellersClosing = 75,
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ impl<S: Read> State<S> {
     /// Reads the earliest times at which something expires.
     pub(crate) fn read_fronts(&mut self) -> Result<(), StoreError> {
         self.read_deadline_front()?;
+        self.read_sellers_front()?;
         self.read_request_front()?;
         self.read_idempotency_front()?;
         self.read_outbox_front()
@@ -19,6 +20,11 @@ impl<S: Read> State<S> {
 
     pub(crate) fn read_deadline_front(&mut self) -> Result<(), StoreError> {
         self.fronts.deadline_ms = self.first_time_ms(Table::Deadlines)?;
+        Ok(())
+    }
+
+    pub(crate) fn read_sellers_front(&mut self) -> Result<(), StoreError> {
+        self.fronts.sellers_closing = !self.keys(Table::SellersClosing, &[], 1)?.is_empty();
         Ok(())
     }
 
@@ -43,6 +49,7 @@ impl<S: Write> Entry<'_, S> {
     pub fn sweep(&mut self) -> Result<(), StoreError> {
         let max = self.state.meta.policy.sweep_entries_max as usize;
         self.sweep_locks(max)?;
+        self.sweep_sellers()?;
         self.sweep_lines(max)?;
         self.sweep_requests(max)?;
         self.sweep_idempotency(max)?;

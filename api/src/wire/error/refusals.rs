@@ -79,6 +79,10 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Watches => (StatusCode::CONFLICT, "You watch too many tickets; stop watching one first"),
         Bound::Line => (StatusCode::CONFLICT, "The line for this ticket is full"),
         Bound::ApiKeys => (StatusCode::CONFLICT, "You have too many API keys; revoke one first"),
+        Bound::Listings => (
+            StatusCode::CONFLICT,
+            "You have listed as many tickets as one seller may; an operator can raise tickets_per_seller_max",
+        ),
         Bound::Places => (StatusCode::CONFLICT, "You are in too many lines; leave one first"),
     }
 }

@@ -3,6 +3,7 @@
 use holdfast_ledger::entities::{Holding, LeftReason, PlaceStatus};
 use holdfast_ledger::id::{PlaceId, TicketId, UserId};
 use holdfast_ledger::outcome::{Bound, Refusal, Reply, Settled};
+use holdfast_ledger::version::Feature;
 
 use super::{Model, Place};
 
@@ -77,6 +78,12 @@ impl Model {
     /// Ends a place. If it had an offer, the next buyer gets one.
     fn give_up(&mut self, id: PlaceId, status: PlaceStatus) {
         let offered = matches!(self.places[&id].status, PlaceStatus::Offered { .. });
+        if let PlaceStatus::Offered { deadline_ms } = self.places[&id].status
+            && matches!(status, PlaceStatus::Passed | PlaceStatus::Left(LeftReason::User))
+        {
+            let left_ms = deadline_ms.saturating_sub(self.now_ms);
+            self.held_unpaid(self.places[&id].user, self.policy.offer_ttl_ms - left_ms, deadline_ms - left_ms);
+        }
         self.place_is(id, status);
         if offered {
             self.free(self.places[&id].ticket);
@@ -120,6 +127,9 @@ impl Model {
             if places.len() >= max as usize {
                 return Err(Refusal::TooMany { what, max });
             }
+        }
+        if Feature::UnpaidTimeCoolsDown.enabled(self.version) {
+            self.check_cooldown(user)?;
         }
         let Some(Reply::Place { place, .. }) = self.said else { return Ok(Reply::Done) };
         assert!(self.places.keys().all(|other| *other < place), "a new place is the last");

@@ -39,6 +39,8 @@ pub struct Account {
     pub epoch: u32,
     pub expiries_in_row: u32,
     pub cooldown_until_ms: u64,
+    /// The duration of unpaid holds other than expired locks, and the end of the last unpaid hold.
+    pub unpaid: (u64, u64),
     /// Oldest first, with the time when each expires.
     pub sessions: Vec<(SessionId, u64)>,
 }
@@ -71,6 +73,7 @@ pub struct Order {
     /// The tickets and their locked prices.
     pub lines: Vec<(TicketId, u64)>,
     pub deadline_ms: u64,
+    pub created_ms: u64,
     pub extensions: u32,
     pub grace_given: bool,
     pub payments: Vec<PaymentId>,

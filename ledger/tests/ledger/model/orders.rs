@@ -4,6 +4,7 @@ use holdfast_ledger::command::{Seen, Wanted};
 use holdfast_ledger::entities::{CancelReason, Holding, OrderStatus, PlaceStatus};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::outcome::{Field, Refusal, Reply, Settled};
+use holdfast_ledger::version::Feature;
 
 use super::{Model, Order, minor, over};
 
@@ -29,10 +30,7 @@ impl Model {
         if ids.len() > max as usize {
             return Err(Refusal::TooManyTickets { max });
         }
-        let until_ms = self.users[&buyer].cooldown_until_ms;
-        if self.now_ms < until_ms {
-            return Err(Refusal::CoolingDown { until_ms });
-        }
+        self.check_cooldown(buyer)?;
         let Some(Reply::Order { order: id, .. }) = self.said else { return Ok(Reply::Done) };
         assert!(!self.orders.contains_key(&id), "a new order has a new id");
         let mut lines = Vec::new();
@@ -51,6 +49,7 @@ impl Model {
             status: OrderStatus::Created,
             lines,
             deadline_ms: self.now_ms + self.policy.lock_ttl_ms,
+            created_ms: self.now_ms,
             extensions: 0,
             grace_given: false,
             payments: Vec::new(),
@@ -175,8 +174,42 @@ impl Model {
         let order = self.orders.get_mut(&id).expect("an order");
         order.version += 1;
         order.status = OrderStatus::Cancelled(reason);
+        let (user, created_ms, deadline_ms) = (order.user, order.created_ms, order.deadline_ms);
         for (ticket, _) in order.lines.clone() {
             self.free(ticket);
+        }
+        match reason {
+            CancelReason::Expired => self.held_unpaid(user, 0, deadline_ms),
+            CancelReason::Buyer | CancelReason::PaymentFailed => {
+                self.held_unpaid(user, self.now_ms - created_ms, self.now_ms)
+            }
+            _ => (),
+        }
+    }
+
+    pub(super) fn held_unpaid(&mut self, user: UserId, held_ms: u64, ended_ms: u64) {
+        if Feature::UnpaidTimeCoolsDown.enabled(self.version) {
+            let unpaid = &mut self.users.get_mut(&user).expect("a buyer").unpaid;
+            *unpaid = (unpaid.0 + held_ms, unpaid.1.max(ended_ms));
+        }
+    }
+
+    pub(super) fn check_cooldown(&self, user: UserId) -> Result<(), Refusal> {
+        let (account, policy) = (&self.users[&user], &self.policy);
+        let (held_ms, ended_ms) = account.unpaid;
+        let in_all_ms = held_ms + u64::from(account.expiries_in_row) * policy.lock_ttl_ms;
+        let hoards = held_ms > 0 && in_all_ms >= u64::from(policy.cooldown_after_expiries) * policy.lock_ttl_ms;
+        let until_ms = account.cooldown_until_ms.max(if hoards { ended_ms + policy.cooldown_ms } else { 0 });
+        if self.now_ms < until_ms { Err(Refusal::CoolingDown { until_ms }) } else { Ok(()) }
+    }
+
+    /// Ends the locks on the tickets of a seller who was banned or erased.
+    pub(super) fn close_seller(&mut self, seller: UserId) {
+        let sells = |id: &&TicketId| Feature::RightsEnd.enabled(self.version) && self.tickets[*id].seller == seller;
+        for ticket in self.tickets.keys().filter(sells).copied().collect::<Vec<_>>() {
+            if let Holding::Locked { order } = self.tickets[&ticket].holding {
+                self.release(order, CancelReason::Withdrawn);
+            }
         }
     }
 

@@ -156,7 +156,8 @@ impl Model {
         let order = self.orders.get_mut(&id).expect("an order");
         order.version += 1;
         order.status = OrderStatus::Complete;
-        self.users.get_mut(&order.user).expect("a buyer").expiries_in_row = 0;
+        let buyer = self.users.get_mut(&order.user).expect("a buyer");
+        (buyer.expiries_in_row, buyer.unpaid) = (0, (0, 0));
         for (ticket_id, _) in order.lines.clone() {
             let ticket = self.tickets.get_mut(&ticket_id).expect("a ticket");
             ticket.version += 1;

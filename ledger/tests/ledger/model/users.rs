@@ -36,6 +36,7 @@ impl Model {
             erased: false,
             epoch: 0,
             expiries_in_row: 0,
+            unpaid: (0, 0),
             cooldown_until_ms: 0,
             sessions: Vec::new(),
         };
@@ -92,6 +93,7 @@ impl Model {
         }
         account.banned = true;
         self.shut_out(user, CancelReason::Banned, LeftReason::Banned);
+        self.close_seller(user);
         Ok(Reply::Done)
     }
 
@@ -110,6 +112,7 @@ impl Model {
         account.verified = false;
         account.requests.clear();
         self.shut_out(user, CancelReason::Buyer, LeftReason::Erased);
+        self.close_seller(user);
         self.watches.retain(|(watcher, _)| *watcher != user);
         self.erase_reasons(user);
         Ok(Reply::Done)

@@ -1,0 +1,57 @@
+//! Settings that decide for the whole cluster, and the charges that a restored ledger had lost.
+
+use serde::{Deserialize, Serialize};
+
+use crate::id::OrderId;
+use crate::money::Currency;
+
+/// The payment provider of a cluster, from play money to real money.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Provider {
+    #[default]
+    Sandbox,
+    StripeTest,
+    StripeLive,
+}
+
+/// What surrounds the cluster. It is stored in the ledger so that one node with other flags cannot decide for all.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Deployment {
+    pub provider: Provider,
+    /// Whether events go to a broker. If so, only a relay may acknowledge the outbox.
+    pub relays_events: bool,
+    /// The ids of revoked keys of the payments service, each with the time of its registration. Charges carry the id of
+    /// the key under which they were made. At most [`REVOKED_KEYS_MAX`](crate::limits::REVOKED_KEYS_MAX).
+    pub revoked_payment_keys: Vec<(String, u64)>,
+    /// The lineage before the oldest restore that has not been reconciled with the provider. `None` if there is none.
+    pub unreconciled_from: Option<u16>,
+}
+
+/// Money at the provider that a restored ledger did not know, and that could not complete its order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LostCharge {
+    /// The order that the charge names. It may have been lost too.
+    pub order: OrderId,
+    pub amount_minor: u64,
+    pub currency: Currency,
+    pub found_ms: u64,
+    pub status: LostChargeStatus,
+}
+
+/// What becomes of a lost charge.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LostChargeStatus {
+    /// An operator has to decide.
+    Open,
+    /// The payments service has to return the money.
+    Refunding,
+    Refunded,
+    /// An operator has settled it in another way.
+    Kept,
+}
+
+impl LostChargeStatus {
+    pub fn is_settled(self) -> bool {
+        matches!(self, LostChargeStatus::Refunded | LostChargeStatus::Kept)
+    }
+}
