@@ -1,11 +1,16 @@
 //! Names, titles and other short texts, in any script.
 
+use std::borrow::Cow;
+
 use icu_normalizer::ComposingNormalizerBorrowed;
 
 /// Returns the form in which a text is stored and compared. It is Unicode's normal form C, with one blank between
 /// words. Characters that only change how others are shown are left out. A text without visible characters becomes
 /// empty.
 pub fn tidy(text: &str) -> String {
+    if text.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return text.to_string();
+    }
     let seen: String = text.chars().filter(|character| !is_hidden(*character)).map(blank).collect();
     let words = seen.split_whitespace().map(|word| word.trim_matches(is_joiner)).filter(|word| !word.is_empty());
     nfc(&words.collect::<Vec<_>>().join(" "))
@@ -14,6 +19,41 @@ pub fn tidy(text: &str) -> String {
 /// Returns the text in Unicode's normal form C, in which accents are part of their letter.
 pub fn nfc(text: &str) -> String {
     ComposingNormalizerBorrowed::new_nfc().normalize(text).into_owned()
+}
+
+/// Returns a text that is safe to print on a terminal: control characters and marks of direction are written as
+/// `\u{1b}`.
+pub fn printable(text: &str) -> String {
+    let mut shown = String::with_capacity(text.len());
+    for character in text.chars() {
+        if character.is_control() || is_hidden(character) {
+            shown.extend(character.escape_unicode());
+        } else {
+            shown.push(character);
+        }
+    }
+    shown
+}
+
+/// Returns at most `chars_max` characters of a text, and `…` if it has more.
+pub fn clipped(text: &str, chars_max: usize) -> String {
+    text.char_indices().nth(chars_max).map_or_else(|| text.to_string(), |(end, _)| format!("{}…", &text[..end]))
+}
+
+/// Returns a text as a CSV cell that no spreadsheet evaluates: with an apostrophe before `=`, `+`, `-` or `@`. The
+/// import removes the apostrophe again.
+pub fn guard_formula(text: &str) -> Cow<'_, str> {
+    if is_like_formula(text) { Cow::Owned(format!("'{text}")) } else { Cow::Borrowed(text) }
+}
+
+/// Reverses [`guard_formula`].
+pub fn unguard_formula(text: &str) -> &str {
+    text.strip_prefix('\'').filter(|rest| is_like_formula(rest)).unwrap_or(text)
+}
+
+/// Leading apostrophes are skipped, so that a text which looks guarded gets its own guard and is read back unchanged.
+fn is_like_formula(text: &str) -> bool {
+    text.trim_start_matches('\'').starts_with(['=', '+', '-', '@', '\t', '\r'])
 }
 
 /// Returns whether a character is invisible: a control character other than a blank, a mark of direction, or one
@@ -47,6 +87,11 @@ mod tests {
         for nothing in ["", " ", "\u{200b}", "\0", "\u{200d}\u{3164}", "\u{2066}\u{2069}"] {
             assert_eq!(tidy(nothing), "", "{nothing:?}");
         }
+    }
+
+    #[test]
+    fn a_terminal_gets_no_control_characters() {
+        assert_eq!(printable("\u{1b}[2Ja\n\u{9b}\u{202e}é"), "\\u{1b}[2Ja\\u{a}\\u{9b}\\u{202e}é");
     }
 
     #[test]
