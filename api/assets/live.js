@@ -20,6 +20,11 @@ const STREAM = "[data-live], [data-availability]";
 
 /** @type {EventSource | null} */
 let stream = null;
+/**
+ * The stream of the ticket that the visitor waits for.
+ * @type {EventSource | null}
+ */
+let turn = null;
 /** The next try after a failure; 0 while none is planned. */
 let timer = 0;
 let failures = 0;
@@ -115,6 +120,7 @@ function news() {
  */
 export function show(page, sent) {
   const before = news();
+  const wasPaid = document.getElementById("paid") !== null;
   const version = livePart()?.dataset.version;
   const parts = !sent && isAnswer() ? PARTS.filter((part) => part !== "#main") : PARTS;
   keepFocus(() => {
@@ -130,7 +136,10 @@ export function show(page, sent) {
   }
   // A change shows the result of a form that got no answer.
   if (livePart()?.dataset.version !== version) document.querySelector("[data-unsent]")?.remove();
+  // The pay button was at the end of the page, and the ticket is at its top.
+  if (!wasPaid && document.getElementById("paid")) scrollTo(0, 0);
   keepPrice(sent);
+  followTurn();
   document.dispatchEvent(new Event("shown"));
   if (news() !== before) say(news());
 }
@@ -213,6 +222,20 @@ function sleep() {
   timer = 0;
   stream?.close();
   stream = null;
+  turn?.close();
+  turn = null;
+}
+
+/** Follows the ticket that the visitor waits for, so that every page shows when it is their turn. */
+function followTurn() {
+  const bar = /** @type {HTMLElement | null} */ (document.querySelector("[data-turn]"));
+  const url = bar?.dataset.turn;
+  if (url && turn?.url.endsWith(url)) return;
+  turn?.close();
+  turn = null;
+  if (!url || document.hidden) return;
+  turn = new EventSource(url);
+  turn.addEventListener("ticket", refresh);
 }
 
 /** Begins again after the computer has slept. Its connections may be dead, and its countdowns stood still. */
@@ -297,4 +320,5 @@ export function keepLive() {
   followBank(document);
   if (isPaused()) wait();
   connect();
+  followTurn();
 }

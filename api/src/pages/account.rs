@@ -6,10 +6,11 @@ use axum::extract::Path;
 use axum::response::Response;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::json;
 
 use super::api::encoded;
-use super::auth::with_our_words;
+use super::auth::{with_new_password, with_our_words};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, Sheet, fresh_key};
@@ -66,6 +67,8 @@ impl Key {
 struct AccountPage {
     chrome: Chrome,
     me: Me,
+    /// The visitor has listed tickets, which outlive the account.
+    is_seller: bool,
     sessions: Vec<Session>,
     /// `None`: the cluster's version knows no API keys yet.
     keys: Option<Vec<Key>>,
@@ -115,9 +118,11 @@ async fn found(
         Err(error) if error.code() == "version_too_low" => None,
         Err(error) => return Err(error),
     };
+    let listed: Vec<IgnoredAny> = visit.api.get("/api/tickets?seller=me&limit=1").uncounted().json().await?;
     Ok(AccountPage {
         chrome: Chrome::new(visit, "account"),
         me,
+        is_seller: !listed.is_empty(),
         sessions,
         keys,
         new_key: None,
@@ -159,7 +164,8 @@ pub async fn email(visit: Visit, form: Form) -> Result<Response, PageError> {
 pub async fn password(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let body = json!({ "password": form.raw("password"), "newPassword": form.raw("newPassword") });
-    let done = visit.api.put("/api/users/me/password", body).once(form.get("key")).send().await;
+    let request = visit.api.put("/api/users/me/password", body).once(form.get("key"));
+    let done = with_new_password(&form, "newPassword", request).await;
     settled(&visit, &form, "password", done.map(|_| "/account?done=password")).await
 }
 

@@ -9,7 +9,7 @@ use http::{Uri, header};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::api::Answer;
+use super::api::{Answer, Ask};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, Sheet};
@@ -17,6 +17,10 @@ use super::sign::{Origin, SignPage, Wish};
 use super::state::Pages;
 use super::visit::{Visit, go, safe_next};
 use super::{events, tickets};
+
+/// The shortest new password that the pages accept. The API accepts 4 characters, for the original's clients.
+const PASSWORD_CHARACTERS_MIN: usize = 8;
+const PASSWORD_RULE: &str = "Use 8 to 128 characters.";
 
 /// The query of links to these pages.
 #[derive(Default, Deserialize)]
@@ -83,7 +87,9 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
     let body = json!({ "email": form.get("email"), "password": form.raw("password") });
     // Another site may have made a form without a valid token.
     let wish = Wish::carried(form).filter(|_| !visit.api.is_barred());
-    match visit.api.post(path, body).send().await {
+    let request = visit.api.post(path, body);
+    let entered = if is_new { with_new_password(form, "password", request).await } else { request.send().await };
+    match entered {
         Ok(answer) => match wish {
             Some(wish) => carry_out(pages, parts, &answer, wish).await,
             None => Ok(go(safe_next(form.get("next")))),
@@ -114,6 +120,14 @@ async fn carry_out(pages: &Pages, parts: Parts, signed_in: &Answer, wish: Wish) 
     Ok(response)
 }
 
+/// Sends `request` unless the new password in the form's field `name` is too short.
+pub async fn with_new_password(form: &Form, name: &str, request: Ask<'_>) -> Result<Answer, PageError> {
+    if form.get(name).chars().count() < PASSWORD_CHARACTERS_MIN {
+        return Err(PageError::field(name, "too_short", PASSWORD_RULE));
+    }
+    request.send().await
+}
+
 /// Replaces complaints that have the words of the original application. Its limit for passwords was lower.
 pub fn with_our_words(mut error: PageError) -> PageError {
     for complaint in &mut error.complaints {
@@ -121,7 +135,7 @@ pub fn with_our_words(mut error: PageError) -> PageError {
             complaint.message = "There is an account with this address already.".into();
         }
         if complaint.message.starts_with("Password must be between") {
-            complaint.message = "Use 4 to 128 characters.".into();
+            complaint.message = PASSWORD_RULE.into();
         }
     }
     error
@@ -189,7 +203,7 @@ pub async fn reset(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// `POST /auth/reset`
 pub async fn reset_done(visit: Visit, form: Form) -> Result<Response, PageError> {
     let body = json!({ "token": form.get("token"), "password": form.raw("password") });
-    match visit.api.post("/api/users/reset/confirm", body).send().await {
+    match with_new_password(&form, "password", visit.api.post("/api/users/reset/confirm", body)).await {
         Ok(_) => Ok(go("/auth/signin?done=reset")),
         Err(error) if error.is_mendable() => {
             let sheet = form.refused(&with_our_words(error.clone()));

@@ -22,6 +22,10 @@ const LINE_OCTETS_MAX: usize = 75;
 
 /// An evening in a calendar.
 struct Entry {
+    /// Stays the same when the event moves, so that a calendar replaces its entry (RFC 5545, 3.8.4.7).
+    identity: String,
+    /// Grows with each change (RFC 5545, 3.8.7.4).
+    sequence: u64,
     name: String,
     /// UTC, as the interface writes it.
     starts: String,
@@ -42,6 +46,8 @@ pub async fn of_event(
     let ticket = tickets.into_iter().find(|ticket| Event::has(&name, &start, ticket)).ok_or_else(PageError::no_page)?;
     let event = Event::of(&ticket.seat).ok_or_else(PageError::no_page)?;
     let entry = Entry {
+        identity: event.path.clone(),
+        sequence: 0,
         name: event.name,
         starts: ticket.seat.starts_at.map(|starts| starts.iso().to_string()).unwrap_or_default(),
         venue: ticket.seat.venue.unwrap_or_default(),
@@ -59,11 +65,14 @@ pub async fn of_order(State(pages): State<Pages>, visit: Visit, Path(id): Path<S
     if !order.is_complete() {
         return Err(PageError::no_page());
     }
+    let sequence = revision(&visit, &order).await?;
     let mut entries: BTreeMap<(String, String), Entry> = BTreeMap::new();
     for line in &order.tickets {
         let Some(starts) = line.seat.starts_at.as_ref().map(|starts| starts.iso().to_string()) else { continue };
         let name = line.seat.event_name.clone().unwrap_or_else(|| line.title.clone());
         let entry = entries.entry((starts.clone(), name.clone())).or_insert_with(|| Entry {
+            identity: format!("{} {}", order.id, line.id),
+            sequence,
             name,
             starts,
             venue: line.seat.venue.clone().unwrap_or_default(),
@@ -78,6 +87,16 @@ pub async fn of_order(State(pages): State<Pages>, visit: Visit, Path(id): Path<S
     Ok(answered(&pages, &entries.into_values().collect::<Vec<_>>()))
 }
 
+/// Returns a number that grows whenever a ticket of the order changes.
+async fn revision(visit: &Visit, order: &Order) -> Result<u64, PageError> {
+    let mut revision = 0;
+    for line in &order.tickets {
+        let path = format!("/api/tickets/{}?consistency=stale", encoded(&line.id));
+        revision += visit.api.get(path).uncounted().json::<Ticket>().await?.version;
+    }
+    Ok(revision)
+}
+
 fn answered(pages: &Pages, entries: &[Entry]) -> Response {
     let site = pages.app.settings.public_url.trim_end_matches('/');
     let now = moment::rfc3339(pages.app.now_s() * 1_000).unwrap_or_default();
@@ -89,12 +108,12 @@ fn file(site: &str, now: &str, entries: &[Entry]) -> String {
     let host = site.rsplit('/').next().unwrap_or_default();
     let mut lines: Vec<String> =
         ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Holdfast//Tickets//EN"].map(String::from).to_vec();
-    for Entry { name, starts, venue, seats, page } in entries {
-        // The same evening of the same page replaces what a calendar has of it.
-        let id = xxh3_64(format!("{page} {starts} {name}").as_bytes());
+    for Entry { identity, sequence, name, starts, venue, seats, page } in entries {
+        let id = xxh3_64(identity.as_bytes());
         lines.extend([
             "BEGIN:VEVENT".to_string(),
             format!("UID:{id:016x}@{host}"),
+            format!("SEQUENCE:{sequence}"),
             format!("DTSTAMP:{}", compact(now)),
             format!("DTSTART:{}", compact(starts)),
             format!("SUMMARY:{}", escaped(name)),
@@ -149,10 +168,12 @@ mod tests {
     fn a_written_calendar_is_read_back() {
         let name = format!("Dvořák; \"Rusalka\", {}", "Akt eins\\zwei – ".repeat(8));
         let entry = Entry {
+            identity: "7".into(),
+            sequence: 3,
             name: name.clone(),
             starts: "2031-07-26T02:10:00.000Z".into(),
             venue: "Dodger Stadium, Los Angeles".into(),
-            seats: vec!["Row 4 · Seat 7".into(), "Row 4 · Seat 8".into()],
+            seats: vec!["Row 4, seat 7".into(), "Row 4, seat 8".into()],
             page: "/orders/7".into(),
         };
         let file = file("https://tickets.example", "2031-01-02T03:04:05Z", &[entry]);
@@ -163,7 +184,7 @@ mod tests {
             "DTSTAMP:20310102T030405Z",
             "DTSTART:20310726T021000Z",
             "LOCATION:Dodger Stadium\\, Los Angeles",
-            "DESCRIPTION:Row 4 · Seat 7\\nRow 4 · Seat 8",
+            "DESCRIPTION:Row 4\\, seat 7\\nRow 4\\, seat 8",
             "URL:https://tickets.example/orders/7",
         ] {
             assert!(whole.lines().any(|other| other == line), "{line} in {whole}");

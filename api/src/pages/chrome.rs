@@ -135,11 +135,13 @@ pub async fn finish(State(pages): State<Pages>, request: Request, next: Next) ->
         }
         response = shown;
     }
+    // Wallets in the provider's card form open a pop-up, and report back through its opener.
+    let opener = if policy.is_some() { "same-origin-allow-popups" } else { "same-origin" };
     let headers = response.headers_mut();
     headers.insert(header::CONTENT_SECURITY_POLICY, policy.unwrap_or(HeaderValue::from_static(POLICY)));
     headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("same-origin"));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    headers.insert("cross-origin-opener-policy", HeaderValue::from_static("same-origin"));
+    headers.insert("cross-origin-opener-policy", HeaderValue::from_static(opener));
     // A page shows one visitor's state of this moment.
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     response

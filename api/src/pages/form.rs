@@ -194,6 +194,11 @@ impl Sheet {
         self.complaints.iter().find(|complaint| complaint.field == name).map_or("", |complaint| &complaint.message)
     }
 
+    /// Returns whether the complaint about this field has this code.
+    pub fn has_code(&self, name: &str, code: &str) -> bool {
+        self.complaints.iter().any(|complaint| complaint.field == name && complaint.code == code)
+    }
+
     /// Returns the complaints about everything but these fields.
     pub fn errors_beside(&self, fields: &[&str]) -> Vec<&str> {
         let beside = |complaint: &&Complaint| !fields.contains(&complaint.field.as_str());

@@ -36,6 +36,7 @@ mod selling;
 mod sign;
 mod state;
 mod tickets;
+mod time_field;
 mod verify;
 mod views;
 mod visit;

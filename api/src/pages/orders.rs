@@ -16,6 +16,7 @@ use super::form::{Form, Sheet, fresh_key};
 use super::tickets::refusal_words;
 use super::views::{Bought, Change, Event, Order, Payment, decline_words};
 use super::visit::{Visit, go};
+use super::when::VenueTime;
 use crate::app::card_form::CardForm;
 
 /// The query of the order's page that leads on to the bank.
@@ -97,6 +98,12 @@ impl OrderPage {
         self.order.bank_has_s(self.payment.as_ref())
     }
 
+    /// Returns when a ticket was used, by the clocks of the venue.
+    fn admitted(&self, ticket: &Bought) -> Option<VenueTime> {
+        let line = self.order.tickets.iter().find(|line| line.id == ticket.ticket_id)?;
+        Some(line.seat.at_venue(line.admitted_at.as_ref()?))
+    }
+
     /// Returns whether a calendar can have the order's event.
     fn has_date(&self) -> bool {
         self.order.tickets.iter().any(|line| line.seat.starts_at.is_some())
@@ -149,7 +156,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let asked = uri.query().unwrap_or_default();
     let notice = match asked {
         "done=extended" => "You have more time.",
-        "done=cancelled" => "The tickets are given back. Nothing was charged.",
+        "done=cancelled" => "The tickets are released. Nothing was charged.",
         _ => "",
     };
     let mut order = found(&visit, &id, notice).await?;

@@ -23,6 +23,8 @@ pub struct Reminder {
     pub left_s: Option<u64>,
     /// The visitor has to act before the time is over.
     pub is_due: bool,
+    /// The stream that reports the end of a wait.
+    pub stream: Option<String>,
 }
 
 impl Reminder {
@@ -33,7 +35,7 @@ impl Reminder {
             _ => order.title(),
         };
         let left_s = Some(order.expires_in_seconds);
-        order.is_payable().then_some(Reminder { lead, name, page, left_s, is_due: true })
+        order.is_payable().then_some(Reminder { lead, name, page, left_s, is_due: true, stream: None })
     }
 
     fn of_place(place: &Place) -> Option<Reminder> {
@@ -47,7 +49,8 @@ impl Reminder {
         };
         let name = named(&place.title, &place.seat);
         let page = format!("/tickets/{}", place.ticket_id);
-        Some(Reminder { lead, name, page, left_s, is_due: place.is_offered() })
+        let stream = (!place.is_offered()).then(|| format!("/api{page}/events"));
+        Some(Reminder { lead, name, page, left_s, is_due: place.is_offered(), stream })
     }
 
     pub fn countdown(&self) -> String {

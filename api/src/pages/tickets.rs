@@ -188,7 +188,7 @@ fn words_of(code: &str) -> Option<&'static str> {
         "order_expired" => "The time to pay is over.",
         "order_cancelled" => "This order is cancelled.",
         "order_complete" => "This order is paid already.",
-        "payment_in_progress" => "Your bank is being asked. Wait for its answer first.",
+        "payment_in_progress" => "A payment is in progress. Wait for your bank first.",
         "extensions_used_up" => "You have had all the extra time that there is.",
         "attempts_used_up" => "No further card can be tried for this order.",
         "idempotency_key_reused" => {

@@ -1,10 +1,10 @@
 //! Checks whether a shown ticket is valid. Anybody may ask. A check by the ticket's seller also admits its holder,
-//! which counts once.
+//! which counts once. The screen is green only if this check admitted somebody.
 //!
 //! Only a form counts a ticket. A link does not: browsers open links by themselves, and other sites can lead to them.
 
 use askama::Template;
-use axum::extract::Query;
+use axum::extract::{Query, State};
 use axum::response::Response;
 use holdfast_ledger::version::Feature;
 use http::Uri;
@@ -15,11 +15,18 @@ use super::api::encoded;
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, fresh_key};
+use super::state::Pages;
 use super::tickets::refusal_words;
 use super::views::{Seat, Ticket, order_number};
 use super::visit::Visit;
 use super::when::{Moment, VenueTime};
 use crate::routes::signed_ticket::check::Rejection;
+
+/// A ticket of another day is admitted without a question this close to its start, in milliseconds. Events run past
+/// midnight.
+const NEAR_MS: u64 = 6 * 3_600_000;
+/// The field by which staff confirm a ticket of another day.
+const ANY_DAY: &str = "anyDay";
 
 /// The interface's answer about a signed ticket.
 #[derive(Default, Deserialize)]
@@ -38,8 +45,16 @@ struct Verdict {
 }
 
 impl Verdict {
-    fn event(&self) -> String {
-        self.seat.event_beside(self.title.as_deref().unwrap_or_default())
+    /// Returns the event's name, unless it is the ticket's title.
+    fn event(&self) -> Option<&str> {
+        self.seat.event_name.as_deref().filter(|name| Some(*name) != self.title.as_deref())
+    }
+
+    /// Returns whether the event is on another day than `now_ms`, by the venue's clocks.
+    fn is_for_another_day(&self, now_ms: u64) -> bool {
+        let zone = self.seat.zone();
+        let day = |ms| zone.show(ms).map(|shown| shown.day);
+        self.seat.starts_ms().is_some_and(|ms| ms.abs_diff(now_ms) > NEAR_MS && day(ms) != day(now_ms))
     }
 
     /// Returns section and seat, which staff read from afar, or the title if the ticket has none.
@@ -68,7 +83,7 @@ impl Verdict {
             Some(Rejection::Refunded) => "It was bought, and the money was given back since.",
             Some(Rejection::Forged) => "It was changed, or made elsewhere.",
             Some(Rejection::UnknownOrder | Rejection::NotComplete) => "No paid order belongs to it.",
-            Some(Rejection::Admitted) => "Its holder was let in before.",
+            Some(Rejection::Admitted) => "It was already used.",
             Some(Rejection::Malformed) | None => "This is no ticket of ours. Make sure that the text is complete.",
         }
     }
@@ -79,8 +94,12 @@ impl Verdict {
 enum Effect {
     /// None: the visitor does not sell it.
     Nothing,
+    /// None: the visitor has named a gate, and does not sell it.
+    Foreign,
     /// The visitor sells it, and can let its holder in.
     Offered,
+    /// The visitor sells it for another day, and has to decide.
+    OtherDay,
     /// Its holder is let in.
     Admitted,
 }
@@ -120,6 +139,14 @@ impl VerifyPage {
         self.effect == Effect::Offered
     }
 
+    fn is_foreign(&self) -> bool {
+        self.effect == Effect::Foreign
+    }
+
+    fn is_other_day(&self) -> bool {
+        self.effect == Effect::OtherDay
+    }
+
     /// Returns whether the visitor may be the seller of the tickets that they check.
     fn has_gate(&self) -> bool {
         self.chrome.viewer().is_some()
@@ -127,7 +154,7 @@ impl VerifyPage {
 }
 
 /// `GET /verify`, also where a ticket's QR code leads, with `token` in the query.
-pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+pub async fn show(State(pages): State<Pages>, visit: Visit, uri: Uri) -> Result<Response, PageError> {
     #[derive(Default, Deserialize)]
     struct Shown {
         #[serde(default)]
@@ -138,7 +165,8 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     if !token.is_empty() {
         let verdict = verdict(&visit, &token).await?;
         if sells(&visit, &verdict).await? {
-            shown.effect = Effect::Offered;
+            let is_other_day = verdict.is_for_another_day(pages.app.now_s() * 1_000);
+            shown.effect = if is_other_day { Effect::OtherDay } else { Effect::Offered };
         }
         shown.answer = Some(verdict);
     }
@@ -146,7 +174,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 }
 
 /// `POST /verify`
-pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
+pub async fn check(State(pages): State<Pages>, visit: Visit, form: Form) -> Result<Response, PageError> {
     let (token, gate) = (form.get("token"), form.get("gate"));
     let mut shown = VerifyPage::new(&visit, token, gate);
     let mut checked = match verdict(&visit, token).await {
@@ -156,7 +184,13 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
         }
         answer => answer?,
     };
-    if sells(&visit, &checked).await? {
+    if !sells(&visit, &checked).await? {
+        if !gate.is_empty() && Feature::DoorAdmissions.enabled(visit.version) {
+            shown.effect = Effect::Foreign;
+        }
+    } else if form.get(ANY_DAY).is_empty() && checked.is_for_another_day(pages.app.now_s() * 1_000) {
+        shown.effect = Effect::OtherDay;
+    } else {
         match admit(&visit, &checked, gate, form.get("key")).await {
             Ok(()) => shown.effect = Effect::Admitted,
             // Another gate was faster, or the money went back at this moment. A second look shows which of the two it
@@ -203,4 +237,23 @@ async fn admit(visit: &Visit, verdict: &Verdict, gate: &str, key: &str) -> Resul
     let body = json!({ "orderId": verdict.order_id, "gate": gate });
     visit.api.post(format!("/api/tickets/{}/admit", encoded(ticket)), body).once(&key).send().await?;
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_ticket_is_for_its_day_at_the_venue_and_the_hours_around_its_start() {
+        let seat = json!({"valid": true, "startsAt": "2031-06-01T20:00:00.000Z", "timeZone": "Europe/Berlin"});
+        let verdict: Verdict = serde_json::from_value(seat).unwrap();
+        let starts_ms = verdict.seat.starts_ms().unwrap();
+        // It starts at 22:00 in Berlin.
+        for (hours, is_other) in [(-24, true), (-23, true), (-21, false), (0, false), (5, false), (7, true), (24, true)]
+        {
+            let now_ms = starts_ms.saturating_add_signed(hours * 3_600_000);
+            assert_eq!(verdict.is_for_another_day(now_ms), is_other, "{hours} hours");
+        }
+        assert!(!Verdict::default().is_for_another_day(0), "a ticket without a date is for every day");
+    }
 }

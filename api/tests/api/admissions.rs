@@ -145,7 +145,7 @@ async fn a_check_by_the_seller_counts_and_others_do_not() {
         let again = browser.submit("/verify", "/verify", &at_gate).await.is(200);
         again
             .has("class=\"verdict bad\" role=\"alert\" id=\"invalid\"")
-            .has("Let in before, at <time")
+            .has("Already used, at <time")
             .has(", Gate B</h2>")
             .has("Front row");
     }

@@ -1,11 +1,11 @@
 //! Adjacent seats: groups of a wanted size among the tickets of one event.
 //!
-//! Seats are adjacent if their numbers follow each other in the same row. Tickets without a number, as for a standing
-//! area, are together if they are for the same area. No ticket is in two groups. The cheapest groups come first, and of
+//! Seats are adjacent if their numbers follow each other in the same row. Tickets without a number are together
+//! if seller, title, area and price agree, and each such kind is offered once. No ticket is in two groups. The cheapest groups come first, and of
 //! equally cheap ones those that leave no single seat beside them.
 
 use crate::pages::money;
-use crate::pages::views::{Ticket, seat_words};
+use crate::pages::views::{Ticket, in_one_line, seat_words};
 
 /// Groups on one page.
 pub const GROUPS_MAX: usize = 20;
@@ -21,17 +21,27 @@ impl Group {
         &self.tickets[0]
     }
 
-    /// `Section 12 · Row 4 · Seats 5–6`
+    /// `Section 12, row 4, seats 5–6`. Tickets without a seat number are named by their title: `Adult · Floor`.
     pub fn place(&self) -> String {
         let (first, last) = (self.first(), &self.tickets[self.tickets.len() - 1]);
-        let area = seat_words(&first.seat.section, &first.seat.row, &None);
-        let seats = match (&first.seat.seat, &last.seat.seat) {
-            (Some(one), Some(_)) if self.tickets.len() == 1 => format!("Seat {one}"),
-            (Some(one), Some(other)) => format!("Seats {one}–{other}"),
-            _ if area.is_empty() => first.title.clone(),
-            _ => "No seat numbers".into(),
-        };
-        if area.is_empty() { seats } else { format!("{area} · {seats}") }
+        match (seat_number(first), &last.seat.seat) {
+            (Some(_), Some(other)) if self.tickets.len() > 1 => {
+                let area = seat_words(&first.seat.section, &first.seat.row, &None);
+                let label = if area.is_empty() { "Seats".into() } else { format!("{area}, seats") };
+                format!("{label} {}–{other}", first.seat.seat.as_deref().unwrap_or_default())
+            }
+            (Some(_), _) => first.place(),
+            (None, _) => in_one_line(&[first.title.clone(), first.seat.place_beside(&first.title)]),
+        }
+    }
+
+    /// Returns whether its tickets have seat numbers.
+    pub fn is_seated(&self) -> bool {
+        seat_number(self.first()).is_some()
+    }
+
+    pub fn venue(&self) -> &str {
+        self.first().seat.venue.as_deref().unwrap_or_default()
     }
 
     /// Returns the price of each ticket: `$62.00 each`, or `$60.00 to $65.00 each`.
@@ -54,9 +64,18 @@ impl Group {
     }
 }
 
+/// Returns the letters before a seat's number, and the number. `GA` and `0` name no seat.
+fn seat_number(ticket: &Ticket) -> Option<(&str, u32)> {
+    let label = ticket.seat.seat.as_deref()?;
+    let letters = label.trim_end_matches(|character: char| character.is_ascii_digit());
+    let number = label[letters.len()..].parse().ok()?;
+    (number > 0 || !letters.is_empty()).then_some((letters, number))
+}
+
 /// A ticket and its place in a row.
 struct Seat {
-    /// Venue, section, row, the letters before the number, and currency.
+    /// Venue, section, row, currency, and the letters before the number. Without a number, the last one is the seller,
+    /// title, label and price, which tell kinds of tickets apart.
     row: [String; 5],
     number: Option<u32>,
     price_minor: u64,
@@ -66,12 +85,13 @@ struct Seat {
 impl Seat {
     fn new(ticket: Ticket) -> Option<Seat> {
         let text = |text: &Option<String>| text.clone().unwrap_or_default();
-        let seat = text(&ticket.seat.seat);
-        let letters = seat.trim_end_matches(|character: char| character.is_ascii_digit());
-        let number = seat[letters.len()..].parse().ok();
         let price_minor = ticket.price.minor(&ticket.currency)?;
+        let (kind, number) = match seat_number(&ticket) {
+            Some((letters, number)) => (letters.to_string(), Some(number)),
+            None => (format!("{}\n{}\n{}\n{price_minor}", ticket.user_id, ticket.title, text(&ticket.seat.seat)), None),
+        };
         let (venue, section, row) = (text(&ticket.seat.venue), text(&ticket.seat.section), text(&ticket.seat.row));
-        Some(Seat { row: [venue, section, row, letters.into(), ticket.currency.clone()], number, price_minor, ticket })
+        Some(Seat { row: [venue, section, row, ticket.currency.clone(), kind], number, price_minor, ticket })
     }
 
     fn is_beside(&self, next: &Seat) -> bool {
@@ -97,7 +117,8 @@ pub fn adjacent(tickets: Vec<Ticket>, size: usize) -> Vec<Group> {
     let mut possible = Vec::new();
     let mut start = 0;
     for run in seats.chunk_by(Seat::is_beside) {
-        for (at, group) in run.windows(size).enumerate() {
+        let offered = if run[0].number.is_some() { run.len() } else { 1 };
+        for (at, group) in run.windows(size).take(offered).enumerate() {
             let total_minor = group.iter().fold(0_u64, |total, seat| total.saturating_add(seat.price_minor));
             let singles = [at, run.len() - at - size].into_iter().filter(|left| *left == 1).count();
             possible.push((total_minor, singles, start + at));
@@ -144,9 +165,9 @@ mod tests {
             ticket("5", Some("A2"), 55),
             ticket("5", Some("B3"), 5),
         ];
-        let pairs = ["Section 12 · Row 5 · Seats A1–A2: $105.00", "Section 12 · Row 4 · Seats 9–10: $120.00"];
+        let pairs = ["Section 12, row 5, seats A1–A2: $105.00", "Section 12, row 4, seats 9–10: $120.00"];
         assert_eq!(shown(tickets.clone(), 2), pairs);
-        assert_eq!(shown(tickets.clone(), 1)[0], "Section 12 · Row 5 · Seat B3: $5.00");
+        assert_eq!(shown(tickets.clone(), 1)[0], "Section 12, row 5, seat B3: $5.00");
         assert!(shown(tickets.clone(), 3).is_empty() && shown(tickets, 0).is_empty());
     }
 
@@ -154,13 +175,14 @@ mod tests {
     fn a_group_leaves_no_single_seat_where_it_can() {
         let row = ["1", "2", "3", "4", "5"].map(|seat| ticket("1", Some(seat), 20));
         let groups = shown(row.to_vec(), 3);
-        assert_eq!(groups, ["Section 12 · Row 1 · Seats 1–3: $60.00"]);
-        let standing = vec![ticket("F", None, 30), ticket("F", None, 20), ticket("F", None, 25)];
-        let groups = adjacent(standing, 2);
-        assert_eq!((groups.len(), groups[0].each().as_str()), (1, "$20.00 to $25.00 each"));
-        assert_eq!(
-            (groups[0].seats().as_str(), groups[0].place().as_str()),
-            ("F-=20.00 F-=25.00", "Section 12 · Row F · No seat numbers")
-        );
+        assert_eq!(groups, ["Section 12, row 1, seats 1–3: $60.00"]);
+    }
+
+    #[test]
+    fn a_group_without_seat_numbers_is_of_one_kind_and_has_its_title() {
+        let named = |title: &str, price| Ticket { title: title.into(), ..ticket("F", None, price) };
+        let tickets = [named("Parking", 15), named("Day", 80), named("Day", 80), named("Day", 80), named("Day", 70)];
+        assert_eq!(shown(tickets.to_vec(), 2), ["Day · Section 12, row F: $160.00"]);
+        assert_eq!(shown(tickets.to_vec(), 1).len(), 3, "each kind is offered once");
     }
 }

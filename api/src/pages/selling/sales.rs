@@ -26,9 +26,12 @@ const PAGES_MAX: usize = 50;
 /// Events in the list of totals. The file has all.
 const EVENTS_MAX: usize = 50;
 const MONTHS_MAX: usize = 24;
-/// The first line of the file. Excel needs the mark before it to read the rest as UTF-8.
-const HEADER: &str =
-    "\u{feff}event,starts,venue,section,row,seat,title,price,earned,refunded,currency,state,sold,order\r\n";
+/// Excel needs the byte order mark to read a file as UTF-8.
+const BYTE_ORDER_MARK: &str = "\u{feff}";
+const COLUMNS: [&str; 14] = [
+    "event", "starts", "venue", "section", "row", "seat", "title", "price", "earned", "refunded", "currency", "state",
+    "sold", "order",
+];
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -97,17 +100,17 @@ impl Sale {
         self.order_status == OrderStatus::Cancelled
     }
 
-    /// Returns a line of the file.
-    fn line(&self, earning: &Earning) -> String {
-        let text = |text: &Option<String>| text.clone().unwrap_or_default();
-        let cells = [
+    /// Returns its cells in the file.
+    fn record(&self, earning: &Earning) -> [String; 14] {
+        let text = |text: &Option<String>| guarded(text.as_deref().unwrap_or_default());
+        [
             text(&self.seat.event_name),
             self.seat.starts_plain().unwrap_or_default(),
             text(&self.seat.venue),
             text(&self.seat.section),
             text(&self.seat.row),
             text(&self.seat.seat),
-            self.title.clone(),
+            guarded(&self.title),
             self.price.plain(&self.currency),
             money::digits(earning.earned_minor, &self.currency),
             money::digits(earning.refunded_minor, &self.currency),
@@ -115,14 +118,31 @@ impl Sale {
             self.state().to_string(),
             self.sold_at.as_ref().map_or("", Moment::iso).to_string(),
             self.order_number(),
-        ];
-        cells.map(|cell| quoted(&cell)).join(",") + "\r\n"
+        ]
     }
 }
 
-/// Quotes a cell as RFC 4180 requires.
-fn quoted(cell: &str) -> String {
-    if cell.contains(['"', ',', ';', '\r', '\n']) { format!("\"{}\"", cell.replace('"', "\"\"")) } else { cell.into() }
+/// Keeps spreadsheets from computing a cell that starts like a formula. The import removes the apostrophe again.
+fn guarded(cell: &str) -> String {
+    let is_formula = cell.trim_start_matches('\'').starts_with(['=', '+', '-', '@', '\t', '\r']);
+    if is_formula { format!("'{cell}") } else { cell.into() }
+}
+
+/// Returns the file of these sales (RFC 4180).
+fn csv_of(sales: &[Sale]) -> Result<Vec<u8>, csv::Error> {
+    let mut bytes = Vec::from(BYTE_ORDER_MARK);
+    let mut builder = csv::WriterBuilder::new();
+    // Spreadsheets in many locales split unquoted cells at semicolons. The writer quotes cells that contain the comment
+    // character.
+    builder.terminator(csv::Terminator::CRLF).comment(Some(b';'));
+    let mut writer = builder.from_writer(&mut bytes);
+    writer.write_record(COLUMNS)?;
+    for (sale, earning) in sales.iter().zip(earnings(sales)) {
+        writer.write_record(sale.record(&earning))?;
+    }
+    writer.flush()?;
+    drop(writer);
+    Ok(bytes)
 }
 
 /// The two parts of a ticket's price, in the currency's smallest unit.
@@ -265,8 +285,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 pub async fn file(visit: Visit) -> Result<Response, PageError> {
     visit.signed_in()?;
     let (sales, _) = all(&visit.api).await?;
-    let lines = sales.iter().zip(earnings(&sales)).map(|(sale, earning)| sale.line(&earning));
-    let text: String = std::iter::once(HEADER.to_string()).chain(lines).collect();
+    let text = csv_of(&sales).map_err(|_| PageError::ours())?;
     let headers = [
         (header::CONTENT_TYPE, "text/csv; charset=utf-8"),
         (header::CONTENT_DISPOSITION, "attachment; filename=\"sales.csv\""),
@@ -333,8 +352,24 @@ mod tests {
     #[test]
     fn a_line_is_read_by_spreadsheets() {
         let sales = [sale("Cubs", "000000000000000100000000", "complete", Some(5))];
-        let line = sales[0].line(&earnings(&sales)[0]);
-        let wanted = "Cubs,2031-07-25 19:10,,,,,\"Seat, 7\",20.00,15.00,5.00,USD,partly refunded,,000001\r\n";
-        assert_eq!(line, wanted);
+        let file = String::from_utf8(csv_of(&sales).unwrap()).unwrap();
+        let wanted = r#"Cubs,2031-07-25 19:10,,,,,"Seat, 7",20.00,15.00,5.00,USD,partly refunded,,000001"#;
+        assert!(file.starts_with("\u{feff}event,") && file.ends_with(&format!("\r\n{wanted}\r\n")), "{file}");
+    }
+
+    #[test]
+    fn a_name_like_a_formula_stays_text() {
+        for (name, cell) in [
+            ("=LOVE", "'=LOVE"),
+            ("+44", "'+44"),
+            ("@home", "'@home"),
+            ("-B", "'-B"),
+            ("'=x", "''=x"),
+            ("a;=b", "\"a;=b\""),
+        ] {
+            let file = String::from_utf8(csv_of(&[sale(name, "a", "complete", None)]).unwrap()).unwrap();
+            assert!(file.contains(&format!("\r\n{cell},")), "{file}");
+        }
+        assert_eq!(guarded("'Tis Pity"), "'Tis Pity");
     }
 }

@@ -4,7 +4,6 @@ use askama::Template;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use holdfast_intake::moment;
-use holdfast_intake::moment::Zone;
 use holdfast_intake::price::Price;
 use http::{StatusCode, Uri};
 use serde_json::{Map, Value, json};
@@ -16,14 +15,13 @@ use crate::pages::form::{Form, KEPT, Sheet, TYPED, fresh_key};
 use crate::pages::price::{self, Said};
 use crate::pages::state::Pages;
 use crate::pages::tickets::refusal_words;
+use crate::pages::time_field;
 use crate::pages::views::{Evening, Seat, Ticket};
 use crate::pages::visit::{Visit, go, sign_in_to};
 use crate::pages::when::Moment;
 
 /// Fields that are optional texts of a ticket.
 const TEXTS: [&str; 5] = ["eventName", "venue", "section", "row", "seat"];
-/// Fields that are optional times of a ticket.
-const TIMES: [&str; 2] = ["startsAt", "saleEndsAt"];
 /// The box that keeps a ticket on sale after its event has begun.
 const SELLS_AFTER_START: &str = "sellsAfterStart";
 /// Fields that the form of a ticket shows.
@@ -157,7 +155,7 @@ pub async fn create(visit: Visit, form: Form) -> Result<Response, PageError> {
     if visit.is_signed_out() {
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
     }
-    let (price, mut body) = match typed(&form, form.get("currency")) {
+    let (price, mut body) = match typed(&form, None) {
         Ok(typed) => typed,
         Err(error) => return page(error.status, &TicketFormPage::refused(&visit, &form, &error, None)),
     };
@@ -174,8 +172,8 @@ pub async fn create(visit: Visit, form: Form) -> Result<Response, PageError> {
 
 /// Returns the price, and the members that new and edited tickets share. An empty field removes the value that the
 /// ticket had.
-fn typed(form: &Form, currency: &str) -> Result<(Price, Map<String, Value>), PageError> {
-    let (price, times) = (price::typed(form, currency), typed_times(form));
+fn typed(form: &Form, saved: Option<&Ticket>) -> Result<(Price, Map<String, Value>), PageError> {
+    let (price, times) = (price::typed(form, form.get("currency")), typed_times(form, saved));
     let mut wrong: Vec<PageError> = Vec::new();
     let price = price.map_err(|error| wrong.push(error)).ok();
     let times = times.map_err(|error| wrong.push(error)).ok();
@@ -194,21 +192,14 @@ fn typed(form: &Form, currency: &str) -> Result<(Price, Map<String, Value>), Pag
 }
 
 /// Returns the times of a form, which are in the venue's time zone.
-fn typed_times(form: &Form) -> Result<Map<String, Value>, PageError> {
-    let wrong =
-        |field: &str, unread: &holdfast_intake::ParseError| PageError::field(field, unread.code, &unread.message);
-    let named = given(form.get("timeZone")).map(Zone::read).transpose();
-    let zone = named.map_err(|unread| wrong("timeZone", &unread))?.or_else(|| Zone::of_venue(form.get("venue")));
+fn typed_times(form: &Form, saved: Option<&Ticket>) -> Result<Map<String, Value>, PageError> {
+    let zone = time_field::zone(form)?;
+    let starts_ms = saved.and_then(|ticket| ticket.seat.starts_ms());
+    let ends_ms = saved.and_then(|ticket| ticket.sale_ends_at.as_ref()?.ms());
     let mut times = Map::new();
-    for name in TIMES {
-        let read = |time| moment::read(time, moment::Expected { zone: zone.as_ref(), order: None });
-        let time = given(form.get(name)).map(read).transpose().map_err(|unread| match unread.code {
-            "no_zone" => {
-                PageError::field("timeZone", "required", "Name the time zone of the venue, such as Los Angeles")
-            }
-            _ => wrong(name, &unread),
-        })?;
-        times.insert(name.into(), time.and_then(moment::rfc3339).map_or(Value::Null, |time| json!(time)));
+    for (name, saved_ms) in [("startsAt", starts_ms), ("saleEndsAt", ends_ms)] {
+        let time = time_field::read(form, name, zone.as_ref(), saved_ms)?;
+        times.insert(name.into(), json!(time.and_then(moment::rfc3339)));
     }
     let zone = zone.filter(|_| times.values().any(|time| !time.is_null()));
     times.insert("timeZone".into(), zone.map_or(Value::Null, |zone| json!(zone.name())));
@@ -263,16 +254,15 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     if visit.is_signed_out() {
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
     }
-    let (price, body) = match typed(&form, form.get("currency")) {
+    let ticket = own(&visit, &id).await?;
+    let (price, body) = match typed(&form, Some(&ticket)) {
         Ok(typed) => typed,
         Err(error) => {
-            let ticket = own(&visit, &id).await?;
             let shown = TicketFormPage::refused(&visit, &form, &error, Some(ticket)).at(form.get("version"));
             return page(error.status, &shown);
         }
     };
     if let Some(said) = Said::question(&form, price).filter(|_| !visit.api.is_barred()) {
-        let ticket = own(&visit, &id).await?;
         return ok(
             &TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), Some(ticket)) }.at(form.get("version"))
         );

@@ -2,14 +2,13 @@
 
 mod evening;
 mod event;
-mod number;
 mod order;
 mod seat;
 mod ticket;
 
 pub use evening::Evening;
 pub use event::Event;
-pub use number::{order_id, order_number};
+pub use holdfast_events::order_number::{order_id, order_number};
 pub use order::{Order, Payment, decline_words};
 pub use seat::Seat;
 pub use ticket::{Bought, Ticket};
@@ -82,7 +81,7 @@ impl Change {
             "ticket:updated" if self.order_id.is_some() => "Held by a buyer",
             "ticket:updated" => "Changed, released or sold",
             "order:created" => "Tickets held for you",
-            "order:updated" => "Changed: more time, the bank was asked, or a request for a refund",
+            "order:updated" => "Changed: more time, a payment attempt, or a refund request",
             "order:cancelled" => "Cancelled: the tickets are not yours any more",
             "order:completed" => "Paid: the tickets are yours",
             "order:reinstated" => "Paid just after time ran out: the tickets were still free and are yours",
@@ -99,20 +98,34 @@ pub fn in_one_line(parts: &[String]) -> String {
     given.join(" · ")
 }
 
+/// `Section 12, row 4, seat 7` or `Balcony, row A, seat 1`; empty if no part is given.
 pub fn seat_words(section: &Option<String>, row: &Option<String>, seat: &Option<String>) -> String {
-    let parts = [("Section", section), ("Row", row), ("Seat", seat)];
-    let given = parts.iter().filter_map(|(name, value)| value.as_ref().map(|value| format!("{name} {value}")));
-    given.collect::<Vec<_>>().join(" · ")
+    listed(seat_parts(section, row, seat))
 }
 
-/// Returns the parts of a place that `title` does not contain: `Row 4 · Seat 7` beside `Cubs, section 12`.
-fn place_beside(title: &str, place: &str) -> String {
+/// Returns the given parts of a place. A section with a name needs no label.
+fn seat_parts(section: &Option<String>, row: &Option<String>, seat: &Option<String>) -> Vec<String> {
+    let is_name = |section: &str| section.chars().filter(|character| character.is_alphabetic()).count() > 2;
+    let section = section.as_ref().map(|name| if is_name(name) { name.clone() } else { format!("Section {name}") });
+    let (row, seat) = (row.as_ref().map(|row| format!("Row {row}")), seat.as_ref().map(|seat| format!("Seat {seat}")));
+    [section, row, seat].into_iter().flatten().collect()
+}
+
+/// Joins the parts of a place with commas. Labels after the first part are in lower case.
+fn listed(parts: Vec<String>) -> String {
+    let mut parts = parts.into_iter();
+    let first = parts.next().unwrap_or_default();
+    parts.fold(first, |line, part| format!("{line}, {}{}", part[..1].to_lowercase(), &part[1..]))
+}
+
+/// Returns the parts of a place that `title` does not contain: `Row 4, seat 7` for the title `Cubs, section 12`.
+fn place_beside(title: &str, mut parts: Vec<String>) -> String {
     let known = words(title);
-    let is_new = |part: &&str| {
+    parts.retain(|part| {
         let part = words(part);
         !part.is_empty() && !known.windows(part.len()).any(|run| run == part)
-    };
-    place.split(" · ").filter(is_new).collect::<Vec<_>>().join(" · ")
+    });
+    listed(parts)
 }
 
 /// Returns the words of a text, in lower case and without the marks between them.
@@ -131,18 +144,28 @@ fn event_words(title: &str, event: &Option<String>, venue: &Option<String>) -> S
 mod tests {
     use super::*;
 
+    fn parts(section: &str) -> Vec<String> {
+        seat_parts(&Some(section.into()), &Some("4".into()), &Some("7".into()))
+    }
+
     #[test]
     fn a_place_is_named_once() {
-        let place = "Section 12 · Row 4 · Seat 7";
+        let place = "Section 12, row 4, seat 7";
         for (title, rest) in [
             ("Cubs", place),
-            ("Section 12, row 4, seat 7", ""),
-            ("Cubs, SECTION 12", "Row 4 · Seat 7"),
+            (place, ""),
+            ("Cubs, SECTION 12", "Row 4, seat 7"),
             ("Section 1, row 40, seat 77", place),
             ("", place),
         ] {
-            assert_eq!(place_beside(title, place), rest, "{title}");
+            assert_eq!(place_beside(title, parts("12")), rest, "{title}");
         }
-        assert_eq!(place_beside("Cubs", ""), "");
+        assert_eq!(place_beside("Cubs", Vec::new()), "");
+    }
+
+    #[test]
+    fn a_named_section_has_no_label() {
+        assert_eq!(listed(parts("Balcony")), "Balcony, row 4, seat 7");
+        assert_eq!(listed(parts("AA")), "Section AA, row 4, seat 7");
     }
 }

@@ -4,7 +4,7 @@ use holdfast_events::wire::types::{CancelReason, OrderStatus, PaymentStatus, Ref
 use holdfast_ledger::card_amounts;
 use serde::Deserialize;
 
-use super::{Seat, order_number};
+use super::{Seat, in_one_line, order_number};
 use crate::pages::money::{self, Amount};
 use crate::pages::when::{self, Moment};
 
@@ -30,6 +30,14 @@ impl Line {
     /// Returns event and venue in one line, without the words of the title.
     pub fn event(&self) -> String {
         self.seat.event_beside(&self.title)
+    }
+
+    /// Returns what tells it apart from other tickets of its event: the seat, or the title if it has none.
+    pub fn short_name(&self) -> String {
+        match self.seat.seat {
+            Some(_) => self.seat.place(),
+            None => in_one_line(&[self.title.clone(), self.seat.place_beside(&self.title)]),
+        }
     }
 }
 
@@ -141,12 +149,33 @@ impl Order {
         line.price.shown(&self.currency)
     }
 
+    /// `Hamlet · 2 tickets`, or the title of the only ticket.
     pub fn title(&self) -> String {
-        match self.tickets.as_slice() {
-            [] => "Order".into(),
-            [line] => line.title.clone(),
-            [line, rest @ ..] => format!("{} and {} more", line.title, rest.len()),
+        let [first, rest @ ..] = self.tickets.as_slice() else { return "Order".into() };
+        let count = self.tickets.len();
+        match self.shared_event().and_then(|seat| seat.event_name.as_ref()) {
+            _ if rest.is_empty() => first.title.clone(),
+            Some(event) => format!("{event} · {count} tickets"),
+            None if rest.iter().all(|line| line.title == first.title) => format!("{} · {count} tickets", first.title),
+            None => format!("{} and {} more", first.title, rest.len()),
         }
+    }
+
+    /// Returns the seat of the first of several tickets that are all for one event. Pages name that event once.
+    pub fn shared_event(&self) -> Option<&Seat> {
+        let [first, rest @ ..] = self.tickets.as_slice() else { return None };
+        let first = &first.seat;
+        let is_alike = |Line { seat, .. }: &Line| {
+            (&seat.event_name, &seat.venue, &seat.starts_at) == (&first.event_name, &first.venue, &first.starts_at)
+        };
+        (first.event_name.is_some() && !rest.is_empty() && rest.iter().all(is_alike)).then_some(first)
+    }
+
+    /// Returns the places of all tickets, each once.
+    pub fn places(&self) -> String {
+        let mut places: Vec<String> = self.tickets.iter().map(Line::short_name).collect();
+        places.dedup();
+        places.join(" · ")
     }
 
     /// Returns whether its tickets are locked, and no payment is under way.
@@ -203,7 +232,7 @@ impl Order {
             _ if self.charged_back => "Refunded by the bank",
             OrderStatus::Created if self.expires_in_seconds == 0 => "Ran out",
             OrderStatus::Created => "Waiting for payment",
-            OrderStatus::AwaitingPayment => "Bank is asked",
+            OrderStatus::AwaitingPayment => "Waiting for the bank",
             OrderStatus::Complete if self.refunded.is_some() => "Partly refunded",
             OrderStatus::Complete => "Paid",
             OrderStatus::Refunded => "Refunded",
@@ -267,7 +296,8 @@ impl Payment {
     }
 }
 
-/// Returns the words for a provider's decline code.
+/// Returns the words for a provider's decline code. Lost, stolen and fraudulent cards read like a generic decline, as
+/// <https://docs.stripe.com/declines/codes> asks.
 pub fn decline_words(code: &str) -> &'static str {
     match code {
         "amount_too_small" => "The price is below the least that a card can be charged. The seller has to change it.",
@@ -275,13 +305,11 @@ pub fn decline_words(code: &str) -> &'static str {
         "invalid_charge_amount" => "No card can be charged this price. The seller has to change it.",
         "card_not_supported" | "currency_not_supported" => "The card cannot be used for this purchase.",
         "insufficient_funds" => "The account has not enough money on it.",
-        "lost_card" | "stolen_card" => "The card was reported lost or stolen.",
         "expired_card" => "The card has expired.",
         "incorrect_cvc" | "invalid_cvc" => "The security code is wrong.",
         "issuer_not_available" | "try_again_later" => "The bank could not be reached. Try again in a moment.",
         "processing_error" => "The bank could not process the payment.",
         "card_velocity_exceeded" => "The card was used too often in a short time.",
-        "fraudulent" => "The bank refused the payment for safety.",
         "authentication_required" => "Your bank wants to ask you, which is not possible here. Try another card.",
         "authentication_failed" | "payment_intent_authentication_failure" => {
             "You were not confirmed as the owner of the card."
@@ -347,5 +375,12 @@ mod tests {
         assert!(decline_words("authentication_required").ends_with("Try another card."));
         assert!(decline_words("authentication_failed").contains("not confirmed"));
         assert_eq!(decline_words("of_tomorrow"), "The bank gave no reason.");
+    }
+
+    #[test]
+    fn a_suspect_card_reads_like_a_generic_decline() {
+        for code in ["lost_card", "stolen_card", "fraudulent", "merchant_blacklist"] {
+            assert_eq!(decline_words(code), decline_words("generic_decline"), "{code}");
+        }
     }
 }

@@ -4,7 +4,7 @@
 use holdfast_intake::moment::Zone;
 use serde::Deserialize;
 
-use super::{event_words, in_one_line, place_beside, seat_words};
+use super::{event_words, in_one_line, place_beside, seat_parts, seat_words};
 use crate::pages::when::{Moment, VenueTime, venue_zone};
 
 /// A seat and its event. Members that an answer leaves out are `None`.
@@ -22,14 +22,14 @@ pub struct Seat {
 }
 
 impl Seat {
-    /// `Section 12 · Row 4 · Seat 7`; empty where none is given.
+    /// `Section 12, row 4, seat 7`; empty where none is given.
     pub fn place(&self) -> String {
         seat_words(&self.section, &self.row, &self.seat)
     }
 
     /// Returns the parts of the place that `title` does not contain.
     pub fn place_beside(&self, title: &str) -> String {
-        place_beside(title, &self.place())
+        place_beside(title, seat_parts(&self.section, &self.row, &self.seat))
     }
 
     /// Returns event and venue in one line, without the words of `title`. Empty if neither is given.

@@ -53,7 +53,7 @@ impl Ticket {
         self.next_price.as_ref().map(|price| price.shown(&self.currency))
     }
 
-    /// `Section 12 · Row 4 · Seat 7`; empty if none is given.
+    /// `Section 12, row 4, seat 7`; empty if none is given.
     pub fn place(&self) -> String {
         self.seat.place()
     }
@@ -150,7 +150,7 @@ pub struct Bought {
     pub ticket_id: String,
     pub title: String,
     #[serde(flatten)]
-    seat: Seat,
+    pub seat: Seat,
     pub token: String,
     pub qr: String,
     pub file: String,

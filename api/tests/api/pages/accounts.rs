@@ -59,3 +59,21 @@ async fn sign_in_leads_to_this_site_only_and_out_again() {
         browser.submit("/auth/signout", "/auth/signout", &[]).await.is(303);
     }
 }
+
+#[tokio::test]
+async fn a_new_password_has_at_least_eight_characters() {
+    let fields = [("email", &*new_email()), ("password", "seven 7")];
+    Browser::new().submit("/auth/signup", "/auth/signup", &fields).await.is(400).has("id=\"password-error\">Use 8 to");
+    let (browser, _) = Browser::signed_up().await;
+    let changed = [("password", PASSWORD), ("newPassword", "four")];
+    browser.submit("/account", "/account/password", &changed).await.is(400).has("id=\"new-password-error\">Use 8 to");
+}
+
+#[tokio::test]
+async fn a_seller_is_told_what_outlives_the_account() {
+    let (seller, _) = Browser::signed_up().await;
+    seller.get("/account").await.is(200).has_not("You are a seller");
+    let ticket = [("title", "Recital"), ("price", "20"), ("currency", "USD")];
+    seller.submit("/tickets/new", "/tickets/new", &ticket).await.is(303);
+    seller.get("/account").await.is(200).has("You are a seller").has("no longer admit their holders");
+}

@@ -1,6 +1,7 @@
 //! The pages of a buyer, from the ticket to its print.
 
 use futures_util::future::join;
+use holdfast_api::{CardForm, Settings};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
 use serde_json::json;
@@ -8,7 +9,7 @@ use serde_json::json;
 use super::a_ticket;
 use super::browser::{Browser, filled};
 use crate::client::{Client, PASSWORD, new_email};
-use crate::server::World;
+use crate::server::{World, settings};
 
 #[tokio::test]
 async fn a_whole_purchase_needs_no_javascript() {
@@ -123,7 +124,7 @@ async fn a_released_ticket_is_offered_on_the_page() {
     let (browser, _) = Browser::signed_up().await;
     let joined = browser.submit(&here, &format!("{here}/join"), &[]).await.is(303);
     browser.get(&joined.location).await.is(200).has("You are in line").has("<strong>number 1</strong> of 1");
-    browser.get("/orders").await.is(200).has("Lines you stand in").has("lined").has("Number 1");
+    browser.get("/orders").await.is(200).has("Waiting lists").has("lined").has("Number 1");
     holder.delete(&format!("/api/orders/{order}")).await.is(204);
     browser.get(&here).await.is(200).has("It is your turn").has("data-left=");
     let (other, _) = Browser::signed_up().await;
@@ -206,5 +207,16 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
     let (answer, ()) = join(browser.submit(&order, &pay, &card), refuse).await;
     answer.is(303);
     let told = browser.get(&order).await.is(200).has("This price cannot be paid by card");
-    told.has("below the least that a card can be charged").has_not("Your bank is being asked");
+    told.has("below the least that a card can be charged").has_not("Waiting for your bank");
+}
+
+#[tokio::test]
+async fn only_the_card_form_may_keep_a_wallets_pop_up() {
+    let card_form = CardForm::new("pk_test_1", "https://provider.example/v3/").ok();
+    let here = format!("/tickets/{}", a_ticket("Wallet").await);
+    let browser = Browser::signed_up().await.0.at_another(&World::shared().with(Settings { card_form, ..settings() }));
+    let order = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
+    for (page, policy) in [(&order, "same-origin-allow-popups"), (&here, "same-origin")] {
+        assert_eq!(browser.get(page).await.is(200).headers["cross-origin-opener-policy"], policy, "{page}");
+    }
 }

@@ -14,7 +14,7 @@ async fn every_page_leads_to_help_and_terms() {
     let here = format!("/tickets/{}", a_ticket("Helped").await);
     let order = buyer.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
-    buyer.get(&order).await.is(200).has("Answer the mail that confirmed your order").has_not(">Help: ");
+    buyer.get(&order).await.is(200).has("Reply to the email that confirmed your order").has_not(">Help: ");
 
     let named = buyer.at_another(&World::shared().with(named));
     for page in ["/", "/orders", "/nowhere", &here] {

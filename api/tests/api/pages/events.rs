@@ -28,9 +28,9 @@ async fn two_adjacent_seats_are_one_order_and_one_payment() {
     asked.has("Fri 25 Jul 2031, 19:10 Los Angeles time").has_not("/hold");
 
     let groups = browser.get(&format!("{here}?tickets=2")).await.is(200);
-    let groups = groups.has("Section 12 · Row 4 · Seats 5–6").has("Hold 2 seats for $120.00").has_not("Seats 6–8");
+    let groups = groups.has("Section 12, row 4, seats 5–6").has("Hold 2 seats for $120.00").has_not("seats 6–8");
     let order = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(303).location;
-    browser.get(&order).await.is(200).has("Row 4 · Seat 5").has("Row 4 · Seat 6").has("Pay $120.00");
+    browser.get(&order).await.is(200).has("row 4, seat 5").has("row 4, seat 6").has("Pay $120.00");
     browser.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     browser.get(&order).await.is(200).has("The tickets are yours");
     browser.get(&here).await.is(200).has("1 ticket is left");
@@ -46,7 +46,7 @@ async fn lost_groups_and_changed_prices_are_shown_with_the_rest() {
     let open = browser.get(&pairs).await.is(200);
     Client::new().await.order(&tickets[0]).await;
     let lost = browser.answer(open, &hold, &[]).await.is(400);
-    let lost = lost.has("Another buyer was a moment faster").has("Seats 4–5").has_not("Seats 1–2");
+    let lost = lost.has("Another buyer was a moment faster").has("seats 4–5").has_not("seats 1–2");
 
     let raised = json!({"title": "Cubs at Dodgers", "price": 35});
     seller.put(&format!("/api/tickets/{}", tickets[2]), raised).await.is(200);
@@ -73,7 +73,7 @@ async fn a_sold_out_event_leads_to_the_lines_of_its_held_tickets() {
     let (browser, _) = Browser::signed_up().await;
     let full = browser.get(&here).await.is(200).has("Fri 25 Jul 2031, 19:10 Los Angeles time");
     let full =
-        full.has("Sold out for now").has("Buyers hold the last 2 tickets").has("held until").has("Row 4 · Seat 2");
+        full.has("Sold out for now").has("Buyers hold the last 2 tickets").has("held until").has("row 4, seat 2");
     full.has("content=\"Fri 25 Jul 2031, 19:10 Los Angeles time · Dodger Stadium, Los Angeles · Sold out\"");
     let join = format!("/tickets/{}/join", tickets[0]);
     let joined = browser.submit(&here, &join, &[]).await.is(303).location;
@@ -97,7 +97,7 @@ async fn a_lost_ticket_leads_to_the_nearest_seats() {
     browser.get(&here).await.is(200).has("Buy this ticket").has_not("Nearest seats on sale");
     Client::new().await.order(&tickets[0]).await;
     let held = browser.get(&here).await.is(200).has("Held by another buyer until").has("Nearest seats on sale");
-    let places = [6, 9].map(|seat| held.html.find(&format!("Row 4 · Seat {seat}<")).expect("a seat beside it"));
+    let places = [6, 9].map(|seat| held.html.find(&format!("row 4, seat {seat}<")).expect("a seat beside it"));
     assert!(places.is_sorted(), "{places:?}");
 }
 
@@ -112,7 +112,7 @@ async fn a_shared_link_says_when_where_and_how_much() {
     let ticket = browser.get(&format!("/tickets/{}", tickets[1])).await.is(200);
     let ticket =
         ticket.has("<meta property=\"og:title\" content=\"Cubs at Dodgers\">").has(&format!("{when} · Shared"));
-    ticket.has("Section 12 · Row 4 · Seat 2 · $30.00\">");
+    ticket.has("Section 12, row 4, seat 2 · $30.00\">");
 }
 
 #[tokio::test]
@@ -128,11 +128,11 @@ async fn groups_are_filtered_by_section_and_price() {
     let here = "/events/Filtered%20Night/2031-07-26T02:10Z";
     let browser = Browser::new();
     let pairs = async |filter: &str| browser.get(&format!("{here}?tickets=2{filter}")).await.is(200);
-    pairs("").await.has("Section A · Row 4").has("Section B · Row 4");
-    pairs("&section=B").await.has_not("Section A · Row 4").has("Section B · Row 4").has("<option selected>B");
-    pairs("&maxPrice=45,50").await.has("Section A · Row 4").has_not("Section B · Row 4");
+    pairs("").await.has("Section A, row 4").has("Section B, row 4");
+    pairs("&section=B").await.has_not("Section A, row 4").has("Section B, row 4").has("<option selected>B");
+    pairs("&maxPrice=45,50").await.has("Section A, row 4").has_not("Section B, row 4");
     pairs("&section=B&maxPrice=45").await.has("No such seats are left").has("4 tickets are left");
-    pairs("&maxPrice=cheap").await.has("id=\"maxPrice-error\"").has("value=\"cheap\"").has("Section B · Row 4");
+    pairs("&maxPrice=cheap").await.has("id=\"maxPrice-error\"").has("value=\"cheap\"").has("Section B, row 4");
     let groups = pairs("&section=B").await;
     let asked = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(200);
     assert_eq!(asked.form("/auth/signin")["next"], format!("{here}?tickets=2&section=B"));

@@ -67,7 +67,7 @@ async fn a_ticket_that_was_lost_meanwhile_leads_to_the_nearest_seats() {
     let asked = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(200);
     Client::new().await.order(&tickets[0]).await;
     let lost = sign_up(&browser, &asked).await.is(400).has("Another buyer was a moment faster");
-    lost.has("Nearest seats on sale").has("Row 4 · Seat 6").has("Sign out");
+    lost.has("Nearest seats on sale").has("row 4, seat 6").has("Sign out");
 }
 
 #[tokio::test]
@@ -78,7 +78,7 @@ async fn adjacent_seats_are_held_right_after_the_sign_up() {
     let groups = browser.get(&format!("{here}?tickets=2")).await.is(200);
     let asked = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(200);
     let order = sign_up(&browser, &asked).await.is(303).location;
-    browser.get(&order).await.is(200).has("Row 4 · Seat 1").has("Row 4 · Seat 2").has("Pay $40.00");
+    browser.get(&order).await.is(200).has("row 4, seat 1").has("row 4, seat 2").has("Pay $40.00");
 }
 
 #[tokio::test]

@@ -43,9 +43,9 @@ async fn a_buyer_in_line_reads_each_part_of_the_seat_once() {
     let here = format!("/tickets/{ticket}");
     let (browser, _) = Browser::signed_up().await;
     browser.submit(&here, &format!("{here}/join"), &[]).await.is(303);
-    let bar = format!("in line for <a href=\"{here}\">Finals, row 4, Section 12 · Seat 7</a>");
+    let bar = format!("in line for <a href=\"{here}\">Finals, row 4, Section 12, seat 7</a>");
     browser.get("/verify").await.is(200).has(&bar);
-    browser.get("/orders").await.is(200).has("<span class=\"quiet\">Section 12 · Seat 7</span>").has_not("Row 4");
+    browser.get("/orders").await.is(200).has("<span class=\"quiet\">Section 12, seat 7</span>").has_not("Row 4");
 }
 
 #[tokio::test]

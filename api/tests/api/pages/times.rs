@@ -25,5 +25,23 @@ async fn a_purchase_has_the_venues_hour_on_every_page() {
         operator.get(&page).await.is(200).has(SHOWN);
     }
     waiting.submit(&here, &format!("{here}/join"), &[]).await.is(303);
-    waiting.get("/orders").await.is(200).has("Lines you stand in").has(SHOWN);
+    waiting.get("/orders").await.is(200).has("Waiting lists").has(SHOWN);
+}
+
+#[tokio::test]
+async fn the_repeated_hour_is_chosen_once_and_then_stays() {
+    let (seller, _) = Browser::signed_up().await;
+    let night = [("title", "Club"), ("currency", "EUR"), ("startsAt", "2031-10-26T02:30"), ("timeZone", "Berlin")];
+    let with = |more: &[(&'static str, &'static str)]| [night.as_slice(), more].concat();
+    let asked = seller.submit("/tickets/new", "/tickets/new", &with(&[("price", "10")])).await.is(400);
+    asked.has("This time occurs twice").has("name=\"startsAtHour\" value=\"second\"");
+    for (hour, starts) in [("first", "2031-10-26T00:30:00.000Z"), ("second", "2031-10-26T01:30:00.000Z")] {
+        let chosen = with(&[("price", "10"), ("startsAtHour", hour)]);
+        let made = seller.submit("/tickets/new", "/tickets/new", &chosen).await.is(303).location;
+        let here = made.split('?').next().unwrap();
+        let edit = format!("{here}/edit");
+        seller.submit(&edit, &edit, &with(&[("price", "12")])).await.is(303);
+        let saved = Client::new().await.get(&format!("/api{here}")).await.is(200).body;
+        assert_eq!((&saved["startsAt"], &saved["price"]), (&json!(starts), &json!(12)));
+    }
 }

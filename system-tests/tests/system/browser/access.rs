@@ -66,11 +66,11 @@ async fn every_page(device: Device) {
     browser.press("Print").await;
     browser.wait_for("Back to the order").await;
     check(&browser, &mut found).await;
-    // The whole page is green, and then red.
+    // A public check, and a red page.
     let token = browser.run("return document.getElementById('token').textContent").await;
     for shown in [token.as_str().expect("a token"), "no-ticket"] {
         browser.go(&format!("/verify?token={shown}")).await;
-        browser.css(".verdict").await;
+        browser.css("#valid, #invalid").await;
         check(&browser, &mut found).await;
     }
     browser.close().await;

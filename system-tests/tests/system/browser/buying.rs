@@ -62,7 +62,7 @@ async fn a_held_ticket_is_given_back_after_a_second_press() {
     let ticket = shop.ticket("Row B, seat 2", "35.50").await;
     let (browser, _) = shop.buyer(DESK).await;
     buy(&browser, &ticket).await;
-    browser.press("Give the ticket back").await;
+    browser.press("Release this ticket").await;
     browser.wait_for("It goes to the next in line, or back on sale.").await;
     let held = shop.ask(Ask::get(format!("/api/tickets/{ticket}")), 200).await;
     assert_eq!(held["status"], "locked", "{held}");

@@ -27,6 +27,13 @@ const TAB: &str = "\u{e004}";
 const ENTER: &str = "\u{e007}";
 const SPACE: &str = " ";
 
+/// Returns whether the first ticket's code is wholly on the screen.
+const CODE_IN_VIEW: &str = "const box = document.querySelector('.qr').getBoundingClientRect(); return box.top >= 0 && box.bottom <= innerHeight";
+/// Returns whether the last character of the heading is left of its first one.
+const RUNS_LEFTWARDS: &str = "const text = document.querySelector('h1').firstChild; \
+    const left = (at) => { const range = new Range(); range.setStart(text, at); range.setEnd(text, at + 1); \
+    return range.getBoundingClientRect().left; }; return left(text.length - 1) < left(0)";
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_whole_purchase_without_scripts() {
     let shop = Shop::open(1).await;
@@ -39,7 +46,7 @@ async fn a_whole_purchase_without_scripts() {
     // The complaint is beside its field, and the typed text stays.
     browser.fill("Password", "abc").await;
     browser.press("Sign up").await;
-    browser.wait_for("Use 4 to 128 characters").await;
+    browser.wait_for("Use 8 to 128 characters").await;
     let typed = browser.field("Email").await.prop("value").await.expect("a property");
     assert_eq!(typed.as_deref(), Some("plain@shop.example"));
     browser.fill("Password", PASSWORD).await;
@@ -121,7 +128,7 @@ async fn a_newcomer_buys_two_adjacent_seats_on_a_phone_in_six_taps() {
     browser.go("/").await;
     for (part, then) in [
         ("a[href^='/events/Closing']", "How many tickets?"),
-        ("button[name=tickets][value='2']", "Seats 11–12"),
+        ("button[name=tickets][value='2']", "seats 11–12"),
         ("form[action$='/hold'] button", "New here?"),
         ("#password", "New here?"),
         ("button[formaction='/auth/signup']", "Time left to pay"),
@@ -138,6 +145,7 @@ async fn a_newcomer_buys_two_adjacent_seats_on_a_phone_in_six_taps() {
         }
         browser.wait_for(then).await;
     }
+    assert_eq!(browser.run(CODE_IN_VIEW).await, true, "the first code is in view after paying");
     // The next held ticket follows the buyer to other pages, and fits there, too.
     let other = shop.ticket("Another evening", "20.00").await;
     buy(&browser, &other).await;
@@ -211,5 +219,16 @@ async fn a_camera_reads_tickets_at_the_door() {
     browser.press("Use the camera").await;
     browser.wait_for("This ticket is valid").await;
     browser.wait_for("Scanned seat").await;
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_title_runs_in_its_own_direction() {
+    let shop = Shop::open(1).await;
+    let browser = shop.visitor(DESK).await;
+    for (title, is_leftwards) in [("ערב טוב 2031!", true), ("Good evening 2031!", false)] {
+        browser.go(&format!("/tickets/{}", shop.ticket(title, "20.00").await)).await;
+        assert_eq!(browser.run(RUNS_LEFTWARDS).await, is_leftwards, "{title}");
+    }
     browser.close().await;
 }

@@ -115,14 +115,14 @@ async fn the_leader_is_killed_between_lock_and_pay() {
     shop.cluster.kill(leader);
     pay(&browser, "tok_visa").await;
     // Without a leader the page shows that sales are paused. Sending the form again is safe.
-    let shown = ["The ticket is yours", "pause", "Your bank is being asked"];
+    let shown = ["The ticket is yours", "pause", "Waiting for your bank"];
     browser.wait_until("a decision or a pause", |said| shown.iter().any(|words| said.contains(words))).await;
     shop.cluster.wait_for_leader().await.expect("another leader");
     if !browser.says("The ticket is yours").await {
         browser.go(order.split('?').next().unwrap_or_default()).await;
         browser
             .wait_until("payable, being paid or paid", |said| {
-                ["Time left to pay", "Your bank is being asked", "The ticket is yours"]
+                ["Time left to pay", "Waiting for your bank", "The ticket is yours"]
                     .iter()
                     .any(|words| said.contains(words))
             })
@@ -136,5 +136,20 @@ async fn the_leader_is_killed_between_lock_and_pay() {
     let orders = shop.ask(Ask::get("/api/orders").by(&account), 200).await;
     let complete = |order: &&Value| order["status"] == "complete";
     assert_eq!(orders.as_array().map(|orders| orders.iter().filter(complete).count()), Some(1), "{orders}");
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_turn_appears_on_any_open_page() {
+    let shop = Shop::open(1).await;
+    let ticket = shop.ticket("The last seat", "50.00").await;
+    let faster = shop.account("faster@shop.example").await;
+    let order = shop.lock(&ticket, &faster).await;
+    let (browser, email) = shop.buyer(DESK).await;
+    shop.ask(Ask::post(format!("/api/tickets/{ticket}/line"), json!({})).by(&shop.account(&email).await), 201).await;
+    browser.go("/account").await;
+    browser.wait_for("Number 1 in line for").await;
+    shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&faster), 204).await;
+    browser.wait_for("Your turn:").await;
     browser.close().await;
 }

@@ -22,7 +22,7 @@ async fn tickets_for_the_door_need_nothing_else() {
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     buyer.get(&order).await.is(200).has(&format!("href=\"{door}\"")).has(&format!("href=\"{calendar}\""));
 
-    let saved = buyer.get(&door).await.is(200).has("<svg").has("Saved &#60;seat&#62;").has("Row 4 · Seat 7");
+    let saved = buyer.get(&door).await.is(200).has("<svg").has("Saved &#60;seat&#62;").has("Row 4, seat 7");
     let saved = saved.has("Saved Night").has("Fri 25 Jul 2031, 19:10 Los Angeles time");
     assert!(saved.headers["content-disposition"].to_str().unwrap().starts_with("attachment; filename=\"tickets-"));
     for further in ["src=", "href=", "url(", "<link", "<script", "@import"] {
@@ -30,7 +30,7 @@ async fn tickets_for_the_door_need_nothing_else() {
     }
 
     let evening = buyer.get(&calendar).await.is(200).has("SUMMARY:Saved Night\r\n").has("DTSTART:20310726T021000Z\r\n");
-    let evening = evening.has("LOCATION:Dodger Stadium\\, Los Angeles\r\n").has("DESCRIPTION:Row 4 · Seat 7\r\n");
+    let evening = evening.has("LOCATION:Dodger Stadium\\, Los Angeles\r\n").has("DESCRIPTION:Row 4\\, seat 7\r\n");
     assert_eq!(evening.headers["content-type"], "text/calendar; charset=utf-8");
 
     let (stranger, _) = Browser::signed_up().await;
@@ -48,7 +48,7 @@ async fn all_tickets_of_an_order_are_in_one_file() {
     let order = buyer.answer(groups, &format!("{here}/hold"), &[]).await.is(303).location;
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     let saved = buyer.get(&format!("{order}/door.html")).await.is(200);
-    let saved = saved.has("Row 4 · Seat 5").has("Row 4 · Seat 6").has("ticket 2 of 2");
+    let saved = saved.has("ow 4, seat 5").has("ow 4, seat 6").has("ticket 2 of 2");
     assert_eq!(saved.html.matches("<svg").count(), 2, "each has its code");
 }
 
@@ -64,4 +64,24 @@ async fn an_event_has_a_calendar_while_it_can_be_visited() {
     evening.has("DTSTART:20310726T021000Z\r\n").has(here).has_not("LOCATION");
     Client::new().await.order(&ticket).await;
     browser.get(&calendar).await.is(404);
+}
+
+#[tokio::test]
+async fn a_moved_event_replaces_its_calendar_entry() {
+    let mut seller = Client::new().await;
+    let ticket = |starts: &str| json!({"title": "Quartet", "price": 20, "startsAt": starts});
+    let id = seller.post("/api/tickets", ticket("2031-04-01T17:00:00Z")).await.is(201).id();
+    let (buyer, _) = Browser::signed_up().await;
+    let here = format!("/tickets/{id}");
+    let order = buyer.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
+    buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
+    let entry = async |starts: &str| {
+        let file = buyer.get(&format!("{order}/calendar.ics")).await.is(200).has(starts).html;
+        let value = |name: &str| file.lines().find_map(|line| line.strip_prefix(name)).unwrap().to_string();
+        (value("UID:"), value("SEQUENCE:").parse::<u64>().unwrap())
+    };
+    let before = entry("DTSTART:20310401T170000Z").await;
+    seller.put(&format!("/api{here}"), ticket("2031-04-08T17:00:00Z")).await.is(200);
+    let after = entry("DTSTART:20310408T170000Z").await;
+    assert!(before.0 == after.0 && before.1 < after.1, "{before:?}, then {after:?}");
 }
