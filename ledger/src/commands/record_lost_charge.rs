@@ -6,6 +6,8 @@
 //!   because the buyer may hold a ticket that the ledger has lost.
 //!
 //! A repeated command changes nothing.
+//!
+//! Story: "a restored ledger is reconciled".
 
 use super::{record_authorized, record_intent};
 use crate::entities::{LostCharge, LostChargeStatus, Order, OrderStatus, Payment, PaymentStatus};

@@ -1,6 +1,8 @@
 //! `RecordReconciled`: records that a restored ledger was compared with the provider. By the payments service.
 //!
 //! A comparison that was made under an earlier lineage does not count.
+//!
+//! Story: "a restored ledger is reconciled".
 
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::outcome::{Refusal, Reply};

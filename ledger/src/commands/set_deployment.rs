@@ -2,6 +2,8 @@
 //!
 //! The payments service and the cluster itself can only move towards real money and a broker, so a process with the
 //! wrong flags takes nothing back. An operator sets any value.
+//!
+//! Story: "settings decide for the whole cluster".
 
 use crate::entities::{Deployment, Provider};
 use crate::entry::{Caller, Decided, Entry, unchanged};

@@ -1,4 +1,6 @@
 //! `SetQuotas`: sets the bounds on what one account may add. By the cluster. What exists already stays.
+//!
+//! Story: "settings decide for the whole cluster".
 
 use crate::entities::Quotas;
 use crate::entry::{Caller, Decided, Entry, unchanged};

@@ -1,6 +1,8 @@
 //! `SettleLostCharge`: decides about a lost charge, or records its refund.
 //!
 //! An operator has it refunded, or keeps it. Only the payments service records that the money went back, which is final.
+//!
+//! Story: "a restored ledger is reconciled".
 
 use crate::entities::{LostCharge, LostChargeStatus};
 use crate::entry::{Caller, Decided, Entry, unchanged};

@@ -75,6 +75,9 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         "order" | "cancel" | "extend" | "pay" | "refund" | "release" | "ask_refund" | "refuse_refund" => {
             order(line, &mut arguments, story)?
         }
+        "provider" | "quota" | "reconciled" | "lost_charge" | "settle" => {
+            super::deployment::parse(&line.name, &mut arguments, story)?
+        }
         "tick" => Command::Tick,
         "ack" => Command::AckOutbox {
             upto: arguments.next_pos().ok_or("up to what?")?.parse()?,

@@ -30,6 +30,7 @@
 
 mod arguments;
 mod command;
+mod deployment;
 mod describe;
 mod names;
 

@@ -1,0 +1,46 @@
+//! The notation of commands about the cluster's settings and lost charges.
+//!
+//! | line | meaning |
+//! |---|---|
+//! | `provider sandbox\|test\|live`, `quota 2` | sets the payment provider, and the tickets that a seller may list |
+//! | `payments: lost_charge pi_1 o1 2000`, `payments: reconciled 2` | a charge in US cents that a restore lost; the end of the comparison |
+//! | `settle pi_1 refunding\|refunded\|kept` | decides about a lost charge |
+
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{LostChargeStatus, Provider, Quotas};
+use holdfast_ledger::id::OrderId;
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::storage::store::Write;
+
+use super::arguments::{Arguments, subject};
+use super::{Fallible, Story};
+
+pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
+    let first = arguments.next_pos().ok_or("which?")?.to_string();
+    Ok(match name {
+        "provider" => {
+            let provider = match first.as_str() {
+                "live" => Provider::StripeLive,
+                "test" => Provider::StripeTest,
+                _ => Provider::Sandbox,
+            };
+            Command::SetDeployment { provider: Some(provider), relays_events: None }
+        }
+        "quota" => Command::SetQuotas(Quotas { tickets_per_seller_max: Some(first.parse()?), ..Quotas::default() }),
+        "reconciled" => Command::RecordReconciled { lineage: first.parse()? },
+        "lost_charge" => Command::RecordLostCharge {
+            intent_id: first,
+            order: OrderId(subject(arguments, story)?),
+            amount_minor: arguments.next_pos().ok_or("how much?")?.parse()?,
+            currency: Currency::USD,
+        },
+        _ => {
+            let status = match arguments.next_pos() {
+                Some("refunded") => LostChargeStatus::Refunded,
+                Some("kept") => LostChargeStatus::Kept,
+                _ => LostChargeStatus::Refunding,
+            };
+            Command::SettleLostCharge { intent_id: first, status }
+        }
+    })
+}
