@@ -50,3 +50,7 @@ pub mod storage;
 pub mod transport;
 pub mod types;
 pub mod version;
+
+// The decoders of peers' messages, for the fuzzer.
+pub use network::message;
+pub use proposer::batch;
