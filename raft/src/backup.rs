@@ -2,7 +2,7 @@
 //! copied.
 //!
 //! Any member can give one, even a learner. On request it makes a snapshot of its applied state, as a checkpoint that
-//! shares its files with the state. It reads the state's hash from a copy. The receiver of the files can compare that
+//! shares its files with the state. It reads the state's hash from the snapshot. The receiver of the files can compare that
 //! hash with their content.
 
 use std::io;
@@ -15,16 +15,15 @@ use openraft::type_config::TypeConfigExt;
 use openraft_rt::WatchReceiver as _;
 
 use crate::damage::StorageFault;
-use crate::disk::Purpose;
 use crate::node::{Core, Node, Unavailable};
 use crate::runtime;
-use crate::snapshot::{FileRecord, Shelf, SnapshotFiles};
+use crate::snapshot::{FileRecord, SnapshotFiles};
 use crate::state::StateStore;
-use crate::state::folder::{self, engine_fault, storage};
+use crate::state::folder;
 use crate::types::{LogId, TypeConfig};
 use crate::version::readable;
 
-/// Memory for rows while a copy is read, in bytes.
+/// Memory for rows while a snapshot is read, in bytes.
 const CACHE_BYTES_MAX: usize = 1 << 20;
 /// The time after which a snapshot is asked for again. openraft ignores the request while it makes an earlier one.
 const TRIGGER_INTERVAL: Duration = Duration::from_secs(1);
@@ -82,6 +81,11 @@ pub struct Backup {
 }
 
 impl Backup {
+    /// Returns the directory of its files, relative to the data directory.
+    pub fn directory(&self) -> &str {
+        self.files.path()
+    }
+
     /// Returns its files, in the order of their names.
     pub fn files(&self) -> &[FileRecord] {
         &self.files.manifest().files
@@ -103,8 +107,7 @@ impl Node {
 
 async fn take(core: &Core) -> Result<Backup, BackupError> {
     core.check_running()?;
-    let state = core.state()?;
-    let applied = state.applied_log_id().ok_or(BackupError::Nothing)?;
+    let applied = core.state()?.applied_log_id().ok_or(BackupError::Nothing)?;
     let mut metrics = core.raft.metrics();
     let made = async {
         loop {
@@ -119,20 +122,13 @@ async fn take(core: &Core) -> Result<Backup, BackupError> {
     made.map_err(|_| BackupError::TimedOut)??;
     let snapshot = core.raft.get_snapshot().await.map_err(|_| Unavailable::Stopping)?;
     let files = snapshot.ok_or(BackupError::Nothing)?.snapshot;
-    let (shelf, copied) = (state.shelf(), files.clone());
-    let holding = runtime::blocking(move || look(&shelf, &copied)).await?;
+    let read = files.clone();
+    let holding = runtime::blocking(move || summarise(&read)).await?;
     Ok(Backup { cluster_id: core.links.place.cluster_id, holding, files })
 }
 
-/// Opens a copy of a snapshot and summarises its content. Blocks.
-fn look(shelf: &Shelf, files: &SnapshotFiles) -> Result<Holding, BackupError> {
-    let doing = "looking into a snapshot";
-    let (disk, path) = (files.disk(), shelf.unfinished_path());
-    disk.copy_dir(files.path(), &path).map_err(storage(doing))?;
-    let engine = disk.open_engine(&path, Purpose::State).map_err(engine_fault(doing))?;
-    let (state, mark) = folder::load(&engine, CACHE_BYTES_MAX, readable())?;
-    let holding = Holding::of(&state, mark.last_applied.ok_or(BackupError::Nothing)?);
-    drop((state, engine));
-    disk.remove_dir(&path).map_err(storage(doing))?;
-    Ok(holding)
+/// Opens a snapshot read-only and summarises its content. Blocks.
+fn summarise(files: &SnapshotFiles) -> Result<Holding, BackupError> {
+    let (state, mark) = folder::read_database(files.disk(), files.path(), CACHE_BYTES_MAX, readable())?;
+    Ok(Holding::of(&state, mark.last_applied.ok_or(BackupError::Nothing)?))
 }

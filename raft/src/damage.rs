@@ -26,6 +26,8 @@ pub enum Damage {
     LogMissing,
     #[error("the state and its snapshot end at entry {held}, and the log begins after entry {purged}")]
     StateBehindLog { held: u64, purged: u64 },
+    #[error("the state cannot be rebuilt, because the log does not have all of its entries: {causes}")]
+    StateLost { causes: String },
     #[error("the folder has a log, but no identity")]
     IdentityMissing,
     #[error("a peer has seen more of this folder than it holds: its {what} went back")]

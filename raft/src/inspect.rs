@@ -1,8 +1,8 @@
 //! A stopped node's data, opened for inspection: its log, its state, and the effect of an entry.
 //!
-//! Opening makes the same checks as a starting node, and changes the folder no more than they do. Replay keeps its rows
-//! in memory, above the stored state or above a copy of the snapshot in `tmp/`. It writes none of them. It starts from
-//! the nearest state before the requested entry, and reaches as far back as the log.
+//! Opening makes the same checks as a starting node, but read-only: no file changes, even if a check fails. Replay
+//! keeps its rows in memory, above the stored state or the snapshot. It starts from the nearest state before the
+//! requested entry, and reaches as far back as the log.
 //!
 //! It repairs nothing, and takes no part in a cluster.
 
@@ -16,28 +16,26 @@ use holdfast_ledger::storage::codec;
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 
-use crate::damage::{Damage, Fatal, StorageFault};
-use crate::disk::{Purpose, SharedDisk};
+use crate::damage::{Damage, StorageFault};
+use crate::disk::{SharedDisk, SimDisk};
 use crate::format::LogIdRecord;
 use crate::log_store::LogStore;
-use crate::new_cluster::{close_log, closed};
 use crate::runtime;
-use crate::snapshot::Shelf;
-use crate::state::folder::{self, Damaged, Mark, engine_fault, storage};
-use crate::state::{StateStore, panic_message, unbounded_durable_end};
+use crate::snapshot::{Shelf, SnapshotFiles};
+use crate::state::folder::{self, Mark, storage};
+use crate::state::{StateStore, panic_message};
 use crate::types::Payload;
-use crate::version::readable;
+use crate::version::{check_folder, readable};
 
 /// Entries and rows kept in memory, in bytes.
 const MEMORY_BYTES_MAX: usize = 64 << 20;
 
 /// A stopped node's log and state.
 pub struct Inspection {
-    disk: SharedDisk,
     log: LogStore,
     state: State<StateStore>,
     mark: Mark,
-    shelf: Arc<Shelf>,
+    snapshot: Option<SnapshotFiles>,
     bounds: Bounds,
     end: Option<LogIdRecord>,
 }
@@ -109,11 +107,14 @@ pub enum ReplayError {
 impl Inspection {
     /// Opens and checks the data in `disk`, which no running node may be using.
     pub async fn open(disk: SharedDisk) -> Result<Inspection, StorageFault> {
-        let (fatal, durable_end) = (Fatal::default(), unbounded_durable_end());
-        let mut log = LogStore::open(disk.clone(), fatal, durable_end, MEMORY_BYTES_MAX, readable()).await?;
-        let opened = disk.clone();
-        let found =
-            runtime::blocking(move || folder::find(&opened, MEMORY_BYTES_MAX, readable(), Damaged::IsReported)).await?;
+        let checked = disk.clone();
+        runtime::blocking(move || check_folder(&*checked, readable())).await.map_err(storage("opening the data"))?;
+        let mut log = LogStore::open_read_only(disk.clone(), MEMORY_BYTES_MAX, readable()).await?;
+        let read = move || {
+            let snapshot = Shelf::newest(&disk).map_err(storage("reading the snapshot"))?;
+            Ok::<_, StorageFault>((folder::read(&disk, MEMORY_BYTES_MAX, readable())?, snapshot))
+        };
+        let ((stored, mark), snapshot) = runtime::blocking(read).await?;
         let state = log.get_log_state().await.map_err(storage("reading the log"))?;
         let committed = log.read_committed().await.map_err(storage("reading the log"))?;
         let first = match state.last_purged_log_id {
@@ -128,18 +129,21 @@ impl Inspection {
             last,
             committed: committed.map(|id| id.index()),
         };
-        let end = state.last_log_id.max(found.mark.last_applied).map(LogIdRecord::from);
-        Ok(Inspection { disk, log, state: found.state, mark: found.mark, shelf: found.shelf, bounds, end })
+        let end = state.last_log_id.max(mark.last_applied).map(LogIdRecord::from);
+        Ok(Inspection { log, state: stored, mark, snapshot, bounds, end })
     }
 
-    /// Releases the data, so that it can be opened again when this returns.
-    pub async fn close(self) -> Result<(), StorageFault> {
-        let Inspection { log, state, .. } = self;
-        let released = state.store().released();
-        drop(state);
-        close_log(log).await?;
-        closed(released).await;
-        Ok(())
+    /// Reads all files of the snapshot, and checks that the log continues where the state or the snapshot ends.
+    pub async fn verify_snapshot(&self) -> Result<(), StorageFault> {
+        if let Some(files) = self.snapshot.clone() {
+            let corruption = runtime::blocking(move || files.corruption()).await;
+            corruption.map_err(storage("verifying the snapshot"))?.map_or(Ok(()), Err)?;
+        }
+        let held = self.applied().max(self.snapshot().unwrap_or(0));
+        match self.log.purged_log_id().map(|purged| purged.index()) {
+            Some(purged) if held < purged => Err(Damage::StateBehindLog { held, purged }.into()),
+            _ => Ok(()),
+        }
     }
 
     /// Returns the last entry that the folder holds, in its log or its state. Of two folders of one cluster, the one
@@ -164,7 +168,7 @@ impl Inspection {
 
     /// Returns the last entry that the snapshot has, if there is one.
     pub fn snapshot(&self) -> Option<u64> {
-        let meta = self.shelf.current()?.meta().ok()?;
+        let meta = self.snapshot.as_ref()?.meta().ok()?;
         meta.last_log_id.map(|id| id.index())
     }
 
@@ -212,10 +216,10 @@ impl Inspection {
             return Err(ReplayError::NoSuchEntry { index, first, last });
         }
         let from = self.start_before(index, first)?;
-        let Inspection { disk, mut log, state, mark, shelf, .. } = self;
+        let Inspection { mut log, state, mark, snapshot, .. } = self;
         let mut state = match from == mark.last_applied.map_or(0, |id| id.index()) {
             true => state,
-            false => runtime::blocking(move || copied(&disk, &shelf, from)).await?,
+            false => runtime::blocking(move || base_state(snapshot.filter(|_| from != 0))).await?,
         };
         let mut next = if from == 0 { first } else { from + 1 };
         loop {
@@ -243,15 +247,13 @@ impl Inspection {
     }
 }
 
-/// Copies the snapshot to `tmp/`, or makes an empty state for 0. The copy is removed when the folder is next opened.
-fn copied(disk: &SharedDisk, shelf: &Shelf, at: u64) -> Result<State<StateStore>, StorageFault> {
-    let doing = "copying a state to replay from";
-    let path = shelf.unfinished_path();
-    if let Some(files) = shelf.current().filter(|_| at != 0) {
-        disk.copy_dir(files.path(), &path).map_err(storage(doing))?;
-    }
-    let engine = disk.open_engine(&path, Purpose::State).map_err(engine_fault(doing))?;
-    folder::load(&engine, MEMORY_BYTES_MAX, readable()).map(|(state, _)| state)
+/// Opens the snapshot's state, or an empty one in memory.
+fn base_state(snapshot: Option<SnapshotFiles>) -> Result<State<StateStore>, StorageFault> {
+    let read = match snapshot {
+        Some(files) => folder::read_database(files.disk(), files.path(), MEMORY_BYTES_MAX, readable()),
+        None => folder::read(&(Arc::new(SimDisk::new(0)) as SharedDisk), MEMORY_BYTES_MAX, readable()),
+    };
+    read.map(|(state, _)| state)
 }
 
 async fn read_entry(log: &mut LogStore, index: u64) -> Result<Option<Logged>, StorageFault> {

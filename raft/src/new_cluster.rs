@@ -9,13 +9,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::planted::{Bug, at_work};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft::{EntryPayload, Membership};
 
 use crate::backup::Holding;
 use crate::damage::{Damage, Fatal, StorageFault};
-use crate::disk::{Purpose, SharedDisk};
+use crate::disk::{Purpose, SharedDisk, Watchdog};
 use crate::engine::Durability;
 use crate::identity::{Identity, Place};
 use crate::log_store::LogStore;
@@ -23,7 +24,7 @@ use crate::node::{Consistency, Node, Options, StartError, Unavailable};
 use crate::node_ids;
 use crate::runtime::{self, WatchReceiver};
 use crate::settings::Settings;
-use crate::state::folder::{self, Damaged, Mark, engine_fault, storage};
+use crate::state::folder::{self, Mark, engine_fault, storage};
 use crate::state::unbounded_durable_end;
 use crate::storage::all_released;
 use crate::types::{Entry, Intent, LogId, NodeId, NodeRecord, StoredMembership, TypeConfig, Vote};
@@ -56,8 +57,6 @@ pub enum LineageError {
     Start(#[from] StartError),
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
-    #[error("no lineage is left")]
-    NoneLeft,
     #[error("the ledger refuses: {0}")]
     Refused(&'static str),
 }
@@ -76,16 +75,17 @@ fn damaged(reason: &dyn std::fmt::Display) -> StorageFault {
 }
 
 /// Waits until a released database can be opened again. If it cannot, opening it reports the error.
-pub(crate) async fn closed(released: Option<WatchReceiver<()>>) {
+async fn closed(released: Option<WatchReceiver<()>>) {
     all_released([released], RELEASE_WAIT).await;
 }
 
 async fn open_log(disk: &SharedDisk) -> Result<LogStore, StorageFault> {
-    LogStore::open(disk.clone(), Fatal::default(), unbounded_durable_end(), MEMORY_BYTES_MAX, readable()).await
+    let (fatal, watchdog) = (Fatal::default(), Watchdog::default());
+    LogStore::open(disk.clone(), fatal, watchdog, unbounded_durable_end(), MEMORY_BYTES_MAX, readable()).await
 }
 
 /// Writes the waiting operations, and waits until the log can be opened again.
-pub(crate) async fn close_log(log: LogStore) -> Result<(), StorageFault> {
+async fn close_log(log: LogStore) -> Result<(), StorageFault> {
     log.close().await.map_err(disk_fault)?;
     let released = log.released();
     drop(log);
@@ -93,16 +93,29 @@ pub(crate) async fn close_log(log: LogStore) -> Result<(), StorageFault> {
     Ok(())
 }
 
-/// Makes a node of a folder that contains only the files of a state in [`STATE_DIRECTORY`].
-pub async fn from_state(disk: SharedDisk, peer_addr: String, http_addr: String) -> Result<NewCluster, StorageFault> {
+/// Returns the lineage for a ledger that continues one of lineage `current`. `taken` is the highest that earlier
+/// restores have used, which the ledger's own data cannot know. `None` if no lineage is left.
+pub fn next_lineage(current: u16, taken: u16) -> Option<u16> {
+    let highest = if at_work(Bug::ReuseLineage) { current } else { current.max(taken) };
+    highest.checked_add(1)
+}
+
+/// Makes a node of a directory that contains only the files of a state in [`STATE_DIRECTORY`]. Its node id belongs to
+/// `lineage`, which [`raise_lineage`] must get as well.
+pub async fn from_state(
+    disk: SharedDisk,
+    lineage: u16,
+    peer_addr: String,
+    http_addr: String,
+) -> Result<NewCluster, StorageFault> {
     let opened = disk.clone();
     let engine = runtime::blocking(move || opened.open_engine(STATE_DIRECTORY, Purpose::State)).await;
     let engine = engine.map_err(engine_fault("opening the state"))?;
     let (state, mark) = folder::load(&engine, MEMORY_BYTES_MAX, readable())?;
     let last = mark.last_applied.ok_or_else(|| damaged(&"it holds nothing"))?;
     let held = Holding::of(&state, last);
-    // Ids of the next lineage are log indexes above this one.
-    let node_id = node_ids::node_id(held.lineage.saturating_add(1), last.index());
+    // Ids of the new lineage are log indexes above this one.
+    let node_id = node_ids::node_id(lineage, last.index());
     let instance = rand::random();
     let record = NodeRecord { peer_addr, http_addr, instance, intent: Intent::Voter };
     let membership = StoredMembership::new(Some(last), alone(node_id, record.clone())?);
@@ -131,15 +144,13 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
         return Err(damaged(&"the folder belongs to no cluster"));
     };
     let mut log = open_log(&disk).await?;
-    let found = folder::find(&disk, MEMORY_BYTES_MAX, readable(), Damaged::IsReported)?;
-    let known = found.mark.membership.membership().get_node(&place.node_id).cloned().unwrap_or_default();
+    let (state, mark) = folder::read(&disk, MEMORY_BYTES_MAX, readable())?;
+    let known = mark.membership.membership().get_node(&place.node_id).cloned().unwrap_or_default();
     let record = NodeRecord { instance: identity.instance, intent: Intent::Voter, ..known };
-    let last = log.get_log_state().await.map_err(disk_fault)?.last_log_id.max(found.mark.last_applied);
+    let last = log.get_log_state().await.map_err(disk_fault)?.last_log_id.max(mark.last_applied);
     let last = last.ok_or_else(|| damaged(&"it holds nothing"))?;
-    let held = Holding::of(&found.state, found.mark.last_applied.unwrap_or(last));
-    let released = found.engine.released();
-    drop(found);
-    closed(released).await;
+    let held = Holding::of(&state, mark.last_applied.unwrap_or(last));
+    drop(state);
 
     let log_id = LogId::new_term_index(**last.committed_leader_id(), last.index() + 1);
     let membership = EntryPayload::Membership(alone(place.node_id, record.clone())?);
@@ -154,22 +165,22 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
     Ok(NewCluster { place, record, held })
 }
 
-/// Runs the new cluster's only node briefly, without clients, and raises the ledger's lineage. Returns the new lineage.
+/// Runs the new cluster's only node briefly, without clients, and raises the ledger's lineage to `lineage`.
 ///
 /// This is the first decision of the cluster. Until then nothing ticks. Otherwise locks that ran out since the backup
 /// would end under the old lineage, with event numbers that were already used.
-pub async fn raise_lineage(options: Options) -> Result<u16, LineageError> {
+pub async fn raise_lineage(options: Options, lineage: u16) -> Result<(), LineageError> {
     let settings = Settings { voters_target: 1, tick_interval_ms: NO_TICK_MS, ..options.settings };
     let node = Node::start(Options { settings, ..options }).await?;
-    let raised = raise(&node).await;
+    let raised = raise(&node, lineage).await;
     node.shutdown().await;
     raised
 }
 
-async fn raise(node: &Node) -> Result<u16, LineageError> {
-    let current = node.read(Consistency::Linearizable, |state| Ok(state.meta().lineage)).await?;
-    let lineage = current.checked_add(1).ok_or(LineageError::NoneLeft)?;
+async fn raise(node: &Node, lineage: u16) -> Result<(), LineageError> {
+    // This waits until the node leads and has applied its log.
+    node.read(Consistency::Linearizable, |_| Ok(())).await?;
     let command = Command::RaiseLineage { lineage };
     let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-    answer.outcome.settled.map(|_| lineage).map_err(|refusal| LineageError::Refused(refusal.code()))
+    answer.outcome.settled.map(drop).map_err(|refusal| LineageError::Refused(refusal.code()))
 }

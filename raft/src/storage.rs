@@ -7,28 +7,30 @@ use std::time::Duration;
 use openraft::type_config::TypeConfigExt as _;
 use openraft_rt::WatchReceiver as _;
 
-use crate::damage::{Damage, Fatal, StorageFault};
-use crate::disk::SharedDisk;
+use crate::damage::{Fatal, StorageFault};
+use crate::disk::{STALL_MS, SharedDisk, Watchdog};
 use crate::entry_timing::Stages;
 use crate::log_store::LogStore;
 use crate::runtime::WatchReceiver;
-use crate::state::{self, StateHandle, StateMachine, StateSettings};
-use crate::types::{LogId, TypeConfig};
+use crate::state::{self, LogLink, LogSpan, StateHandle, StateMachine, StateSettings};
+use crate::types::TypeConfig;
 
 /// Time that closing waits for other holders of the storage.
 const RELEASE_WAIT: Duration = Duration::from_secs(1);
 
-/// Memory limits of the storage.
+/// Limits of the storage.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StorageSettings {
     /// Size of the log entries in memory, in bytes.
     pub recent_bytes_max: usize,
+    /// Time after which the [`Watchdog`] reports a write or sync of the log, in milliseconds.
+    pub stall_ms: u64,
     pub state: StateSettings,
 }
 
 impl Default for StorageSettings {
     fn default() -> StorageSettings {
-        StorageSettings { recent_bytes_max: 64 << 20, state: StateSettings::default() }
+        StorageSettings { recent_bytes_max: 64 << 20, stall_ms: STALL_MS, state: StateSettings::default() }
     }
 }
 
@@ -49,16 +51,21 @@ impl Storage {
         let fatal = Fatal::default();
         let durable_end = Arc::new(AtomicU64::new(0));
         let (recent_bytes_max, known) = (settings.recent_bytes_max, settings.state.versions);
-        let log = LogStore::open(disk.clone(), fatal.clone(), durable_end.clone(), recent_bytes_max, known).await?;
-        let (machine, state) = state::open(disk, settings.state, fatal.clone(), log.synced_end(), durable_end).await?;
-        // Entries below the log must be in the state or its snapshot. An entry that none of the three has is lost.
-        let (held, purged) = (state.restorable_log_id(), log.purged_log_id());
-        if held < purged {
-            let index = |id: Option<LogId>| id.map_or(0, |id| id.index());
-            return Err(Damage::StateBehindLog { held: index(held), purged: index(purged) }.into());
-        }
+        let watchdog = Watchdog::new(Duration::from_millis(settings.stall_ms));
+        let log =
+            LogStore::open(disk.clone(), fatal.clone(), watchdog.clone(), durable_end.clone(), recent_bytes_max, known);
+        let log = log.await?;
+        let span = LogSpan { purged: log.purged_log_id(), last: log.last_log_id() };
+        let link = LogLink { span, synced_end: log.synced_end(), durable_end, watchdog: watchdog.clone() };
+        let (machine, state) = state::open(disk, settings.state, fatal.clone(), link).await?;
+        tokio::spawn(watchdog.report());
         let stages = log.stages();
         Ok(Storage { machine: machine.noting(stages.clone()), log, state, fatal, stages })
+    }
+
+    /// Returns the handle that tells whether the disk hangs.
+    pub fn watchdog(&self) -> Watchdog {
+        self.log.watchdog()
     }
 
     /// Returns a handle that closes the storage after openraft has stopped. Take it before `log` and `machine` are

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::{Disk, OpenFile, Purpose};
+use crate::engine::empty::EmptyEngine;
 use crate::engine::rocks::RocksEngine;
 use crate::engine::{EngineError, SharedEngine};
 
@@ -72,6 +73,13 @@ fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 impl Disk for Folder {
     fn open_engine(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError> {
         Ok(Arc::new(RocksEngine::open(&self.root, path, purpose, self.files_max)?))
+    }
+
+    fn open_engine_read_only(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError> {
+        Ok(match RocksEngine::open_read_only(&self.root, path, purpose, self.files_max)? {
+            Some(engine) => Arc::new(engine),
+            None => Arc::new(EmptyEngine),
+        })
     }
 
     fn read(&self, path: &str) -> io::Result<Option<Bytes>> {

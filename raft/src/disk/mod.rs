@@ -17,17 +17,23 @@ use crate::engine::{EngineError, SharedEngine};
 #[cfg(not(madsim))]
 mod folder;
 mod simulated;
+mod watchdog;
 
 pub use crate::engine::Purpose;
 #[cfg(not(madsim))]
 pub use folder::Folder;
 pub use simulated::{FolderCopy, Latency, SimDisk};
+pub use watchdog::{STALL_MS, Stall, Watchdog};
 
 /// A node's data folder.
 pub trait Disk: Debug + Send + Sync + 'static {
     /// Opens the database in the directory `path`, and makes it if it does not exist. At most one handle is open at a
     /// time.
     fn open_engine(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError>;
+
+    /// Opens the database in the directory `path` without changing a file. One that does not exist has no rows. Opening
+    /// for writing would repair a torn tail, and with it delete everything that follows a corrupt record.
+    fn open_engine_read_only(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError>;
 
     /// Reads the whole file; `None` if it does not exist.
     fn read(&self, path: &str) -> io::Result<Option<Bytes>>;

@@ -18,6 +18,8 @@ pub use holdfast_ledger::storage::store::Order;
 use crate::runtime::WatchReceiver;
 
 #[cfg(not(madsim))]
+pub mod empty;
+#[cfg(not(madsim))]
 pub mod rocks;
 pub mod simulated;
 
@@ -132,6 +134,16 @@ pub trait Engine: Debug + Send + Sync + 'static {
     /// Copies all earlier writes into the directory `path` (relative to the data folder), which must not exist. The
     /// copy is complete and synced when this returns, but its name is not synced (see [`Disk`](crate::disk::Disk)).
     fn checkpoint(&self, path: &str) -> Result<(), EngineError>;
+
+    /// Looks for corrupt blocks that opening does not read, as far as that is affordable at startup.
+    fn scrub(&self) -> Result<(), EngineError> {
+        Ok(())
+    }
+
+    /// Fails if the database's directory was removed or replaced, or if an operation has met corruption. It is cheap.
+    fn check_health(&self) -> Result<(), EngineError> {
+        Ok(())
+    }
 
     /// Returns the duration of a write in simulated time, which the caller sleeps before it. Zero where time is real.
     fn delay(&self, durability: Durability) -> Duration {

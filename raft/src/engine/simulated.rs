@@ -58,7 +58,18 @@ fn io(doing: &'static str) -> impl Fn(std::io::Error) -> EngineError {
 }
 
 impl SimEngine {
+    /// Opens the database, and cuts off what follows the last complete batch of its journal.
     pub fn open(disk: SimDisk, path: &str, purpose: Purpose) -> Result<SimEngine, EngineError> {
+        let engine = SimEngine::read(disk, path, purpose)?;
+        let journal_bytes = engine.held().journal_bytes;
+        if engine.disk.extent(&engine.journal).is_some_and(|(_, written)| written > journal_bytes) {
+            engine.disk.truncate(&engine.journal, journal_bytes).map_err(io("opening a database"))?;
+        }
+        Ok(engine)
+    }
+
+    /// Reads the database without changing a file. The result must not be written to.
+    pub fn read(disk: SimDisk, path: &str, purpose: Purpose) -> Result<SimEngine, EngineError> {
         let (journal, image) = (format!("{path}/journal"), format!("{path}/rows"));
         let mut rows = Rows::new();
         let read = |path: &str| Ok(disk.read(path).map_err(io("opening a database"))?.unwrap_or_default());
@@ -82,9 +93,6 @@ impl SimEngine {
             apply(&mut rows, batch);
         }
         let journal_bytes = written - rest.len();
-        if !rest.is_empty() {
-            disk.truncate(&journal, journal_bytes).map_err(io("opening a database"))?;
-        }
         let held = Held { rows, waiting: Vec::new(), journal_bytes, image_bytes };
         Ok(SimEngine { disk, journal, image, purpose, held: RwLock::new(held) })
     }

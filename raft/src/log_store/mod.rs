@@ -22,7 +22,7 @@ use self::recent::Recent;
 use self::watermark::{OpenWatermark, Watermark};
 use self::writer::{Op, QUEUE_OPS_MAX, Writer};
 use crate::damage::{Fatal, StorageFault};
-use crate::disk::{Disk, SharedDisk};
+use crate::disk::{Disk, SharedDisk, Watchdog};
 use crate::engine::SharedEngine;
 use crate::entry_timing::Stages;
 use crate::runtime::{self, WatchReceiver, WatchSender, watch_channel};
@@ -62,6 +62,7 @@ impl Held {
 struct Shared {
     engine: SharedEngine,
     fatal: Fatal,
+    watchdog: Watchdog,
     durable_end: DurableEnd,
     /// All entries with a lower index are synced.
     synced_end: WatchSender<u64>,
@@ -100,17 +101,47 @@ impl LogStore {
     pub async fn open(
         disk: SharedDisk,
         fatal: Fatal,
+        watchdog: Watchdog,
         durable_end: DurableEnd,
         recent_bytes_max: usize,
         known: Versions,
     ) -> Result<LogStore, StorageFault> {
         let (found, watermark) = runtime::blocking(move || open::find(&disk, recent_bytes_max, known)).await?;
-        Ok(LogStore::begin_writing(found, watermark, fatal, durable_end))
+        Ok(LogStore::begin_writing(found, watermark, fatal, watchdog, durable_end))
     }
 
     /// Starts the writer of an opened log.
-    fn begin_writing(found: OpenedLog, watermark: OpenWatermark, fatal: Fatal, durable_end: DurableEnd) -> LogStore {
-        let (synced_end, synced_end_seen) = watch_channel(watermark.get().synced_end);
+    fn begin_writing(
+        found: OpenedLog,
+        watermark: OpenWatermark,
+        fatal: Fatal,
+        watchdog: Watchdog,
+        durable_end: DurableEnd,
+    ) -> LogStore {
+        let chain = found.chain;
+        let (log, ops) = LogStore::over(found, fatal, watchdog, durable_end);
+        runtime::dedicated(Writer::new(log.shared.clone(), chain, watermark).run(ops));
+        log
+    }
+
+    /// Opens and checks the log in `disk` without changing a file. It has no writer, so every change fails.
+    pub(crate) async fn open_read_only(
+        disk: SharedDisk,
+        recent_bytes_max: usize,
+        known: Versions,
+    ) -> Result<LogStore, StorageFault> {
+        let found = runtime::blocking(move || open::read(&disk, recent_bytes_max, known)).await?;
+        Ok(LogStore::over(found, Fatal::default(), Watchdog::default(), DurableEnd::default()).0)
+    }
+
+    /// Returns the handle to an opened log, and the queue for its writer.
+    fn over(
+        found: OpenedLog,
+        fatal: Fatal,
+        watchdog: Watchdog,
+        durable_end: DurableEnd,
+    ) -> (LogStore, mpsc::Receiver<Op>) {
+        let (synced_end, synced_end_seen) = watch_channel(found.end());
         let held = Held {
             vote: found.vote,
             committed: found.committed,
@@ -123,15 +154,14 @@ impl LogStore {
         let shared = Arc::new(Shared {
             engine: found.engine,
             fatal,
+            watchdog,
             durable_end,
             synced_end,
             held: Mutex::new(held),
             stages: Arc::default(),
         });
         let (queue, ops) = mpsc::channel(QUEUE_OPS_MAX);
-        let writer = Writer::new(shared.clone(), found.chain, watermark);
-        runtime::dedicated(writer.run(ops));
-        LogStore { shared, queue, synced_end: synced_end_seen }
+        (LogStore { shared, queue, synced_end: synced_end_seen }, ops)
     }
 
     /// Returns whether a log was ever begun in `disk`. The log's watermark is written before anything else of it.
@@ -151,6 +181,15 @@ impl LogStore {
     /// Returns the last entry that was purged.
     pub fn purged_log_id(&self) -> Option<LogId> {
         self.shared.held().purged_id
+    }
+
+    /// Returns the last entry, which may have been purged.
+    pub(crate) fn last_log_id(&self) -> Option<LogId> {
+        self.shared.held().last
+    }
+
+    pub(crate) fn watchdog(&self) -> Watchdog {
+        self.shared.watchdog.clone()
     }
 
     /// Returns a channel with the end of the synced entries: all with a lower index are synced. It goes back when

@@ -1,7 +1,10 @@
 //! Opens a log: reads all of it, checks every link of its chain, and compares its end with the watermark.
 //!
 //! The log holds little more than the entries since the last snapshot. So reading it whole costs little, and finds
-//! damage before this node votes, not when a follower asks for the entry. Entries of a version that this build does not
+//! corruption before this node votes, not when a follower asks for the entry. The checks run on a read-only handle
+//! first: opening for writing deletes everything after a corrupt record, which may be the only copy.
+//!
+//! Entries of a version that this build does not
 //! know are not damage. Nothing is changed then, and a build that knows the version continues with them.
 
 use bytes::Bytes;
@@ -38,6 +41,13 @@ pub struct OpenedLog {
     pub recent: Recent,
 }
 
+impl OpenedLog {
+    /// Returns one past the index of the last entry.
+    pub fn end(&self) -> u64 {
+        self.last.map_or(0, |last| last.index() + 1)
+    }
+}
+
 /// Converts an engine's error into a fault of the node.
 pub fn fault(doing: &'static str) -> impl Fn(EngineError) -> StorageFault {
     move |error| match error {
@@ -54,14 +64,34 @@ fn record<T: serde::de::DeserializeOwned>(engine: &dyn Engine, key: &[u8]) -> Re
 }
 
 /// Opens and checks the log in `disk`, and brings its watermark up to its content. Fails if an entry has a version that
-/// is not `known`. Blocks.
+/// is not `known`. Changes nothing if a check fails. Blocks.
 pub fn find(
     disk: &SharedDisk,
     recent_bytes_max: usize,
     known: Versions,
 ) -> Result<(OpenedLog, OpenWatermark), StorageFault> {
-    let watermark = Watermark::read(disk)?;
+    drop(read(disk, 0, known)?);
     let engine = disk.open_engine(DIRECTORY, Purpose::Log).map_err(fault("opening the log"))?;
+    let found = check(engine, Watermark::read(disk)?, recent_bytes_max, known)?;
+    // Data that a killed process left in the system's cache counts as synced from here on.
+    found.engine.sync().map_err(fault("syncing the log"))?;
+    let watermark = Watermark { synced_end: found.end(), vote_term: found.vote.map_or(0, |vote| vote.leader_id.term) };
+    Ok((found, OpenWatermark::open(&**disk, watermark)?))
+}
+
+/// Opens the log read-only, and makes the same checks. Blocks.
+pub fn read(disk: &SharedDisk, recent_bytes_max: usize, known: Versions) -> Result<OpenedLog, StorageFault> {
+    let watermark = Watermark::read(disk)?;
+    let engine = disk.open_engine_read_only(DIRECTORY, Purpose::Log).map_err(fault("opening the log"))?;
+    check(engine, watermark, recent_bytes_max, known)
+}
+
+fn check(
+    engine: SharedEngine,
+    watermark: Option<Watermark>,
+    recent_bytes_max: usize,
+    known: Versions,
+) -> Result<OpenedLog, StorageFault> {
     let vote: Option<VoteRecord> = record(&*engine, VOTE)?;
     let committed: Option<LogIdRecord> = record(&*engine, COMMITTED)?;
     let purged: Option<Purged> = record(&*engine, PURGED)?;
@@ -80,13 +110,7 @@ pub fn find(
         return Err(Damage::WatermarkMissing.into());
     }
     check_watermark(&found, watermark.unwrap_or_default())?;
-    // Data that a killed process left in the system's cache counts as synced from here on.
-    found.engine.sync().map_err(fault("syncing the log"))?;
-    let watermark = Watermark {
-        synced_end: found.last.map_or(0, |last| last.index() + 1),
-        vote_term: found.vote.map_or(0, |vote| vote.leader_id.term),
-    };
-    Ok((found, OpenWatermark::open(&**disk, watermark)?))
+    Ok(found)
 }
 
 fn check_entries(found: &mut OpenedLog, known: Versions) -> Result<(), StorageFault> {
@@ -130,7 +154,7 @@ fn check_version(entry: &Entry, known: Versions) -> Result<(), StorageFault> {
 }
 
 fn check_watermark(found: &OpenedLog, said: Watermark) -> Result<(), Damage> {
-    let end = found.last.map_or(0, |last| last.index() + 1);
+    let end = found.end();
     if end < said.synced_end {
         let (last, watermark) = (end.saturating_sub(1), said.synced_end - 1);
         return Err(Damage::LogBelowWatermark { last, watermark });

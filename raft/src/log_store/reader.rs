@@ -267,7 +267,7 @@ mod tests {
             Arc::new(ReadWhilePurged { engine: found.engine.clone(), log: OnceLock::new(), read: Mutex::default() });
         found.engine = engine.clone();
         let unbounded = Arc::new(AtomicU64::new(u64::MAX));
-        let mut log = LogStore::begin_writing(found, watermark, Fatal::default(), unbounded);
+        let mut log = LogStore::begin_writing(found, watermark, Fatal::default(), Default::default(), unbounded);
         engine.log.set(Arc::downgrade(&log.shared)).expect("set once");
 
         let id = |index| LogId::new_term_index(1, index);

@@ -27,7 +27,7 @@ use super::chain::{self, CHAIN_START, COMMITTED, ENTRIES, PURGED, Purged, RECORD
 use super::open::{fault, index_of};
 use super::watermark::{OpenWatermark, Watermark};
 use crate::damage::StorageFault;
-use crate::engine::{Batch, Durability, Order, TableChange};
+use crate::engine::{Batch, Durability, Order, Purpose, TableChange};
 use crate::failpoint::{Point, reach};
 use crate::format::{self, LogIdRecord, VoteRecord};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
@@ -148,6 +148,7 @@ impl Writer {
         if let Some(fault) = self.shared.fatal.latched() {
             return Err(fault);
         }
+        let _watched = self.shared.watchdog.watch(Purpose::Log, "writing the log");
         step(self).map_err(|fault| self.shared.fatal.latch(fault))
     }
 
@@ -195,6 +196,7 @@ impl Writer {
         batch.extend(self.committed.take());
         let synced = synced && !at_work(Bug::AcknowledgeBeforeSync);
         let durability = if synced { Durability::Synced } else { Durability::Unsynced };
+        let _watched = self.shared.watchdog.watch(Purpose::Log, "writing the log");
         let delay = self.shared.engine.delay(durability);
         if !delay.is_zero() {
             TypeConfig::sleep(delay).await;
@@ -334,12 +336,13 @@ impl Writer {
         }
         let (watermark, fatal) = (self.watermark.clone(), self.shared.fatal.clone());
         let (done, raising) = oneshot::channel();
+        let watched = self.shared.watchdog.watch(Purpose::Log, "writing the watermark");
         let raise = move || {
             let written = watermark.lock().expect("nothing panics while it holds the watermark").set(synced);
             if let Err(fault) = written {
                 fatal.latch(fault);
             }
-            drop(done);
+            drop((watched, done));
         };
         self.raising = Some(raising);
         #[cfg(madsim)]
@@ -375,13 +378,20 @@ mod tests {
 
     use super::*;
     use crate::damage::Fatal;
-    use crate::disk::{SharedDisk, SimDisk};
+    use crate::disk::{SharedDisk, SimDisk, Watchdog};
     use crate::log_store::LogStore;
 
     #[tokio::test]
     async fn the_watermark_follows_the_end_of_the_log() {
         let disk: SharedDisk = Arc::new(SimDisk::new(1));
-        let opened = LogStore::open(disk.clone(), Fatal::default(), Arc::default(), 1_000, Versions::SHIPPED);
+        let opened = LogStore::open(
+            disk.clone(),
+            Fatal::default(),
+            Watchdog::default(),
+            Arc::default(),
+            1_000,
+            Versions::SHIPPED,
+        );
         let mut log = opened.await.expect("opens");
         let id = |index| LogId::new_term_index(1, index);
         for index in 0..2u32 {

@@ -13,7 +13,7 @@ use super::{CHUNK_BYTES_MAX, Manifest, SnapshotFiles, SnapshotReceiver};
 use crate::damage::StorageFault;
 use crate::disk::SharedDisk;
 use crate::failpoint::{Point, reach};
-use crate::format::SnapshotMetaRecord;
+use crate::format::{LogIdRecord, SnapshotMetaRecord};
 
 const COMPLETE: &str = "snapshots";
 const UNFINISHED: &str = "tmp";
@@ -30,11 +30,16 @@ struct Directories {
     next_number: u64,
 }
 
-/// Removes an unusable snapshot. The state is a separate copy, from which another snapshot is made.
+/// Removes an unusable snapshot. The next one is made from the state.
 fn abandon(disk: &SharedDisk, path: &str, reason: impl Display) -> io::Result<()> {
     tracing::error!(path, %reason, "a damaged snapshot is removed");
     reach(Point::SnapshotGivenUp);
     disk.remove_dir(path)
+}
+
+/// Returns a key that orders snapshots from the oldest to the newest.
+fn age(files: &SnapshotFiles) -> (Option<LogIdRecord>, String) {
+    (files.manifest().meta.last_log_id, files.path().to_string())
 }
 
 fn is_damage(error: &io::Error) -> bool {
@@ -68,12 +73,32 @@ impl Shelf {
                 Err(error) => return Err(error),
             }
         }
-        found.sort_by_key(|files| (files.manifest().meta.last_log_id, files.path().to_string()));
+        found.sort_by_key(age);
         let current = found.pop();
         for files in found {
             disk.remove_dir(files.path())?;
         }
         Ok(Shelf { disk, directories: Mutex::new(Directories { current, next_number, ..Directories::default() }) })
+    }
+
+    /// Returns the snapshot that [`open`](Shelf::open) would keep, and removes nothing. Blocks.
+    pub(crate) fn newest(disk: &SharedDisk) -> io::Result<Option<SnapshotFiles>> {
+        let mut found = Vec::new();
+        for name in disk.list(COMPLETE)? {
+            let path = format!("{COMPLETE}/{name}");
+            match Manifest::read(&**disk, &path) {
+                Ok(manifest) => found.extend(manifest.map(|manifest| SnapshotFiles::new(disk.clone(), path, manifest))),
+                Err(error) if is_damage(&error) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(found.into_iter().max_by_key(age))
+    }
+
+    /// Removes the current snapshot, which is corrupt and not yet in use. Blocks.
+    pub(crate) fn abandon_current(&self, reason: impl Display) -> io::Result<()> {
+        let current = self.directories().current.take();
+        current.map_or(Ok(()), |files| abandon(&self.disk, files.path(), reason))
     }
 
     fn directories(&self) -> MutexGuard<'_, Directories> {

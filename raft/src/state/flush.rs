@@ -80,7 +80,10 @@ impl Flusher {
         while let Some(op) = ops.recv().await {
             let Some(shared) = self.shared.upgrade() else { return };
             match op {
-                FlusherOp::Flush => drop(self.flush(&shared).await),
+                FlusherOp::Flush => {
+                    self.check_health(&shared);
+                    drop(self.flush(&shared).await);
+                }
                 FlusherOp::Checkpoint { done } => answer(done, self.checkpoint(&shared).await),
                 FlusherOp::Install { files, done } => {
                     let result = latching(&shared, self.install(&shared, &files));
@@ -96,6 +99,16 @@ impl Flusher {
         }
     }
 
+    /// Stops the node if its files are gone or a read has met corruption. The latter is no [`Damage`] yet: the restart
+    /// finds out whether the state can be rebuilt.
+    fn check_health(&self, shared: &Shared) {
+        let doing = "checking the state";
+        let _watched = shared.watchdog.watch(Purpose::State, doing);
+        if let Err(error) = self.engine.check_health() {
+            shared.fatal.latch(StorageFault::Storage { doing, reason: error.to_string() });
+        }
+    }
+
     /// Writes the changes, if there are any.
     async fn flush(&mut self, shared: &Shared) -> Result<(), StorageFault> {
         if let Some(fault) = shared.fatal.latched() {
@@ -104,6 +117,7 @@ impl Flusher {
         drop(shared.read(|held| held.state.store().take_given_up()));
         let Some((rows, mark)) = freeze(shared) else { return Ok(()) };
         self.wait_until_synced(shared, &mark).await?;
+        let _watched = shared.watchdog.watch(Purpose::State, "flushing the state");
         let delay = self.engine.delay(Durability::Unsynced);
         if !delay.is_zero() {
             TypeConfig::sleep(delay).await;
@@ -159,8 +173,8 @@ impl Flusher {
         self.flush(shared).await?;
         #[cfg(feature = "planted")]
         self.write_position(shared)?;
-        // The log is purged up to the snapshot. If the snapshot is ever damaged, the state itself still has its
-        // content.
+        let _watched = shared.watchdog.watch(Purpose::State, "syncing the state");
+        // The log is purged up to the snapshot, so the state must be durable up to there as well.
         if !at_work(Bug::SnapshotUnsynced) {
             latching(shared, self.engine.sync().map_err(engine_fault("syncing the state")))?;
         }
@@ -173,6 +187,7 @@ impl Flusher {
     fn install(&mut self, shared: &Shared, files: &SnapshotFiles) -> Result<(), StorageFault> {
         let doing = "installing a snapshot";
         reach(Point::BeforeSnapshotInstall);
+        let _watched = shared.watchdog.watch(Purpose::State, doing);
         let directory = folder::next_directory(&self.directory);
         self.disk.remove_dir(&directory).map_err(storage(doing))?;
         self.disk.copy_dir(files.path(), &directory).map_err(storage(doing))?;
@@ -220,6 +235,7 @@ impl Flusher {
         self.flush(shared).await?;
         #[cfg(feature = "planted")]
         self.write_position(shared)?;
+        let _watched = shared.watchdog.watch(Purpose::State, "syncing the state");
         latching(shared, self.engine.sync().map_err(engine_fault("syncing the state")))?;
         shared.raise_durable_end(shared.read(|held| held.flushed));
         Ok(())

@@ -3,8 +3,8 @@
 //! Installing a snapshot makes a new directory and then replaces one small file that names the directory in use. That
 //! replacement is the moment of the change. Other directories are leftovers, and are removed when the folder is opened.
 //!
-//! A damaged database is replaced by an empty one. Replication installs the newest snapshot in it and applies the log
-//! after that. If neither has an entry, replication reports that and stops.
+//! A corrupt database is replaced by an empty one, if [`rebuild`] finds that its content is elsewhere. Replication then
+//! installs the snapshot, if there is one, and applies the log.
 
 use std::sync::Arc;
 
@@ -15,6 +15,7 @@ use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Versions;
 use openraft::storage::SnapshotMeta as OpenraftMeta;
 
+use super::rebuild::{self, LogSpan};
 use super::store::StateStore;
 use crate::damage::{Damage, StorageFault};
 use crate::disk::{Purpose, SharedDisk};
@@ -69,15 +70,6 @@ pub fn is_position(change: &TableChange) -> bool {
     matches!(change, TableChange::Put { table, .. } if *table == MARKS || *table == Table::Meta as u8)
 }
 
-/// How to treat a damaged state.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Damaged {
-    /// Replace it by an empty one, which replication fills.
-    IsRebuilt,
-    /// Report it, and change nothing.
-    IsReported,
-}
-
 /// The state of a data folder when it was opened.
 pub struct Found {
     pub engine: SharedEngine,
@@ -101,62 +93,76 @@ pub fn engine_fault(doing: &'static str) -> impl Fn(EngineError) -> StorageFault
     }
 }
 
-/// Opens the state that the folder names, or an empty one in a new folder, and removes leftovers. Blocks.
-pub fn find(
-    disk: &SharedDisk,
-    cache_bytes_max: usize,
-    known: Versions,
-    damaged: Damaged,
-) -> Result<Found, StorageFault> {
+/// Opens the state that the data directory names, or an empty one in a new directory, and removes leftovers. A state
+/// that can be neither opened nor rebuilt stays as it is. Blocks.
+pub fn find(disk: &SharedDisk, cache_bytes_max: usize, known: Versions, log: LogSpan) -> Result<Found, StorageFault> {
     let doing = "opening the state";
     version::check_folder(&**disk, known).map_err(storage(doing))?;
     let shelf = Arc::new(Shelf::open(disk.clone()).map_err(storage(doing))?);
-    let named = disk.read(POINTER_FILE).map_err(storage(doing))?;
-    let named = named.map(|name| String::from_utf8_lossy(&name).into_owned());
-    let first = || format!("{DIRECTORY_PREFIX}0");
-    let is_new = named.is_none();
-    let mut directory = named.unwrap_or_else(first);
-    let mut damage = number(&directory).is_none().then(|| {
-        let (what, reason) = (POINTER_FILE.to_string(), format!("it names {directory:?}"));
-        StorageFault::from(Damage::Unreadable { what, reason })
-    });
-    if damage.is_some() {
-        directory = first();
-    } else if is_new {
-        point(disk, &directory)?;
+    let named = read_pointer(disk);
+    let is_named = matches!(named, Ok(Some(_)));
+    let mut directory = named.clone().ok().flatten().unwrap_or_else(first_directory);
+    let opened = match named.and_then(|_| open(disk, &directory, cache_bytes_max, known)) {
+        Ok(opened) => Ok(opened),
+        Err(StorageFault::Damage(damage)) => Err(damage),
+        Err(fault) => return Err(fault),
+    };
+    rebuild::prepare(opened.as_ref().map(|(_, _, mark)| mark.last_applied), &shelf, log)?;
+    if let Err(damage) = &opened {
+        let source = if shelf.current().is_some() { "the snapshot and the log" } else { "the log" };
+        tracing::error!(%damage, "the state is rebuilt from {source}");
+        reach(Point::StateGivenUp);
+        directory = next_directory(&directory);
+        disk.remove_dir(&directory).map_err(storage(doing))?;
     }
-    if let (Some(fault), Damaged::IsReported) = (&damage, damaged) {
-        return Err(fault.clone());
+    if opened.is_err() || !is_named {
+        point(disk, &directory)?;
     }
     for name in disk.list("").map_err(storage(doing))? {
         if name != directory && number(&name).is_some() {
             disk.remove_dir(&name).map_err(storage(doing))?;
         }
     }
-    let mut opened = None;
-    if damage.is_none() {
-        match open(disk, &directory, cache_bytes_max, known) {
-            Ok(found) => opened = Some(found),
-            Err(fault @ StorageFault::Damage(_)) if damaged == Damaged::IsRebuilt => damage = Some(fault),
-            Err(fault) => return Err(fault),
-        }
-    }
-    if let Some(fault) = damage {
-        tracing::error!(%fault, "the state is rebuilt from snapshot and log");
-        reach(Point::StateGivenUp);
-        let next = next_directory(&directory);
-        let old = std::mem::replace(&mut directory, next);
-        disk.remove_dir(&directory).map_err(storage(doing))?;
-        point(disk, &directory)?;
-        disk.remove_dir(&old).map_err(storage(doing))?;
-    }
-    let (engine, state, mark) = match opened {
-        Some(found) => found,
-        None => open(disk, &directory, cache_bytes_max, known)?,
-    };
+    let (engine, state, mark) = opened.or_else(|_| open(disk, &directory, cache_bytes_max, known))?;
     // Data that a killed process left in the system's cache counts as durable from here on.
     engine.sync().map_err(engine_fault("syncing the state"))?;
     Ok(Found { engine, directory, state, mark, shelf })
+}
+
+/// Opens the state that the data directory names, without changing a file. Blocks.
+pub fn read(
+    disk: &SharedDisk,
+    cache_bytes_max: usize,
+    known: Versions,
+) -> Result<(State<StateStore>, Mark), StorageFault> {
+    version::check_folder(&**disk, known).map_err(storage("opening the state"))?;
+    read_database(disk, &read_pointer(disk)?.unwrap_or_else(first_directory), cache_bytes_max, known)
+}
+
+/// Opens the database of a state or a snapshot in `directory`, without changing a file. Blocks.
+pub fn read_database(
+    disk: &SharedDisk,
+    directory: &str,
+    cache_bytes_max: usize,
+    known: Versions,
+) -> Result<(State<StateStore>, Mark), StorageFault> {
+    let engine = disk.open_engine_read_only(directory, Purpose::State).map_err(engine_fault("opening the state"))?;
+    load(&engine, cache_bytes_max, known)
+}
+
+/// Returns the directory in use; `None` in a new data directory.
+fn read_pointer(disk: &SharedDisk) -> Result<Option<String>, StorageFault> {
+    let named = disk.read(POINTER_FILE).map_err(storage("opening the state"))?;
+    match named.map(|name| String::from_utf8_lossy(&name).into_owned()) {
+        Some(name) if number(&name).is_none() => {
+            Err(Damage::Unreadable { what: POINTER_FILE.to_string(), reason: format!("it names {name:?}") }.into())
+        }
+        named => Ok(named),
+    }
+}
+
+fn first_directory() -> String {
+    format!("{DIRECTORY_PREFIX}0")
 }
 
 fn open(
@@ -166,6 +172,7 @@ fn open(
     known: Versions,
 ) -> Result<(SharedEngine, State<StateStore>, Mark), StorageFault> {
     let engine = disk.open_engine(directory, Purpose::State).map_err(engine_fault("opening the state"))?;
+    engine.scrub().map_err(engine_fault("reading the state"))?;
     let (state, mark) = load(&engine, cache_bytes_max, known)?;
     Ok((engine, state, mark))
 }

@@ -259,14 +259,15 @@ mod tests {
     use crate::damage::Fatal;
     use crate::disk::SimDisk;
     use crate::runtime::watch_channel;
-    use crate::state::{self, StateSettings};
+    use crate::state::{self, LogLink, StateSettings};
 
     #[tokio::test]
     async fn many_changes_are_flushed_before_the_interval_is_over() {
         let (_synced, synced_end) = watch_channel(u64::MAX);
         let settings = StateSettings { flush_bytes: 2_000, flush_interval_ms: 3_600_000, ..StateSettings::default() };
         let disk = Arc::new(SimDisk::new(1));
-        let opened = state::open(disk, settings, Fatal::default(), synced_end, state::unbounded_durable_end());
+        let opened =
+            state::open(disk, settings, Fatal::default(), LogLink::empty(synced_end, state::unbounded_durable_end()));
         let (mut machine, _handle) = opened.await.expect("opens");
         let mut flushes = machine.shared.flushes.subscribe();
         let sign_up = |index: u64| {

@@ -24,9 +24,9 @@ use openraft_rt::{WatchReceiver as _, WatchSender as _};
 use tokio::sync::{mpsc, oneshot};
 
 use self::flush::{Flusher, FlusherOp, QUEUE_OPS_MAX};
-use self::folder::{Damaged, Mark};
+use self::folder::Mark;
 use crate::damage::{Fatal, StorageFault};
-use crate::disk::SharedDisk;
+use crate::disk::{SharedDisk, Watchdog};
 use crate::log_store::DurableEnd;
 use crate::runtime::{self, WatchReceiver, WatchSender, watch_channel};
 use crate::snapshot::{Manifest, Shelf, SnapshotReceiver};
@@ -39,11 +39,13 @@ pub(crate) mod folder;
 mod key;
 mod machine;
 mod overlay;
+mod rebuild;
 mod starts;
 mod store;
 
 pub(crate) use machine::panic_message;
 pub use machine::{SnapshotBuilder, StateMachine};
+pub use rebuild::LogSpan;
 pub use store::StateStore;
 
 /// openraft's handle to a running node, over this state.
@@ -98,6 +100,7 @@ struct Shared {
     held: RwLock<Held>,
     settings: StateSettings,
     fatal: Fatal,
+    watchdog: Watchdog,
     shelf: Arc<Shelf>,
     durable_end: DurableEnd,
     applied: WatchSender<u64>,
@@ -190,19 +193,9 @@ impl StateHandle {
         self.shared.read(|held| held.last_applied)
     }
 
-    /// Returns the last entry that the state or the snapshot has without the log.
-    pub fn restorable_log_id(&self) -> Option<LogId> {
-        let snapshot = self.shared.shelf.current().and_then(|files| files.manifest().meta.last_log_id);
-        self.applied_log_id().max(snapshot.map(LogId::from))
-    }
-
     /// Returns the last membership applied.
     pub fn membership(&self) -> StoredMembership {
         self.shared.read(|held| held.membership.clone())
-    }
-
-    pub(crate) fn shelf(&self) -> Arc<Shelf> {
-        self.shared.shelf.clone()
     }
 
     /// Begins to receive a snapshot; see [`Shelf::receive`] for what is refused.
@@ -229,18 +222,33 @@ fn closed() -> io::Error {
     io::Error::new(io::ErrorKind::BrokenPipe, "the state is closed")
 }
 
-/// Opens the state in `disk` and starts its flusher, which flushes only entries that the log has synced (`synced_end`).
-///
-/// `durable_end` is raised to the durable end of this state, now and later.
+/// What the state shares with the log.
+pub struct LogLink {
+    pub span: LogSpan,
+    /// The flusher writes only entries that the log has synced.
+    pub synced_end: WatchReceiver<u64>,
+    /// Raised to the durable end of the state, now and later.
+    pub durable_end: DurableEnd,
+    pub watchdog: Watchdog,
+}
+
+impl LogLink {
+    /// Makes the link to a log that was empty when it was opened.
+    pub fn empty(synced_end: WatchReceiver<u64>, durable_end: DurableEnd) -> LogLink {
+        LogLink { span: LogSpan::default(), synced_end, durable_end, watchdog: Watchdog::default() }
+    }
+}
+
+/// Opens the state in `disk` and starts its flusher.
 pub async fn open(
     disk: SharedDisk,
     settings: StateSettings,
     fatal: Fatal,
-    synced_end: WatchReceiver<u64>,
-    durable_end: DurableEnd,
+    log: LogLink,
 ) -> Result<(StateMachine, StateHandle), StorageFault> {
+    let LogLink { span, synced_end, durable_end, watchdog } = log;
     let (opened, cache_bytes_max, versions) = (disk.clone(), settings.cache_bytes_max, settings.versions);
-    let find = move || folder::find(&opened, cache_bytes_max, versions, Damaged::IsRebuilt);
+    let find = move || folder::find(&opened, cache_bytes_max, versions, span);
     let found = runtime::blocking(find).await?;
     let version = found.state.meta().version;
     version::mark(&*disk, version).map_err(folder::storage("marking the folder's version"))?;
@@ -259,6 +267,7 @@ pub async fn open(
         held: RwLock::new(held),
         settings,
         fatal,
+        watchdog,
         shelf,
         durable_end,
         applied,

@@ -47,7 +47,6 @@ impl End {
         let (_folder, inspection) = offline::open(data).await?;
         let last = inspection.end().unwrap_or(LogIdRecord { term: 0, index: 0 });
         let committed = inspection.bounds().committed.unwrap_or(0).max(inspection.applied());
-        inspection.close().await.map_err(|fault| offline::failure(data, &fault))?;
         Ok(End { last, committed })
     }
 }

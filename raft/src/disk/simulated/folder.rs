@@ -51,6 +51,10 @@ impl Disk for SimDisk {
         Ok(Arc::new(SimEngine::open(self.clone(), path, purpose)?))
     }
 
+    fn open_engine_read_only(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError> {
+        Ok(Arc::new(SimEngine::read(self.clone(), path, purpose)?))
+    }
+
     fn read(&self, path: &str) -> io::Result<Option<Bytes>> {
         match self.alive()?.file(path) {
             Ok(file) => Ok(Some(Bytes::copy_from_slice(&file.content))),

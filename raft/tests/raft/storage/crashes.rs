@@ -209,5 +209,4 @@ async fn an_inspection_catches_up_with_a_killed_node() {
     assert!(inspection.applied() < applied, "the stored state has everything already");
     inspection.catch_up().await.expect("the log has the rest");
     assert_eq!((inspection.applied(), inspection.state().state_hash()), (applied, hash));
-    inspection.close().await.expect("lets go");
 }

@@ -1,14 +1,16 @@
 //! Damage and faults are found and named, and nothing is acknowledged after them.
 
+use std::time::Duration;
+
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::id::{Id, UserId};
 use holdfast_ledger::storage::store::{Order, Read};
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::damage::{Damage, StorageFault};
-use holdfast_raft::disk::{Disk, Purpose, SimDisk};
+use holdfast_raft::disk::{Disk, Latency, Purpose, SimDisk};
 use holdfast_raft::engine::{Durability, TableChange};
-use holdfast_raft::storage::Storage;
+use holdfast_raft::storage::{Storage, StorageSettings};
 use holdfast_raft::types::{Entry, Payload, Vote};
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
@@ -144,6 +146,32 @@ async fn a_failed_sync_stops_everything() {
         Some(&drive::filler(1, 0, 10)),
         "what was acknowledged is there"
     );
+}
+
+#[tokio::test]
+async fn a_sync_that_does_not_return_is_a_stall_until_it_does() {
+    let disk = SimDisk::new(1);
+    let settings = StorageSettings { stall_ms: 20, ..drive::small() };
+    let mut storage = Storage::open(drive::shared(&disk), settings).await.unwrap_or_else(|_| panic!("it opens"));
+    let watchdog = storage.watchdog();
+    assert_eq!(watchdog.stall(), None);
+    disk.set_latency(Latency { synced_us: 2_000_000..2_000_001, ..Latency::default() });
+    let appending = tokio::spawn(async move {
+        drive::append(&mut storage, vec![drive::filler(1, 0, 10)]).await.expect("appended");
+        storage
+    });
+    let stall = loop {
+        assert!(!appending.is_finished(), "no stall was reported");
+        match watchdog.stall() {
+            Some(stall) => break stall,
+            None => tokio::time::sleep(Duration::from_millis(5)).await,
+        }
+    };
+    assert_eq!(stall.doing, "writing the log");
+    let storage = appending.await.expect("no panic");
+    assert_eq!(storage.fatal.latched(), None, "a stall is no fault");
+    drive::close(storage).await;
+    assert_eq!(watchdog.stall(), None);
 }
 
 #[tokio::test]

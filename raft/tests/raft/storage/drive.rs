@@ -25,7 +25,7 @@ pub fn small() -> StorageSettings {
         flush_interval_ms: 3_600_000,
         ..StateSettings::default()
     };
-    StorageSettings { recent_bytes_max: 4_000, state }
+    StorageSettings { recent_bytes_max: 4_000, state, ..StorageSettings::default() }
 }
 
 pub fn shared(disk: &SimDisk) -> SharedDisk {

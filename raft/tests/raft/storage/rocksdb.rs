@@ -55,10 +55,9 @@ async fn a_life_with_restarts() {
         if number % 25 == 24 {
             let (log, hash) = (drive::log(&mut storage).await, drive::check(&storage));
             drive::close(storage).await;
-            // The inspection has released the folder, too.
             let inspection = Inspection::open(folder(root.path())).await.expect("sound");
             assert_eq!(inspection.state().state_hash(), hash);
-            inspection.close().await.expect("lets go");
+            drop(inspection);
             storage = open(root.path()).await;
             assert_eq!(drive::log(&mut storage).await, log);
             assert_eq!(drive::check(&storage), hash);
@@ -112,16 +111,25 @@ async fn filled(root: &Path) {
 }
 
 #[tokio::test]
-async fn a_damaged_write_ahead_log_is_noticed() {
+async fn a_corrupt_write_ahead_log_is_noticed_and_left_as_it_is() {
     let root = tempfile::tempdir().expect("a folder");
     filled(root.path()).await;
     let path = log_file(root.path(), ".log");
     let mut content = fs::read(&path).expect("reads");
     let middle = content.len() / 2;
     content[middle] ^= 4;
-    fs::write(&path, content).expect("written");
+    fs::write(&path, &content).expect("written");
     let found = fault(root.path()).await;
     assert!(matches!(found, StorageFault::Damage(_)), "{found}");
+    assert_eq!(Inspection::open(folder(root.path())).await.err(), Some(found));
+
+    // What follows the corrupt record is still there.
+    content[middle] ^= 4;
+    assert!(path.exists());
+    fs::write(&path, content).expect("written");
+    let mut storage = open(root.path()).await;
+    assert_eq!(drive::log(&mut storage).await.len(), 50);
+    drive::close(storage).await;
 }
 
 #[tokio::test]

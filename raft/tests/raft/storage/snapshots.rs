@@ -93,6 +93,41 @@ async fn a_state_that_neither_snapshot_nor_log_can_fill_is_damage() {
     assert_eq!(fault, StorageFault::Damage(Damage::StateBehindLog { held: 0, purged: at.index() }));
 }
 
+/// Corrupts the files of the state and of the snapshot, as one bad block does where they are hard links.
+fn corrupt_both(disk: &SimDisk) {
+    disk.replace("state-directory", b"state-1").expect("written");
+    let snapshot = disk.paths().into_iter().find(|path| path.starts_with("snapshots/") && path.ends_with("/rows"));
+    let snapshot = snapshot.expect("a snapshot");
+    disk.flip_bit(&snapshot, 100, 0).expect("flipped");
+    disk.replace("state-1/rows", &disk.read(&snapshot).expect("reads").expect("is there")).expect("written");
+}
+
+#[tokio::test]
+async fn a_corrupt_state_and_snapshot_are_rebuilt_from_a_whole_log() {
+    let disk = SimDisk::new(1);
+    let mut storage = lived(&disk, &script::write(3, 60)).await;
+    let (at, hash) = (drive::snapshot(&mut storage).await.expect("made").0, drive::check(&storage));
+    drive::close(storage).await;
+    corrupt_both(&disk);
+    let mut storage = drive::open(&disk).await;
+    assert_eq!((storage.state.applied_log_id(), current(&mut storage).await), (None, None));
+    drive::commit(&mut storage, at).await.expect("as replication does at its start");
+    assert_eq!(drive::check(&storage), hash);
+}
+
+#[tokio::test]
+async fn a_corrupt_state_and_snapshot_stay_if_the_log_was_purged() {
+    let disk = SimDisk::new(2);
+    installed(&disk).await;
+    corrupt_both(&disk);
+    let before = disk.paths();
+    for _ in 0..2 {
+        let fault = Storage::open(drive::shared(&disk), drive::small()).await.err().expect("it does not open");
+        assert!(matches!(fault, StorageFault::Damage(Damage::StateLost { .. })), "{fault}");
+        assert_eq!(disk.paths(), before);
+    }
+}
+
 #[tokio::test]
 async fn a_snapshot_without_its_manifest_is_removed() {
     let disk = SimDisk::new(2);
@@ -123,9 +158,13 @@ async fn a_snapshot_built_while_another_is_received_has_its_own_position() {
     let (synced, synced_end) = watch_channel(0);
     let durable_end = DurableEnd::default();
     let disk = SimDisk::new(2);
-    let opened =
-        state::open(drive::shared(&disk), drive::small().state, Fatal::default(), synced_end, durable_end.clone())
-            .await;
+    let opened = state::open(
+        drive::shared(&disk),
+        drive::small().state,
+        Fatal::default(),
+        state::LogLink::empty(synced_end, durable_end.clone()),
+    )
+    .await;
     let (mut machine, state) = opened.expect("opens");
     let own = drive::id(1, 1);
     let blank = Entry { log_id: own, payload: EntryPayload::Blank };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use holdfast_raft::damage::Fatal;
-use holdfast_raft::disk::{SharedDisk, SimDisk};
+use holdfast_raft::disk::{SharedDisk, SimDisk, Watchdog};
 use holdfast_raft::log_store::LogStore;
 use holdfast_raft::runtime::{WatchReceiver, WatchSender, watch_channel};
 use holdfast_raft::state::{self, StateMachine};
@@ -47,10 +47,13 @@ impl<D: Send + Sync + 'static> StoreBuilder<TypeConfig, LogStore, StateMachine, 
         let settings = drive::small();
         let unbounded = state::unbounded_durable_end();
         let (bytes_max, known) = (settings.recent_bytes_max, settings.state.versions);
-        let log = LogStore::open(disk.clone(), Fatal::default(), unbounded.clone(), bytes_max, known).await;
+        let log =
+            LogStore::open(disk.clone(), Fatal::default(), Watchdog::default(), unbounded.clone(), bytes_max, known)
+                .await;
         let log = log.expect("a new folder opens");
         let (all_synced, synced_end) = watch_channel(u64::MAX);
-        let opened = state::open(disk, settings.state, Fatal::default(), synced_end, unbounded).await;
+        let opened =
+            state::open(disk, settings.state, Fatal::default(), state::LogLink::empty(synced_end, unbounded)).await;
         let (machine, handle) = opened.expect("a new folder opens");
         let released = [log.released(), handle.released()].into_iter().flatten().collect();
         Ok((Guard { released, _all_synced: all_synced, _folder: folder }, log, machine))

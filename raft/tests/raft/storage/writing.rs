@@ -6,7 +6,7 @@ use futures_util::FutureExt;
 use holdfast_ledger::command::Batch;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::damage::Fatal;
-use holdfast_raft::disk::{Latency, SimDisk};
+use holdfast_raft::disk::{Latency, SimDisk, Watchdog};
 use holdfast_raft::log_store::LogStore;
 use holdfast_raft::runtime::watch_channel;
 use holdfast_raft::state::{self, StateSettings};
@@ -76,7 +76,8 @@ async fn purging_before_the_first_entry_keeps_the_chain() {
     let disk = SimDisk::new(1);
     let unbounded = state::unbounded_durable_end();
     let known = Versions::SHIPPED;
-    let open = || LogStore::open(drive::shared(&disk), Fatal::default(), unbounded.clone(), 0, known);
+    let open =
+        || LogStore::open(drive::shared(&disk), Fatal::default(), Watchdog::default(), unbounded.clone(), 0, known);
     let mut log = open().await.expect("opens");
     let entries: Vec<Entry> = (5..9).map(|index| drive::filler(1, index, 10)).collect();
     for purged in [drive::id(1, 4), drive::id(1, 6)] {
@@ -98,8 +99,12 @@ async fn nothing_is_flushed_ahead_of_the_log() {
     let (synced, synced_end) = watch_channel(0);
     let disk = SimDisk::new(1);
     let settings = drive::small().state;
-    let opened =
-        state::open(drive::shared(&disk), settings, Fatal::default(), synced_end, state::unbounded_durable_end());
+    let opened = state::open(
+        drive::shared(&disk),
+        settings,
+        Fatal::default(),
+        state::LogLink::empty(synced_end, state::unbounded_durable_end()),
+    );
     let (mut machine, handle) = opened.await.expect("opens");
     let blank = Entry { log_id: drive::id(1, 7), payload: EntryPayload::Blank };
     machine.apply(futures_util::stream::iter([Ok((blank, None))])).await.expect("applied");
@@ -122,8 +127,12 @@ async fn apply_waits_when_too_much_is_not_flushed() {
     let (synced, synced_end) = watch_channel(0);
     let disk = SimDisk::new(1);
     let settings = StateSettings { overlay_bytes_max: 10_000, ..drive::small().state };
-    let opened =
-        state::open(drive::shared(&disk), settings, Fatal::default(), synced_end, state::unbounded_durable_end());
+    let opened = state::open(
+        drive::shared(&disk),
+        settings,
+        Fatal::default(),
+        state::LogLink::empty(synced_end, state::unbounded_durable_end()),
+    );
     let (mut machine, handle) = opened.await.expect("opens");
     let sign_up = |number: u64| Batch {
         time_ms: 1_000,
