@@ -52,11 +52,11 @@ groups:
         annotations:
           summary: Proposals end without an answer of the ledger.
       - alert: HoldfastMemberCommunicationSlow
-        expr: histogram_quantile(0.99, sum by (instance, peer, le) (rate(holdfast_peer_round_trip_seconds_bucket[5m]))) > 0.15
+        expr: histogram_quantile(0.99, sum by (instance, peer, le) (rate(holdfast_peer_round_trip_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Two nodes are further apart than a heartbeat.
+          summary: Two nodes are further apart than the default heartbeat.
       - alert: HoldfastHighSyncDurations
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(holdfast_log_sync_seconds_bucket[5m]))) > 0.5
         for: 10m
@@ -69,6 +69,27 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Writes are slow; holdfast_proposal_stage_seconds says in which stage.
+      - alert: HoldfastDiskHangs
+        expr: holdfast_problems{kind="disk_hangs"} > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: A call to a node's disk does not return; the node counts as failed.
+          action: Check the device. If it does not come back, replace the node as docs/CLUSTER.md describes.
+      - alert: HoldfastSnapshotTransferFails
+        expr: holdfast_problems{kind="snapshot_fails"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The leader's snapshot does not reach a member.
+          action: "`holdfast cluster status` names the member and the reason."
+      - alert: HoldfastSecondCluster
+        expr: holdfast_problems{kind="second_cluster"} > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: A node has begun a new cluster at the address of a member, probably by --bootstrap on an emptied disk.
+          action: Its log says how to bring it back as a member.
       - alert: HoldfastMemberLags
         expr: holdfast_peer_lag_entries > 10000
         for: 5m

@@ -90,6 +90,8 @@ features! {
     /// API keys end at a password reset, and locks at their seller's ban. Without an administrator, the role can be
     /// claimed again.
     RightsEnd = 6,
+    /// A node that was started twice is told the other address. This depends on its build, not on the cluster.
+    StartedTwiceRejections = 6,
     /// Shows, with their categories, seats and buyers.
     Shows = 6,
 }

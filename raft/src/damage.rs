@@ -56,6 +56,14 @@ pub enum StorageFault {
     Version { what: String, found: Version, known: Versions },
     #[error("applying entry {index} broke an invariant: {invariant}")]
     Invariant { index: u64, invariant: String },
+    /// A task that the node cannot do without has ended. The stored data is sound, so a restart helps.
+    #[error("replication has failed: {0}")]
+    Replication(String),
+    #[error(
+        "node {node_id} was started twice: the cluster has it at {other}, and this process at {own} runs on a copy of \
+         its data directory; keep the one at {other}, or stop it and copy its directory again"
+    )]
+    StartedTwice { node_id: u64, other: String, own: String },
 }
 
 impl From<StorageFault> for io::Error {

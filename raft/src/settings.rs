@@ -7,7 +7,8 @@ use openraft::{Config, ConfigError, SnapshotPolicy};
 /// The settings of a node's replication. All nodes of a cluster should have the same.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Settings {
-    /// Interval of a leader's heartbeats, in milliseconds. Openraft derives their time-outs from it.
+    /// Interval of a leader's heartbeats, in milliseconds. It is also their timeout, so it must exceed the round trip
+    /// between two nodes.
     pub heartbeat_ms: u64,
     /// Range of the random election time-out, in milliseconds. A follower asks for votes after it has heard nothing for
     /// the leader's lease plus this time. The lease is the longer of the two values. So a dead leader is replaced after
@@ -79,12 +80,14 @@ pub struct Settings {
     pub unfinished_wait_ms: u64,
     /// A learner has caught up when it is at most this many entries behind.
     pub promotion_lag_entries_max: u64,
+    /// Time for which this node fails its readiness check and still serves before it is removed, in milliseconds.
+    pub drain_ms: u64,
 }
 
 impl Default for Settings {
     fn default() -> Settings {
         Settings {
-            heartbeat_ms: 150,
+            heartbeat_ms: 250,
             election_min_ms: 500,
             election_max_ms: 1_000,
             append_timeout_ms: 2_000,
@@ -116,11 +119,30 @@ impl Default for Settings {
             voters_target: 3,
             unfinished_wait_ms: 30_000,
             promotion_lag_entries_max: 1_000,
+            drain_ms: 0,
         }
     }
 }
 
 impl Settings {
+    /// Returns the defaults with this heartbeat interval and election timeout. The limits that must outlast an election
+    /// or a few round trips grow with them.
+    pub fn with_timing(heartbeat_ms: u64, election_ms: u64) -> Settings {
+        let usual = Settings::default();
+        let scaled = |ms: u64| ms.max(ms * election_ms / usual.election_max_ms);
+        Settings {
+            heartbeat_ms,
+            election_min_ms: election_ms / 2,
+            election_max_ms: election_ms,
+            append_timeout_ms: scaled(usual.append_timeout_ms),
+            connect_timeout_ms: scaled(usual.connect_timeout_ms),
+            leader_wait_ms: scaled(usual.leader_wait_ms),
+            proposal_timeout_ms: scaled(usual.proposal_timeout_ms),
+            read_timeout_ms: scaled(usual.read_timeout_ms),
+            ..usual
+        }
+    }
+
     /// Returns openraft's configuration. Each deviation from its defaults is explained.
     pub(crate) fn raft_config(&self) -> Result<Config, ConfigError> {
         let lease_and_election_ms = self.election_max_ms * 2;
@@ -176,6 +198,15 @@ impl Settings {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn limits_grow_with_the_election_timeout_and_never_shrink() {
+        assert_eq!(Settings::with_timing(250, 1_000), Settings::default());
+        let (slow, fast) = (Settings::with_timing(1_000, 4_000), Settings::with_timing(50, 200));
+        assert_eq!((slow.leader_wait_ms, slow.connect_timeout_ms), (10_000, 4_000));
+        assert_eq!((fast.leader_wait_ms, fast.connect_timeout_ms), (2_500, 1_000));
+        assert!(slow.raft_config().is_ok() && fast.raft_config().is_ok());
+    }
 
     #[test]
     fn the_defaults_are_valid_and_safe() {

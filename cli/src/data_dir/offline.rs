@@ -40,7 +40,8 @@ pub fn unreadable(data: &Path, error: &io::Error) -> Failure {
 /// Converts a fault of stored data into the end of a command.
 pub fn failure(data: &Path, fault: &StorageFault) -> Failure {
     let exit = match fault {
-        StorageFault::Storage { .. } => Exit::Storage,
+        StorageFault::Storage { .. } | StorageFault::Replication(_) => Exit::Storage,
+        StorageFault::StartedTwice { .. } => Exit::Damaged,
         StorageFault::Version { .. } => Exit::Newer,
         StorageFault::Damage(_) | StorageFault::Undecodable { .. } | StorageFault::Invariant { .. } => Exit::Damaged,
     };

@@ -133,6 +133,10 @@ impl Disk for Folder {
         matches!((inode(path), inode(other)), (Ok(one), Ok(other)) if one == other)
     }
 
+    fn free_bytes(&self) -> Option<u64> {
+        rustix::fs::statvfs(&self.root).ok().map(|device| device.f_bavail.saturating_mul(device.f_frsize))
+    }
+
     fn sync_dir(&self, dir: &str) -> io::Result<()> {
         for name in self.list(dir)? {
             File::open(self.path(dir).join(name))?.sync_all()?;

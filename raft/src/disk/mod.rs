@@ -62,6 +62,11 @@ pub trait Disk: Debug + Send + Sync + 'static {
         false
     }
 
+    /// Returns the space that is left on the device, in bytes, if that is known.
+    fn free_bytes(&self) -> Option<u64> {
+        None
+    }
+
     /// Makes a directory with all files in it, and their names, durable.
     fn sync_dir(&self, dir: &str) -> io::Result<()>;
 

@@ -79,6 +79,8 @@ pub enum ChangeRefusal {
     NewcomerTooOld { knows: Versions, version: Version },
     #[error("the members have changed since this was planned: look at the plan again")]
     Outdated,
+    #[error("node {node_id} already runs at {running}, so it cannot move to {second}: stop one of the two processes")]
+    StartedTwice { node_id: NodeId, running: String, second: String },
 }
 
 impl ChangeRefusal {
@@ -102,6 +104,7 @@ impl ChangeRefusal {
             ChangeRefusal::BuildNotKnown { .. } => "build_not_known",
             ChangeRefusal::NewcomerTooOld { .. } => "newcomer_too_old",
             ChangeRefusal::Outdated => "outdated",
+            ChangeRefusal::StartedTwice { .. } => "started_twice",
         }
     }
 }

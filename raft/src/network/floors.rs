@@ -19,6 +19,8 @@ use crate::types::{LogId, NodeId};
 #[derive(Debug, Default)]
 pub struct Floors {
     floors: Mutex<BTreeMap<NodeId, Floor>>,
+    /// The last entry that each peer has acknowledged, committed or not, and the term in which this node sent it.
+    matched: Mutex<BTreeMap<NodeId, (u64, Option<LogId>)>>,
 }
 
 impl Floors {
@@ -36,6 +38,19 @@ impl Floors {
         let mut floors = self.lock();
         let floor = floors.entry(peer).or_default();
         floor.log_id = floor.log_id.max(sure);
+    }
+
+    /// Records that `peer` acknowledged everything up to `last` while this node led in `term`.
+    pub fn note_matched(&self, peer: NodeId, term: u64, last: Option<LogId>) {
+        let mut matched = self.matched.lock().expect("no holder of the floors panics");
+        let known = matched.entry(peer).or_default();
+        *known = (*known).max((term, last));
+    }
+
+    /// Returns the last entry that `peer` acknowledged in `term`. Within one term, no such entry is truncated.
+    pub fn matched(&self, peer: NodeId, term: u64) -> Option<LogId> {
+        let matched = self.matched.lock().expect("no holder of the floors panics");
+        matched.get(&peer).filter(|(of, _)| *of == term).and_then(|(_, last)| *last)
     }
 
     /// Returns the minimum that `peer` must have from now on.

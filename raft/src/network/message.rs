@@ -39,6 +39,13 @@ pub mod method {
     pub const PROPOSE_SHOWN: u8 = 15;
     /// Exchanges the addresses of nodes that have moved.
     pub const ADDRESSES: u8 = 16;
+    // A build that lacks one of the following responds with `UnknownMethod`, and the caller does without it.
+    /// Like [`SNAPSHOT_BEGIN`], but continues an interrupted transfer. The response is the position to send from.
+    pub const SNAPSHOT_RESUME: u8 = 17;
+    /// Returns the problems that the node knows of.
+    pub const PROBLEMS: u8 = 18;
+    /// Makes the node fail its readiness check before its removal. The response is its drain time in milliseconds.
+    pub const DRAIN: u8 = 19;
 }
 
 /// Answers to forwarded groups, with the entity that each command left behind.
@@ -177,11 +184,20 @@ pub fn put_append(out: &mut BytesMut, vote: &Vote, prev: Option<LogId>, commit: 
     }
 }
 
+/// Returns `commit` unless it is of a later term than `vote`.
+///
+/// In this version of openraft, a replication stream that stalls over two elections can pick up the commit position of
+/// a later leadership. With it, a follower would apply entries of the stream's term that were never committed. Both
+/// sides filter, because the other one may run an older build.
+pub fn own_commit(vote: &Vote, commit: Option<LogId>) -> Option<LogId> {
+    commit.filter(|commit| LogIdRecord::from(*commit).term <= vote.leader_id.term)
+}
+
 /// Decodes the output of [`put_append`]. Payloads share the frame's bytes.
 pub fn get_append(mut from: Bytes) -> Result<AppendEntriesRequest<TypeConfig>, MessageError> {
     let vote = get_vote(&mut from)?;
     let prev_log_id = get_log_id(&mut from)?;
-    let leader_commit = get_log_id(&mut from)?;
+    let leader_commit = own_commit(&vote, get_log_id(&mut from)?);
     let count = from.try_get_u32_le()? as usize;
     // Each entry has at least its length and its header, so the count cannot make this node allocate more than was
     // sent.
@@ -234,7 +250,7 @@ pub fn decode_appended(mut from: Bytes) -> Result<AppendEntriesResponse<TypeConf
 /// Asks for a vote, or whether the peer would give one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteMessage {
-    vote: VoteRecord,
+    pub vote: VoteRecord,
     last_log_id: Option<LogIdRecord>,
     leadership_transfer: bool,
 }
@@ -355,6 +371,15 @@ mod tests {
         assert_eq!(request.prev_log_id, Some(LogId::new_term_index(2, 8)));
         assert_eq!(request.leader_commit, None);
         assert_eq!(request.entries, vec![entry(9, b"nine"), entry(10, b"")]);
+    }
+
+    #[test]
+    fn a_commit_position_of_a_later_term_is_dropped() {
+        for (term, is_kept) in [(2, true), (3, true), (4, false)] {
+            let (mut out, commit) = (BytesMut::new(), LogId::new_term_index(term, 12));
+            put_append(&mut out, &Vote::new_committed(3, 1), None, Some(commit), &[]);
+            assert_eq!(get_append(out.freeze()).expect("readable").leader_commit, is_kept.then_some(commit));
+        }
     }
 
     #[test]

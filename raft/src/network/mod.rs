@@ -7,6 +7,7 @@
 //! Each of a follower's clients (entries, heartbeats, snapshots) has a separate connection.
 
 mod floors;
+mod handshake;
 mod links;
 pub mod message;
 mod moved;

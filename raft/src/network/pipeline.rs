@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use futures_util::Stream;
 use futures_util::stream::{self, BoxStream, StreamExt};
-use holdfast_ledger::planted;
+use holdfast_ledger::planted::{self, Bug, at_work};
 use openraft::RPCTypes;
 use openraft::entry::RaftEntry;
-use openraft::errors::RPCError;
+use openraft::errors::{RPCError, Unreachable};
 use openraft::network::RPCOption;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, StreamAppendResult};
 use openraft::type_config::TypeConfigExt;
@@ -25,6 +25,8 @@ type AppendAnswer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>
 /// One append that is under way: a request of openraft, or a part of one that is too long for one frame.
 struct Sent {
     call: Call,
+    /// The term in which this node leads.
+    term: u64,
     prev: Option<LogId>,
     last: Option<LogId>,
     commit: Option<LogId>,
@@ -54,9 +56,10 @@ pub(super) fn answers<'s, S>(peer: &'s Peer, input: S, option: RPCOption) -> Box
 where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
 {
-    // openraft sets the time-out of heartbeats. A follower with a busy disk may need longer for a batch of entries.
+    // openraft abandons a heartbeat after one interval. This timeout ends just before, to notice a silent session. A
+    // follower with a busy disk may need longer for a batch of entries.
     let timeout = match peer.lane {
-        Lane::Control => option.soft_ttl(),
+        Lane::Control => option.hard_ttl() * 49 / 50,
         _ => peer.links.settings.append_timeout().max(option.soft_ttl()),
     };
     let pipeline = Pipeline { peer, session: None, input: Some(input), in_flight: VecDeque::new(), timeout };
@@ -143,21 +146,21 @@ where
     async fn send(&mut self, request: AppendEntriesRequest<TypeConfig>) -> Result<(), LinkError> {
         let session = self.session().await?;
         let bytes_max = self.peer.links.settings.append_bytes_max;
+        let (term, commit) = (request.vote.leader_id.term, message::own_commit(&request.vote, request.leader_commit));
         let mut prev = request.prev_log_id;
         let mut rest = &request.entries[..];
         loop {
             let (part, later) = rest.split_at(entries_within(rest, bytes_max));
             let last = part.last().map(|entry| entry.log_id()).or(prev);
             let start = session.start(method::APPEND, message::append_bytes(part), |frame| {
-                message::put_append(frame, &request.vote, prev, request.leader_commit, part)
+                message::put_append(frame, &request.vote, prev, commit, part)
             });
             let deadline = TypeConfig::now() + self.timeout;
             let call = match TypeConfig::timeout_at(deadline, start).await {
                 Ok(call) => call?,
                 Err(_) => return Err(self.timed_out()),
             };
-            let commit = request.leader_commit;
-            self.in_flight.push_back(Sent { call, prev, last, commit, deadline, ends_request: later.is_empty() });
+            self.in_flight.push_back(Sent { call, term, prev, last, commit, deadline, ends_request: later.is_empty() });
             if later.is_empty() {
                 return Ok(());
             }
@@ -179,9 +182,12 @@ where
         };
         let matched = match message::decode_appended(body) {
             Ok(AppendEntriesResponse::Success) => sent.last,
-            Ok(AppendEntriesResponse::PartialSuccess(upto)) => upto,
+            Ok(AppendEntriesResponse::PartialSuccess(upto)) if (sent.prev..=sent.last).contains(&upto) => upto,
+            Ok(AppendEntriesResponse::PartialSuccess(_)) => {
+                return Some(Err(peer.malformed("it acknowledges entries that were not sent").into()));
+            }
             Ok(AppendEntriesResponse::Conflict) => match sent.prev {
-                Some(prev) => return Some(Ok(Err(StreamAppendError::Conflict(prev)))),
+                Some(prev) => return Some(self.conflict(&sent, prev)),
                 None => return Some(Err(peer.malformed("the beginning of the log conflicts").into())),
             },
             Ok(AppendEntriesResponse::HigherVote(vote)) => {
@@ -190,7 +196,23 @@ where
             Err(error) => return Some(Err(peer.malformed(error).into())),
         };
         peer.links.floors.acknowledged(peer.target, matched, sent.commit);
+        peer.links.floors.note_matched(peer.target, sent.term, matched);
         sent.ends_request.then_some(Ok(Ok(matched)))
+    }
+
+    /// Reports that the follower lacks the entry `prev`. If it has acknowledged that entry, its disk went back or another
+    /// process has taken its place. openraft would panic on that, so it only learns that the follower is unreachable.
+    fn conflict(&self, sent: &Sent, prev: LogId) -> AppendAnswer {
+        let Peer { links, target, .. } = self.peer;
+        let matched = links.floors.matched(*target, sent.term);
+        if matched.is_none_or(|matched| matched.index() < prev.index()) || at_work(Bug::AcceptSecondProcess) {
+            return Ok(Err(StreamAppendError::Conflict(prev)));
+        }
+        tracing::error!(node_id = target, index = prev.index(), "a peer has lost an entry that it had acknowledged");
+        // The next handshake compares the peer with its floor.
+        links.floors.acknowledged(*target, matched, sent.commit);
+        self.session.iter().for_each(Session::close);
+        Err(Unreachable::from_string(format!("node {target} has lost entry {}", prev.index())).into())
     }
 }
 

@@ -1,107 +1,255 @@
 //! Sends a snapshot to a follower: its manifest, its files in chunks, and the request to install it.
 //!
-//! A few chunks are under way at once, and the receiver writes them in the order of sending. A broken transfer starts
-//! again from the beginning, when openraft tries again.
+//! A few chunks are in flight at once, and the receiver writes them in the order of sending. Their size follows the
+//! link's throughput, so that they never keep a slow connection's keep-alive waiting. After a failure the next attempt
+//! resumes where the receiver is. Attempts that bring no progress are separated by a growing backoff.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::io;
+use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
-use bytes::BufMut;
-use openraft::errors::{NetworkError, StreamingError, Unreachable};
+use bytes::{BufMut, Bytes};
+use openraft::errors::{StreamingError, Unreachable};
 use openraft::raft::SnapshotResponse;
+use openraft::type_config::TypeConfigExt;
+use openraft::type_config::alias::InstantOf;
 
 use super::message::{BeginMessage, VoteOnly, method};
 use super::{LinkError, Peer};
-use crate::format;
-use crate::session::{Call, Lane, RequestError, Session};
-use crate::snapshot::SnapshotFiles;
-use crate::types::{TypeConfig, Vote};
+use crate::format::{self, FormatError, VoteRecord};
+use crate::session::{Call, Lane, Session};
+use crate::snapshot::{Position, SnapshotFiles};
+use crate::types::{NodeId, TypeConfig, Vote};
 
 /// openraft's snapshot, over our files.
 pub type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotFiles>;
 
-/// Size of a chunk, in bytes.
-const CHUNK_BYTES: usize = 1 << 20;
-/// Maximum number of chunks under way at once.
+/// Size of the first chunk, and the bounds of the later ones, in bytes.
+const CHUNK_BYTES_FIRST: usize = 8 << 10;
+const CHUNK_BYTES_MIN: usize = 4 << 10;
+const CHUNK_BYTES_MAX: usize = 1 << 20;
+/// Chunks grow while they are acknowledged faster than the first time, and shrink while it takes longer than the second.
+const CHUNK_FAST: Duration = Duration::from_secs(1);
+const CHUNK_SLOW: Duration = Duration::from_secs(3);
+/// Maximum number of chunks in flight.
 const CHUNKS_IN_FLIGHT_MAX: usize = 4;
-/// Time limit for sending, writing and acknowledging a chunk.
+/// Timeout for sending, writing and acknowledging a chunk.
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(30);
+/// The backoff after the first failure, which doubles up to [`BACKOFF_ELECTIONS_MAX`] election timeouts.
+const BACKOFF_FIRST: Duration = Duration::from_millis(100);
+const BACKOFF_ELECTIONS_MAX: u32 = 10;
 
-/// Sends a snapshot and waits until it is installed.
+#[derive(Debug, thiserror::Error)]
+enum TransferError {
+    #[error(transparent)]
+    Link(#[from] LinkError),
+    #[error("the response cannot be read: {0}")]
+    Response(#[from] FormatError),
+    #[error("the sender's snapshot is corrupt, and another one is made: {0}")]
+    Corrupt(io::Error),
+}
+
+/// The failed attempts at sending a snapshot to one member.
+#[derive(Debug, Clone, Default)]
+pub struct TransferFailure {
+    /// The term in which this node sent it.
+    pub term: u64,
+    pub attempts: u32,
+    /// Why the last one failed.
+    pub reason: String,
+    /// The farthest position at which an attempt has resumed, and the number of attempts since.
+    farthest: Position,
+    without_progress: u32,
+}
+
+/// The members that a snapshot has failed to reach, until it has.
+#[derive(Default)]
+pub struct TransferFailures(Mutex<BTreeMap<NodeId, TransferFailure>>);
+
+impl TransferFailures {
+    pub fn all(&self) -> BTreeMap<NodeId, TransferFailure> {
+        self.lock().clone()
+    }
+
+    /// Records the failure of an attempt that began at `from`, and returns the backoff before the next one.
+    fn record(&self, to: NodeId, term: u64, from: Position, reason: String) -> Duration {
+        let mut failures = self.lock();
+        let failure = failures.entry(to).or_default();
+        if failure.term != term {
+            *failure = TransferFailure { term, ..TransferFailure::default() };
+        }
+        if from > failure.farthest {
+            (failure.farthest, failure.without_progress) = (from, 0);
+        }
+        let backoff = BACKOFF_FIRST * 2_u32.pow(failure.without_progress.min(16));
+        failure.without_progress = failure.without_progress.saturating_add(1);
+        (failure.attempts, failure.reason) = (failure.attempts.saturating_add(1), reason);
+        backoff
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, TransferFailure>> {
+        self.0.lock().expect("no holder of the failures panics")
+    }
+}
+
+/// Sends a snapshot and waits until it is installed. A failure is returned after its backoff.
 pub(super) async fn send(
     peer: &Peer,
     vote: Vote,
     snapshot: Snapshot,
 ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-    let links = &peer.links;
-    let session = links.session(peer.target, &peer.record, Lane::Snapshot).await;
-    let session = session.map_err(|error| Unreachable::new(&error))?;
-    let files = snapshot.snapshot;
-    let begin = format::encode(&BeginMessage { manifest: files.manifest().clone() });
-    let begun = links.within(&session, CHUNK_TIMEOUT, session.call(method::SNAPSHOT_BEGIN, &begin)).await;
-    begun.map_err(streaming_error)?;
-    send_files(peer, &session, &files).await?;
-    let end = format::encode(&VoteOnly { vote: vote.into() });
-    let timeout = Duration::from_millis(links.settings.snapshot_timeout_ms);
-    let installed = links.within(&session, timeout, session.call(method::SNAPSHOT_END, &end)).await;
-    let installed: VoteOnly =
-        format::decode(&installed.map_err(streaming_error)?).map_err(|error| peer.malformed(error))?;
-    if installed.vote.term == vote.leader_id.term {
-        let last = snapshot.meta.last_log_id;
-        links.floors.acknowledged(peer.target, last, last);
+    let (links, to, term) = (&peer.links, peer.target, vote.leader_id.term);
+    // A follower that is down shows as such, and gets its snapshot as soon as it is back.
+    let session = links.session(to, &peer.record, Lane::Snapshot).await.map_err(|error| Unreachable::new(&error))?;
+    let (from, in_flight, chunk_bytes) = (Position::default(), VecDeque::new(), CHUNK_BYTES_FIRST);
+    let mut transfer = Transfer { peer, session, files: snapshot.snapshot, from, in_flight, chunk_bytes };
+    let error = match transfer.run(vote).await {
+        Ok(installed) => {
+            if installed.term == term {
+                let last = snapshot.meta.last_log_id;
+                links.floors.acknowledged(to, last, last);
+                links.floors.note_matched(to, term, last);
+            }
+            if let Some(failure) = links.snapshot_failures.lock().remove(&to) {
+                tracing::info!(node_id = to, failed_attempts = failure.attempts, "the snapshot has arrived");
+            }
+            return Ok(SnapshotResponse::new(installed.into()));
+        }
+        Err(error) => error,
+    };
+    if let TransferError::Corrupt(error) = &error {
+        tracing::error!(%error, path = transfer.files.path(), "a snapshot is damaged; another one is made");
+        transfer.files.condemn();
+        links.make_snapshot().await;
     }
-    Ok(SnapshotResponse::new(installed.vote.into()))
+    let backoff = links.snapshot_failures.record(to, term, transfer.from, error.to_string());
+    let backoff = backoff.min(links.settings.election_max() * BACKOFF_ELECTIONS_MAX);
+    drop(transfer);
+    tracing::warn!(node_id = to, ?backoff, "a snapshot transfer has failed: {error}");
+    TypeConfig::sleep(backoff).await;
+    Err(Unreachable::new(&error).into())
 }
 
-async fn send_files(peer: &Peer, session: &Session, files: &SnapshotFiles) -> Result<(), StreamingError<TypeConfig>> {
-    let mut in_flight: VecDeque<Call> = VecDeque::new();
-    for (number, record) in files.manifest().files.iter().enumerate() {
+/// One attempt.
+struct Transfer<'a> {
+    peer: &'a Peer,
+    session: Session,
+    files: SnapshotFiles,
+    /// What the receiver had before this attempt.
+    from: Position,
+    /// The chunks in flight, with their size and the time of their sending.
+    in_flight: VecDeque<(Call, usize, InstantOf<TypeConfig>)>,
+    chunk_bytes: usize,
+}
+
+impl Transfer<'_> {
+    /// Returns the receiver's vote once it has installed the snapshot.
+    async fn run(&mut self, vote: Vote) -> Result<VoteRecord, TransferError> {
+        let begin = format::encode(&BeginMessage { manifest: self.files.manifest().clone() });
+        match self.call(method::SNAPSHOT_RESUME, &begin, CHUNK_TIMEOUT).await {
+            Ok(position) => self.from = format::decode(&position)?,
+            Err(error) if error.unknown_method() => {
+                drop(self.call(method::SNAPSHOT_BEGIN, &begin, CHUNK_TIMEOUT).await?)
+            }
+            Err(error) => return Err(error.into()),
+        }
+        for file in self.from.file..self.files.manifest().files.len() {
+            self.send_file(file, if file == self.from.file { self.from.bytes } else { 0 }).await?;
+        }
+        self.wait_until_in_flight(0).await?;
+        let end = format::encode(&VoteOnly { vote: vote.into() });
+        let timeout = Duration::from_millis(self.peer.links.settings.snapshot_timeout_ms);
+        Ok(format::decode::<VoteOnly>(&self.call(method::SNAPSHOT_END, &end, timeout).await?)?.vote)
+    }
+
+    async fn call(&self, method: u8, body: &[u8], timeout: Duration) -> Result<Bytes, LinkError> {
+        self.peer.links.within(&self.session, timeout, self.session.call(method, body)).await
+    }
+
+    /// Sends a file but for its first `skipped` bytes, which are only read for the checksum.
+    async fn send_file(&mut self, file: usize, skipped: u64) -> Result<(), TransferError> {
+        let record = self.files.manifest().files[file].clone();
         let (mut offset, mut crc) = (0, 0);
         while offset < record.bytes {
-            let chunk = match files.read(number, offset, CHUNK_BYTES).await {
-                Ok(chunk) if !chunk.is_empty() => chunk,
-                Ok(_) => return Err(condemn(peer, files, io::ErrorKind::UnexpectedEof.into()).await),
-                Err(error) => return Err(condemn(peer, files, error).await),
-            };
+            let to_skip = skipped.saturating_sub(offset).min(CHUNK_BYTES_MAX as u64) as usize;
+            let wanted = if to_skip > 0 { to_skip } else { self.chunk_bytes };
+            let chunk = self.files.read(file, offset, wanted).await.map_err(TransferError::Corrupt)?;
+            if chunk.is_empty() {
+                return Err(TransferError::Corrupt(io::ErrorKind::UnexpectedEof.into()));
+            }
             offset += chunk.len() as u64;
             crc = crc32c::crc32c_append(crc, &chunk);
-            if offset == record.bytes && crc != record.crc32c {
-                return Err(condemn(peer, files, io::Error::other("a file's checksum is wrong")).await);
+            if offset >= record.bytes && crc != record.crc32c {
+                return Err(TransferError::Corrupt(io::Error::other("a file's checksum is wrong")));
             }
-            if in_flight.len() >= CHUNKS_IN_FLIGHT_MAX {
-                acknowledged(peer, session, in_flight.pop_front()).await?;
+            if to_skip == 0 {
+                self.send_chunk(file, &chunk).await?;
             }
-            let start = session.start(method::SNAPSHOT_CHUNK, chunk.len() + 4, |frame| {
-                frame.put_u32_le(number as u32);
-                frame.put_slice(&chunk);
-            });
-            let call = peer.links.within(session, CHUNK_TIMEOUT, start).await.map_err(streaming_error)?;
-            in_flight.push_back(call);
         }
+        Ok(())
     }
-    while let Some(call) = in_flight.pop_front() {
-        acknowledged(peer, session, Some(call)).await?;
+
+    async fn send_chunk(&mut self, file: usize, chunk: &[u8]) -> Result<(), LinkError> {
+        let start = self.session.start(method::SNAPSHOT_CHUNK, chunk.len() + 4, |frame| {
+            frame.put_u32_le(file as u32);
+            frame.put_slice(chunk);
+        });
+        let call = self.peer.links.within(&self.session, CHUNK_TIMEOUT, start).await?;
+        self.in_flight.push_back((call, chunk.len(), TypeConfig::now()));
+        self.wait_until_in_flight(CHUNKS_IN_FLIGHT_MAX - 1).await
     }
-    Ok(())
+
+    /// Waits for acknowledgements until at most `chunks` are in flight.
+    async fn wait_until_in_flight(&mut self, chunks: usize) -> Result<(), LinkError> {
+        while self.in_flight.len() > chunks
+            && let Some((call, bytes, sent)) = self.in_flight.pop_front()
+        {
+            self.peer.links.within(&self.session, CHUNK_TIMEOUT, call).await?;
+            self.chunk_bytes = next_chunk_bytes(self.chunk_bytes, bytes, TypeConfig::now() - sent);
+        }
+        Ok(())
+    }
 }
 
-async fn acknowledged(peer: &Peer, session: &Session, call: Option<Call>) -> Result<(), StreamingError<TypeConfig>> {
-    let Some(call) = call else { return Ok(()) };
-    peer.links.within(session, CHUNK_TIMEOUT, call).await.map(|_| ()).map_err(streaming_error)
+/// Returns the chunk size after a chunk of `acknowledged` bytes was in flight for `took`.
+fn next_chunk_bytes(current: usize, acknowledged: usize, took: Duration) -> usize {
+    let next = match took {
+        _ if took < CHUNK_FAST => current.max(acknowledged * 2),
+        _ if took > CHUNK_SLOW => current / 2,
+        _ => current,
+    };
+    next.clamp(CHUNK_BYTES_MIN, CHUNK_BYTES_MAX)
 }
 
-/// Replaces the sender's damaged snapshot by a new one. openraft then tries again.
-async fn condemn(peer: &Peer, files: &SnapshotFiles, error: io::Error) -> StreamingError<TypeConfig> {
-    tracing::error!(%error, path = files.path(), "a snapshot is damaged; another one is made");
-    files.condemn();
-    peer.links.make_snapshot().await;
-    Unreachable::new(&error).into()
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-fn streaming_error(error: LinkError) -> StreamingError<TypeConfig> {
-    match error {
-        LinkError::Call(RequestError::NotSent | RequestError::Lost) => NetworkError::new(&error).into(),
-        _ => Unreachable::new(&error).into(),
+    #[test]
+    fn the_backoff_grows_until_there_is_progress() {
+        let failures = TransferFailures::default();
+        let backoff_ms = |term, bytes| failures.record(2, term, Position { file: 0, bytes }, "why".into()).as_millis();
+        assert_eq!([0, 0, 0, 7, 7, 0].map(|bytes| backoff_ms(1, bytes)), [100, 200, 400, 100, 200, 400]);
+        assert_eq!(failures.all()[&2].attempts, 6);
+        assert_eq!(backoff_ms(2, 0), 100, "another leadership starts anew");
+    }
+
+    #[test]
+    fn chunks_in_flight_occupy_a_link_for_a_few_seconds_at_most() {
+        for bytes_per_s in [20_000, 100_000, 1_000_000, 100_000_000] {
+            let (mut in_flight, mut size) = (VecDeque::new(), CHUNK_BYTES_FIRST);
+            for _ in 0..200 {
+                let queued: usize = in_flight.iter().map(|(bytes, _)| bytes).sum();
+                let took = Duration::from_secs_f64((queued + size) as f64 / f64::from(bytes_per_s));
+                assert!(took < Duration::from_secs(5), "{took:?} at {bytes_per_s} B/s");
+                in_flight.push_back((size, took));
+                if in_flight.len() == CHUNKS_IN_FLIGHT_MAX {
+                    let (bytes, took) = in_flight.pop_front().expect("it is full");
+                    size = next_chunk_bytes(size, bytes, took);
+                }
+            }
+            assert_eq!(size == CHUNK_BYTES_MAX, bytes_per_s == 100_000_000, "{size} at {bytes_per_s} B/s");
+        }
     }
 }

@@ -5,21 +5,28 @@
 //! of no leader, sends its address to every member that it can reach. In return it learns the addresses of the others.
 //! If all members have moved at once, an operator enters the addresses once. Addresses are hints: the handshake checks
 //! the peer's identity on every connection.
+//!
+//! A node has moved only if it no longer runs at its old address. Otherwise it was started twice, and the process at the
+//! new address stops.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
+use holdfast_ledger::version::Feature;
 use openraft_rt::WatchReceiver as _;
 
-use super::{Core, Node};
+use super::{Core, JoinRequest, ManageError, Node};
 use crate::format;
-use crate::network::message::{Addresses, method};
+use crate::membership_plan::ChangeRefusal;
+use crate::network::message::{Addresses, ManageMessage, method};
 use crate::session::Lane;
 use crate::types::{NodeId, NodeRecord};
 
 /// Interval between two exchanges of addresses.
 const INTERVAL: Duration = Duration::from_millis(500);
+/// Interval between attempts to announce an address.
+const ANNOUNCE_INTERVAL: Duration = Duration::from_millis(200);
 /// Length limit of an address, in bytes.
 const ADDRESS_BYTES_MAX: usize = 300;
 
@@ -54,7 +61,27 @@ impl Core {
         }
     }
 
-    fn others(&self) -> Vec<(NodeId, NodeRecord)> {
+    /// Checks, as the leader, that the member `id` has left the address in its record for the one in `request`.
+    pub(super) async fn check_moved(
+        &self,
+        id: NodeId,
+        known: &NodeRecord,
+        request: &JoinRequest,
+    ) -> Result<(), ChangeRefusal> {
+        if !self.links.runs_elsewhere(id, known, &request.peer_addr).await {
+            return Ok(());
+        }
+        let (running, second) = (known.peer_addr.clone(), request.peer_addr.clone());
+        let refusal = ChangeRefusal::StartedTwice { node_id: id, running, second };
+        tracing::warn!("{refusal}");
+        Err(if Feature::StartedTwiceRejections.enabled(request.versions.max) {
+            refusal
+        } else {
+            ChangeRefusal::InProgress
+        })
+    }
+
+    pub(super) fn others(&self) -> Vec<(NodeId, NodeRecord)> {
         let metrics = self.raft.server_metrics();
         let metrics = metrics.borrow_watched();
         let membership = metrics.membership_config.membership();
@@ -66,7 +93,7 @@ impl Core {
 pub(super) async fn exchange(core: Arc<Core>) {
     while core.sleep(INTERVAL).await {
         let is_known = core.record_of(core.node_id()).is_none_or(|known| known.peer_addr == core.record.peer_addr);
-        if is_known && core.leader_lately().is_some() {
+        if is_known && core.leader_lately().is_some() || core.fatal.latched().is_some() {
             continue;
         }
         let (own, others) = (format::encode(&core.addresses()), core.others());
@@ -81,5 +108,29 @@ pub(super) async fn exchange(core: Arc<Core>) {
             })
             .collect();
         while asked.next().await.is_some() {}
+    }
+}
+
+/// Announces this node's addresses to the cluster if the membership has others.
+pub(super) async fn announce(core: Arc<Core>) {
+    while core.sleep(ANNOUNCE_INTERVAL).await && core.fatal.latched().is_none() {
+        let Some(known) = core.record_of(core.node_id()) else { continue };
+        if (&known.peer_addr, &known.http_addr) == (&core.record.peer_addr, &core.record.http_addr) {
+            return;
+        }
+        let request = JoinRequest {
+            instance: core.instance,
+            peer_addr: core.record.peer_addr.clone(),
+            http_addr: core.record.http_addr.clone(),
+            intent: known.intent,
+            versions: core.versions,
+        };
+        match core.manage(ManageMessage::Admit(request)).await {
+            Ok(_) => {}
+            Err(ManageError::Refused(ChangeRefusal::StartedTwice { running, .. })) => {
+                core.links.started_twice(&running)
+            }
+            Err(error) => tracing::info!(%error, "this node's new address is not known to the cluster yet"),
+        }
     }
 }

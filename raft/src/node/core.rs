@@ -15,9 +15,12 @@ use openraft::{RaftMetrics, ReadPolicy, ServerState};
 use openraft_rt::Instant as _;
 use openraft_rt::WatchReceiver as _;
 
+use super::health::Sought;
+use super::receive_snapshot::PartialSnapshot;
 use crate::answer::Unavailable;
 use crate::clock::ClockGuard;
 use crate::damage::Fatal;
+use crate::disk::Watchdog;
 use crate::entry_timing::{EntryTimes, Stages};
 use crate::format::{self, FormatError};
 use crate::network::message::{ShownAnswers, method};
@@ -45,6 +48,7 @@ pub(crate) struct Core {
     pub(super) state: Mutex<Option<StateHandle>>,
     pub guard: ClockGuard,
     pub fatal: Fatal,
+    pub(super) watchdog: Watchdog,
     /// The stages that the newest entries have reached.
     pub stages: Arc<Stages>,
     pub settings: Settings,
@@ -66,6 +70,11 @@ pub(crate) struct Core {
     pub logged_bytes: AtomicU64,
     /// Held during a change of the members, so that there is only one at a time.
     pub members: tokio::sync::Mutex<()>,
+    pub(super) partial_snapshot: PartialSnapshot,
+    /// The last call of another cluster that looks for one of its members at this address.
+    pub(super) sought: Mutex<Option<Sought>>,
+    /// The node is not ready until this time by the monotonic clock, in milliseconds, because it drains.
+    pub(super) draining_until_ms: AtomicU64,
     /// All entries of the log with a lower index are synced.
     pub synced_end: WatchReceiver<u64>,
     /// Taken when the node stops.

@@ -32,15 +32,15 @@ pub struct Figures {
 /// The conditions for serving, each with whether it is met.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Readiness {
-    /// It is not stopping.
+    /// It is neither stopping nor draining.
     pub running: bool,
-    /// Its storage has no fault, and no invariant is broken.
+    /// Its storage has no fault and does not hang, and no invariant is broken.
     pub storage: bool,
     /// A leader was heard of lately.
     pub leader: bool,
     /// It has applied nearly all entries that are known to be committed.
     pub caught_up: bool,
-    /// It was not removed from the cluster.
+    /// It was not removed from the cluster, and has not begun a second one at a member's address.
     pub member: bool,
     /// It reaches the leader, a quorum follows the leader, and no entry is stuck.
     pub commits: bool,
@@ -61,7 +61,9 @@ impl Node {
         let last = metrics.last_log_index.unwrap_or(0);
         let others = metrics.replication.iter().flatten().filter(|(id, _)| **id != core.node_id());
         Figures {
-            leads: metrics.state == ServerState::Leader,
+            // Raft's task cannot step down while it waits for a disk that hangs.
+            leads: metrics.state == ServerState::Leader
+                && (core.watchdog.stall().is_none() || core.leader_lately().is_some()),
             snapshot_index: index(metrics.snapshot),
             purged_index: index(metrics.purged),
             lag_entries: others.map(|(id, matched)| (*id, last.saturating_sub(index(*matched)))).collect(),
@@ -77,12 +79,12 @@ impl Node {
         let core = &self.running.core;
         let status = self.status();
         Readiness {
-            running: !core.stop.is_raised(),
-            storage: core.fatal.latched().is_none(),
+            running: !core.stop.is_raised() && !core.is_draining(),
+            storage: core.fatal.latched().is_none() && core.watchdog.stall().is_none(),
             leader: status.leader.is_some(),
             caught_up: status.committed_index > 0
                 && status.applied_index + READY_LAG_ENTRIES_MAX >= status.committed_index,
-            member: !core.links.is_removed(),
+            member: !core.links.is_removed() && core.sought().is_none(),
             commits: core.commits(),
         }
     }

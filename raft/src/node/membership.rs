@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::planted;
-use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
+use openraft::errors::{ChangeMembershipError, ClientWriteError, PreconditionFailed, RaftError};
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
 use openraft::{ChangeMembers, Precondition};
@@ -97,7 +97,8 @@ impl Core {
         match self.leader() {
             Leader::Me => self.plan_here(change).await,
             Leader::Other(to, record) => {
-                let timeout = self.settings.election_max();
+                // The leader queries its members first.
+                let timeout = self.settings.election_max() * 2;
                 let body = format::encode(&change);
                 let asked = self.links.call(to, &record, Lane::Control, method::PLAN, &body, timeout).await;
                 let answer = asked.map_err(|_| Unavailable::NoLeader)?;
@@ -113,7 +114,7 @@ impl Core {
             return Err(Unavailable::NoLeader);
         }
         let changing = self.members.try_lock().is_err();
-        let mut plan = self.view().await?.plan(change, self.lag_max());
+        let mut plan = self.without_hung_disks(self.view().await?).await.plan(change, self.lag_max());
         if changing {
             plan.refusal = Some(ChangeRefusal::InProgress);
         }
@@ -177,7 +178,8 @@ impl Core {
             }
             ManageMessage::Change { change: Change::Transfer { to }, .. } => {
                 let _one_at_a_time = self.members.lock().await;
-                let plan = self.view().await?.plan(Some(Change::Transfer { to }), self.lag_max());
+                let view = self.without_hung_disks(self.view().await?).await;
+                let plan = view.plan(Some(Change::Transfer { to }), self.lag_max());
                 allowed(&plan)?;
                 self.transfer_here(to).await.map(|()| 0)
             }
@@ -201,8 +203,15 @@ impl Core {
         let record = node_ids::record(&request);
         if let Some((id, known)) = view.member_of(request.instance) {
             let record = NodeRecord { intent: known.intent, ..record };
+            let moves = known.peer_addr != record.peer_addr;
+            if moves {
+                self.check_moved(id, known, &request).await?;
+            }
             if *known != record {
                 self.write(ChangeMembers::SetNodes(BTreeMap::from([(id, record)])), true, at).await?;
+            }
+            if moves {
+                self.links.close_sessions(id);
             }
             return Ok(id);
         }
@@ -253,12 +262,23 @@ impl Core {
     }
 
     /// Changes the membership, if it is still the one that was written at `at`.
+    ///
+    /// A leader must first commit an entry of its own term, which this version of openraft does not check. Otherwise two
+    /// leaders could end one joint configuration in different ways, one by `Resume` and one by `Undo`, and both would
+    /// have a quorum. So the change is conditional on the term of the last committed entry being the current one.
     async fn write(&self, change: Members, retain: bool, at: Option<LogId>) -> Result<(), ManageError> {
         let unchanged = Precondition::LastMembershipLogId { last_membership_log_id: at };
         let try_until = TypeConfig::now() + self.settings.leader_wait();
         loop {
-            let changed = self.raft.change_membership_if(change.clone(), retain, [unchanged.clone()]).await;
-            match changed.map_err(manage_error) {
+            let changed = match self.metrics().local_committed {
+                Some(last) => {
+                    let own_term = Precondition::CommittedLeaderId { committed_leader_id: *last.committed_leader_id() };
+                    let conditions = [unchanged.clone(), own_term];
+                    self.raft.change_membership_if(change.clone(), retain, conditions).await.map_err(manage_error)
+                }
+                None => Err(ChangeRefusal::InProgress.into()),
+            };
+            match changed {
                 // A new leader's first entry, or the previous change, may not be committed yet.
                 Err(ManageError::Refused(ChangeRefusal::InProgress)) if TypeConfig::now() < try_until => {
                     TypeConfig::sleep(TRY_AGAIN).await
@@ -326,7 +346,7 @@ impl Core {
         });
         let answered = futures_util::future::join_all(asked).await;
         view.live = answered.into_iter().flatten().chain([self.node_id()]).collect();
-        view
+        self.without_hung_disks(view).await
     }
 
     /// Returns the leader's view of the members, if this node leads.
@@ -341,7 +361,9 @@ impl Core {
             let effective = state.membership_state.effective();
             (*effective.log_id(), effective.membership().clone())
         });
-        let (at, membership) = effective.await.map_err(|_| Unavailable::Stopping)?;
+        // Raft's task stands still while it waits for a disk that hangs.
+        let effective = TypeConfig::timeout(self.settings.leader_wait(), effective).await;
+        let (at, membership) = effective.map_err(|_| Unavailable::NoLeader)?.map_err(|_| Unavailable::Stopping)?;
         let metrics = self.metrics();
         let last = metrics.last_log_index.unwrap_or(0);
         let now = TypeConfig::now();
@@ -408,6 +430,9 @@ fn manage_error(error: RaftError<TypeConfig, ClientWriteError<TypeConfig>>) -> M
         RaftError::APIError(ClientWriteError::ChangeMembershipError(Change::LearnerNotFound(missing))) => {
             ChangeRefusal::NotAMember { node_id: missing.node_id }.into()
         }
+        RaftError::APIError(ClientWriteError::PreconditionFailed(PreconditionFailed::CommittedLeaderIdMismatch {
+            ..
+        })) => ChangeRefusal::InProgress.into(),
         RaftError::APIError(ClientWriteError::PreconditionFailed(_)) => ChangeRefusal::Outdated.into(),
         error => {
             tracing::warn!(%error, "the members could not be changed");

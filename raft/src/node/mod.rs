@@ -1,17 +1,22 @@
 //! One node of the cluster, as everything above replication uses it: propose, read, watch, membership.
 
+mod accept;
 mod addresses;
 mod commits;
 mod core;
+mod drain;
 mod figures;
+mod health;
 mod membership;
 mod receive_snapshot;
 mod serve;
 mod start;
 mod tasks;
+mod validate;
 
 pub(crate) use self::core::Core;
 pub use self::figures::{Figures, Readiness};
+pub use self::health::{Health, Problem, ProblemKind};
 pub use crate::answer::{Answer, JoinRequest, ManageError, Unavailable};
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -172,7 +177,7 @@ impl Node {
     /// Proposes commands that share one entry, in this order.
     pub async fn propose_many(&self, submitted: Vec<Submitted>) -> Result<Vec<Answer>, Unavailable> {
         let core = &self.running.core;
-        core.check_running()?;
+        core.check_serving()?;
         core.proposer().propose(Group::encode(&submitted), false).await
     }
 
@@ -190,7 +195,7 @@ impl Node {
                 Consistency::Stale => Ok(0),
                 Consistency::AtLeast(index) => core.applied(index).await,
                 Consistency::Linearizable => {
-                    core.check_running()?;
+                    core.check_serving()?;
                     core.applied(core.reads().index(false).await?).await
                 }
             }
@@ -265,6 +270,9 @@ impl Node {
             version: core.links.version(),
             build: Build::of(core.versions),
             ready: core.check_running().is_ok()
+                && core.watchdog.stall().is_none()
+                && core.sought().is_none()
+                && !core.is_draining()
                 && leader.is_some()
                 && core.commits()
                 && committed_index > 0
@@ -281,6 +289,7 @@ impl Node {
     /// there are fewer voters than `voters_target`. On any member: asks the leader.
     pub async fn admit(&self, request: JoinRequest) -> Result<Place, ManageError> {
         let core = &self.running.core;
+        core.check_serving()?;
         let node_id = core.manage(ManageMessage::Admit(request)).await?;
         Ok(Place { cluster_id: core.links.place.cluster_id, node_id })
     }

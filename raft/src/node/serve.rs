@@ -1,4 +1,4 @@
-//! The receiving side: accepts peers, and passes their requests to Raft and to the node.
+//! The receiving side: passes the requests of accepted peers to Raft and to the node.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -10,6 +10,7 @@ use openraft::raft::{AppendEntriesResponse, TransferLeaderError};
 
 use super::core::Core;
 use super::receive_snapshot::Incoming;
+use super::validate;
 use crate::format::{self, VoteRecord};
 use crate::membership_plan::Change;
 use crate::network::message::{
@@ -18,104 +19,29 @@ use crate::network::message::{
 use crate::proposer::GroupAnswer;
 use crate::proposer::batch;
 use crate::raise::RaiseMessage;
-use crate::session::{Acceptor, Admission, Handler, Hello, PeerAnswer, PeerFailure, SessionRefusal, Welcome};
+use crate::session::{Handler, PeerAnswer, PeerFailure};
 use crate::state::StateStore;
 use crate::types::NodeId;
 
-/// Accepts peers of this cluster.
-pub struct Door {
-    core: Arc<Core>,
-}
-
-impl Door {
-    pub fn new(core: Arc<Core>) -> Door {
-        Door { core }
-    }
-
-    /// Checks that the peer is the node that the membership records, and expects this node.
-    fn check(&self, hello: &Hello) -> Result<(), SessionRefusal> {
-        let core = &self.core;
-        let place = core.links.place;
-        if hello.cluster_id != place.cluster_id {
-            return Err(SessionRefusal::OtherCluster { found: place.cluster_id });
-        }
-        if hello.expected_node_id != place.node_id {
-            return Err(SessionRefusal::OtherNode { found: place.node_id });
-        }
-        if hello.expected_instance != core.instance {
-            return Err(SessionRefusal::OtherInstance { node_id: place.node_id });
-        }
-        let known = core.record_of(hello.node_id);
-        if known.is_some_and(|record| record.instance != hello.instance) {
-            return Err(SessionRefusal::OtherInstance { node_id: hello.node_id });
-        }
-        // The floor may include acknowledgements that are newer than the greeting, so a refusal proves no loss. The
-        // peer itself knows whether it has lost anything, and otherwise tries again.
-        let floor = core.links.floors.of(hello.node_id);
-        match floor.missed_by(&hello.reach) {
-            None => Ok(()),
-            Some(what) => {
-                tracing::info!(
-                    node_id = hello.node_id,
-                    what,
-                    "a peer reports less data than it acknowledged, and checks its own"
-                );
-                Err(SessionRefusal::WentBack { node_id: hello.node_id, what: what.into(), floor })
-            }
-        }
-    }
-}
-
-impl Door {
-    /// Checks that the peer knows the cluster's version, and that this node knows the version that the peer has
-    /// applied.
-    fn check_version(&self, hello: &Hello) -> Result<(), SessionRefusal> {
-        let links = &self.core.links;
-        let (version, own) = (links.version(), links.build());
-        if !own.versions.contains(hello.version) {
-            let refused = SessionRefusal::Version { node_id: links.place.node_id, build: own, version: hello.version };
-            // The peer is a member, or the first node that reaches this newcomer. This node cannot work in a cluster
-            // whose version it does not know.
-            if self.core.record_of(hello.node_id).is_some() || self.core.knows_nobody() {
-                links.too_old(hello.version);
-            }
-            return Err(refused);
-        }
-        if !hello.build.versions.contains(version) {
-            return Err(SessionRefusal::Version { node_id: hello.node_id, build: hello.build.clone(), version });
-        }
-        Ok(())
-    }
-}
-
-impl Acceptor for Door {
-    fn accept<'a>(&'a self, hello: &'a Hello) -> BoxFuture<'a, Admission> {
-        async move {
-            self.check(hello)?;
-            self.check_version(hello)?;
-            let links = &self.core.links;
-            let welcome = Welcome { reach: links.reach().await?, build: links.build(), version: links.version() };
-            links.heard_build(hello.node_id, hello.build.clone());
-            tracing::debug!(
-                node_id = hello.node_id,
-                build = hello.build.name,
-                applied = hello.applied,
-                "a peer is accepted"
-            );
-            let handler = Requests { core: self.core.clone(), peer: hello.node_id, incoming: Incoming::default() };
-            Ok((welcome, Box::new(handler) as Box<dyn Handler>))
-        }
-        .boxed()
-    }
-}
-
 /// Answers the requests of one session.
-struct Requests {
+pub struct Requests {
     core: Arc<Core>,
     /// The node that sends the requests.
     peer: NodeId,
     /// The snapshot that this session is sending.
-    incoming: Incoming,
+    incoming: Arc<Incoming>,
+}
+
+impl Requests {
+    pub fn new(core: Arc<Core>, peer: NodeId) -> Requests {
+        Requests { core, peer, incoming: Incoming::new(peer) }
+    }
+}
+
+impl Drop for Requests {
+    fn drop(&mut self) {
+        self.incoming.session_ended();
+    }
 }
 
 fn malformed(error: impl std::fmt::Display) -> PeerFailure {
@@ -137,6 +63,7 @@ impl Handler for Requests {
                 | method::PRE_VOTE
                 | method::TRANSFER_LEADER
                 | method::SNAPSHOT_BEGIN
+                | method::SNAPSHOT_RESUME
                 | method::SNAPSHOT_CHUNK
                 | method::SNAPSHOT_END
         );
@@ -144,9 +71,9 @@ impl Handler for Requests {
             return async { Err(PeerFailure::Removed) }.boxed();
         }
         match method {
-            method::APPEND => append(core, body).boxed(),
-            method::VOTE => vote(core, body).boxed(),
-            method::PRE_VOTE => pre_vote(core, body).boxed(),
+            method::APPEND => append(core, self.peer, body).boxed(),
+            method::VOTE => vote(core, self.peer, body).boxed(),
+            method::PRE_VOTE => pre_vote(core, self.peer, body).boxed(),
             method::TRANSFER_LEADER => transfer_leader(core, body).boxed(),
             method::READ_INDEX => async move { Ok(format::encode(&core.reads().index(true).await)) }.boxed(),
             method::CLOCK => async move { Ok(format::encode(&core.guard.wall_ms())) }.boxed(),
@@ -157,17 +84,21 @@ impl Handler for Requests {
             method::PROGRESS => async move { Ok(format::encode(&core.progress_here().await)) }.boxed(),
             method::PLAN => plan(core, body).boxed(),
             method::RAISE => raise(core, body).boxed(),
-            method::SNAPSHOT_BEGIN => self.incoming.begin(core, body),
-            method::SNAPSHOT_CHUNK => self.incoming.chunk(body),
-            method::SNAPSHOT_END => self.incoming.end(core, body),
+            method::PROBLEMS => async move { Ok(format::encode(&core.problems())) }.boxed(),
+            method::DRAIN => async move { Ok(format::encode(&core.drain())) }.boxed(),
+            method::SNAPSHOT_BEGIN => self.incoming.clone().begin(core, body, false).boxed(),
+            method::SNAPSHOT_RESUME => self.incoming.clone().begin(core, body, true).boxed(),
+            method::SNAPSHOT_CHUNK => self.incoming.clone().chunk(core, body).boxed(),
+            method::SNAPSHOT_END => self.incoming.clone().end(core, body).boxed(),
             unknown => async move { Err(PeerFailure::UnknownMethod(unknown)) }.boxed(),
         }
     }
 }
 
-async fn append(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
     let bytes = body.len() as u64;
     let request = message::get_append(body).map_err(malformed)?;
+    validate::append(&core.context(peer), &request).map_err(malformed)?;
     if !request.entries.is_empty() {
         core.logged_bytes.fetch_add(bytes, Ordering::Relaxed);
     }
@@ -178,14 +109,16 @@ async fn append(core: Arc<Core>, body: Bytes) -> PeerAnswer {
     Ok(message::encode_appended(&response))
 }
 
-async fn vote(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
+    validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
     let response = core.raft.vote(request.into()).await.map_err(stopped)?;
     Ok(format::encode(&VoteAnswer::from(response)))
 }
 
-async fn pre_vote(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
+    validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
     let response = core.raft.pre_vote(request.into()).await.map_err(stopped)?;
     Ok(format::encode(&VoteAnswer::from(response)))
 }

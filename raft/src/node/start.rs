@@ -30,7 +30,7 @@ use crate::types::{Intent, NodeRecord, TypeConfig};
 use crate::version;
 
 /// The id of the node that begins a cluster. Later ids are the indexes of later log entries, so none equals this one.
-const FIRST_NODE_ID: u64 = 1;
+pub(super) const FIRST_NODE_ID: u64 = 1;
 /// Interval between a founder's attempts to set the version of its cluster.
 const FOUND_AGAIN: Duration = Duration::from_millis(100);
 /// Time limit for a stopping node to answer the requests under way, and to hand leadership over.
@@ -65,11 +65,11 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
     };
 
     let storage = Storage::open(disk.clone(), storage_settings).await?;
-    let (closing, synced_end) = (storage.closing(), storage.log.synced_end());
+    let (closing, synced_end, watchdog) = (storage.closing(), storage.log.synced_end(), storage.watchdog());
     let Storage { log, machine, state, fatal, stages } = storage;
     let links = Arc::new(Links::new(
         transport,
-        (place, identity.instance),
+        (place, record.clone()),
         settings.clone(),
         fatal.clone(),
         (versions, state.version()),
@@ -79,7 +79,11 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         .map_err(|error| StartError::Replication(error.to_string()))?;
     links.attach(raft.clone());
     let founds = identity.place.is_none() && matches!(start, Start::Bootstrap | Start::BootstrapAs(_));
-    begin(&raft, start, &identity, &record).await?;
+    // A second process of a running node starts with its fault latched, so its owner closes the storage as after any.
+    match running_elsewhere(&raft, &links, &record).await {
+        Some(addr) => links.started_twice(&addr),
+        None => begin(&raft, start, &identity, &record).await?,
+    }
     settle(disk, identity, place).await?;
 
     let core = Arc::new(Core {
@@ -88,6 +92,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         state: Mutex::new(Some(state)),
         guard: ClockGuard::new(clock, settings.clock_tolerance_ms, settings.clock_interval_ms),
         fatal,
+        watchdog,
         stages,
         settings,
         versions,
@@ -99,6 +104,9 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         committing_ms: AtomicU64::new(0),
         logged_bytes: AtomicU64::new(0),
         members: tokio::sync::Mutex::new(()),
+        partial_snapshot: Default::default(),
+        sought: Mutex::default(),
+        draining_until_ms: AtomicU64::new(0),
         synced_end,
         closing: Mutex::new(Some(closing)),
         proposer: OnceLock::new(),
@@ -111,6 +119,14 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         tokio::spawn(found_at(core.clone(), versions.max));
     }
     Ok(core)
+}
+
+/// Returns the address at which another process runs as this node, if there is one.
+async fn running_elsewhere(raft: &Raft, links: &Links, own: &NodeRecord) -> Option<String> {
+    let id = links.place.node_id;
+    let known = raft.with_raft_state(move |state| state.membership_state.effective().get_node(&id).cloned());
+    let known = known.await.ok()??;
+    links.runs_elsewhere(id, &known, &own.peer_addr).await.then_some(known.peer_addr)
 }
 
 /// Raises a new cluster to the highest version that its founder knows. If the founder dies before that, an operator has
@@ -205,6 +221,7 @@ pub(super) async fn hand_over(core: &Core) {
         return;
     }
     let Ok(view) = core.view().await else { return };
+    let view = core.without_hung_disks(view).await;
     let voters = view.voters();
     let others = voters.iter().filter(|id| **id != core.node_id() && view.live.contains(id));
     let nearest = others.min_by_key(|id| view.lag_entries.get(id).copied().unwrap_or(u64::MAX));

@@ -1,6 +1,7 @@
 //! The background tasks of a node: it accepts peers, exchanges clocks, ticks, promotes learners, and announces its
 //! address.
 
+use std::future::Future;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -11,12 +12,12 @@ use openraft::type_config::TypeConfigExt as _;
 use openraft_rt::WatchReceiver as _;
 use tokio::sync::Semaphore;
 
+use super::accept::PeerAcceptor;
 use super::core::Core;
-use super::serve::Door;
-use super::{addresses, commits};
-use crate::answer::JoinRequest;
+use super::{addresses, commits, health};
+use crate::damage::StorageFault;
 use crate::format;
-use crate::network::message::{ManageMessage, method};
+use crate::network::message::method;
 use crate::proposer::batch::Group;
 use crate::session::{self, Lane};
 use crate::transport::Listener;
@@ -24,24 +25,52 @@ use crate::types::{NodeId, NodeRecord, TypeConfig};
 
 /// Maximum number of connections from peers.
 const CONNECTIONS_MAX: usize = 256;
-/// Interval between attempts to reach an agreement of clocks, or to announce an address.
+/// Interval between attempts to reach an agreement of clocks.
 const SOON: Duration = Duration::from_millis(200);
 /// Pause after an error of the listener. The machine causes such errors, for example by too many open files.
 const LISTENER_PAUSE: Duration = Duration::from_millis(100);
 
 /// Starts all tasks. Each ends when the node stops.
 pub(super) fn start(core: &Arc<Core>, listener: Box<dyn Listener>) {
-    tokio::spawn(accept(core.clone(), listener));
-    tokio::spawn(exchange_clocks(core.clone()));
-    tokio::spawn(tick(core.clone()));
-    tokio::spawn(housekeeping(core.clone()));
-    tokio::spawn(announce(core.clone()));
-    tokio::spawn(addresses::exchange(core.clone()));
-    tokio::spawn(commits::watch(core.clone()));
+    spawn(core, "peer listener", accept(core.clone(), listener));
+    spawn(core, "clock", exchange_clocks(core.clone()));
+    spawn(core, "tick", tick(core.clone()));
+    spawn(core, "housekeeping", housekeeping(core.clone()));
+    spawn(core, "announcement", addresses::announce(core.clone()));
+    spawn(core, "address", addresses::exchange(core.clone()));
+    spawn(core, "commit check", commits::watch(core.clone()));
+    spawn(core, "health", health::watch(core.clone()));
+    tokio::spawn(watch_raft(core.clone()));
+}
+
+/// Spawns a task whose panic stops the node. Without the task, the node would stay alive and do half of its work.
+fn spawn(core: &Core, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
+    let (fatal, task) = (core.fatal.clone(), tokio::spawn(task));
+    tokio::spawn(async move {
+        if task.await.is_err_and(|error| error.is_panic()) {
+            fatal.latch(StorageFault::Replication(format!("the {name} task has panicked")));
+        }
+    });
+}
+
+/// Stops the node when openraft's task ends by itself. After a fault of the storage, that fault is already latched.
+async fn watch_raft(core: Arc<Core>) {
+    let mut metrics = core.raft.server_metrics();
+    // The task holds the sender.
+    let ended = async { while metrics.changed().await.is_ok() {} };
+    tokio::select! {
+        biased;
+        () = core.stop.wait() => {}
+        () = ended => {
+            let reason = core.raft.with_raft_state(|_| ()).await.err().map(|error| error.to_string());
+            let reason = reason.unwrap_or_default();
+            core.fatal.latch(StorageFault::Replication(format!("the Raft task has ended: {reason}")));
+        }
+    }
 }
 
 async fn accept(core: Arc<Core>, mut listener: Box<dyn Listener>) {
-    let door = Arc::new(Door::new(core.clone()));
+    let acceptor = Arc::new(PeerAcceptor::new(core.clone()));
     let room = Arc::new(Semaphore::new(CONNECTIONS_MAX));
     loop {
         let accepted = tokio::select! {
@@ -63,12 +92,12 @@ async fn accept(core: Arc<Core>, mut listener: Box<dyn Listener>) {
             tracing::warn!(peer = connection.peer, "more than {CONNECTIONS_MAX} connections of peers; refused");
             continue;
         };
-        let (door, stop) = (door.clone(), core.stop.clone());
+        let (acceptor, stop) = (acceptor.clone(), core.stop.clone());
         tokio::spawn(async move {
             tokio::select! {
                 biased;
                 _ = stop.wait() => {}
-                _ = session::serve(connection, &*door) => {}
+                _ = session::serve(connection, &*acceptor) => {}
             }
             drop(place);
         });
@@ -183,28 +212,54 @@ async fn housekeeping(core: Arc<Core>) {
             metrics.membership_config.membership().nodes().map(|(id, _)| *id).collect()
         };
         core.links.keep_only(&members);
+        core.partial_snapshot.expire(core.guard.monotonic_ms().saturating_sub(core.settings.snapshot_timeout_ms));
         if core.has_removed(core.node_id()) {
             core.links.note_removed();
         }
     }
 }
 
-/// Announces this node's addresses to the cluster if the membership has others.
-async fn announce(core: Arc<Core>) {
-    while core.sleep(SOON).await {
-        let Some(known) = core.record_of(core.node_id()) else { continue };
-        if (&known.peer_addr, &known.http_addr) == (&core.record.peer_addr, &core.record.http_addr) {
-            return;
-        }
-        let request = JoinRequest {
-            instance: core.instance,
-            peer_addr: core.record.peer_addr.clone(),
-            http_addr: core.record.http_addr.clone(),
-            intent: known.intent,
-            versions: core.versions,
+#[cfg(all(test, not(madsim)))]
+mod tests {
+    use super::*;
+    use crate::clock::SystemClock;
+    use crate::disk::SimDisk;
+    use crate::node::{Node, Options, Start};
+    use crate::transport::memory::MemoryNetwork;
+
+    async fn node() -> Node {
+        let options = Options {
+            disk: Arc::new(SimDisk::new(1)),
+            transport: Arc::new(MemoryNetwork::default()),
+            clock: Arc::new(SystemClock),
+            peer_listen: "node:1".into(),
+            peer_addr: None,
+            http_addr: "node:2".into(),
+            settings: Default::default(),
+            storage: Default::default(),
+            start: Start::Bootstrap,
         };
-        if let Err(error) = core.manage(ManageMessage::Admit(request)).await {
-            tracing::info!(%error, "this node's new address is not known to the cluster yet");
-        }
+        Node::start(options).await.expect("it starts")
+    }
+
+    async fn assert_stops(node: Node, reason: &str) {
+        let fault = tokio::time::timeout(Duration::from_secs(60), node.fatal()).await;
+        assert_eq!(fault, Ok(StorageFault::Replication(reason.into())));
+        assert!(!node.readiness().is_ready());
+        node.shutdown().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_panic_of_the_raft_task_stops_the_node() {
+        let node = node().await;
+        node.core().raft.external_request(|_| panic!("on purpose")).await.expect("it is queued");
+        assert_stops(node, "the Raft task has ended: panicked").await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_panic_of_a_background_task_stops_the_node() {
+        let node = node().await;
+        spawn(node.core(), "tick", async { panic!("on purpose") });
+        assert_stops(node, "the tick task has panicked").await;
     }
 }

@@ -22,6 +22,11 @@ pub type Admission = Result<(Welcome, Box<dyn Handler>), SessionRefusal>;
 /// Decides which peers are accepted.
 pub trait Acceptor: Send + Sync + 'static {
     fn accept<'a>(&'a self, hello: &'a Hello) -> BoxFuture<'a, Admission>;
+
+    /// Logs that the connection from `peer` was rejected.
+    fn log_rejection(&self, peer: &str, refused: &SessionRefusal) {
+        tracing::warn!(%peer, %refused, "peer refused");
+    }
 }
 
 /// Answers the requests of one session.
@@ -49,7 +54,7 @@ pub async fn serve(connection: Connection, acceptor: &dyn Acceptor) {
         Ok(_) => SessionRefusal::Protocol(WireError::Unexpected.to_string()),
         Err(error) => SessionRefusal::Protocol(error.to_string()),
     };
-    tracing::warn!(%peer, %refused, "peer refused");
+    acceptor.log_rejection(&peer, &refused);
     let _ = outgoing.send(wire::refused(&refused)).await;
 }
 

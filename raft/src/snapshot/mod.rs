@@ -24,7 +24,8 @@ mod receive;
 mod shelf;
 
 pub use manifest::{FILES_MAX, FileRecord, Manifest};
-pub use receive::SnapshotReceiver;
+pub(crate) use receive::megabytes;
+pub use receive::{Position, SnapshotReceiver};
 pub use shelf::Shelf;
 
 /// Maximum number of bytes that are read from a snapshot's file, or received for one, at a time.

@@ -4,6 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 
 use super::shelf::Shelf;
 use super::{CHUNK_BYTES_MAX, Manifest, SnapshotFiles};
@@ -20,6 +21,18 @@ pub struct SnapshotReceiver {
     crc: u32,
 }
 
+/// How far a transfer has come: all files before `file` are complete, and that one has `bytes`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Position {
+    pub file: usize,
+    pub bytes: u64,
+}
+
+/// Formats a size for operators.
+pub(crate) fn megabytes(bytes: u64) -> String {
+    format!("{:.1} MB", bytes as f64 / 1e6)
+}
+
 fn refused(reason: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, reason)
 }
@@ -31,6 +44,28 @@ impl SnapshotReceiver {
 
     pub fn manifest(&self) -> &Manifest {
         self.files.manifest()
+    }
+
+    pub fn position(&self) -> Position {
+        Position { file: self.file, bytes: self.bytes }
+    }
+
+    /// Returns the number of bytes that have been written.
+    pub fn received_bytes(&self) -> u64 {
+        self.manifest().files.iter().take(self.file).map(|file| file.bytes).sum::<u64>() + self.bytes
+    }
+
+    /// Fails if the rest of the snapshot does not fit on the disk.
+    pub async fn check_room(&self) -> io::Result<()> {
+        let needed = self.manifest().bytes().saturating_sub(self.received_bytes());
+        let disk = self.files.held.disk.clone();
+        match runtime::blocking(move || disk.free_bytes()).await {
+            Some(free) if free < needed => Err(io::Error::new(
+                io::ErrorKind::StorageFull,
+                format!("it needs {} of disk space, and {} are free", megabytes(needed), megabytes(free)),
+            )),
+            _ => Ok(()),
+        }
     }
 
     /// Appends a chunk of at most [`CHUNK_BYTES_MAX`] to the manifest's file number `file`. Files come in order. A file

@@ -95,6 +95,8 @@ pub const CATALOGUE: &[Metric] = &[
         .by(&["peer"]),
     histogram("holdfast_peer_round_trip_seconds", "Time of a small request to another voter and back").by(&["peer"]),
     counter("holdfast_leader_changes_total", "Changes of the leader that this node has seen"),
+    gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, or snapshot_fails on the leader")
+        .by(&["kind"]),
     gauge("holdfast_fault", "1 if this node stops on a fault of its storage or a broken invariant, else 0"),
     // Proposals and their cost.
     histogram("holdfast_proposal_seconds", "Time of one entry from the queue to the answer; only on the leader"),

@@ -25,6 +25,8 @@ use holdfast_raft::types::Intent;
 use tempfile::TempDir;
 use tokio::runtime::Handle;
 
+use super::filtered::FilteredNetwork;
+
 /// Time limit for a condition that must become true. It is long, because a busy machine is slow.
 const PATIENCE: Duration = Duration::from_secs(60);
 const LOOK: Duration = Duration::from_millis(10);
@@ -44,6 +46,7 @@ pub enum Environment {
     /// RocksDB in a folder that is removed at the end, and gRPC on loopback.
     Real(TempDir),
     Simulated(MemoryNetwork, Vec<SimDisk>),
+    Filtered(FilteredNetwork, Vec<SimDisk>),
 }
 
 impl Environment {
@@ -59,6 +62,7 @@ impl Environment {
         match self {
             Environment::Real(_) => Arc::new(Grpc::default()),
             Environment::Simulated(network, _) => Arc::new(network.clone()),
+            Environment::Filtered(network, _) => Arc::new(network.clone()),
         }
     }
 
@@ -66,7 +70,7 @@ impl Environment {
     fn disk(&mut self, at: usize) -> SharedDisk {
         match self {
             Environment::Real(root) => Arc::new(Folder::open(root.path().join(format!("node-{at}"))).unwrap()),
-            Environment::Simulated(_, disks) => {
+            Environment::Simulated(_, disks) | Environment::Filtered(_, disks) => {
                 while disks.len() <= at {
                     disks.push(SimDisk::new(disks.len() as u64));
                 }
@@ -80,7 +84,7 @@ impl Environment {
     fn peer_addr(&self, at: usize) -> String {
         match self {
             Environment::Real(_) => TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string(),
-            Environment::Simulated(..) => format!("node-{at}:4000"),
+            _ => format!("node-{at}:4000"),
         }
     }
 }
@@ -233,7 +237,7 @@ impl Cluster {
         let moved = |addr: &str| format!("moved-{addr}");
         self.addrs[at] = match self.environment {
             Environment::Real(_) => self.environment.peer_addr(at),
-            Environment::Simulated(..) => moved(&self.addrs[at]),
+            _ => moved(&self.addrs[at]),
         };
     }
 

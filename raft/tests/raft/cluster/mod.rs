@@ -1,6 +1,8 @@
 //! Tests of whole nodes: several in one process, over RocksDB and HTTP/2 on loopback, or over disks and a network in
 //! memory.
 
+mod faulty_peers;
+mod filtered;
 mod harness;
 mod members;
 mod moved;

@@ -1,7 +1,12 @@
-use holdfast_raft::node::Consistency;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use holdfast_raft::node::{Consistency, ProblemKind};
+use holdfast_raft::session::PeerFailure;
 use holdfast_raft::settings::Settings;
 
-use super::harness::{Cluster, Environment, eventually, has, hash, put, quick};
+use super::filtered::{Fate, FilteredNetwork, SNAPSHOT_CHUNK, SNAPSHOT_RESUME};
+use super::harness::{Cluster, Environment, eventually, has, hash, put, quick, sign_up};
 
 /// Checks that a follower that was away while the log was purged gets a snapshot and continues from it.
 async fn a_node_far_behind_gets_a_snapshot(environment: Environment) {
@@ -49,4 +54,64 @@ async fn a_node_that_joins_late_begins_with_a_snapshot_and_votes() {
     cluster.eventually_voters(late, 2).await;
     assert_eq!(has(cluster.node(late), Consistency::Linearizable, "user-0").await, Ok(true));
     eventually("equal states", || async { hash(cluster.node(0)).await == hash(cluster.node(late)).await }).await;
+}
+
+/// Starts a lone node that has purged the beginning of its log, with a snapshot of several chunks.
+async fn purged(network: &FilteredNetwork) -> Cluster {
+    let settings = Settings { snapshot_entries: 3, log_entries_kept: 0, purge_batch_entries: 1, ..quick() };
+    let cluster = Cluster::alone(Environment::Filtered(network.clone(), Vec::new()), settings).await;
+    put(cluster.node(0), "anna").await;
+    for batch in 0..6 {
+        let users = (0..60).map(|n| sign_up(&format!("user-{batch}-{n}"))).collect();
+        cluster.node(0).propose_many(users).await.unwrap();
+    }
+    eventually("the log is purged", || async { cluster.node(0).figures().purged_index >= 6 }).await;
+    cluster
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_snapshot_arrives_over_a_link_that_breaks_after_every_chunk() {
+    let network = FilteredNetwork::default();
+    let mut cluster = purged(&network).await;
+    let chunks = Arc::new(AtomicUsize::new(0));
+    let (counted, mut has_carried) = (chunks.clone(), false);
+    network.filter(move |request| match request.method {
+        SNAPSHOT_RESUME => {
+            has_carried = false;
+            Fate::Arrives
+        }
+        SNAPSHOT_CHUNK if has_carried => Fate::Breaks,
+        SNAPSHOT_CHUNK => {
+            counted.fetch_add(1, Ordering::Relaxed);
+            has_carried = true;
+            Fate::Arrives
+        }
+        _ => Fate::Arrives,
+    });
+    let late = cluster.join().await;
+    cluster.eventually_voters(late, 2).await;
+    assert_eq!(has(cluster.node(late), Consistency::Linearizable, "user-0-0").await, Ok(true));
+    assert!(chunks.load(Ordering::Relaxed) > 2, "no single attempt has carried it: {chunks:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failing_snapshot_is_a_problem_until_it_arrives_also_at_a_build_that_cannot_resume() {
+    let network = FilteredNetwork::default();
+    let mut cluster = purged(&network).await;
+    let older_build = |chunk: fn() -> Fate| {
+        network.filter(move |request| match request.method {
+            SNAPSHOT_RESUME => Fate::Responds(Err(PeerFailure::UnknownMethod(SNAPSHOT_RESUME))),
+            SNAPSHOT_CHUNK => chunk(),
+            _ => Fate::Arrives,
+        })
+    };
+    older_build(|| Fate::Responds(Err(PeerFailure::Other("no space left".into()))));
+    let late = cluster.join().await;
+    eventually("the leader has a problem", || async { !cluster.node(0).problems().is_empty() }).await;
+    let problem = cluster.node(0).problems().remove(0);
+    assert_eq!((problem.node_id, problem.kind), (cluster.node(late).status().node_id, ProblemKind::SnapshotFails));
+    assert!(problem.message.ends_with("no space left"), "{problem:?}");
+    older_build(|| Fate::Arrives);
+    cluster.eventually_voters(late, 2).await;
+    assert_eq!(cluster.node(late).health().await.problems, []);
 }

@@ -1,0 +1,210 @@
+//! Problems that do not stop a node, and that an operator has to know of until they end.
+//!
+//! Each node knows its own. Any member collects those of all for `cluster status`.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use openraft::type_config::TypeConfigExt;
+use serde::{Deserialize, Serialize};
+
+use super::start::{self, FIRST_NODE_ID};
+use super::{Core, Node, Unavailable};
+use crate::format;
+use crate::membership_plan::View;
+use crate::network::message::method;
+use crate::session::{Hello, Lane};
+use crate::types::{NodeId, NodeRecord, TypeConfig};
+
+/// Another cluster's leader calls several times a second. After this silence it has given up, in milliseconds.
+const SOUGHT_FOR_MS: u64 = 10_000;
+
+/// The kinds of problems. They are sent between nodes, so variants are only appended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ProblemKind {
+    /// A call to the node's disk does not return.
+    DiskHangs,
+    /// The leader's snapshot does not reach the node.
+    SnapshotFails,
+    /// The node has begun a cluster at an address where another cluster has a member.
+    SecondCluster,
+}
+
+impl ProblemKind {
+    const ALL: [ProblemKind; 3] = [ProblemKind::DiskHangs, ProblemKind::SnapshotFails, ProblemKind::SecondCluster];
+
+    /// Returns the kind's name in metrics.
+    fn name(self) -> &'static str {
+        match self {
+            ProblemKind::DiskHangs => "disk_hangs",
+            ProblemKind::SnapshotFails => "snapshot_fails",
+            ProblemKind::SecondCluster => "second_cluster",
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Problem {
+    /// The member that has it.
+    pub node_id: NodeId,
+    pub kind: ProblemKind,
+    /// The cause and what to do, for operators.
+    pub message: String,
+}
+
+/// The cluster's health, as one member finds it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Health {
+    /// The problems that this node and the members that respond know of.
+    pub problems: Vec<Problem>,
+    /// The round trip to each member that responds, in milliseconds.
+    pub round_trip_ms: BTreeMap<NodeId, u64>,
+}
+
+/// A call of another cluster that looks for one of its members at this node's address.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Sought {
+    cluster_id: u128,
+    node_id: NodeId,
+    /// Its time by the monotonic clock, in milliseconds.
+    at_ms: u64,
+}
+
+impl Node {
+    /// Returns the problems that this node knows of.
+    pub fn problems(&self) -> Vec<Problem> {
+        self.core().problems()
+    }
+
+    /// Queries all members for their problems. It needs no leader.
+    pub async fn health(&self) -> Health {
+        let core = self.core();
+        let (others, timeout) = (core.others(), core.settings.election_max() * 2);
+        let reports = others.iter().map(|(id, record)| core.problems_of(*id, record, timeout));
+        let mut health = Health { problems: core.problems(), ..Health::default() };
+        for ((id, _), report) in others.iter().zip(join_all(reports).await) {
+            if let Some((problems, round_trip)) = report {
+                health.problems.extend(problems);
+                health.round_trip_ms.insert(*id, round_trip.as_millis() as u64);
+            }
+        }
+        health
+    }
+}
+
+impl Core {
+    /// Fails like [`check_running`](Core::check_running), and also where a client is better off at another node.
+    pub(super) fn check_serving(&self) -> Result<(), Unavailable> {
+        self.check_running()?;
+        let has_others = || !self.others().is_empty();
+        match self.sought().is_some() || self.watchdog.stall().is_some() && has_others() {
+            true => Err(Unavailable::NoLeader),
+            false => Ok(()),
+        }
+    }
+
+    /// Notes a greeting that is meant for another data directory at this address.
+    ///
+    /// It matters only to a cluster that has just begun: a lone founder without an order. That is what `--bootstrap`
+    /// makes of a member whose disk was emptied. No stranger can take an established shop out of service.
+    pub(super) fn note_sought(&self, hello: &Hello) {
+        let has_no_orders = || self.state().is_ok_and(|state| state.with_state(|state| state.meta().orders == 0));
+        if self.sought().is_some() || self.node_id() == FIRST_NODE_ID && self.others().is_empty() && has_no_orders() {
+            let (cluster_id, node_id, at_ms) = (hello.cluster_id, hello.expected_node_id, self.guard.monotonic_ms());
+            *self.sought.lock().expect("no holder of this panics") = Some(Sought { cluster_id, node_id, at_ms });
+        }
+    }
+
+    pub(super) fn sought(&self) -> Option<Sought> {
+        let sought = *self.sought.lock().expect("no holder of this panics");
+        sought.filter(|sought| self.guard.monotonic_ms().saturating_sub(sought.at_ms) < SOUGHT_FOR_MS)
+    }
+
+    pub(super) fn problems(&self) -> Vec<Problem> {
+        let own = self.node_id();
+        let mut problems = Vec::new();
+        if let Some(stall) = self.watchdog.stall() {
+            let message = format!("its disk hangs: {stall}; check the device");
+            problems.push(Problem { node_id: own, kind: ProblemKind::DiskHangs, message });
+        }
+        if let Some(Sought { cluster_id, node_id, .. }) = self.sought() {
+            let message = format!(
+                "it has begun a new cluster at {}, where cluster {cluster_id:032x} looks for its node {node_id}, and \
+                 does not serve. If this is that node on an emptied disk: stop it, empty its data directory, start it \
+                 without --bootstrap, and run `holdfast cluster add ADDR --in-place-of {node_id}`. Otherwise remove \
+                 node {node_id} from that cluster",
+                self.record.peer_addr
+            );
+            problems.push(Problem { node_id: own, kind: ProblemKind::SecondCluster, message });
+        }
+        for (node_id, failure) in self.links.snapshot_failures.all() {
+            if self.leads() && failure.term == self.metrics().current_term && self.record_of(node_id).is_some() {
+                let (attempts, reason) = (failure.attempts, failure.reason);
+                let message = format!("the leader's snapshot has not arrived (attempt {attempts}): {reason}");
+                problems.push(Problem { node_id, kind: ProblemKind::SnapshotFails, message });
+            }
+        }
+        problems
+    }
+
+    /// Returns a member's problems and the round trip to it. An older build reports no problems.
+    async fn problems_of(
+        &self,
+        id: NodeId,
+        record: &NodeRecord,
+        timeout: Duration,
+    ) -> Option<(Vec<Problem>, Duration)> {
+        let query = async {
+            let session = self.links.session(id, record, Lane::Control).await.ok()?;
+            let sent = TypeConfig::now();
+            let problems = match self.links.within(&session, timeout, session.call(method::PROBLEMS, &[])).await {
+                Ok(response) => format::decode(&response).unwrap_or_default(),
+                Err(error) if error.unknown_method() => Vec::new(),
+                Err(_) => return None,
+            };
+            Some((problems, TypeConfig::now() - sent))
+        };
+        TypeConfig::timeout(timeout, query).await.ok()?
+    }
+
+    /// Takes the members whose disks hang out of the live ones. They may respond to heartbeats, but store nothing.
+    pub(super) async fn without_hung_disks(&self, mut view: View) -> View {
+        let timeout = Duration::from_millis(self.settings.election_min_ms);
+        let others = view.nodes.iter().filter(|(id, _)| **id != self.node_id() && view.live.contains(id));
+        let reports = join_all(others.map(|(id, record)| self.problems_of(*id, record, timeout))).await;
+        let problems = reports.into_iter().flatten().flat_map(|(problems, _)| problems).chain(self.problems());
+        for problem in problems.filter(|problem| problem.kind == ProblemKind::DiskHangs) {
+            view.live.remove(&problem.node_id);
+        }
+        view
+    }
+}
+
+/// Keeps the metric of the problems current, and transfers leadership away from a disk that hangs.
+pub(super) async fn watch(core: Arc<Core>) {
+    let mut was_sought = false;
+    loop {
+        let problems = core.problems();
+        let of_kind = |kind: ProblemKind| problems.iter().filter(move |problem| problem.kind == kind);
+        for kind in ProblemKind::ALL {
+            metrics::gauge!("holdfast_problems", "kind" => kind.name()).set(of_kind(kind).count() as f64);
+        }
+        // The other kinds are logged where they occur.
+        let sought = of_kind(ProblemKind::SecondCluster).next();
+        match (was_sought, sought) {
+            (false, Some(problem)) => tracing::error!("this node is not ready: {}", problem.message),
+            (true, None) => tracing::info!("no other cluster looks for a member at this address any more"),
+            _ => {}
+        }
+        was_sought = sought.is_some();
+        if core.watchdog.stall().is_some() && core.leader_lately() == Some(core.node_id()) {
+            start::hand_over(&core).await;
+        }
+        if !core.sleep(Duration::from_millis(core.settings.housekeeping_interval_ms)).await {
+            return;
+        }
+    }
+}

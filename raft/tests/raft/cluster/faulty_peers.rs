@@ -1,0 +1,116 @@
+//! Peers that contradict themselves, run twice, or get no entries.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use futures_util::FutureExt;
+use holdfast_ledger::version::Versions;
+use holdfast_raft::damage::StorageFault;
+use holdfast_raft::membership_plan::ChangeRefusal;
+use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Start};
+use holdfast_raft::session::Lane;
+use holdfast_raft::settings::Settings;
+
+use super::filtered::{APPEND, Fate, FilteredNetwork};
+use super::harness::{Cluster, Environment, eventually, has, put, quick};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_leader_changes_no_membership_before_it_has_committed_an_entry() {
+    let network = FilteredNetwork::default();
+    let settings = Settings { leader_wait_ms: 2_000, ..quick() };
+    let mut cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), settings).await;
+    let learner = cluster.join().await;
+    let (next, learner_id) = (cluster.follower().await, cluster.node(learner).status().node_id);
+    let index = put(cluster.node(learner), "anna").await.index;
+    eventually("all have the log", || async { cluster.running().all(|(_, it)| it.status().applied_index >= index) })
+        .await;
+    // Heartbeats give the next leader its lease, and its first entry reaches nobody.
+    network.filter(|request| if request.lane == Lane::Log { Fate::Breaks } else { Fate::Arrives });
+    let next = cluster.node(next);
+    next.transfer_leader(next.status().node_id).await.unwrap();
+    assert_eq!(next.remove(learner_id).await, Err(ManageError::Refused(ChangeRefusal::InProgress)));
+    assert_eq!(next.status().members.len(), 4, "no membership was appended");
+    network.heal();
+    eventually("it commits", || async { next.status().committed_index > index }).await;
+    next.remove(learner_id).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_follower_that_denies_its_acknowledgements_does_not_stop_the_leader() {
+    const CONFLICT: &[u8] = &[2];
+    let network = FilteredNetwork::default();
+    let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
+    let (leader, follower) = (cluster.node(cluster.leader().await), cluster.node(cluster.follower().await));
+    let (id, denials) = (follower.status().node_id, Arc::new(AtomicUsize::new(0)));
+    let counted = denials.clone();
+    network.filter(move |request| match request.to == id && request.method == APPEND {
+        true => {
+            counted.fetch_add(1, Ordering::Relaxed);
+            Fate::Responds(Ok(CONFLICT))
+        }
+        false => Fate::Arrives,
+    });
+    eventually("several denials", || async { denials.load(Ordering::Relaxed) > 3 }).await;
+    put(leader, "anna").await;
+    network.heal();
+    assert_eq!(has(follower, Consistency::Linearizable, "anna").await, Ok(true));
+    assert!(cluster.running().all(|(_, node)| node.fatal().now_or_never().is_none()));
+}
+
+/// Stops a follower, and returns its number and that of a node that does not run yet, on a copy of its disk.
+async fn copy_of_a_follower(cluster: &mut Cluster) -> (usize, usize) {
+    let original = cluster.follower().await;
+    cluster.stop(original).await;
+    let copy = cluster.add();
+    drop(cluster.options(copy, Start::Continue));
+    let Environment::Simulated(_, disks) = &cluster.environment else { unreachable!("as it was made") };
+    disks[copy].restore(&disks[original].copy());
+    (original, copy)
+}
+
+async fn assert_started_twice(cluster: &Cluster, rejected: usize, kept: usize) {
+    let (rejected, kept) = (cluster.node(rejected), cluster.node(kept));
+    eventually("one of the two stops", || async { rejected.fatal().now_or_never().is_some() }).await;
+    let (node_id, other, own) = (kept.status().node_id, kept.peer_addr().into(), rejected.peer_addr().into());
+    assert_eq!(rejected.fatal().await, StorageFault::StartedTwice { node_id, other, own });
+    put(kept, "later").await;
+    assert_eq!(has(kept, Consistency::Linearizable, "later").await, Ok(true));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_copy_of_a_running_node_stops() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let (original, copy) = copy_of_a_follower(&mut cluster).await;
+    cluster.restart(original).await;
+    cluster.restart(copy).await;
+    assert_started_twice(&cluster, copy, original).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_original_stops_once_its_copy_has_taken_over() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let (original, copy) = copy_of_a_follower(&mut cluster).await;
+    cluster.restart(copy).await;
+    let moved = cluster.node(copy);
+    let is_known = || moved.status().members.iter().any(|(_, record, _)| record.peer_addr == moved.peer_addr());
+    eventually("the copy has announced its address", || async { is_known() }).await;
+    for name in ["anna", "bert"] {
+        put(moved, name).await;
+        assert_eq!(has(moved, Consistency::Linearizable, name).await, Ok(true));
+    }
+    cluster.restart(original).await;
+    assert_started_twice(&cluster, original, copy).await;
+}
+
+/// The copy may be unable to reach the original itself.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_leader_keeps_the_address_of_a_member_that_still_runs() {
+    let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    for (node_id, record, _) in cluster.node(0).status().members {
+        let (instance, http_addr, intent) = (record.instance, record.http_addr, record.intent);
+        let request =
+            JoinRequest { instance, peer_addr: "copy:1".into(), http_addr, intent, versions: Versions::SHIPPED };
+        let twice = ChangeRefusal::StartedTwice { node_id, running: record.peer_addr, second: "copy:1".into() };
+        assert_eq!(cluster.node(0).admit(request).await, Err(twice.into()));
+    }
+}
