@@ -1,6 +1,7 @@
 //! The client of operator listeners. It asks one address after the other, with TLS if the command line names
 //! certificates.
 
+use std::collections::BTreeMap;
 use std::error::Error;
 use std::io;
 use std::iter::successors;
@@ -8,10 +9,12 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use clap::Args;
+use futures_util::future::join_all;
 use reqwest::{Method, StatusCode};
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use tokio::sync::OnceCell;
 
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::tls::{self, OperatorClient};
@@ -21,6 +24,10 @@ const ANSWER_WAIT: Duration = Duration::from_secs(20);
 /// Time for which a command looks for a leader, and waits for the end of another change.
 const LOOK_WAIT: Duration = Duration::from_secs(15);
 const LOOK_INTERVAL: Duration = Duration::from_millis(200);
+/// Timeout for a node to name its cluster. One that is slower is left out of the comparison.
+const COMPARE_WAIT: Duration = Duration::from_secs(1);
+/// The start of the reason when something responds that is no operator listener.
+pub const NOT_AN_OPERATOR: &str = "not an operator listener of Holdfast";
 
 /// The operator addresses of a cluster.
 #[derive(Debug, Clone, Args)]
@@ -50,6 +57,28 @@ pub struct Reach {
 pub struct Operators {
     client: OperatorClient,
     pub addresses: Vec<String>,
+    /// The result of [`check_one_cluster`](Operators::check_one_cluster).
+    one_cluster: Box<OnceCell<Result<(), Failure>>>,
+}
+
+/// The part of a node's status that tells clusters apart.
+#[derive(Deserialize)]
+struct ClusterOf {
+    cluster_id: String,
+    /// Whether another cluster has a member at its address. With certificates, both clusters have the same id.
+    #[serde(default)]
+    second_cluster: bool,
+}
+
+/// Returns `host:port` for an address as people type it. A port alone is on 127.0.0.1; in a URL it would be a host.
+fn normalized(typed: &str) -> String {
+    let typed = typed.trim();
+    let address = typed.split_once("://").map_or(typed, |(_, rest)| rest).trim_end_matches('/');
+    let port = address.strip_prefix(':').unwrap_or(address);
+    match !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit()) {
+        true => format!("127.0.0.1:{port}"),
+        false => address.to_string(),
+    }
 }
 
 impl Operators {
@@ -75,10 +104,41 @@ impl Operators {
 
     /// Makes a client of these listeners from an HTTP client.
     pub fn over(client: OperatorClient, addresses: &[String]) -> Operators {
-        let plain = |address: &String| {
-            address.split_once("://").map_or(address.as_str(), |(_, rest)| rest).trim_end_matches('/').to_string()
+        let addresses = addresses.iter().map(|address| normalized(address)).collect();
+        Operators { client, addresses, one_cluster: Box::default() }
+    }
+
+    fn url(&self, address: &str, path: &str) -> String {
+        format!("{}://{}{path}", self.client.scheme, normalized(address))
+    }
+
+    /// Fails if the addresses lead to nodes of different clusters. The nodes are queried once.
+    pub async fn check_one_cluster(&self) -> Result<(), Failure> {
+        if self.addresses.len() < 2 {
+            return Ok(());
+        }
+        self.one_cluster.get_or_init(|| self.compare_clusters()).await.clone()
+    }
+
+    async fn compare_clusters(&self) -> Result<(), Failure> {
+        let queries = self.addresses.iter().map(|address| async move {
+            let status = self.ask_at::<ClusterOf>(address, "/cluster/status", None::<&Value>);
+            Some((address, tokio::time::timeout(COMPARE_WAIT, status).await.ok()?.ok()?))
+        });
+        let mut clusters: BTreeMap<(bool, String), Vec<&str>> = BTreeMap::new();
+        for (address, of) in join_all(queries).await.into_iter().flatten() {
+            clusters.entry((of.second_cluster, of.cluster_id)).or_default().push(address);
+        }
+        if clusters.len() < 2 {
+            return Ok(());
+        }
+        let describe = |((is_second, id), addresses): (&(bool, String), &Vec<&str>)| {
+            let note = if *is_second { ", just begun at the address of a member: see its log" } else { "" };
+            format!("{} in cluster {id}{note}", addresses.join(", "))
         };
-        Operators { client, addresses: addresses.iter().map(plain).collect() }
+        let clusters: Vec<String> = clusters.iter().map(describe).collect();
+        let message = format!("--operator: these nodes belong to different clusters: {}", clusters.join("; "));
+        Err(Failure::refused(ErrorCode::OtherCluster, message))
     }
 
     /// Sends one request to one address: a POST with `body`, which may change something, or a GET without.
@@ -137,7 +197,7 @@ impl Operators {
         body: Option<&impl Serialize>,
         changes: bool,
     ) -> Result<(StatusCode, Value), Failure> {
-        let request = self.client.http.request(method, format!("{}://{address}{path}", self.client.scheme));
+        let request = self.client.http.request(method, self.url(address, path));
         let request = match body {
             Some(body) => request.json(body),
             None => request,
@@ -145,7 +205,7 @@ impl Operators {
         let response = request.send().await.map_err(|error| unanswered(address, &error, changes))?;
         let status = response.status();
         let answer = response.bytes().await.map_err(|error| unanswered(address, &error, changes))?;
-        let strange = |_| Failure::unreachable(format!("--operator {address}: not an operator listener of Holdfast"));
+        let strange = |_| Failure::unreachable(format!("--operator {address}: {NOT_AN_OPERATOR}"));
         Ok((status, serde_json::from_slice(&answer).map_err(strange)?))
     }
 
@@ -155,6 +215,7 @@ impl Operators {
         path: &str,
         body: Option<&impl Serialize>,
     ) -> Result<(&str, T), Failure> {
+        self.check_one_cluster().await?;
         let mut last = Failure::usage("--operator: an address is needed");
         for address in &self.addresses {
             match self.ask_at(address, path, body).await {
@@ -169,8 +230,7 @@ impl Operators {
     /// Reads bytes from one address.
     pub async fn bytes_at(&self, address: &str, path: &str) -> Result<Bytes, Failure> {
         let unreachable = |error: reqwest::Error| unanswered(address, &error, false);
-        let url = format!("{}://{address}{path}", self.client.scheme);
-        let response = self.client.http.get(url).send().await.map_err(unreachable)?;
+        let response = self.client.http.get(self.url(address, path)).send().await.map_err(unreachable)?;
         let status = response.status();
         if !status.is_success() {
             return Err(declined(address, status, &response.json().await.unwrap_or_default()));
@@ -196,6 +256,7 @@ impl Operators {
         changes: bool,
     ) -> Result<T, Failure> {
         let is_retryable = |error: &Failure| error.is_retryable() || !changes && error.code == ErrorCode::Unknown;
+        self.check_one_cluster().await?;
         let started = Instant::now();
         loop {
             let mut last: Option<Failure> = None;
@@ -220,6 +281,10 @@ impl Operators {
 
 /// Converts the loss of an answer into an error. `changes`: whether the request may have changed something.
 fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
+    if causes(error).any(|cause| matches!(tls_error(cause), Some(rustls::Error::InvalidMessage(_)))) {
+        let hint = "it speaks no TLS; is this the address for clients?";
+        return Failure::unreachable(format!("--operator {address}: {NOT_AN_OPERATOR}: {hint}"));
+    }
     let why = if !changes || error.is_connect() {
         // A request that only reads changes nothing, and neither does one without a connection.
         None
@@ -244,11 +309,18 @@ fn causes(error: &reqwest::Error) -> impl Iterator<Item = &(dyn Error + 'static)
     successors(error.source(), |&cause| cause.source())
 }
 
+/// Returns the TLS error that `cause` wraps, however many I/O errors deep.
+fn tls_error<'a>(cause: &'a (dyn Error + 'static)) -> Option<&'a rustls::Error> {
+    match cause.downcast_ref::<io::Error>() {
+        Some(error) => tls_error(error.get_ref()?),
+        None => cause.downcast_ref(),
+    }
+}
+
 /// Returns why the other side has read no request: it does not accept our certificate, or it does not speak HTTP.
 fn unread(error: &reqwest::Error) -> Option<String> {
     causes(error).find_map(|cause| {
-        let tls = cause.downcast_ref::<io::Error>().and_then(|error| error.get_ref()?.downcast_ref::<rustls::Error>());
-        if let Some(rustls::Error::AlertReceived(alert)) = tls {
+        if let Some(rustls::Error::AlertReceived(alert)) = tls_error(cause) {
             return Some(format!("it does not accept --tls-cert: {alert:?}"));
         }
         let is_other = cause.downcast_ref::<hyper::Error>().is_some_and(hyper::Error::is_parse);
@@ -305,6 +377,32 @@ mod tests {
             }
         });
         address
+    }
+
+    #[test]
+    fn a_port_alone_is_on_loopback() {
+        for (typed, wanted) in [
+            ("3000", "127.0.0.1:3000"),
+            (" :3000", "127.0.0.1:3000"),
+            ("http://3000/", "127.0.0.1:3000"),
+            ("https://node-1.example:5000/", "node-1.example:5000"),
+            ("[::1]:5000", "[::1]:5000"),
+        ] {
+            let operators = Operators::at(&[typed.to_string()], ANSWER_WAIT).unwrap();
+            assert_eq!(operators.addresses, [wanted]);
+            assert_eq!(operators.url(typed, "/keys"), format!("http://{wanted}/keys"));
+        }
+    }
+
+    #[tokio::test]
+    async fn clusters_with_one_id_are_told_apart() {
+        let status = |is_second| json!({ "cluster_id": "aa", "second_cluster": is_second });
+        let mut addresses =
+            vec![answers(StatusCode::OK, status(false)).await, answers(StatusCode::OK, status(false)).await];
+        assert_eq!(Operators::at(&addresses, ANSWER_WAIT).unwrap().check_one_cluster().await, Ok(()));
+        addresses.push(answers(StatusCode::OK, status(true)).await);
+        let error = Operators::at(&addresses, ANSWER_WAIT).unwrap().check_one_cluster().await.unwrap_err();
+        assert!(error.message.contains(&format!("{} in cluster aa, just begun", addresses[2])), "{error}");
     }
 
     #[tokio::test]

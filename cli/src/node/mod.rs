@@ -23,6 +23,7 @@ mod running;
 pub(crate) mod service_manager;
 pub mod settings;
 mod start;
+mod timing;
 pub(crate) mod traces;
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};

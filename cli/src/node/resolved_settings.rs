@@ -15,6 +15,7 @@ use serde::Deserialize;
 use crate::failure::Failure;
 use crate::node::backups::Schedule;
 use crate::node::event_broker::EventBroker;
+use crate::node::timing::Timing;
 
 /// Maximum number of addresses in `--join`.
 pub const JOIN_ADDRESSES_MAX: usize = 16;
@@ -61,6 +62,7 @@ pub struct Resolved {
     /// The role that it asks for when it joins.
     pub intent: Intent,
     pub voters_target: u32,
+    pub timing: Timing,
     pub password_cost: PasswordCost,
     pub payments: Payments,
     pub bus: EventBroker,

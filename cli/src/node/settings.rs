@@ -21,6 +21,7 @@ use crate::failure::Failure;
 use crate::node::backups::Schedule;
 use crate::node::contacts;
 use crate::node::event_broker::EventBroker;
+use crate::node::timing::Timing;
 use crate::tls::TlsArgs;
 
 pub use crate::node::resolved_settings::{JOIN_ADDRESSES_MAX, Payments, Resolved, host_and_port};
@@ -133,6 +134,15 @@ pub struct Settings {
     /// Joined nodes become voters while there are fewer voters than this; set at bootstrap [default: 3]
     #[arg(long, env = "HOLDFAST_VOTERS_TARGET", value_name = "N", value_parser = clap::value_parser!(u32).range(1..=9))]
     pub voters_target: Option<u32>,
+
+    /// Interval of the leader's heartbeats; it must exceed the round trip between two nodes [default: 250, or a quarter
+    /// of --election-timeout-ms]
+    #[arg(long, env = "HOLDFAST_HEARTBEAT_MS", value_name = "MS")]
+    pub heartbeat_ms: Option<u32>,
+
+    /// A silent leader is replaced after 1.5 to 2 times this [default: four heartbeats]
+    #[arg(long, env = "HOLDFAST_ELECTION_TIMEOUT_MS", value_name = "MS")]
+    pub election_timeout_ms: Option<u32>,
 
     /// Allow --peer and --operator to listen beyond loopback although they are not encrypted
     #[arg(long, env = "HOLDFAST_INSECURE", num_args = 0..=1, default_missing_value = "true", value_name = "BOOL")]
@@ -264,6 +274,8 @@ impl Settings {
             join_token: self.join_token.or(below.join_token),
             require_join_token: self.require_join_token.or(below.require_join_token),
             voters_target: self.voters_target.or(below.voters_target),
+            heartbeat_ms: self.heartbeat_ms.or(below.heartbeat_ms),
+            election_timeout_ms: self.election_timeout_ms.or(below.election_timeout_ms),
             insecure: self.insecure.or(below.insecure),
             password_memory_kib: self.password_memory_kib.or(below.password_memory_kib),
             password_passes: self.password_passes.or(below.password_passes),
@@ -325,6 +337,7 @@ impl Settings {
             require_join_token: self.require_join_token.unwrap_or(false),
             intent: if self.learner.unwrap_or(false) { Intent::Learner } else { Intent::Voter },
             voters_target: self.voters_target.unwrap_or(3),
+            timing: Timing::resolve(self.heartbeat_ms, self.election_timeout_ms)?,
             payments: self.payments.unwrap_or(payments),
             backups: self.backup_to.map(|to| Schedule {
                 to,

@@ -93,7 +93,7 @@ pub async fn start(
         http_addr,
         settings: holdfast_raft::settings::Settings {
             voters_target: settings.voters_target as usize,
-            ..holdfast_raft::settings::Settings::default()
+            ..holdfast_raft::settings::Settings::with_timing(settings.timing.heartbeat_ms, settings.timing.election_ms)
         },
         storage: versions::storage(),
         start,

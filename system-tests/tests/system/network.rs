@@ -11,7 +11,7 @@ use holdfast_cli::testbed::sale::Seller;
 use reqwest::header::COOKIE;
 use serde_json::{Value, json};
 
-use crate::support::{Load, WAIT, assert_verified, http, plan};
+use crate::support::{Load, WAIT, assert_verified, holdfast_beside, http, plan};
 
 const NODES: usize = 3;
 /// Number of purchases that show that the others continue.
@@ -123,6 +123,33 @@ async fn a_slow_line_to_a_follower_delays_nobody() {
     assert_eq!(term(&cluster, leader).await, before, "nobody stood for election");
     cluster.net().heal();
     end(cluster, load).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cluster_works_with_a_round_trip_of_150_ms_and_the_doctor_measures_it() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut cluster = cluster(&dir).await;
+    for (from, to) in (0..NODES).flat_map(|from| (0..NODES).map(move |to| (from, to))) {
+        cluster.net().set(End::Node(from), End::Node(to), Flow::Delayed(Duration::from_millis(75)));
+    }
+    // A linearizable read needs a heartbeat's response. These requests are not retried.
+    for member in cluster.members.iter().cycle().take(4 * NODES) {
+        let read = http(WAIT).get(format!("http://{}/api/tickets", member.http)).send().await;
+        assert_eq!(read.expect("a response").status(), 200);
+    }
+    let load = Load::start(&cluster, 3, 100).await;
+    load.wait_for(SOME).await;
+    load.end(&cluster).await;
+
+    let (data, operator) = (&cluster.members[0].data, cluster.members[0].operator.to_string());
+    let (data, any) = (data.to_str().expect("a path of text"), "127.0.0.1:0");
+    let doctor = ["doctor", "--json", "--data", data, "--http", any, "--peer", any, "--operator", &operator];
+    let output = holdfast_beside(&[&doctor[..], &["--heartbeat-ms", "100"]].concat()).await;
+    let found: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    let checks = found["checks"].as_array().expect("checks");
+    let round_trip = checks.iter().find(|check| check["check"] == "round trip").expect("it is measured");
+    let ms: Option<u64> = round_trip["found"].as_str().and_then(|found| found.split(' ').next()?.parse().ok());
+    assert!(ms >= Some(150) && round_trip["state"] == "bad", "too far for that heartbeat: {round_trip}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

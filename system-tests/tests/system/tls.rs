@@ -232,6 +232,20 @@ async fn the_doctor_uses_the_certificate_of_the_settings_file() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_clients_address_is_not_waited_for_as_an_operators() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let authority = Authority::new(dir.path());
+    let cluster = authority.cluster(dir.path(), 1).await;
+    let (clients, operator) = (cluster.members[0].http.to_string(), cluster.members[0].operator.to_string());
+    let flags = authority.flags("operator.pem");
+    let add = ["cluster", "add", &clients, "--operator", &operator];
+    let output = holdfast(&add.into_iter().chain(flags.iter().map(String::as_str)).collect::<Vec<_>>());
+    let said = text(&output.stderr);
+    assert_eq!(output.status.code(), Some(7), "{said}");
+    assert!(said.contains("not an operator listener") && !said.contains("waiting for it"), "{said}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_join_token_lets_one_node_in() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut plan = plan(dir.path(), 1);

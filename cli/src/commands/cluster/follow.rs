@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::{show, standing};
+use super::{show, status};
 use crate::failure::Failure;
 use crate::operator_client::{Operators, Reach};
 use crate::stop;
@@ -40,10 +40,14 @@ pub async fn run(reach: &Reach) -> Result<(), Failure> {
     }
 }
 
-/// Returns the effect of the next failure, or why nobody can tell.
+/// Returns the effect of the next failure, or why nobody can tell, and the nodes that have problems. Their messages are
+/// left out, because they change with every poll.
 async fn outlook(reach: &Reach) -> String {
-    match standing(reach).await {
-        Ok(plan) => show::outlook(&plan),
-        Err(problem) => problem.message,
+    let (standing, problems) = tokio::join!(status::standing(reach), status::problems(reach));
+    let outlook = standing.map_or_else(|failure| failure.message, |plan| show::outlook(&plan));
+    if problems.is_empty() {
+        return outlook;
     }
+    let nodes = show::nodes(&problems.iter().map(|problem| problem.node_id).collect());
+    format!("{outlook} `holdfast cluster status` shows a problem at {nodes}.")
 }

@@ -8,10 +8,11 @@ use holdfast_raft::types::Intent;
 use serde_json::{Value, json};
 
 use super::catch_up::Bar;
+use super::node_name::NodeName;
 use super::{planned, refused, show, token};
 use crate::failure::{ErrorCode, Failure};
-use crate::node::operator::{Order, WaitingView};
-use crate::operator_client::{Operators, Reach};
+use crate::node::operator::{Order, StatusView, WaitingView};
+use crate::operator_client::{NOT_AN_OPERATOR, Operators, Reach};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(200);
 const NOTHING: Option<&Value> = None;
@@ -47,7 +48,7 @@ pub struct AddArgs {
     learner: bool,
     /// The node takes this member's place once it has caught up and that member is away
     #[arg(long, value_name = "NODE")]
-    in_place_of: Option<u64>,
+    in_place_of: Option<NodeName>,
     #[command(flatten)]
     how: Welcoming,
     #[command(flatten)]
@@ -88,7 +89,11 @@ pub async fn add(args: &AddArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
     let newcomer = started(&operators, &args.node, Instant::now() + Duration::from_secs(args.how.wait)).await?;
     let plan = planned(&operators, None).await?;
-    let intent = match args.in_place_of {
+    let in_place_of = match &args.in_place_of {
+        Some(node) => Some(node.id(&operators).await?),
+        None => None,
+    };
+    let intent = match in_place_of {
         Some(node_id) if !plan.before.members.contains(&node_id) => {
             return Err(refused(&ChangeRefusal::NotAMember { node_id }));
         }
@@ -99,7 +104,7 @@ pub async fn add(args: &AddArgs) -> Result<(), Failure> {
     let same = plan.members.iter().find(|member| {
         member.peer_addr == newcomer.peer_addr
             && member.instance != newcomer.instance
-            && args.in_place_of != Some(member.node_id)
+            && in_place_of != Some(member.node_id)
     });
     if let Some(member) = same {
         return Err(Failure::refused(
@@ -155,16 +160,18 @@ async fn started(operators: &Operators, address: &str, deadline: Instant) -> Res
     }
 }
 
-/// Checks that a node waits for an order.
+/// Checks that a node waits for an order. Only an address where nothing responds stays `Unreachable`, and is retried.
 async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Failure> {
-    let asked = operators.ask_at(address, "/cluster/waiting", NOTHING).await;
-    asked.map_err(|problem: Failure| match problem.code {
-        ErrorCode::Unreachable if !problem.message.contains("no answer") => Failure::refused(
-            "not_waiting".into(),
-            format!("--operator {address}: this node belongs to a cluster already: `holdfast cluster status`"),
-        ),
-        _ => problem,
-    })
+    match operators.ask_at(address, "/cluster/waiting", NOTHING).await {
+        Err(failure) if failure.code == ErrorCode::Unreachable && !failure.message.contains("no answer") => {
+            let reason = match operators.ask_at::<StatusView>(address, "/cluster/status", NOTHING).await {
+                Ok(_) => "this node belongs to a cluster already: `holdfast cluster status`".to_string(),
+                Err(_) => format!("{NOT_AN_OPERATOR}: name the node's --operator address, not its --http"),
+            };
+            Err(Failure::refused("not_waiting".into(), format!("--operator {address}: {reason}")))
+        }
+        waiting => waiting,
+    }
 }
 
 async fn order(operators: &Operators, address: &str, order: &Order) -> Result<(), Failure> {

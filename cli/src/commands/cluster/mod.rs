@@ -12,19 +12,24 @@ mod follow;
 mod init;
 mod leaderless;
 mod meet;
+mod node_name;
 mod raise;
 mod recover;
 mod rejoin;
 mod show;
+mod status;
 mod token;
+
+use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use holdfast_raft::membership_plan::{Change, ChangeRefusal, Plan};
 use serde_json::json;
 
-use crate::failure::{ErrorCode, Exit, Failure};
-use crate::node::operator::Asked;
+use crate::failure::Failure;
+use crate::node::operator::{Asked, Drain, Draining};
 use crate::operator_client::{Operators, Reach};
+use node_name::NodeName;
 
 /// Look at the cluster's members and change them
 #[derive(Debug, Subcommand)]
@@ -43,7 +48,7 @@ pub enum ClusterCommand {
     Demote(OneArgs),
     /// Replace a member by a learner that has caught up, in one step
     Replace(ReplaceArgs),
-    /// Remove a member from the cluster; a leader hands leadership over first
+    /// Drain a member and remove it from the cluster; a leader hands leadership over first
     Remove(OneArgs),
     /// Hand leadership to a voter
     Transfer(OneArgs),
@@ -99,23 +104,38 @@ pub struct Make {
 
 #[derive(Debug, Args)]
 pub struct OneArgs {
-    /// The node's id, as `holdfast cluster status` shows it
+    /// The node's id or one of its addresses, as `holdfast cluster status` shows them
     #[arg(value_name = "NODE")]
-    node_id: u64,
+    node: NodeName,
     #[command(flatten)]
     make: Make,
 }
 
 #[derive(Debug, Args)]
 pub struct ReplaceArgs {
-    /// The member that leaves
+    /// The member that leaves, by its id or one of its addresses
     #[arg(value_name = "NODE")]
-    node_id: u64,
+    node: NodeName,
     /// The learner that takes its place
     #[arg(long, value_name = "NODE")]
-    by: u64,
+    by: NodeName,
     #[command(flatten)]
     make: Make,
+}
+
+impl OneArgs {
+    async fn run(&self, change: fn(u64) -> Change) -> Result<(), Failure> {
+        let operators = Operators::new(&self.make.reach)?;
+        make(&operators, &self.make, change(self.node.id(&operators).await?)).await
+    }
+}
+
+impl ReplaceArgs {
+    async fn run(&self) -> Result<(), Failure> {
+        let operators = Operators::new(&self.make.reach)?;
+        let (node_id, by) = (self.node.id(&operators).await?, self.by.id(&operators).await?);
+        make(&operators, &self.make, Change::Replace { node_id, by }).await
+    }
 }
 
 pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
@@ -131,30 +151,13 @@ pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
         ClusterCommand::Recover(args) => (args.json, recover::run(&args).await),
         ClusterCommand::Status(args) if args.follow => (args.reach.json, follow::run(&args.reach).await),
         // Its errors are part of what it prints.
-        ClusterCommand::Status(args) => (false, status(&args.reach).await),
-        ClusterCommand::Plan(args) => {
-            let change = args.resume.then_some(Change::Resume).or(args.undo.then_some(Change::Undo));
-            let done = match change {
-                Some(change) => make(&args.make, change).await,
-                None => look(&args.make.reach).await,
-            };
-            (args.make.reach.json, done)
-        }
-        ClusterCommand::Promote(OneArgs { node_id, make: how }) => {
-            (how.reach.json, make(&how, Change::Promote { node_id }).await)
-        }
-        ClusterCommand::Demote(OneArgs { node_id, make: how }) => {
-            (how.reach.json, make(&how, Change::Demote { node_id }).await)
-        }
-        ClusterCommand::Remove(OneArgs { node_id, make: how }) => {
-            (how.reach.json, make(&how, Change::Remove { node_id }).await)
-        }
-        ClusterCommand::Transfer(OneArgs { node_id, make: how }) => {
-            (how.reach.json, make(&how, Change::Transfer { to: node_id }).await)
-        }
-        ClusterCommand::Replace(ReplaceArgs { node_id, by, make: how }) => {
-            (how.reach.json, make(&how, Change::Replace { node_id, by }).await)
-        }
+        ClusterCommand::Status(args) => (false, status::run(&args.reach).await),
+        ClusterCommand::Plan(args) => (args.make.reach.json, plan(&args).await),
+        ClusterCommand::Promote(args) => (args.make.reach.json, args.run(|node_id| Change::Promote { node_id }).await),
+        ClusterCommand::Demote(args) => (args.make.reach.json, args.run(|node_id| Change::Demote { node_id }).await),
+        ClusterCommand::Remove(args) => (args.make.reach.json, args.run(|node_id| Change::Remove { node_id }).await),
+        ClusterCommand::Transfer(args) => (args.make.reach.json, args.run(|to| Change::Transfer { to }).await),
+        ClusterCommand::Replace(args) => (args.make.reach.json, args.run().await),
     };
     done.inspect_err(|problem| {
         if json {
@@ -168,50 +171,14 @@ async fn planned(operators: &Operators, change: Option<Change>) -> Result<Plan, 
     operators.look("/cluster/plan", &Asked { change, basis: None }).await
 }
 
-/// Shows the members. Without a quorum this fails, after it has shown the known state. In JSON, the error is part of
-/// the one object.
-async fn status(reach: &Reach) -> Result<(), Failure> {
-    let (plan, problem) = match standing(reach).await {
-        Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
-        Ok(plan) => {
-            let problem = Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, show::outlook(&plan));
-            (Some(plan), Some(problem))
-        }
-        Err(problem) => (None, Some(problem)),
-    };
-    if reach.json {
-        let mut all = plan.as_ref().map_or_else(|| json!({}), |plan| json!(plan));
-        if let Some(plan) = &plan {
-            all["outlook"] = show::outlook(plan).into();
-        }
-        if let Some(problem) = &problem {
-            all["error"] = problem.json()["error"].take();
-        }
-        say!("{all}");
-    } else if let Some(plan) = &plan {
-        say!("{}", show::members(plan));
-        say!("{}", show::version(plan));
-        say!("{}", show::tolerance(&plan.before));
-        show::plan(plan);
-        if problem.is_none() {
-            say!("{}", show::outlook(plan));
-        }
+/// Ends a change that was left unfinished, or shows whether there is one.
+async fn plan(args: &PlanArgs) -> Result<(), Failure> {
+    let operators = Operators::new(&args.make.reach)?;
+    if let Some(change) = args.resume.then_some(Change::Resume).or(args.undo.then_some(Change::Undo)) {
+        return make(&operators, &args.make, change).await;
     }
-    problem.map_or(Ok(()), Err)
-}
-
-/// Asks the leader for the state of the members, or finds out why there is none.
-async fn standing(reach: &Reach) -> Result<Plan, Failure> {
-    let operators = Operators::new(reach)?;
-    match planned(&operators, None).await {
-        Err(problem) if problem.code == ErrorCode::NoLeader => Err(leaderless::look(&operators, problem).await),
-        plan => plan,
-    }
-}
-
-async fn look(reach: &Reach) -> Result<(), Failure> {
-    let plan = planned(&Operators::new(reach)?, None).await?;
-    if reach.json {
+    let plan = planned(&operators, None).await?;
+    if args.make.reach.json {
         say!("{}", json!(plan));
         return Ok(());
     }
@@ -224,10 +191,9 @@ async fn look(reach: &Reach) -> Result<(), Failure> {
 }
 
 /// Plans a change, shows the plan, and makes it.
-async fn make(how: &Make, change: Change) -> Result<(), Failure> {
-    let operators = Operators::new(&how.reach)?;
-    let plan = planned(&operators, Some(change.clone())).await?;
-    let plan = catch_up::wait(&operators, plan, how.wait).await?;
+async fn make(operators: &Operators, how: &Make, change: Change) -> Result<(), Failure> {
+    let plan = planned(operators, Some(change.clone())).await?;
+    let plan = catch_up::wait(operators, plan, how.wait).await?;
     if !how.reach.json {
         show::plan(&plan);
     }
@@ -237,9 +203,23 @@ async fn make(how: &Make, change: Change) -> Result<(), Failure> {
     if how.dry_run {
         return said(how, &plan, false, None);
     }
+    if let Change::Remove { node_id } | Change::Replace { node_id, .. } = change {
+        drain(operators, how, node_id).await;
+    }
     let asked = Asked { change: Some(change), basis: Some(plan.basis) };
     let after: Option<Plan> = operators.ask("/cluster/change", &asked).await?;
     said(how, &plan, true, after)
+}
+
+/// Takes a member out of the load balancers, and waits for its drain time. One that is down, or a cluster of an older
+/// build, is removed without that.
+async fn drain(operators: &Operators, how: &Make, node_id: u64) {
+    let draining = operators.ask_first::<Draining>("/cluster/drain", Some(&Drain { node_id })).await;
+    let wait = Duration::from_millis(draining.map_or(0, |(_, draining)| draining.wait_ms));
+    if !wait.is_zero() && !how.reach.json {
+        say!("node {node_id} is not ready any more, and drains for {wait:?}");
+    }
+    tokio::time::sleep(wait).await;
 }
 
 fn refused(refusal: &ChangeRefusal) -> Failure {

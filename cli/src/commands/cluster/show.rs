@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use comfy_table::{Table, presets};
 use holdfast_raft::membership_plan::{Change, Plan, Side, Standing};
+use holdfast_raft::node::Problem;
 use holdfast_raft::types::Intent;
 
 /// Returns a table of the members and their state.
@@ -30,6 +31,10 @@ pub fn members(plan: &Plan) -> Table {
         ]);
     }
     table
+}
+
+pub fn problem(problem: &Problem) -> String {
+    format!("PROBLEM at node {}: {}", problem.node_id, problem.message)
 }
 
 /// Returns the cluster's version in words.

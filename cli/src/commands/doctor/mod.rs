@@ -1,15 +1,19 @@
-//! `holdfast doctor`: lists everything that would stop a node from starting or serving, and how to mend it.
+//! `holdfast doctor`: lists everything that would stop a node from starting or serving, and how to fix it.
 //!
 //! It changes nothing: it makes no folder and no key. It also works while the node is running.
 //!
 //! It deliberately does not read the stored ledger: `holdfast verify` does.
 
 mod backups;
+mod broker;
 mod certificates;
 mod cluster;
 mod folder;
 mod listeners;
 mod machine;
+mod peers;
+
+use std::io::IsTerminal;
 
 use clap::Args;
 use comfy_table::{Table, presets};
@@ -19,7 +23,10 @@ use crate::commands::serve::ServeArgs;
 use crate::failure::{Exit, Failure};
 use crate::node::settings::Resolved;
 
-/// List everything that would stop a node from starting or serving, and how to mend it
+/// The width of the table where no terminal gives one, in columns.
+const PIPED_WIDTH: u16 = 120;
+
+/// List everything that would stop a node from starting or serving, and how to fix it
 ///
 /// Takes the settings of `holdfast serve`: flags, variables, or the file of --config. The exit code is the one that the
 /// node would end with.
@@ -105,6 +112,8 @@ async fn of_node(settings: &Resolved) -> Vec<Finding> {
     findings.extend(listeners::look(settings, runs));
     findings.extend(certificates::look(settings));
     findings.extend(cluster::look(settings).await);
+    findings.extend(peers::look(settings, runs).await);
+    findings.extend(broker::look(settings).await);
     findings.extend(backups::look(settings).await);
     findings
 }
@@ -113,6 +122,9 @@ fn show(findings: &[Finding]) {
     let mut table = Table::new();
     table.load_style(presets::UTF8_FULL_CONDENSED).set_header(["check", "", "found", "what to do"]);
     table.set_content_arrangement(comfy_table::ContentArrangement::Dynamic);
+    if !std::io::stdout().is_terminal() || table.width().is_none() {
+        table.set_width(PIPED_WIDTH);
+    }
     for finding in findings {
         let state = match finding.state {
             State::Good => "ok",

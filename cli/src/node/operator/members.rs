@@ -23,6 +23,19 @@ pub struct Asked {
     pub basis: Option<u64>,
 }
 
+/// The member that is to drain before its removal.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Drain {
+    pub node_id: u64,
+}
+
+/// The time to wait before that member is removed.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Draining {
+    pub wait_ms: u64,
+}
+
 /// The reason why a change was not planned or made: a status, a stable name for scripts, and one line.
 pub struct Declined {
     status: StatusCode,
@@ -89,6 +102,15 @@ impl From<JsonRejection> for Declined {
 pub async fn plan(State(node): State<Node>, body: Result<Json<Asked>, JsonRejection>) -> Result<Json<Plan>, Declined> {
     let Json(asked) = body?;
     Ok(Json(node.plan(asked.change).await?))
+}
+
+/// `POST /cluster/drain`: makes a member fail its readiness check, while it still serves.
+pub async fn drain(
+    State(node): State<Node>,
+    body: Result<Json<Drain>, JsonRejection>,
+) -> Result<Json<Draining>, Declined> {
+    let Json(Drain { node_id }) = body?;
+    Ok(Json(Draining { wait_ms: node.drain_member(node_id).await.as_millis() as u64 }))
 }
 
 /// `POST /cluster/change`: makes a change, records it in the audit, and returns the members after it.

@@ -31,7 +31,7 @@ pub(crate) use error_answer::retry_after;
 pub use events::relay_routes;
 pub use inspect::{AuditPage, ScanView};
 pub use join::ask_to_join;
-pub use members::Asked;
+pub use members::{Asked, Drain, Draining};
 pub use service_keys::service_named;
 pub use tokens::{JoinTokens, TokenView};
 pub use version::Raise;
@@ -48,7 +48,7 @@ use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::{Operation, Policy};
-use holdfast_raft::node::{Consistency, JoinRequest, Node};
+use holdfast_raft::node::{Consistency, Health, JoinRequest, Node, ProblemKind};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use serde_json::Value;
@@ -71,11 +71,13 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
     let book = sandbox.map(sandbox_server::book);
     Router::new()
         .route("/cluster/status", get(status))
+        .route("/cluster/health", get(health))
         .route("/cluster/join", post(join))
         .route("/cluster/addresses", post(addresses::learn))
         .route("/cluster/claim-token", post(claim::give))
         .route("/cluster/plan", post(members::plan))
         .route("/cluster/change", post(members::change))
+        .route("/cluster/drain", post(members::drain))
         .route("/cluster/version", get(version::look))
         .route("/cluster/raise", post(version::raise))
         .route("/cluster/policy", get(policy).put(set_policy))
@@ -96,7 +98,13 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
 async fn status(State(node): State<Node>, Extension(serving): Extension<Serving>) -> Json<StatusView> {
     let status = StatusView::from(node.status());
     let peer_addr = Some(node.advertised_addr().to_string());
-    Json(StatusView { ready: status.ready && serving.get(), peer_addr, ..status })
+    let second_cluster = node.problems().iter().any(|problem| problem.kind == ProblemKind::SecondCluster);
+    Json(StatusView { ready: status.ready && serving.get(), peer_addr, second_cluster, ..status })
+}
+
+/// `GET /cluster/health`: the members' problems, and the round trip to each.
+async fn health(State(node): State<Node>) -> Json<Health> {
+    Json(node.health().await)
 }
 
 async fn join(

@@ -31,6 +31,9 @@ pub struct StatusView {
     /// The address that this node advertises to its peers.
     #[serde(default)]
     pub peer_addr: Option<String>,
+    /// Whether it has begun a cluster at an address where another cluster has a member.
+    #[serde(default)]
+    pub second_cluster: bool,
 }
 
 /// A member, as recorded in the membership.
@@ -63,6 +66,7 @@ impl From<Status> for StatusView {
             version: status.version,
             build: status.build,
             peer_addr: None,
+            second_cluster: false,
         }
     }
 }

@@ -5,12 +5,15 @@ use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
-use tokio::sync::watch;
+use tokio::sync::{mpsc, watch};
+use tokio::time::Instant;
 
 use super::{End, Flows};
 
 /// Number of bytes that are carried at once.
 const CHUNK_BYTES: usize = 16 << 10;
+/// Maximum number of chunks in flight in one direction.
+const CHUNKS_MAX: usize = 64;
 
 /// The flow of traffic from one end to another.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -22,6 +25,8 @@ pub enum Flow {
     Held,
     /// At most this many bytes a second.
     Slow { bytes_per_s: u32 },
+    /// Bytes arrive this late.
+    Delayed(Duration),
     /// Bytes are dropped, and the connection is closed.
     Lost,
 }
@@ -43,20 +48,33 @@ pub async fn pump(
     ends: (End, End),
     mut flows: watch::Receiver<Flows>,
 ) -> io::Result<()> {
-    let mut chunk = vec![0; CHUNK_BYTES];
-    loop {
-        let length = from.read(&mut chunk).await?;
-        match passable(&mut flows, ends).await {
-            Flow::Lost => return Err(io::ErrorKind::ConnectionReset.into()),
-            Flow::Slow { bytes_per_s } => {
-                let seconds = length as f64 / f64::from(bytes_per_s.max(1));
-                tokio::time::sleep(Duration::from_secs_f64(seconds)).await;
+    let (sent, mut in_flight) = mpsc::channel(CHUNKS_MAX);
+    let read = async {
+        let mut buffer = vec![0; CHUNK_BYTES];
+        loop {
+            let length = from.read(&mut buffer).await?;
+            if sent.send((Instant::now(), buffer[..length].to_vec())).await.is_err() || length == 0 {
+                return Ok(());
             }
-            Flow::Open | Flow::Held => {}
         }
-        if length == 0 {
-            return to.shutdown().await;
+    };
+    let write = async {
+        while let Some((sent_at, chunk)) = in_flight.recv().await {
+            match passable(&mut flows, ends).await {
+                Flow::Lost => return Err(io::Error::from(io::ErrorKind::ConnectionReset)),
+                Flow::Slow { bytes_per_s } => {
+                    let seconds = chunk.len() as f64 / f64::from(bytes_per_s.max(1));
+                    tokio::time::sleep(Duration::from_secs_f64(seconds)).await;
+                }
+                Flow::Delayed(delay) => tokio::time::sleep_until(sent_at + delay).await,
+                Flow::Open | Flow::Held => {}
+            }
+            if chunk.is_empty() {
+                break;
+            }
+            to.write_all(&chunk).await?;
         }
-        to.write_all(&chunk[..length]).await?;
-    }
+        to.shutdown().await
+    };
+    tokio::try_join!(read, write).map(|_| ())
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use holdfast_cli::testbed::cluster::Cluster;
 
-use super::refused;
+use super::{ask, refused};
 use crate::support::{cluster, holdfast, plan, small_disk, text};
 
 /// Returns every file below a folder with its content.
@@ -66,6 +66,8 @@ async fn nodes_of_two_clusters_do_not_mix() {
     let other = Cluster::start(plan(dirs[1].path(), 1)).await.expect("another cluster");
     let operator = other.members[0].operator.to_string();
     refused(&one, 0, &["add", &operator], "not_waiting");
+    let (exit, clients) = ask(&one, 0, &["add", &other.members[0].http.to_string()]);
+    assert!(exit == 7 && clients.to_string().contains("not an operator listener"), "{clients}");
     refused(&one, 0, &["init"], "not_waiting");
     refused(&one, 0, &["remove", "1"], "last_voter");
     let nobody = holdfast(&["cluster", "status", "--json", "--operator", "127.0.0.1:1"]);
@@ -140,4 +142,17 @@ fn why_a_node_does_not_start_is_json_where_its_log_is() {
     let lines = text(&said.stderr);
     let last: serde_json::Value = serde_json::from_str(lines.lines().last().expect("a line")).expect("JSON");
     assert_eq!((&last["error"]["code"], &last["error"]["exit"]), (&"cannot_start".into(), &3.into()), "{last}");
+}
+
+#[test]
+fn the_doctor_reports_a_missing_broker_in_a_wrapped_table() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let (data, any) = (dir.path().to_str().expect("a path of text"), "127.0.0.1:0");
+    let closed = holdfast_cli::testbed::cluster::free_port().and_then(|port| port.local_addr()).expect("a port");
+    let nats = format!("nats://{closed}");
+    let output =
+        holdfast(&["doctor", "--data", data, "--http", any, "--peer", any, "--operator", any, "--nats", &nats]);
+    let shown = text(&output.stdout);
+    assert!(shown.lines().any(|line| line.starts_with("│ --nats") && line.contains("look")), "{shown}");
+    assert!(shown.lines().all(|line| line.chars().count() <= 120), "{shown}");
 }

@@ -13,7 +13,11 @@ impl SmallDisk<'_> {
     }
 
     pub fn grow(&self) {
-        assert!(mount(self.0, &["-o", "remount,size=512m"]), "the disk grows");
+        self.resize("512m");
+    }
+
+    pub fn resize(&self, size: &str) {
+        assert!(mount(self.0, &["-o", &format!("remount,size={size}")]), "the disk gets a size of {size}");
     }
 
     pub fn set_writable(&self, writable: bool) {

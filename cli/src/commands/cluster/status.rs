@@ -1,0 +1,72 @@
+//! `holdfast cluster status`: the members, their problems, and what one more failure would do.
+
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use holdfast_raft::membership_plan::Plan;
+use holdfast_raft::node::{Health, Problem};
+use serde_json::{Value, json};
+
+use super::{leaderless, planned, show};
+use crate::failure::{ErrorCode, Exit, Failure};
+use crate::operator_client::{Operators, Reach};
+
+/// Timeout for a node to collect the problems of the members.
+const HEALTH_WAIT: Duration = Duration::from_secs(5);
+
+/// Shows the members. Without a quorum this fails, after it has shown the known state. In JSON, the error is part of
+/// the one object.
+pub async fn run(reach: &Reach) -> Result<(), Failure> {
+    let (standing, problems) = tokio::join!(standing(reach), problems(reach));
+    let (plan, failure) = match standing {
+        Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
+        Ok(plan) => {
+            let failure = Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, show::outlook(&plan));
+            (Some(plan), Some(failure))
+        }
+        Err(failure) => (None, Some(failure)),
+    };
+    if reach.json {
+        let mut all = plan.as_ref().map_or_else(|| json!({}), |plan| json!(plan));
+        all["problems"] = json!(problems);
+        if let Some(plan) = &plan {
+            all["outlook"] = show::outlook(plan).into();
+        }
+        if let Some(failure) = &failure {
+            all["error"] = failure.json()["error"].take();
+        }
+        say!("{all}");
+        return failure.map_or(Ok(()), Err);
+    }
+    if let Some(plan) = &plan {
+        say!("{}", show::members(plan));
+        say!("{}", show::version(plan));
+        say!("{}", show::tolerance(&plan.before));
+        show::plan(plan);
+    }
+    problems.iter().for_each(|problem| say!("{}", show::problem(problem)));
+    if let (Some(plan), None) = (&plan, &failure) {
+        say!("{}", show::outlook(plan));
+    }
+    failure.map_or(Ok(()), Err)
+}
+
+/// Queries the leader for the state of the members, or finds out why there is none.
+pub async fn standing(reach: &Reach) -> Result<Plan, Failure> {
+    let operators = Operators::new(reach)?;
+    match planned(&operators, None).await {
+        Err(problem) if problem.code == ErrorCode::NoLeader => Err(leaderless::look(&operators, problem).await),
+        plan => plan,
+    }
+}
+
+/// Returns the problems that any of the nodes reports, each once. Nodes of an older build report none.
+pub async fn problems(reach: &Reach) -> Vec<Problem> {
+    let Ok(operators) = Operators::patient(reach, HEALTH_WAIT) else { return Vec::new() };
+    let query = |address| operators.ask_at::<Health>(address, "/cluster/health", None::<&Value>);
+    let reports = join_all(operators.addresses.iter().map(|address| query(address))).await;
+    let mut problems: Vec<Problem> = reports.into_iter().flatten().flat_map(|health| health.problems).collect();
+    problems.sort_by_key(|problem| (problem.node_id, problem.kind));
+    problems.dedup_by_key(|problem| (problem.node_id, problem.kind));
+    problems
+}

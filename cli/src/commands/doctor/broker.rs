@@ -1,0 +1,31 @@
+//! Checks that the NATS servers accept this node and have JetStream.
+
+use std::time::Duration;
+
+use super::Finding;
+use crate::node::event_broker::EventBroker;
+use crate::node::settings::Resolved;
+
+const CHECK: &str = "--nats";
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+pub async fn look(settings: &Resolved) -> Option<Finding> {
+    if !matches!(settings.bus, EventBroker::Nats { .. }) {
+        return None;
+    }
+    let broker = match settings.bus.broker() {
+        Ok(broker) => broker?,
+        Err(failure) => return Some(Finding::failed(CHECK, &failure, "correct the URLs or the credentials file")),
+    };
+    let listed = tokio::time::timeout(TIMEOUT, async { broker.connect().await?.streams().await }).await;
+    let found = match listed {
+        Ok(Ok(streams)) => {
+            return Some(Finding::good(CHECK, format!("JetStream responds; streams: {}", streams.len())));
+        }
+        Ok(Err(error)) => error.to_string(),
+        Err(_) => format!("no response within {TIMEOUT:?}"),
+    };
+    // The node serves without its broker.
+    let fix = "start NATS with JetStream, or correct --nats and its credentials; events and emails wait until then";
+    Some(Finding::warning(CHECK, found, fix))
+}

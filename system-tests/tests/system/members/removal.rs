@@ -1,0 +1,27 @@
+//! A member drains before it is removed, and can be named by its address.
+
+use holdfast_cli::testbed::cluster::Cluster;
+
+use super::{readyz, until, voters};
+use crate::support::{WAIT, holdfast_beside, http, plan, text};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_fails_its_readiness_check_and_still_serves_before_its_removal() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut plan = plan(dir.path(), 3);
+    plan.flags.extend(["--drain-s", "4"].map(str::to_string));
+    let cluster = Cluster::start(plan).await.expect("the cluster forms");
+    let (address, operator) = (cluster.members[2].http.to_string(), cluster.members[0].operator.to_string());
+    let tickets =
+        async || http(WAIT).get(format!("http://{address}/api/tickets")).send().await.expect("a response").status();
+
+    let remove = ["cluster", "remove", &address, "--operator", &operator];
+    let (removed, ()) = tokio::join!(holdfast_beside(&remove), async {
+        until("it is not ready", async || readyz(&cluster, 2).await == 503).await;
+        assert_eq!(tickets().await, 200, "it serves what the load balancer still sends");
+    });
+    assert!(removed.status.success(), "{}", text(&removed.stderr));
+    assert!(text(&removed.stdout).contains("drains for 4s"), "{}", text(&removed.stdout));
+    assert_eq!(voters(&cluster, 0), 2);
+    until("it serves no more", async || tickets().await == 503).await;
+}
