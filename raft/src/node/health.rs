@@ -111,6 +111,10 @@ impl Core {
     /// It matters only to a cluster that has just begun: a lone founder without an order. That is what `--bootstrap`
     /// makes of a member whose disk was emptied. No stranger can take an established shop out of service.
     pub(super) fn note_sought(&self, hello: &Hello) {
+        // A node that looks for itself, such as a restored one at its backup's address, misses no member.
+        if hello.node_id == hello.expected_node_id {
+            return;
+        }
         let has_no_orders = || self.state().is_ok_and(|state| state.with_state(|state| state.meta().orders == 0));
         if self.sought().is_some() || self.node_id() == FIRST_NODE_ID && self.others().is_empty() && has_no_orders() {
             let (cluster_id, node_id, at_ms) = (hello.cluster_id, hello.expected_node_id, self.guard.monotonic_ms());

@@ -98,6 +98,11 @@ impl Looker {
         Ok(Looker { operators: Operators::at(operators, wait)?, looked: None })
     }
 
+    /// Fails for nodes of different clusters, whose figures must not be added up.
+    pub async fn check_one_cluster(&self) -> Result<(), Failure> {
+        self.operators.check_one_cluster().await
+    }
+
     /// Reads the metrics of all nodes at once. `before` has the previous ones.
     pub async fn look(&mut self, before: Option<&Picture>) -> Picture {
         let now = Instant::now();

@@ -47,6 +47,7 @@ pub async fn run(args: TopArgs) -> Result<(), Failure> {
         return Err(Failure::usage(format!("--operator: more than {NODES_MAX} nodes")));
     }
     let mut looker = Looker::new(&args.at.operator, ANSWER_WAIT)?;
+    looker.check_one_cluster().await?;
     if args.once {
         let first = looker.look(None).await;
         if first.nodes.iter().all(|node| node.figures.is_none()) {

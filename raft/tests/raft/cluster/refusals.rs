@@ -5,11 +5,11 @@ use holdfast_ledger::version::Versions;
 use holdfast_raft::damage::{Damage, StorageFault};
 use holdfast_raft::format::{LogIdRecord, VoteRecord};
 use holdfast_raft::identity::{Identity, Place};
-use holdfast_raft::node::Start;
+use holdfast_raft::node::{Start, Unavailable};
 use holdfast_raft::session::{Hello, Lane, OpenError, Reach, Session, SessionRefusal};
 use holdfast_raft::version::Build;
 
-use super::harness::{Cluster, Environment, eventually, put, quick};
+use super::harness::{Cluster, Environment, eventually, put, quick, sign_up};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -54,6 +54,22 @@ async fn strangers_are_refused(environment: Environment) {
     assert_eq!(refusal(&cluster, outdated).await, Some(other_instance.clone()));
     let impostor = Hello { node_id: known.expected_node_id, instance: 5, ..known };
     assert_eq!(refusal(&cluster, impostor).await, Some(other_instance));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_lone_founder_stops_serving_when_another_cluster_looks_for_a_member() {
+    let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
+    eventually("the node is its cluster", || async { cluster.node(0).status().ready }).await;
+    let seeking = Hello { cluster_id: 3, expected_instance: 5, ..hello(&cluster) };
+    assert!(refusal(&cluster, Hello { node_id: seeking.expected_node_id, ..seeking.clone() }).await.is_some());
+    assert_eq!(cluster.node(0).problems(), [], "a restored node has only looked for itself");
+    assert!(refusal(&cluster, seeking.clone()).await.is_some());
+    assert!(!cluster.node(0).readiness().member);
+    assert_eq!(cluster.node(0).propose(sign_up("anna")).await, Err(Unavailable::NoLeader));
+
+    cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    assert!(refusal(&cluster, seeking).await.is_some());
+    assert_eq!(cluster.node(0).problems(), []);
 }
 
 #[tokio::test(flavor = "multi_thread")]

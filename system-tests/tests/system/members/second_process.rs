@@ -67,7 +67,9 @@ async fn bootstrap_on_an_emptied_disk_does_not_become_a_second_shop() {
 
 fn assert_two_clusters(cluster: &Cluster) {
     let all: Vec<String> = cluster.members.iter().map(|member| member.operator.to_string()).collect();
-    for (command, exit) in [(&["cluster", "status"][..], 7), (&["cluster", "remove", "1"], 7), (&["verify"], 1)] {
+    for (command, exit) in
+        [(&["cluster", "status"][..], 7), (&["cluster", "remove", "1"], 7), (&["top", "--once"], 7), (&["verify"], 1)]
+    {
         let output = holdfast(&[command, &["--operator", &all.join(",")]].concat());
         let said = text(&output.stderr);
         assert_eq!(output.status.code(), Some(exit), "{command:?}: {said}");
