@@ -12,7 +12,7 @@ use crate::app::App;
 /// Answer headers that a script of a listed origin may read.
 const EXPOSED: &str = "ETag, Link, Location, Log-Index, Idempotency-Replayed, RateLimit, RateLimit-Policy, Retry-After, \
                        X-Next-Cursor, X-Request-Id";
-const METHODS: &str = "GET, POST, PUT, DELETE";
+const METHODS: &str = "GET, POST, PUT, PATCH, DELETE";
 /// Time for which a browser may remember the answer to a preflight request, in seconds.
 const MAX_AGE_S: &str = "600";
 

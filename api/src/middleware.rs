@@ -1,6 +1,7 @@
 //! The outermost layer: gives a request its id, its caller and its budget, and turns errors into responses. Before it,
 //! [`admit_arrival`] refuses newcomers whom an overloaded node cannot serve.
 
+use axum::body::HttpBody;
 use axum::extract::{MatchedPath, Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -12,6 +13,7 @@ use tokio::time::Instant;
 use crate::app::App;
 use crate::app::arrivals::Arrival;
 use crate::app::limits::{Budget, Peer};
+use crate::app::metering;
 use crate::cors;
 use crate::extract::csrf;
 use crate::extract::session::{self, Caller, Identity};
@@ -166,7 +168,7 @@ async fn answered(app: &App, request: Request, next: Next) -> Response {
             let preflight = origin.as_ref().and_then(|_| cors::preflight(&parts));
             let response = match preflight {
                 Some(response) => response,
-                None => next.run(Request::from_parts(parts, body)).await,
+                None => run(app, admitted.charged, Request::from_parts(parts, body), next).await,
             };
             (response, admitted.budget, admitted.renewed)
         }
@@ -195,6 +197,14 @@ async fn answered(app: &App, request: Request, next: Next) -> Response {
     if is_of_other_site {
         cors::keep_cookies(headers);
     }
+    response
+}
+
+/// Runs the handler, and charges its processing time to the address that `charged` names.
+async fn run(app: &App, charged: Option<Peer>, request: Request, next: Next) -> Response {
+    let Some(peer) = charged else { return next.run(request).await };
+    let (response, busy) = metering::metered(next.run(request)).await;
+    app.limiter.processing(peer, metering::cost_ms(busy, response.body().size_hint().lower()));
     response
 }
 
@@ -236,6 +246,8 @@ fn secure(app: &App, headers: &mut HeaderMap) {
 /// A request that passed all checks.
 struct Admitted {
     budget: Option<Budget>,
+    /// The address whose budget pays for the processing; `None` for services and unlimited addresses.
+    charged: Option<Peer>,
     /// A cookie with a fresh token, if the present one is past half of its life.
     renewed: Option<HeaderValue>,
 }
@@ -247,7 +259,7 @@ async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Opti
     let mut budget = None;
     let mut count = |taken: Budget| {
         budget = Some(taken);
-        if taken.exceeded { Err((ApiError::rate_limited(taken.reset_s.into()), budget)) } else { Ok(()) }
+        taken.check().map_err(|error| (error, budget))
     };
     let service = match limited {
         Some(_) => session::service(app, &parts.headers).await,
@@ -257,7 +269,8 @@ async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Opti
         count(app.limiter.service(service))?;
     } else if let Some(peer) = limited {
         let is_sign_in = parts.method == Method::POST && takes_credentials(parts.uri.path());
-        let counted = count(app.limiter.address(peer));
+        let processing = app.limiter.processing(peer, 0);
+        let counted = count(if processing.exceeded { processing } else { app.limiter.address(peer) });
         let counted = if is_sign_in { counted.and_then(|()| count(app.limiter.credentials(peer))) } else { counted };
         if counted.is_err() {
             app.settings.trusted_proxies.report_limit(peer.0, &parts.headers, app.now_s());
@@ -289,7 +302,7 @@ async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Opti
     if !matches!(identity, Identity::Anonymous) {
         parts.extensions.insert(identity);
     }
-    Ok(Admitted { budget, renewed })
+    Ok(Admitted { budget, charged: limited.filter(|_| service.is_none()), renewed })
 }
 
 /// Puts the visitor and the host that a trusted proxy names in the place of the proxy's own. Returns the visitor.

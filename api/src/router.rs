@@ -9,6 +9,7 @@ use utoipa_axum::routes;
 
 use crate::app::App;
 use crate::app::request_metrics::RequestMetrics;
+use crate::extract::no_body::{self, Bodiless};
 use crate::routes::{
     admission, cluster, events, health, history, live, orders, payments, refund_requests, sales, signed_ticket,
     tickets, users, waitlist, watch,
@@ -57,6 +58,7 @@ pub fn router(app: App) -> Router {
         present.for_each(|(method, _)| RequestMetrics::begin(method, route));
     }
     let api = router
+        .route_layer(from_fn_with_state(Bodiless::of(&described), no_body::reject))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(app.clone(), middleware::outermost))

@@ -13,6 +13,9 @@ pub const STRIPE_SCRIPT: &str = "https://js.stripe.com/v3/";
 /// The other addresses that Stripe's script needs: its own frames, those of banks, and its interface.
 const STRIPE_FRAMES: &str = "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
 const STRIPE_INTERFACE: &str = "https://api.stripe.com";
+const STRIPE_SCRIPTS: &str = "https://*.js.stripe.com";
+/// The addresses of Link, Stripe's wallet: <https://docs.stripe.com/security/guide#content-security-policy>.
+const LINK: &str = "https://link.com https://*.link.com";
 
 /// A publishable key, and the script that uses it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,8 +59,9 @@ impl CardForm {
     pub fn policy(&self) -> Policy {
         let origin = &self.origin;
         let text = format!(
-            "default-src 'none'; script-src 'self' {origin}; style-src 'self'; img-src 'self' data:; \
-             connect-src 'self' {origin} {STRIPE_INTERFACE}; frame-src {origin} {STRIPE_FRAMES}; \
+            "default-src 'none'; script-src 'self' {origin} {STRIPE_SCRIPTS}; style-src 'self'; \
+             img-src 'self' data: https://*.link.com; connect-src 'self' {origin} {STRIPE_INTERFACE} {LINK}; \
+             frame-src {origin} {STRIPE_FRAMES} {LINK}; \
              form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
         );
         Policy(HeaderValue::from_str(&text).expect("an origin has no other characters"))
@@ -76,7 +80,7 @@ mod tests {
     fn only_a_publishable_key_and_a_scripts_address_are_taken() {
         let form = CardForm::new("pk_test_7", STRIPE_SCRIPT).expect("good");
         let policy = form.policy().0.to_str().expect("text").to_string();
-        assert!(policy.contains("script-src 'self' https://js.stripe.com;"), "{policy}");
+        assert!(policy.contains("script-src 'self' https://js.stripe.com https://*.js.stripe.com;"), "{policy}");
         for (key, script) in [
             ("sk_live_7", STRIPE_SCRIPT),
             ("pk_7; script-src *", STRIPE_SCRIPT),

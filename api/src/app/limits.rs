@@ -4,6 +4,7 @@
 //! with the number of addresses, and nobody can aim at another client's slot. In return, clients whose hashes share a
 //! slot share its budget. Each service has a separate budget, so that neither many clients behind one address nor one
 //! service can use up another's. Loopback is not limited by default, because demos, imports and benchmarks use it.
+//! Only guesses are counted there.
 
 use std::hash::{BuildHasher, Hash, RandomState};
 use std::net::IpAddr;
@@ -13,10 +14,14 @@ use holdfast_ledger::command::Service;
 use http::{HeaderMap, HeaderValue};
 use tokio::time::Instant;
 
+use crate::wire::error::ApiError;
 use crate::wire::headers::{RATE_LIMIT, RATE_LIMIT_POLICY};
 
 /// Number of slots in each table, which takes 512 KiB.
 const SLOTS: usize = 1 << 16;
+
+/// The least processing time of an address in one window, so that a low limit on requests allows a few heavy ones.
+const PROCESSING_MS_MIN: u32 = 5_000;
 
 /// The address that a connection came from. The server adds it to requests. A request without one is not limited by
 /// address.
@@ -46,8 +51,12 @@ pub struct RateLimits {
     pub per_account: Quota,
     /// Sign-ups, sign-ins and requests for mails of one address.
     pub credentials: Quota,
-    /// Attempts at one account's password, and mails requested for it, from all addresses.
+    /// Wrong passwords for one account from all addresses, and as many emails requested for it.
     pub guesses: Quota,
+    /// Tickets and seats that one account sends in bulk.
+    pub bulk_rows: Quota,
+    /// The mean processing time that an address may use for each request of `per_address`, in milliseconds.
+    pub processing_ms_per_request: u32,
     /// All requests of one service, from all addresses. They do not count against an address.
     pub per_service: Quota,
     /// Whether to limit loopback as well.
@@ -61,6 +70,8 @@ impl Default for RateLimits {
             per_account: Quota { requests: 1_200, window_s: 60 },
             credentials: Quota { requests: 60, window_s: 60 },
             guesses: Quota { requests: 30, window_s: 300 },
+            bulk_rows: Quota { requests: 100_000, window_s: 60 },
+            processing_ms_per_request: 4,
             per_service: Quota { requests: 60_000, window_s: 60 },
             limit_loopback: false,
         }
@@ -71,6 +82,7 @@ impl Default for RateLimits {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Budget {
     name: &'static str,
+    counted: &'static str,
     quota: Quota,
     pub left: u32,
     /// Seconds until the budget is full again.
@@ -79,6 +91,16 @@ pub struct Budget {
 }
 
 impl Budget {
+    /// Returns the 429 that names the limit, if it is exceeded.
+    pub fn check(&self) -> Result<(), ApiError> {
+        if !self.exceeded {
+            return Ok(());
+        }
+        let Quota { requests: max, window_s } = self.quota;
+        let error = ApiError::rate_limited(self.reset_s.into()).member("limit", &self.name).member("max", &max);
+        Err(error.detail(format!("The limit is {max} {} in {window_s} seconds", self.counted)))
+    }
+
     /// Writes the headers of draft-ietf-httpapi-ratelimit-headers.
     pub fn write(&self, headers: &mut HeaderMap) {
         let policy = format!("\"{}\";q={};w={}", self.name, self.quota.requests, self.quota.window_s);
@@ -91,28 +113,31 @@ impl Budget {
 /// One kind of budget: a window number and a count in each slot.
 struct Table {
     name: &'static str,
+    /// The unit of the quota, for people.
+    counted: &'static str,
     quota: Quota,
     slots: Box<[AtomicU64]>,
 }
 
 impl Table {
-    fn new(name: &'static str, quota: Quota) -> Table {
+    fn new(name: &'static str, counted: &'static str, quota: Quota) -> Table {
         let quota = Quota { requests: quota.requests, window_s: quota.window_s.max(1) };
-        Table { name, quota, slots: (0..SLOTS).map(|_| AtomicU64::new(0)).collect() }
+        Table { name, counted, quota, slots: (0..SLOTS).map(|_| AtomicU64::new(0)).collect() }
     }
 
-    /// Takes one request from the budget of `hash` at `now_s`, seconds since any fixed start.
-    fn take(&self, hash: u64, now_s: u64) -> Budget {
+    /// Takes `amount` from the budget of `hash` at `now_s`, seconds since any fixed start. The budget is exceeded if
+    /// nothing was left before, so an amount of 0 only checks it.
+    fn take(&self, hash: u64, amount: u32, now_s: u64) -> Budget {
         let window = now_s / u64::from(self.quota.window_s) + 1;
         let slot = &self.slots[hash as usize % SLOTS];
-        let count_in = |value: u64| if value >> 32 == window { value & u64::from(u32::MAX) } else { 0 };
-        let next = |value| Some(window << 32 | (count_in(value) + 1).min(u64::from(u32::MAX)));
+        let count_in = |value: u64| if value >> 32 == window { value as u32 } else { 0 };
+        let next = |value| Some(window << 32 | u64::from(count_in(value).saturating_add(amount)));
         let before = slot.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).map_or(0, count_in);
-        let before = u32::try_from(before).unwrap_or(u32::MAX);
         Budget {
             name: self.name,
+            counted: self.counted,
             quota: self.quota,
-            left: self.quota.requests.saturating_sub(before.saturating_add(1)),
+            left: self.quota.requests.saturating_sub(before.saturating_add(amount)),
             reset_s: self.quota.window_s - (now_s % u64::from(self.quota.window_s)) as u32,
             exceeded: before >= self.quota.requests,
         }
@@ -128,20 +153,30 @@ pub struct Limiter {
     per_account: Table,
     credentials: Table,
     guesses: Table,
+    bulk_rows: Table,
+    processing: Table,
     per_service: Table,
 }
 
 impl Limiter {
     pub fn new(limits: RateLimits) -> Limiter {
+        let processing_ms = limits.per_address.requests.saturating_mul(limits.processing_ms_per_request);
+        let processing = Quota { requests: processing_ms.max(PROCESSING_MS_MIN), ..limits.per_address };
         Limiter {
             started: Instant::now(),
             keys: RandomState::new(),
             limit_loopback: limits.limit_loopback,
-            per_address: Table::new("address", limits.per_address),
-            per_account: Table::new("account", limits.per_account),
-            credentials: Table::new("credentials", limits.credentials),
-            guesses: Table::new("guesses", limits.guesses),
-            per_service: Table::new("service", limits.per_service),
+            per_address: Table::new("address", "requests from one address", limits.per_address),
+            per_account: Table::new("account", "writes of one account", limits.per_account),
+            credentials: Table::new(
+                "credentials",
+                "sign-ins, sign-ups and guests from one address",
+                limits.credentials,
+            ),
+            guesses: Table::new("guesses", "attempts for one account", limits.guesses),
+            bulk_rows: Table::new("bulk", "tickets and seats sent in bulk by one account", limits.bulk_rows),
+            processing: Table::new("processing", "milliseconds of processing for one address", processing),
+            per_service: Table::new("service", "requests of one service", limits.per_service),
         }
     }
 
@@ -152,27 +187,37 @@ impl Limiter {
 
     /// Counts a request of an address.
     pub fn address(&self, peer: Peer) -> Budget {
-        self.per_address.take(self.keys.hash_one(network(peer.0)), self.now_s())
+        self.per_address.take(self.keys.hash_one(network(peer.0)), 1, self.now_s())
     }
 
     /// Counts a sign-up or sign-in of an address.
     pub fn credentials(&self, peer: Peer) -> Budget {
-        self.credentials.take(self.keys.hash_one(network(peer.0)), self.now_s())
+        self.credentials.take(self.keys.hash_one(network(peer.0)), 1, self.now_s())
     }
 
     /// Counts a write of an account.
     pub fn account(&self, user: holdfast_ledger::id::UserId) -> Budget {
-        self.per_account.take(self.keys.hash_one(user), self.now_s())
+        self.per_account.take(self.keys.hash_one(user), 1, self.now_s())
     }
 
     /// Counts a request of a service.
     pub fn service(&self, service: Service) -> Budget {
-        self.per_service.take(self.keys.hash_one(service as u8), self.now_s())
+        self.per_service.take(self.keys.hash_one(service as u8), 1, self.now_s())
     }
 
-    /// Counts an attempt at an account's password.
-    pub fn guess(&self, account: impl Hash) -> Budget {
-        self.guesses.take(self.keys.hash_one(account), self.now_s())
+    /// Counts attempts at an account's password.
+    pub fn guesses(&self, guesser: impl Hash, attempts: u32) -> Budget {
+        self.guesses.take(self.keys.hash_one(guesser), attempts, self.now_s())
+    }
+
+    /// Counts the tickets or seats of a bulk request.
+    pub fn bulk_rows(&self, user: holdfast_ledger::id::UserId, rows: usize) -> Budget {
+        self.bulk_rows.take(self.keys.hash_one(user), u32::try_from(rows).unwrap_or(u32::MAX), self.now_s())
+    }
+
+    /// Counts the time that a request of an address has taken to process.
+    pub fn processing(&self, peer: Peer, cost_ms: u32) -> Budget {
+        self.processing.take(self.keys.hash_one(network(peer.0)), cost_ms, self.now_s())
     }
 
     fn now_s(&self) -> u64 {
@@ -194,12 +239,22 @@ mod tests {
 
     #[test]
     fn a_budget_runs_out_and_comes_back() {
-        let table = Table::new("t", Quota { requests: 2, window_s: 10 });
-        assert_eq!((table.take(5, 3).left, table.take(5, 4).exceeded), (1, false));
-        let over = table.take(5, 9);
+        let table = Table::new("t", "things", Quota { requests: 2, window_s: 10 });
+        assert_eq!((table.take(5, 1, 3).left, table.take(5, 1, 4).exceeded), (1, false));
+        let over = table.take(5, 1, 9);
         assert!(over.exceeded && over.left == 0 && over.reset_s == 1);
-        assert!(!table.take(6, 9).exceeded, "another slot has its own budget");
-        assert!(!table.take(5, 10).exceeded, "the next window starts anew");
+        assert!(!table.take(6, 1, 9).exceeded, "another slot has its own budget");
+        assert!(!table.take(5, 1, 10).exceeded, "the next window starts anew");
+    }
+
+    #[test]
+    fn processing_time_is_a_budget_of_each_address() {
+        let per_address = Quota { requests: 6_000, window_s: 3_600 };
+        let limiter = Limiter::new(RateLimits { per_address, ..RateLimits::default() });
+        let peer = Peer("10.0.0.1".parse().unwrap());
+        assert_eq!(limiter.processing(peer, 23_999).left, 1);
+        assert!(limiter.processing(peer, 0).check().is_ok() && limiter.processing(peer, 500).check().is_ok());
+        assert_eq!(limiter.processing(peer, 0).check().unwrap_err().first().code, "rate_limited");
     }
 
     #[test]

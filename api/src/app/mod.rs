@@ -7,6 +7,7 @@ pub mod card_form;
 pub mod clock;
 pub mod ended_sales;
 pub mod limits;
+pub mod metering;
 pub mod once_a_minute;
 pub mod password;
 pub mod request_metrics;
@@ -37,7 +38,7 @@ use holdfast_raft::shown::{Shown, Subject};
 use holdfast_raft::state::StateStore;
 use http::HeaderValue;
 use tokio::sync::Semaphore;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use self::arrivals::Arrivals;
 use self::card_form::CardForm;
@@ -62,6 +63,9 @@ pub type Ledger = State<StateStore>;
 
 /// Time that a write's answer may wait until this node has applied it.
 const OWN_WRITE_WAIT: Duration = Duration::from_secs(5);
+
+/// Interval at which waiting requests and streams check whether this node is still a member of its cluster.
+const MEMBERSHIP_POLL: Duration = Duration::from_secs(1);
 
 /// Maximum number of sessions that are prolonged at the same time. Any other is prolonged at its next use.
 const PROLONGED_MAX: usize = 64;
@@ -255,6 +259,16 @@ impl App {
         self.node.cluster_version()
     }
 
+    /// Resolves soon after this node is removed from its cluster. It gets no more entries then, so waiting is in vain.
+    pub async fn removed(&self) {
+        loop {
+            sleep(MEMBERSHIP_POLL).await;
+            if self.node.is_removed() {
+                return;
+            }
+        }
+    }
+
     /// Reads with the requested freshness.
     pub async fn read<T>(
         &self,
@@ -396,7 +410,11 @@ impl App {
         idempotency: Option<IdempotencyKey>,
         command: Command,
     ) -> Result<Result<Done, RefusedCommand>, ApiError> {
-        let answer = self.node.propose(Submitted { actor, idempotency, command }).await;
+        let answer = tokio::select! {
+            biased;
+            answer = self.node.propose(Submitted { actor, idempotency, command }) => answer,
+            () = self.removed() => Err(Unavailable::Unknown),
+        };
         let answer = answer.inspect_err(|_| count("unavailable"))?;
         let decided_at = answer.outcome.decided_at;
         Ok(match answer.outcome.settled {

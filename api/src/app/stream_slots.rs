@@ -55,7 +55,9 @@ impl Slots {
         if let Some(address) = address {
             let streams = taken.by_address.entry(address).or_default();
             if *streams >= STREAMS_PER_ADDRESS_MAX {
-                return Err(ApiError::rate_limited(30));
+                let error = ApiError::rate_limited(30).member("limit", &"streams");
+                let detail = format!("The limit is {STREAMS_PER_ADDRESS_MAX} open streams of one address");
+                return Err(error.member("max", &STREAMS_PER_ADDRESS_MAX).detail(detail));
             }
             *streams += 1;
         }

@@ -36,6 +36,8 @@ pub enum Purpose {
     Verification,
     /// A bought ticket.
     Ticket,
+    /// Is in a lasting cookie, and proves that a user has signed in with this browser before.
+    Browser,
 }
 
 impl Purpose {
@@ -46,6 +48,7 @@ impl Purpose {
             Purpose::Reset => format!("{issuer}/reset"),
             Purpose::Verification => format!("{issuer}/verification"),
             Purpose::Ticket => format!("{issuer}/ticket"),
+            Purpose::Browser => format!("{issuer}/browser"),
         }
     }
 }
@@ -236,7 +239,8 @@ mod tests {
         let ours = Tokens::new(SigningKey::from_seed(&[1; 32]), "holdfast");
         let public_key = &ours.key().public_key;
         let said = json!({"sub": "000000000000000100000000", "sid": "000000000000000100000001", "epoch": 0});
-        let purposes = [Purpose::Session, Purpose::Form, Purpose::Reset, Purpose::Verification, Purpose::Ticket];
+        let purposes =
+            [Purpose::Session, Purpose::Form, Purpose::Reset, Purpose::Verification, Purpose::Ticket, Purpose::Browser];
         for signed_for in purposes {
             let token = ours.sign(signed_for, &said, 1_000, Some(2_000));
             for read_for in purposes {

@@ -49,7 +49,7 @@ impl TrustedProxies {
         Ok(TrustedProxies(texts.iter().map(network).collect::<Result<_, _>>()?))
     }
 
-    fn contains(&self, address: IpAddr) -> bool {
+    pub fn contains(&self, address: IpAddr) -> bool {
         let address = address.to_canonical();
         self.0.iter().any(|network| network.contains(&address))
     }
@@ -127,7 +127,7 @@ impl TrustedProxies {
 }
 
 /// Returns whether a proxy has passed this request on, as far as its headers show.
-pub fn is_forwarded(headers: &HeaderMap) -> bool {
+fn is_forwarded(headers: &HeaderMap) -> bool {
     headers.contains_key(FORWARDED) || headers.contains_key(FORWARDED_FOR)
 }
 

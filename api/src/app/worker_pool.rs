@@ -159,8 +159,8 @@ mod tests {
     #[tokio::test]
     async fn a_panic_fails_only_its_own_job() {
         let pool = WorkerPool::new(SMALL);
-        let failed = pool.run(None, || panic!("a decoder's bug")).await;
-        assert_eq!(failed.map(|()| ()).unwrap_err().first().code, "internal_error");
+        let failed: Result<(), _> = pool.run(None, || panic!("a decoder's bug")).await;
+        assert_eq!(failed.unwrap_err().first().code, "internal_error");
         assert_eq!(pool.run(None, || 7).await.unwrap(), 7);
     }
 }

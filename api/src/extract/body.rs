@@ -1,14 +1,18 @@
 //! Request bodies: read whole, with limits on size and time, and only as JSON objects.
 
 use std::borrow::Cow;
+use std::fmt;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use axum::body::Body;
 use axum::extract::{FromRequest, Request};
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use http::header;
 use http_body_util::BodyExt;
-use serde::Deserialize;
+use serde::de::{IgnoredAny, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer};
+use serde_json::value::RawValue;
 
 use crate::app::App;
 use crate::wire::error::ApiError;
@@ -20,6 +24,10 @@ pub const BODY_BYTES_MAX: usize = 64 << 10;
 pub const BULK_BODY_BYTES_MAX: usize = 4 << 20;
 /// Maximum size of the part beyond the limit that is read and dropped, in bytes.
 const DROPPED_BYTES_MAX: usize = 8 << 20;
+/// Size limit of all large bodies that this process holds at one time, in bytes.
+const BUFFERED_BYTES_MAX: usize = 256 << 20;
+/// A body of up to this size is not counted, so that uploads never keep a buyer's request out.
+const SMALL_BYTES_MAX: usize = 16 << 10;
 /// Time limit for the arrival of a body.
 const BODY_WAIT: Duration = Duration::from_secs(20);
 /// The byte order mark, with which programs on Windows begin a file in UTF-8. A reader may ignore it (RFC 8259, section
@@ -30,6 +38,15 @@ const MARK: &[u8] = b"\xef\xbb\xbf";
 pub struct JsonBody<const MAX: usize = BODY_BYTES_MAX>(Bytes);
 
 impl<const MAX: usize> JsonBody<MAX> {
+    pub(super) fn new(bytes: Bytes) -> Self {
+        JsonBody(if bytes.starts_with(MARK) { bytes.slice(MARK.len()..) } else { bytes })
+    }
+
+    /// Returns the size of the body, in bytes.
+    pub fn size(&self) -> usize {
+        self.0.len()
+    }
+
     /// Parses the body as an object whose members `T` borrows.
     pub fn parse<'a, T: Deserialize<'a>>(&'a self) -> Result<T, ApiError> {
         let bytes: &[u8] = if self.0.is_empty() { b"{}" } else { &self.0 };
@@ -41,17 +58,19 @@ impl<const MAX: usize> JsonBody<MAX> {
 
     /// Parses the body as an object that has only the members of `T`.
     pub fn parse_known<'a, T: Deserialize<'a> + Members>(&'a self) -> Result<T, ApiError> {
-        let body = self.parse()?;
+        // A misspelt member is named even if it leaves a required one missing.
         let unknown = fields::unknown_members::<T>(&self.0);
-        if unknown.is_empty() { Ok(body) } else { Err(unknown.into_error()) }
+        if unknown.is_empty() { self.parse() } else { Err(unknown.into_error()) }
     }
 
-    /// Parses the body as a JSON array.
-    pub fn parse_array<'a, T: Deserialize<'a>>(&'a self) -> Result<Vec<T>, ApiError> {
+    /// Parses the body as a JSON array. Returns `None` if it has more than `rows_max` elements.
+    pub fn parse_array(&self, rows_max: usize) -> Result<Option<Vec<&RawValue>>, ApiError> {
         if !self.0.trim_ascii_start().starts_with(b"[") {
             return Err(self.malformed("the body must be a JSON array"));
         }
-        serde_json::from_slice(&self.0).map_err(|error| self.unexpected(&error))
+        let mut json = serde_json::Deserializer::from_slice(&self.0);
+        let rows = json.deserialize_seq(BoundedArray { rows_max });
+        rows.and_then(|rows| json.end().map(|()| rows)).map_err(|error| self.unexpected(&error))
     }
 
     fn unexpected(&self, error: &serde_json::Error) -> ApiError {
@@ -67,6 +86,31 @@ impl<const MAX: usize> JsonBody<MAX> {
     }
 }
 
+/// Reads an array without keeping more than `rows_max` elements: `[0,0,…]` would take eight times its size.
+struct BoundedArray {
+    rows_max: usize,
+}
+
+impl<'de> Visitor<'de> for BoundedArray {
+    type Value = Option<Vec<&'de RawValue>>;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        formatter.write_str("an array")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut elements: A) -> Result<Self::Value, A::Error> {
+        let mut rows = Vec::new();
+        while let Some(row) = elements.next_element()? {
+            if rows.len() == self.rows_max {
+                while elements.next_element::<IgnoredAny>()?.is_some() {}
+                return Ok(None);
+            }
+            rows.push(row);
+        }
+        Ok(Some(rows))
+    }
+}
+
 impl<const MAX: usize> FromRequest<App> for JsonBody<MAX> {
     type Rejection = ApiError;
 
@@ -77,13 +121,49 @@ impl<const MAX: usize> FromRequest<App> for JsonBody<MAX> {
         if declared.is_some_and(|length: u64| length > (MAX + DROPPED_BYTES_MAX) as u64) {
             return Err(ApiError::body_too_large(MAX));
         }
-        let bytes = read(request.into_body(), MAX).await?;
-        let bytes = if bytes.starts_with(MARK) { bytes.slice(MARK.len()..) } else { bytes };
+        let body = JsonBody::new(read(request.into_body(), MAX).await?);
         // Forms of other sites can send a body without a preflight request, but not as JSON.
-        if !is_json && !bytes.is_empty() {
+        if !is_json && !body.0.is_empty() {
             return Err(ApiError::unsupported_media_type());
         }
-        Ok(JsonBody(bytes))
+        Ok(body)
+    }
+}
+
+/// The bytes of all large bodies in this process.
+static BUFFERED: AtomicUsize = AtomicUsize::new(0);
+
+/// A body in memory. A large one counts towards [`BUFFERED_BYTES_MAX`] until it is dropped.
+#[derive(Default)]
+struct Buffer {
+    bytes: Vec<u8>,
+    counted: usize,
+}
+
+impl Buffer {
+    fn extend(&mut self, data: &[u8]) -> Result<(), ApiError> {
+        let more = (self.bytes.len() + data.len()).saturating_sub(SMALL_BYTES_MAX) - self.counted;
+        self.counted += more;
+        if more > 0 && BUFFERED.fetch_add(more, Ordering::Relaxed) + more > BUFFERED_BYTES_MAX {
+            let message = "This node holds 256 MiB of uploads, which is its limit; nothing was done";
+            return Err(ApiError::undone("overloaded", message));
+        }
+        self.bytes.extend_from_slice(data);
+        Ok(())
+    }
+}
+
+impl AsRef<[u8]> for Buffer {
+    fn as_ref(&self) -> &[u8] {
+        &self.bytes
+    }
+}
+
+impl Drop for Buffer {
+    fn drop(&mut self) {
+        if self.counted > 0 {
+            BUFFERED.fetch_sub(self.counted, Ordering::Relaxed);
+        }
     }
 }
 
@@ -91,29 +171,20 @@ impl<const MAX: usize> FromRequest<App> for JsonBody<MAX> {
 /// still sending would not see the answer when the connection closes.
 pub async fn read(mut body: Body, bytes_max: usize) -> Result<Bytes, ApiError> {
     let read = async {
-        // Most bodies are one frame, which is then not copied.
-        let (mut first, mut whole, mut length) = (Bytes::new(), BytesMut::new(), 0usize);
+        let (mut buffer, mut length) = (Ok(Buffer::default()), 0usize);
         while let Some(frame) = body.frame().await {
             let Ok(data) = frame.map_err(|_| ApiError::body_incomplete())?.into_data() else { continue };
             length = length.saturating_add(data.len());
             if length > bytes_max {
-                (first, whole) = (Bytes::new(), BytesMut::new());
+                buffer = Err(ApiError::body_too_large(bytes_max));
                 if length > bytes_max + DROPPED_BYTES_MAX {
                     break;
                 }
-            } else if first.is_empty() {
-                first = data;
             } else {
-                if whole.is_empty() {
-                    whole.extend_from_slice(&first);
-                }
-                whole.extend_from_slice(&data);
+                buffer = buffer.and_then(|mut buffer| buffer.extend(&data).map(|()| buffer));
             }
         }
-        if length > bytes_max {
-            return Err(ApiError::body_too_large(bytes_max));
-        }
-        Ok(if whole.is_empty() { first } else { whole.freeze() })
+        buffer.map(Bytes::from_owner)
     };
     tokio::time::timeout(BODY_WAIT, read).await.unwrap_or_else(|_| Err(ApiError::body_incomplete()))
 }
@@ -122,4 +193,19 @@ pub async fn read(mut body: Body, bytes_max: usize) -> Result<Bytes, ApiError> {
 fn is_json(content_type: &[u8]) -> bool {
     let essence = content_type.split(|byte| *byte == b';').next().unwrap_or_default().trim_ascii().to_ascii_lowercase();
     essence == b"application/json" || essence.starts_with(b"application/") && essence.ends_with(b"+json")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn large_bodies_share_a_bounded_memory_and_small_ones_always_fit() {
+        let uploads = Buffer { bytes: Vec::new(), counted: BUFFERED_BYTES_MAX };
+        BUFFERED.fetch_add(uploads.counted, Ordering::Relaxed);
+        let fits = |size| Buffer::default().extend(&vec![0; size]).is_ok();
+        assert!(fits(SMALL_BYTES_MAX) && !fits(SMALL_BYTES_MAX + 1));
+        drop(uploads);
+        assert!(fits(BULK_BODY_BYTES_MAX));
+    }
 }

@@ -4,7 +4,6 @@
 //! sessions and roles.
 
 use std::convert::Infallible;
-use std::hash::Hash;
 
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{FromRequestParts, Path, Query};
@@ -15,7 +14,8 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use utoipa::IntoParams;
 
-use crate::app::{App, visitor};
+use crate::app::App;
+use crate::app::limits::Peer;
 use crate::wire::cards;
 use crate::wire::error::ApiError;
 use crate::wire::headers::MIN_INDEX;
@@ -24,6 +24,7 @@ pub mod body;
 mod contested;
 pub mod csrf;
 pub mod idempotency;
+pub mod no_body;
 pub mod paging;
 pub mod precondition;
 pub mod roles;
@@ -114,18 +115,14 @@ pub struct PageQuery {
     pub min_index: Option<String>,
 }
 
-/// Whether requests from this client's address are limited.
+/// The client's address, if limits apply to it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Limited(bool);
+pub struct Limited(pub Option<Peer>);
 
 impl Limited {
-    /// Counts an attempt at an account's password. Returns 429 if there were too many.
-    pub fn guess(self, app: &App, account: impl Hash) -> Result<(), ApiError> {
-        if !self.0 {
-            return Ok(());
-        }
-        let budget = app.limiter.guess(account);
-        if budget.exceeded { Err(ApiError::rate_limited(budget.reset_s.into())) } else { Ok(()) }
+    /// Counts the tickets or seats of a bulk request. Returns 429 if the account has sent too many.
+    pub fn bulk_rows(self, app: &App, caller: &session::Caller, rows: usize) -> Result<(), ApiError> {
+        self.0.map_or(Ok(()), |_| app.limiter.bulk_rows(caller.signed_in.user, rows).check())
     }
 }
 
@@ -133,9 +130,8 @@ impl FromRequestParts<App> for Limited {
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Limited, Infallible> {
-        // Visitors behind a proxy on this machine come from loopback, too.
-        let is_limited = app.limiter.applies_to(parts.extensions.get().copied());
-        Ok(Limited(is_limited || visitor::is_forwarded(&parts.headers)))
+        let peer = parts.extensions.get().copied();
+        Ok(Limited(peer.filter(|_| app.limiter.applies_to(peer))))
     }
 }
 

@@ -43,7 +43,8 @@ pub async fn check(
             Some(key) => query::is_remembered(state, caller.signed_in.user, &key.key)?,
             None => false,
         };
-        Ok(if is_repeat { None } else { version(state, &entity, wanted)? })
+        let is_compared = !is_repeat && is_entitled(state, caller.signed_in.user, command, &entity)?;
+        Ok(if is_compared { version(state, &entity, wanted)? } else { None })
     };
     let seen = match entity {
         Target::Checked => return Ok(()),
@@ -85,6 +86,27 @@ fn compare(present: &Reading<Option<u64>>, wanted: u64) -> Result<(), ApiError> 
         }
         _ => Ok(()),
     }
+}
+
+/// Returns whether `user` may send the command for this entity. Others get the ledger's rejection, and learn no version
+/// (RFC 9110, section 13.2.1).
+fn is_entitled(state: &Ledger, user: UserId, command: &Command, entity: &Target) -> Result<bool, StoreError> {
+    let is_for_buyers = matches!(
+        command,
+        Command::JoinLine { .. }
+            | Command::LeaveLine { .. }
+            | Command::WatchTicket { .. }
+            | Command::UnwatchTicket { .. }
+    );
+    let owner = match entity {
+        Target::Ticket(id) if !is_for_buyers => query::ticket(state, *id)?.map(|ticket| ticket.seller),
+        Target::Order(id) => query::order(state, *id)?.map(|order| order.user),
+        Target::Payment(id) => query::payment(state, *id)?.map(|payment| payment.user),
+        Target::User(id) => Some(*id),
+        _ => None,
+    };
+    Ok(owner.is_none_or(|owner| owner == user)
+        || query::user(state, user)?.is_some_and(|user| user.roles.operator_admin))
 }
 
 /// Returns the present version of an entity; `None` if it does not exist, for which the ledger refuses the command.

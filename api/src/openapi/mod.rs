@@ -8,8 +8,11 @@
 //! Nothing here checks requests. The handlers do.
 
 mod docs;
+mod error_codes;
+mod webhooks;
 
-use std::sync::OnceLock;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, OnceLock};
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
@@ -55,19 +58,19 @@ pub fn describe_with(describe: fn() -> OpenApi) {
 }
 
 /// Returns the encoded document. Only the name of the session's cookie differs between services with and without HTTPS.
-fn document(session_cookie: &str) -> Bytes {
-    static DOCUMENT: OnceLock<Value> = OnceLock::new();
-    let make = || {
+fn document(session_cookie: &'static str) -> Bytes {
+    static DOCUMENTS: Mutex<BTreeMap<&str, Bytes>> = Mutex::new(BTreeMap::new());
+    let encode = || {
         let describe = DESCRIBE.get().expect("the router sets it before it serves");
         let mut document = serde_json::to_value(describe()).expect("an OpenAPI document has a JSON form");
         complete(&mut document);
-        document
+        document["components"]["securitySchemes"]["session"]["name"] = json!(session_cookie);
+        let mut text = serde_json::to_vec_pretty(&document).expect("JSON has a text form");
+        text.push(b'\n');
+        Bytes::from(text)
     };
-    let mut document = DOCUMENT.get_or_init(make).clone();
-    document["components"]["securitySchemes"]["session"]["name"] = json!(session_cookie);
-    let mut text = serde_json::to_vec_pretty(&document).expect("JSON has a text form");
-    text.push(b'\n');
-    Bytes::from(text)
+    let mut documents = DOCUMENTS.lock().expect("nothing panics while it holds the documents");
+    documents.entry(session_cookie).or_insert_with(encode).clone()
 }
 
 /// The headers that answers of many operations have: name, type and description.
@@ -91,11 +94,14 @@ fn complete(document: &mut Value) {
         "version": env!("CARGO_PKG_VERSION"),
         "license": {"name": "Apache-2.0 OR MIT", "identifier": "Apache-2.0 OR MIT"},
     });
+    document["webhooks"] = webhooks::describe();
     let components = member(document, "components");
     let schemas = member(components, "schemas");
     schemas["Problem"] = serde_json::to_value(<Problem as utoipa::PartialSchema>::schema()).expect("a schema is JSON");
     schemas["Complaint"] =
         serde_json::to_value(<Complaint as utoipa::PartialSchema>::schema()).expect("a schema is JSON");
+    schemas["Complaint"]["properties"]["code"] = json!({"$ref": "#/components/schemas/ErrorCode"});
+    schemas["ErrorCode"] = error_codes::schema();
     components["securitySchemes"] = json!({
         "session": {"type": "apiKey", "in": "cookie", "name": "session",
             "description": "The cookie that a sign-in sets: session, or __Host-session if the service is reached by HTTPS."},
@@ -128,6 +134,7 @@ fn complete(document: &mut Value) {
 /// Completes one operation. Answers that many operations have go to `shared`, and the operation refers to them.
 fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &mut Map<String, Value>) {
     operation["operationId"] = json!(operation_id(method, path));
+    operation["x-error-codes"] = json!(error_codes::of_operation(method, path));
     describe(operation);
     name_parts(path, operation);
     let takes_key = takes_header(operation, "Idempotency-Key");
@@ -154,7 +161,8 @@ fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &
     let ways = operation["security"].as_array().cloned().unwrap_or_default();
     let (open, ways): (Vec<Value>, Vec<Value>) = ways.into_iter().partition(is_open);
     if let Some(roles) = ways.first().and_then(|way| way.get("session")).cloned() {
-        let key = Need::of(method == "get", path).scope().map(|scope| json!({"apiKey": [scope]}));
+        let key = Some(Need::of(method == "get", path).scopes()).filter(|scopes| !scopes.is_empty());
+        let key = key.map(|scopes| json!({"apiKey": scopes}));
         let signed_in = [json!({"session": roles}), json!({"bearer": roles})];
         let security = open.into_iter().chain(signed_in).chain(key).chain(ways.into_iter().skip(1)).collect();
         operation["security"] = Value::Array(security);
@@ -174,14 +182,14 @@ fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static
     let takes_input = operation.get("parameters").is_some() || has_body;
     let changes = method != "get";
     let failures = [
-        (takes_input, "400", "Something in the request is wrong: `errors` names each fault and its field"),
+        (takes_input || changes, "400", "Something in the request is wrong: `errors` names each fault and its field"),
         (is_secured, "401", "The caller is not signed in, or the entity belongs to another user"),
         (is_secured || changes, "403", "The caller's role does not allow it, or the request came from another site"),
         (path.contains('{'), "404", "It does not exist"),
         (is_secured && changes, "409", "The present state does not allow it: see `code`"),
         (takes_header(operation, "If-Match"), "412", "It has changed since the version in If-Match"),
-        (has_body, "408", "The body did not arrive"),
-        (has_body, "413", "The body is too large"),
+        (changes, "408", "The body did not arrive"),
+        (changes, "413", "The body is too large"),
         (has_body, "415", "The body is not sent as application/json"),
         (takes_header(operation, "Idempotency-Key"), "422", "This Idempotency-Key was used for another request"),
         (true, "429", "Too many requests: see Retry-After"),

@@ -23,7 +23,7 @@ use crate::extract::roles::{Onlooker, Operator};
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::routes::users::{check_older_forms, email_refused, new_email};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Raw, path_id};
+use crate::wire::fields::{Complaints, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfNoneMatchParam, Time};
 
@@ -195,6 +195,10 @@ struct RolesBody {
     roles: Vec<String>,
 }
 
+impl Members for RolesBody {
+    const KNOWN: &'static [&'static str] = &["roles"];
+}
+
 /// `PUT /api/operator/users/:id/roles`: sets the roles and ends the account's sessions.
 #[utoipa::path(
     put, path = "/api/operator/users/{id}/roles", tag = "operators", security(("session" = ["operator-admin"])),
@@ -209,7 +213,7 @@ pub async fn set_roles(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let user = path_id(&id, "id")?;
-    let RolesBody { roles } = body.parse()?;
+    let RolesBody { roles } = body.parse_known()?;
     if roles.iter().any(|role| !ROLES.contains(&role.as_str())) {
         return Err(ApiError::bad_field("roles", "invalid", format!("Roles are {}", ROLES.join(", "))));
     }
@@ -226,6 +230,10 @@ struct EmailBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     email: Raw<'a>,
+}
+
+impl Members for EmailBody<'_> {
+    const KNOWN: &'static [&'static str] = &["email"];
 }
 
 /// `PUT /api/operator/users/:id/email`: corrects an address that its user has mistyped. They can then have a link sent
@@ -245,7 +253,7 @@ pub async fn correct_email(
     let user = path_id(&id, "id")?;
     let email = {
         let mut complaints = Complaints::default();
-        let email = new_email(body.parse::<EmailBody>()?.email, &mut complaints);
+        let email = new_email(body.parse_known::<EmailBody>()?.email, &mut complaints);
         complaints.settle(email)?
     };
     check_older_forms(&app, &email).await?;

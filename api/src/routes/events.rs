@@ -136,7 +136,7 @@ fn page(state: &Ledger, after: Option<u64>, limit: usize) -> Result<Events, Stor
 fn start(page: &Events, after: Option<u64>) -> Result<u64, ApiError> {
     match after {
         None => Ok(page.first_kept - 1),
-        Some(after) if after + 1 >= page.first_kept => Ok(after),
+        Some(after) if after >= page.first_kept - 1 => Ok(after),
         Some(after) => {
             let first = page.first_kept;
             let message = format!("Some events after {after} are no longer kept; the first one kept is {first}");
@@ -155,7 +155,7 @@ struct Feed {
 impl Watched for Feed {
     fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let first_kept = state.meta().outbox_first;
-        if self.told + 1 < first_kept {
+        if self.told < first_kept - 1 {
             // The reader is slower than the retention, which has removed events that it lacks.
             self.told = first_kept - 1;
             let data = json!({ "firstKept": first_kept.to_string() });

@@ -36,6 +36,7 @@ use crate::wire::headers::{Tag, json, located, marked, no_content};
 use crate::wire::shapes::{
     Amount, CurrencyCode, EntityId, IdempotencyParam, IfMatchParam, IfNoneMatchParam, Problem, Time,
 };
+use crate::wire::statuses;
 
 /// The original's words.
 const BAD_TICKET_ID: &str = "TicketId must be provided";
@@ -69,7 +70,7 @@ struct LineView<'a> {
 pub struct OrderView<'a> {
     #[schema(value_type = EntityId)]
     id: OrderId,
-    #[schema(value_type = String)]
+    #[schema(value_type = statuses::OrderStatus)]
     status: types::OrderStatus,
     #[schema(value_type = EntityId)]
     user_id: UserId,
@@ -101,7 +102,7 @@ pub struct OrderView<'a> {
     #[schema(value_type = Time)]
     server_time: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<statuses::CancelReason>)]
     reason: Option<types::CancelReason>,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]

@@ -23,7 +23,7 @@ use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -35,9 +35,10 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
 use crate::wire::cards;
 use crate::wire::error::{ApiError, payment_refused};
-use crate::wire::fields::{self, Complaints, Raw, path_id};
+use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, IfNoneMatchParam, Problem, Time};
+use crate::wire::statuses;
 
 /// The shortest time between two reads of an awaited payment. Under load every entry would wake every waiter.
 const LOOK_AGAIN: Duration = Duration::from_millis(2);
@@ -57,6 +58,10 @@ struct PayBody<'a> {
     order_id: Raw<'a>,
 }
 
+impl Members for PayBody<'_> {
+    const KNOWN: &'static [&'static str] = &["token", "orderId"];
+}
+
 /// A payment on the wire. The token is never shown.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Payment)]
@@ -66,9 +71,9 @@ struct PaymentView<'a> {
     id: PaymentId,
     #[schema(value_type = EntityId)]
     order_id: OrderId,
-    #[schema(value_type = String)]
+    #[schema(value_type = statuses::PaymentStatus)]
     status: types::PaymentStatus,
-    #[schema(value_type = String)]
+    #[schema(value_type = statuses::OrderStatus)]
     order_status: types::OrderStatus,
     #[schema(value_type = Amount)]
     amount: Price,
@@ -90,12 +95,12 @@ struct PaymentView<'a> {
     refunded: Option<Price>,
     /// The state of a requested refund that is not complete: `pending` or `failed`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<statuses::RefundStatus>)]
     refund: Option<types::RefundStatus>,
     /// The buyer's complaint at their bank: `opened`, or `won` or `lost` by the seller. After `lost` the buyer has the
     /// money again, and the tickets are not valid.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<statuses::DisputeStatus>)]
     dispute: Option<types::DisputeStatus>,
     /// How many more payments the buyer may try for the order. Only in answers to `GET`.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -233,7 +238,7 @@ pub async fn pay(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (order, token) = {
-        let body: PayBody = body.parse()?;
+        let body: PayBody = body.parse_known()?;
         let mut complaints = Complaints::default();
         let token = token(body.token, &mut complaints);
         let order = complaints.require(fields::id::<OrderId>(body.order_id), "orderId", BAD_VALUE);
@@ -289,8 +294,11 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
         }
         let undecided = || Ok(undecided(id, &payment, &order, index));
         let left = deadline.saturating_duration_since(Instant::now());
-        if timeout(left, app.node.applied_beyond(index)).await.is_err() {
-            return undecided();
+        tokio::select! {
+            biased;
+            _ = app.node.applied_beyond(index) => {}
+            () = sleep(left) => return undecided(),
+            () = app.removed() => return undecided(),
         }
         sleep(LOOK_AGAIN).await;
         seen = match app.read_own(index, |state| payment_and_order(state, id)).await {

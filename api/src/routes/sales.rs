@@ -24,6 +24,7 @@ use crate::routes::payments::is_charged_back;
 use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::statuses;
 
 /// Maximum number of changes that are read to find when an order became complete. An order has few changes.
 const LATER_CHANGES_MAX: usize = 20;
@@ -42,7 +43,7 @@ struct SaleView<'a> {
     #[schema(value_type = EntityId)]
     order_id: OrderId,
     /// `complete`, `refunded`, or `cancelled` if the buyer's bank ended the payment before the capture.
-    #[schema(value_type = String)]
+    #[schema(value_type = statuses::OrderStatus)]
     order_status: OrderStatus,
     title: &'a str,
     /// The price that was paid.

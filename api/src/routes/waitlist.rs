@@ -28,6 +28,7 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
+use crate::wire::statuses;
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(show, join, leave)).routes(routes!(list))
@@ -43,7 +44,7 @@ struct PlaceView<'a> {
     title: &'a str,
     #[serde(flatten)]
     seat: SeatView<'a>,
-    #[schema(value_type = String)]
+    #[schema(value_type = statuses::TicketStatus)]
     ticket_status: TicketStatus,
     /// `none`, `waiting`, or `offered`: the ticket is reserved for the caller, who accepts by ordering it.
     status: &'static str,

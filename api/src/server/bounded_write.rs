@@ -21,7 +21,7 @@ pub struct BoundedWrite<T> {
     wait: Duration,
     /// Runs while a write waits.
     until: Option<Pin<Box<Sleep>>>,
-    /// Records when bytes were received or sent.
+    /// Records when bytes were sent. Received bytes do not count, so that a slow sender gives way like an idle one.
     activity: Arc<Activity>,
 }
 
@@ -40,7 +40,6 @@ impl<T: AsyncWrite + Unpin> BoundedWrite<T> {
     ) -> Poll<io::Result<R>> {
         if let Poll::Ready(done) = poll(Pin::new(&mut self.io), context) {
             self.until = None;
-            self.activity.used();
             return Poll::Ready(done);
         }
         let wait = self.wait;
@@ -56,17 +55,15 @@ impl<T: AsyncRead + Unpin> AsyncRead for BoundedWrite<T> {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let read = Pin::new(&mut self.io).poll_read(context, buffer);
-        if read.is_ready() {
-            self.activity.used();
-        }
-        read
+        Pin::new(&mut self.io).poll_read(context, buffer)
     }
 }
 
 impl<T: AsyncWrite + Unpin> AsyncWrite for BoundedWrite<T> {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.bounded(context, |io, context| io.poll_write(context, bytes))
+        let written = ready!(self.bounded(context, |io, context| io.poll_write(context, bytes)));
+        self.activity.used();
+        Poll::Ready(written)
     }
 
     fn poll_write_vectored(
@@ -74,7 +71,9 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for BoundedWrite<T> {
         context: &mut Context<'_>,
         slices: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.bounded(context, |io, context| io.poll_write_vectored(context, slices))
+        let written = ready!(self.bounded(context, |io, context| io.poll_write_vectored(context, slices)));
+        self.activity.used();
+        Poll::Ready(written)
     }
 
     fn is_write_vectored(&self) -> bool {

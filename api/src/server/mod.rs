@@ -2,7 +2,8 @@
 //!
 //! A connection has a limited time to send the head of its first and of each further request, and to accept written
 //! data. This limits slow and idle clients alike. If all places are taken, the connection that has been idle for
-//! longest is closed for a new one. Busy connections are not closed, and new ones wait in the kernel's queue. A
+//! longest is closed for a new one. Busy connections are not closed, and new ones wait in the kernel's queue. One
+//! address has a bounded share, unless it is a trusted proxy or this machine. A
 //! stopping server accepts requests for a moment longer, each as the last one on its connection. It lets running
 //! requests finish within a time limit, and ends answers that would never end ([`Stopping`]).
 
@@ -14,8 +15,8 @@ pub use certificate::{Certificate, CertificateFiles};
 
 use std::convert::Infallible;
 use std::future::Future;
-use std::io;
-use std::net::SocketAddr;
+use std::io::{self, Write};
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -38,10 +39,13 @@ use tower_http::compression::CompressionLayer;
 use tower_http::compression::predicate::{DefaultPredicate, Predicate, SizeAbove};
 use tracing::{debug, warn};
 
+use crate::app::clock;
 use crate::app::limits::Peer;
+use crate::app::once_a_minute::OnceAMinute;
+use crate::app::visitor::TrustedProxies;
 use crate::routes::live::Stopping;
 use bounded_write::BoundedWrite;
-use connections::{Activity, Connections, Place};
+use connections::{Activity, Connections, Network, Place};
 
 /// Size limit of the head of a request and the data buffered with it, in bytes.
 const HEAD_BYTES_MAX: usize = 32 << 10;
@@ -69,6 +73,8 @@ pub struct Limits {
     pub write_wait: Duration,
     /// Maximum number of open connections.
     pub connections_max: usize,
+    /// Whether this machine, too, has only an address's share of them.
+    pub limit_loopback: bool,
     /// Time for which a stopping server still accepts requests, which clients may have sent before they could know.
     pub linger: Duration,
     /// Time limit for running requests when the server stops.
@@ -81,6 +87,7 @@ impl Default for Limits {
             head_wait: Duration::from_secs(90),
             write_wait: Duration::from_secs(60),
             connections_max: 20_000,
+            limit_loopback: false,
             linger: Duration::from_millis(300),
             stop_wait: Duration::from_secs(15),
         }
@@ -109,12 +116,13 @@ pub async fn serve_within(
     router: Router,
     stop: impl Future<Output = ()>,
 ) -> io::Result<()> {
-    serve_visitors(limits, None, listener, router, stop).await
+    serve_visitors(limits, TrustedProxies::default(), None, listener, router, stop).await
 }
 
 /// Does the same as [`serve_within`] for visitors, with TLS and HTTP/2 if there is a certificate.
 pub async fn serve_visitors(
     limits: Limits,
+    proxies: TrustedProxies,
     certificate: Option<Certificate>,
     listener: TcpListener,
     router: Router,
@@ -125,7 +133,11 @@ pub async fn serve_visitors(
         |_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions| !headers.contains_key(header::ETAG);
     let predicate = DefaultPredicate::new().and(SizeAbove::new(COMPRESSED_BYTES_MIN)).and(is_untagged);
     let router = router.layer(CompressionLayer::new().gzip(true).compress_when(predicate));
-    accept(limits, certificate.map_or(Security::None, Security::Visitors), listener, router, stop).await
+    let network_of = move |peer: IpAddr| {
+        let is_exempt = proxies.contains(peer) || !limits.limit_loopback && peer.to_canonical().is_loopback();
+        (!is_exempt).then(|| Peer(peer).network())
+    };
+    accept(limits, certificate.map_or(Security::None, Security::Visitors), network_of, listener, router, stop).await
 }
 
 /// Does the same as [`serve_within`] only for members of the cluster, which show a certificate. Each request carries
@@ -137,12 +149,14 @@ pub async fn serve_members(
     router: Router,
     stop: impl Future<Output = ()>,
 ) -> io::Result<()> {
-    accept(limits, tls.map_or(Security::None, Security::Members), listener, router, stop).await
+    accept(limits, tls.map_or(Security::None, Security::Members), |_| None, listener, router, stop).await
 }
 
+/// `network_of` returns the share that a peer's connections count towards.
 async fn accept(
     limits: Limits,
     security: Security,
+    network_of: impl Fn(IpAddr) -> Network + Sync,
     listener: TcpListener,
     router: Router,
     stop: impl Future<Output = ()>,
@@ -157,7 +171,8 @@ async fn accept(
         tokio::time::sleep(limits.linger).await;
     };
     tokio::pin!(end);
-    let spawn = |stream: TcpStream, peer: SocketAddr, place: Place| {
+    let spawn = |stream: TcpStream, peer: SocketAddr, place: Option<Place>| {
+        let Some(place) = place else { return reject(stream, peer, connections.share, &security) };
         let client = Client {
             peer,
             principal: None,
@@ -171,7 +186,8 @@ async fn accept(
     loop {
         let accept = async {
             let accepted = listener.accept().await?;
-            io::Result::Ok((accepted, connections.place().await))
+            let place = connections.place(network_of(accepted.1.ip())).await;
+            io::Result::Ok((accepted, place))
         };
         let accepted = tokio::select! {
             biased;
@@ -190,7 +206,9 @@ async fn accept(
     // The kernel has already accepted these connections, and would reset them.
     for _ in 0..limits.connections_max {
         let Ok(Ok((stream, peer))) = tokio::time::timeout(Duration::ZERO, listener.accept()).await else { break };
-        let Ok(place) = tokio::time::timeout(Duration::ZERO, connections.place()).await else { break };
+        let Ok(place) = tokio::time::timeout(Duration::ZERO, connections.place(network_of(peer.ip()))).await else {
+            break;
+        };
         spawn(stream, peer, place);
     }
     drop(listener);
@@ -198,6 +216,22 @@ async fn accept(
         warn!("requests were still running when the server stopped");
     }
     Ok(())
+}
+
+/// Closes a connection whose address has used up its share. Over plain HTTP the client gets a response first.
+fn reject(stream: TcpStream, peer: SocketAddr, share: usize, security: &Security) {
+    static WARNING: OnceAMinute = OnceAMinute::new();
+    if WARNING.is_due(clock::system()() / 1_000) {
+        warn!(%peer, share, "an address has used up its share of connections; list your proxies in --trusted-proxies");
+    }
+    let (Security::None, Ok(mut stream)) = (security, stream.into_std()) else { return };
+    let message = format!("The limit is {share} connections from one address");
+    let body = serde_json::json!({"status": 429, "errors": [{"message": message, "code": "too_many_connections"}]});
+    let body = body.to_string();
+    let head =
+        "HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\nretry-after: 1\r\ncontent-type: application/json";
+    // The socket does not block, and its buffer is empty. The connection ends whether or not this succeeds.
+    let _ = stream.write_all(format!("{head}\r\ncontent-length: {}\r\n\r\n{body}", body.len()).as_bytes());
 }
 
 /// Runs a connection until it ends, or until its place is needed for another one.
@@ -305,7 +339,7 @@ impl Client {
     fn service(self) -> impl HttpService<Incoming, ResBody = Body, Error = Infallible, Future: Send + 'static> {
         service_fn(move |request: http::Request<Incoming>| {
             let version = request.version();
-            let mut request = request.map(Body::new);
+            let mut request = request.map(|body| self.activity.body(body));
             request.extensions_mut().insert(Peer(self.peer.ip()));
             request.extensions_mut().insert(self.stopping.clone());
             if let Some(principal) = self.principal {

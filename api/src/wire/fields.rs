@@ -4,12 +4,13 @@
 //! complaint about that member, not about the whole body.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
+use std::fmt;
 use std::str::FromStr;
 
 use holdfast_events::wire::time::parse_rfc3339;
-use holdfast_ledger::money::Decimal;
-use serde::de::IgnoredAny;
+use holdfast_ledger::money::{Decimal, MoneyError};
+use serde::de::{IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
@@ -34,6 +35,20 @@ pub fn text(raw: Raw<'_>) -> Option<Cow<'_, str>> {
 /// Reads a decimal number: a JSON number, or a string with one, which the original's client sends.
 pub fn decimal(raw: Raw<'_>) -> Option<Decimal> {
     scalar(raw)?.trim().parse().ok()
+}
+
+/// Returns why a positive number is no [`Decimal`]: it has too many digits, before or after its point.
+pub fn out_of_range(raw: Raw<'_>) -> Option<MoneyError> {
+    let error = match scalar(raw) {
+        Some(number) => number.trim().parse::<Decimal>().err()?,
+        // Its exponent is beyond those that are read.
+        None => match raw?.get() {
+            number if !number.starts_with(|first: char| matches!(first, '1'..='9')) => return None,
+            number if number.contains('-') => MoneyError::TooManyDecimals,
+            _ => MoneyError::TooLarge,
+        },
+    };
+    matches!(error, MoneyError::TooLarge | MoneyError::TooManyDecimals).then_some(error)
 }
 
 /// Reads a whole number: a JSON number, or a string with one.
@@ -92,19 +107,45 @@ const NAME_BYTES_MAX: usize = 64;
 
 /// Complains about each member of a JSON object that `T` does not have.
 pub fn unknown_members<T: Members>(object: &[u8]) -> Complaints {
-    let members: BTreeMap<Cow<str>, IgnoredAny> = serde_json::from_slice(object).unwrap_or_default();
-    let unknown = members.into_keys().filter(|name| !T::KNOWN.contains(&&**name)).take(UNKNOWN_MAX);
-    let complaint = |name: Cow<str>| {
+    let mut json = serde_json::Deserializer::from_slice(object);
+    // Malformed JSON has no members.
+    let unknown = json.deserialize_map(UnknownNames(T::KNOWN)).and_then(|unknown| json.end().map(|()| unknown));
+    let complaint = |name: String| {
         let meant = T::KNOWN.iter().find(|known| known.eq_ignore_ascii_case(&name.replace(['_', '-'], "")));
         let message = match meant {
             Some(meant) => format!("There is no such field; {meant} may be meant"),
             None => "There is no such field".to_string(),
         };
         let is_shown = name.len() <= NAME_BYTES_MAX && !cards::has_number(&name);
-        let field = is_shown.then(|| name.into_owned().into());
+        let field = is_shown.then(|| name.into());
         Complaint { message: message.into(), field, code: "unknown_field" }
     };
-    Complaints(unknown.map(complaint).collect())
+    Complaints(unknown.unwrap_or_default().into_iter().map(complaint).collect())
+}
+
+/// Collects the first [`UNKNOWN_MAX`] names of an object that are not among the known ones.
+struct UnknownNames(&'static [&'static str]);
+
+/// The name of a member. It is copied only if it has escapes.
+#[derive(Deserialize)]
+struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
+
+impl<'de> Visitor<'de> for UnknownNames {
+    type Value = BTreeSet<String>;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        formatter.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut members: A) -> Result<Self::Value, A::Error> {
+        let mut unknown = BTreeSet::new();
+        while let Some((Name(name), IgnoredAny)) = members.next_entry()? {
+            if unknown.len() < UNKNOWN_MAX && !self.0.contains(&&*name) {
+                unknown.insert(name.into_owned());
+            }
+        }
+        Ok(unknown)
+    }
 }
 
 /// All complaints about one request.

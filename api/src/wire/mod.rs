@@ -5,3 +5,4 @@ pub mod error;
 pub mod fields;
 pub mod headers;
 pub mod shapes;
+pub mod statuses;

@@ -1,9 +1,10 @@
 //! API keys: programs act for a user, within the scopes of their keys.
 
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Actor, Command};
+use holdfast_ledger::entities::{Scopes, SignedIn};
 use serde_json::{Value, json};
 
-use crate::client::{Answer, Client, PASSWORD};
+use crate::client::{Answer, Client, PASSWORD, a_ticket_and_a_buyer};
 use crate::pages::Browser;
 use crate::server::World;
 
@@ -130,4 +131,40 @@ async fn keys_are_created_and_revoked_on_the_account_page() {
     let id = user.get(KEYS).await.is(200).body[0]["id"].as_str().expect("an id").to_string();
     browser.submit("/account", &format!("/account/keys/{id}/revoke"), &[]).await.is(303);
     assert_eq!(user.get(KEYS).await.is(200).body, json!([]));
+}
+
+#[tokio::test]
+async fn door_codes_need_the_scope_buy_unless_the_key_is_older() {
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let order = buyer.order(&ticket).await;
+    buyer.pay(&order, "tok_visa").await.is(201);
+    let paths = [format!("/api/orders/{order}/tickets"), format!("/api/orders/{order}/tickets/{ticket}.jws")];
+    let mut reads = program(&key(&mut buyer, &["read"]).await);
+    let mut buys = program(&key(&mut buyer, &["read", "buy"]).await);
+
+    // Released builds made secrets of 32 bytes, which are 43 characters.
+    let user = buyer.user_id().await;
+    let token = format!("hfk_{user}{}", "A".repeat(43));
+    let token_hash =
+        aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, token.as_bytes()).as_ref().try_into().unwrap();
+    let session = buyer.get("/api/users/me/sessions").await.is(200).body[0]["id"].as_str().unwrap().parse().unwrap();
+    let actor = Actor::User(SignedIn { user: user.parse().unwrap(), session, epoch: 0 });
+    let command =
+        Command::CreateApiKey { name: "Old".into(), scopes: Scopes { read: true, ..Scopes::default() }, token_hash };
+    assert!(World::shared().app().propose(actor, None, command).await.unwrap().is_ok());
+    let mut older = Client::anonymous(&World::shared().url).with("authorization", format!("Bearer {token}"));
+
+    for path in paths {
+        assert_eq!(reads.get(&path).await.is(403).code(), "scope_missing");
+        buys.get(&path).await.is(200);
+        older.get(&path).await.is(200);
+    }
+}
+
+#[tokio::test]
+async fn a_password_that_is_sent_with_a_new_key_is_checked() {
+    let mut user = Client::new().await;
+    let body = |password: &str| json!({"name": "phone", "scopes": ["read"], "password": password});
+    assert_eq!(user.post(KEYS, body("wrong")).await.is(400).code(), "wrong_password");
+    user.post(KEYS, body(PASSWORD)).await.is(201);
 }

@@ -248,3 +248,41 @@ async fn hostile_bytes_on_the_wire_never_get_a_5xx() {
     }
     Client::anonymous(url).get("/livez").await.is(200);
 }
+
+#[tokio::test]
+async fn the_largest_numbers_get_a_response_that_names_the_cause() {
+    let mut operator = Client::operator().await;
+    let after_all = format!("/api/events?after={}", u64::MAX);
+    assert_eq!(operator.get(&after_all).await.is(200).body["events"], json!([]));
+    let mut stream = operator.follow(&after_all, None).await;
+    for (price, code) in [
+        ("10000000000000000000000", "too_large"),
+        ("1e+22", "too_large"),
+        ("1e300", "too_large"),
+        ("\"10000000000000000000000\"", "too_large"),
+        ("0.30000000000000004", "too_many_decimals"),
+        ("1e-30", "too_many_decimals"),
+    ] {
+        let body = format!(r#"{{"title": "Seat", "price": {price}}}"#).into_bytes();
+        let answer = operator.send_raw("POST", "/api/tickets", Some(("application/json", body))).await.is(400);
+        assert_eq!(answer.code(), code, "{price}");
+    }
+    operator.post("/api/users/signout", json!({})).await.is(200);
+    assert_eq!(stream.next().await.expect("the stream was alive").name, "end");
+}
+
+#[tokio::test]
+async fn an_amount_that_a_refund_would_ignore_refunds_nothing() {
+    let (ticket, mut buyer) = crate::client::a_ticket_and_a_buyer(&World::shared().url).await;
+    let order = buyer.order(&ticket).await;
+    let payment = format!("/api/payments/{}", buyer.pay(&order, "tok_visa").await.is(201).id());
+    let captured = buyer.until(&payment, |answer| answer.body["status"] == "captured").await;
+    let refund = format!("/api/operator/orders/{order}/refund");
+    let mut operator = Client::operator().await;
+    assert_eq!(operator.post(&refund, json!({"amount": "10"})).await.is(400).code(), "unknown_field");
+    operator
+        .send_raw("POST", &refund, Some(("application/x-www-form-urlencoded", b"amount=10".to_vec())))
+        .await
+        .is(400);
+    assert_eq!(buyer.get(&payment).await.body, captured.body);
+}

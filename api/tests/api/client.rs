@@ -203,6 +203,9 @@ impl Client {
         if let Some(cookie) = &self.cookie {
             request = request.header("cookie", cookie);
         }
+        for (name, value) in &self.extra {
+            request = request.header(*name, value);
+        }
         if let Some(id) = last_event_id {
             request = request.header("last-event-id", id);
         }

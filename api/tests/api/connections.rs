@@ -124,3 +124,42 @@ async fn idle_connections_make_room_for_new_ones() {
     let answer = ask(&mut client, Duration::from_secs(20)).await.expect("an idle connection was closed for it");
     assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
 }
+
+const UNFINISHED: &[u8] =
+    b"POST /api/tickets/verify HTTP/1.1\r\nhost: a\r\ncontent-type: application/json\r\ncontent-length: 9000\r\n\r\n{";
+
+#[tokio::test]
+async fn slow_senders_make_room_for_new_connections() {
+    for beginning in [UNFINISHED, b"GET /livez HTTP/1.1\r\nx-slow: "] {
+        let (addr, _stop, _) = start(Limits { connections_max: 1, ..Limits::default() }).await;
+        let mut slow = TcpStream::connect(&addr).await.unwrap();
+        slow.write_all(beginning).await.unwrap();
+        let trickling = tokio::spawn(async move {
+            while slow.write_all(b" ").await.is_ok() {
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        });
+        let mut client = TcpStream::connect(&addr).await.unwrap();
+        let answer = ask(&mut client, Duration::from_secs(15)).await.expect("before the body's own timeout of 20 s");
+        assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+        trickling.await.unwrap();
+    }
+}
+
+#[tokio::test]
+async fn a_connection_beyond_the_share_of_its_address_is_told_the_limit() {
+    let (addr, _stop, _) = start(Limits { connections_max: 80, limit_loopback: true, ..Limits::default() }).await;
+    let streams = futures_util::future::join_all((0..40).map(|_| TcpStream::connect(&addr))).await;
+    let (mut readers, mut rejection) = (tokio::task::JoinSet::new(), String::new());
+    for mut stream in streams.into_iter().map(Result::unwrap) {
+        readers.spawn(async move {
+            let mut text = String::new();
+            stream.read_to_string(&mut text).await.map(|_| text).unwrap_or_default()
+        });
+    }
+    // An idle connection that is closed for a newer one has no response.
+    while rejection.is_empty() {
+        rejection = readers.join_next().await.expect("one is rejected").unwrap();
+    }
+    assert!(rejection.starts_with("HTTP/1.1 429") && rejection.contains("20 connections from one"), "{rejection}");
+}

@@ -53,12 +53,18 @@ pub fn check_status(method: &str, path: &str, status: u16) -> Result<&'static Va
     if described.is_null() { Err(format!("{method} {path}: {status} is not described")) } else { Ok(described) }
 }
 
-/// Panics where an answer has a status or a header that the document does not describe.
+/// Panics where an answer has a status, an error code or a header that the document does not describe.
 #[track_caller]
 pub fn check(method: &str, path: &str, answer: &Answer) {
     let described = check_status(method, path, answer.status).unwrap_or_else(|error| panic!("{error}: {answer:?}"));
     if described.is_null() {
         return;
+    }
+    let general = &document()["components"]["schemas"]["ErrorCode"]["x-general"];
+    let own = operation(method, path).map(|operation| &operation["x-error-codes"]);
+    for complaint in answer.body["errors"].as_array().into_iter().flatten() {
+        let mut listed = own.into_iter().chain([general]).filter_map(Value::as_array).flatten();
+        assert!(listed.any(|code| *code == complaint["code"]), "{method} {path}: {} is not listed", complaint["code"]);
     }
     for name in HEADERS.iter().filter(|name| answer.headers.contains_key(**name)) {
         assert!(!described["headers"][name].is_null(), "{method} {path}: {name} is not described: {answer:?}");

@@ -1,11 +1,11 @@
 //! The OpenAPI document: kept in the repository, complete, and true to what is served.
 
-use std::collections::BTreeSet;
-use std::path::Path;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use crate::client::Client;
+use crate::client::{Client, NO_SUCH_ID};
 use crate::server::World;
 
 const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/openapi.json");
@@ -71,7 +71,7 @@ fn guide(document: &Value) -> String {
         }
     }
     for tag in tags {
-        text += &format!("\n## {tag}\n\n| operation | who | what |\n|---|---|---|\n");
+        text += &format!("\n## {tag}\n\n| operation | who | what | own error codes |\n|---|---|---|---|\n");
         for (method, path, operation) in all.iter().filter(|(_, _, operation)| operation["tags"][0] == tag) {
             let scheme = operation["security"][0].as_object().and_then(|scheme| scheme.iter().next());
             let who = match scheme {
@@ -80,10 +80,34 @@ fn guide(document: &Value) -> String {
                 Some((_, roles)) => roles[0].as_str().unwrap_or("signed in"),
             };
             let what = operation["description"].as_str().expect("a description").replace('|', "\\|");
-            text += &format!("| `{} {path}` | {who} | {what} |\n", method.to_uppercase());
+            let codes =
+                codes(&operation["x-error-codes"]).map(|code| format!("`{code}`")).collect::<Vec<_>>().join(" ");
+            text += &format!("| `{} {path}` | {who} | {what} | {codes} |\n", method.to_uppercase());
         }
     }
+    let schema = &document["components"]["schemas"]["ErrorCode"];
+    text += "\n## Error codes\n\n| code | returned by | meaning |\n|---|---|---|\n";
+    for code in codes(&schema["anyOf"][0]["enum"]) {
+        let by = if codes(&schema["x-general"]).any(|general| general == code) { "any operation" } else { "see above" };
+        text += &format!("| `{code}` | {by} | {}. |\n", schema["x-meanings"][code].as_str().expect("a meaning"));
+    }
     text
+}
+
+fn codes(list: &Value) -> impl Iterator<Item = &str> {
+    list.as_array().expect("a list of codes").iter().map(|code| code.as_str().expect("a code"))
+}
+
+#[tokio::test]
+async fn every_error_code_of_the_ledger_and_of_an_operation_has_a_meaning() {
+    let (document, _) = document().await;
+    let refusals = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../ledger/src/outcome.rs")).unwrap();
+    let of_ledger = refusals.split_once("pub fn code").expect("the codes of refusals").1.split("=> \"").skip(1);
+    let mut used: BTreeSet<&str> = of_ledger.filter_map(|rest| rest.split('"').next()).collect();
+    assert!(used.contains("ticket_reserved"), "{used:?}");
+    used.extend(operations(&document).into_iter().flat_map(|(_, _, operation)| codes(&operation["x-error-codes"])));
+    used.retain(|code| document["components"]["schemas"]["ErrorCode"]["x-meanings"][*code].is_null());
+    assert!(used.is_empty(), "add them to api/src/openapi/error_codes.rs: {used:?}");
 }
 
 #[tokio::test]
@@ -186,16 +210,78 @@ async fn every_operation_is_served() {
 /// Only [`routes!`](utoipa_axum::routes) puts a route under `/api`: then it has a description.
 #[test]
 fn no_route_is_registered_without_its_description() {
-    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("src")];
-    while let Some(folder) = folders.pop() {
-        for entry in std::fs::read_dir(&folder).expect("the sources are here") {
+    for (path, text) in sources() {
+        assert!(!text.contains(".route("), "{}: register it with routes!(…)", path.display());
+    }
+}
+
+/// Returns the source files of the API, without the pages.
+fn sources() -> Vec<(PathBuf, String)> {
+    let (mut directories, mut files) = (vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("src")], Vec::new());
+    while let Some(directory) = directories.pop() {
+        for entry in std::fs::read_dir(&directory).expect("the sources are here") {
             let path = entry.expect("the sources can be read").path();
             if path.is_dir() && !path.ends_with("pages") {
-                folders.push(path);
+                directories.push(path);
             } else if path.extension().is_some_and(|extension| extension == "rs") {
                 let text = std::fs::read_to_string(&path).expect("a source is text");
-                assert!(!text.contains(".route("), "{}: register it with routes!(…)", path.display());
+                files.push((path, text));
             }
         }
     }
+    files
+}
+
+/// The second of two schemas with one name silently replaces the first in the document.
+#[test]
+fn no_two_types_share_a_schema_name() {
+    let mut owners: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (path, text) in sources() {
+        for derived in text.split("ToSchema)]").skip(1) {
+            let attributes = derived.split(" {\n").next().unwrap_or_default();
+            let name = ["#[schema(as = ", "struct ", "enum "].iter().find_map(|mark| attributes.split_once(mark));
+            let name = name.expect("a type follows").1.split(|c: char| !c.is_alphanumeric()).next().unwrap();
+            owners.entry(name.to_string()).or_default().push(path.display().to_string());
+        }
+    }
+    assert!(owners.contains_key("TicketCheck") && owners.contains_key("Verification"), "{:?}", owners.keys());
+    owners.retain(|_, files| files.len() > 1);
+    assert!(owners.is_empty(), "{owners:#?}");
+}
+
+#[tokio::test]
+async fn statuses_and_webhook_bodies_are_described() {
+    let (document, _) = document().await;
+    let resolve = |schema: &Value| document.pointer(&schema["$ref"].as_str().expect("a reference")[1..]).unwrap();
+    for (schema, status) in [("Ticket", "locked"), ("Order", "awaiting:payment"), ("Payment", "capture_failed")] {
+        let values = &resolve(&document["components"]["schemas"][schema]["properties"]["status"])["enum"];
+        assert!(values.as_array().is_some_and(|values| values.contains(&json!(status))), "{schema}: {values}");
+    }
+    let json_of = |content: &Value| content["content"]["application/json"]["schema"].clone();
+    let door = resolve(&json_of(&document["paths"]["/api/tickets/verify"]["post"]["responses"]["200"])).to_string();
+    assert!(door.contains("\"valid\"") && door.contains("\"reason\""), "{door}");
+    let posted = json_of(&document["webhooks"]["order:completed"]["post"]["requestBody"]);
+    assert_eq!(posted["required"], json!(["type", "timestamp", "id", "subject", "version", "seq", "data"]));
+    assert!(posted["properties"]["data"]["properties"]["status"].is_object(), "{posted}");
+}
+
+#[tokio::test]
+async fn no_changing_operation_ignores_an_unknown_member() {
+    let (document, _) = document().await;
+    let (mut operator, mut checked) = (Client::operator().await, 0);
+    for (method, path, operation) in operations(&document) {
+        let body = &operation["requestBody"];
+        let takes_object = body.is_null() || body["content"]["application/json"]["schema"]["$ref"].is_string();
+        // Services are upgraded apart from the nodes, and may send newer members. A check changes nothing.
+        if method == "get" || !takes_object || path.starts_with("/api/services/") || path == "/api/tickets/verify" {
+            continue;
+        }
+        let path = path.split('/').map(|part| if part.starts_with('{') { NO_SUCH_ID } else { part });
+        let path = path.collect::<Vec<_>>().join("/");
+        let answer = operator.send(&method.to_uppercase(), &path, Some(json!({"surprise": "10"}))).await;
+        let field = answer.body["errors"][0]["field"].as_str();
+        assert_eq!((answer.status, answer.code(), field), (400, "unknown_field", Some("surprise")), "{method} {path}");
+        checked += 1;
+    }
+    assert!(checked > 40, "{checked}");
 }

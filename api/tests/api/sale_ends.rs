@@ -102,3 +102,16 @@ async fn a_seller_learns_that_nobody_can_buy() {
     let done = seller.answer(preview, "/sell/import/confirm", &[]).await.is(303).location;
     seller.get(&done).await.is(200).has("Off sale, because their event has begun or their sale has ended: 1.");
 }
+
+#[tokio::test]
+async fn an_event_is_not_brought_forward_past_the_end_of_its_sale() {
+    let mut seller = Client::new().await;
+    let ticket = |starts: &str, ends: &str| json!({"title": "Derby", "price": 20, "externalId": "d", "startsAt": starts, "saleEndsAt": ends});
+    let (start, end, earlier) = ("2031-04-10T19:00:00Z", "2031-04-10T17:00:00Z", "2031-04-01T19:00:00Z");
+    let path = format!("/api/tickets/{}", seller.post("/api/tickets", ticket(start, end)).await.is(201).id());
+    assert_eq!(seller.put(&path, ticket(earlier, end)).await.is(400).code(), "sale_ends_after_start");
+    let lines = seller.post("/api/tickets/bulk?update=true", json!([ticket(earlier, end)])).await.is(200).body;
+    assert_eq!(lines[0]["errors"][0]["field"], "saleEndsAt");
+    assert_eq!(seller.get(&path).await.body["version"], 0);
+    seller.put(&path, ticket(earlier, "2031-04-01T17:00:00Z")).await.is(200);
+}

@@ -244,6 +244,7 @@ pub fn limited(requests: u32) -> Settings {
         guesses,
         per_service,
         limit_loopback: true,
+        ..RateLimits::default()
     };
     Settings { rate_limits, ..settings() }
 }

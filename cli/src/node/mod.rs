@@ -156,7 +156,7 @@ impl Listeners {
         let scheme = if certificate.is_some() { "https" } else { "http" };
         let url = settings.public_url.clone().unwrap_or(format!("{scheme}://{http_addr}"));
         let limits = files.for_visitors(settings.idle_timeout);
-        let public = PublicListener { listener: http, certificate, limits };
+        let public = PublicListener { listener: http, certificate, limits, proxies: settings.trusted_proxies.clone() };
         let addresses = Addresses { url, operator: operator_bound };
         Ok(Listeners { public, operator, metrics, http_addr, addresses })
     }

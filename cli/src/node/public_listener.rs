@@ -3,6 +3,7 @@
 use std::future::Future;
 use std::os::fd::AsFd;
 
+use holdfast_api::TrustedProxies;
 use holdfast_api::server::{self, Certificate, Limits};
 use tokio::net::TcpListener;
 
@@ -11,12 +12,14 @@ pub struct PublicListener {
     pub listener: TcpListener,
     pub certificate: Option<Certificate>,
     pub limits: Limits,
+    /// Their connections have no limit for one address.
+    pub proxies: TrustedProxies,
 }
 
 impl PublicListener {
     /// Serves `routes` until `stop` resolves.
     pub async fn serve(self, routes: axum::Router, stop: impl Future<Output = ()>) -> std::io::Result<()> {
-        server::serve_visitors(self.limits, self.certificate, self.listener, routes, stop).await
+        server::serve_visitors(self.limits, self.proxies, self.certificate, self.listener, routes, stop).await
     }
 
     /// Returns a second handle to the listener. It stays open when the first handle ends serving.
@@ -25,6 +28,7 @@ impl PublicListener {
             listener: shared(&self.listener)?,
             certificate: self.certificate.clone(),
             limits: self.limits,
+            proxies: self.proxies.clone(),
         })
     }
 }

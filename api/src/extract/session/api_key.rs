@@ -12,6 +12,7 @@ use holdfast_ledger::entities::{KeyHolder, Scopes};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::{Feature, Version};
 use holdfast_raft::node::Consistency;
 
 use crate::app::signing_key::base64url_encode;
@@ -22,7 +23,10 @@ use crate::wire::error::ApiError;
 /// them.
 const PREFIX: &str = "hfk_";
 /// The size of a secret, in bytes.
-const SECRET_BYTES: usize = 32;
+const SECRET_BYTES: usize = 33;
+/// The size of the secrets of keys that were made before version 6 of the cluster. Their scope `read` includes door
+/// codes. The ledger stores the hash of the whole token, so nobody can give a token the other length.
+const LEGACY_SECRET_BYTES: usize = 32;
 /// The length of an id in a token.
 const ID_CHARACTERS: usize = 24;
 
@@ -33,6 +37,8 @@ pub enum Need {
     Nothing,
     /// The scope `read`.
     Read,
+    /// The scopes `read` and `buy`: the response has codes that open the door.
+    DoorCodes,
     /// The scope `sell`.
     Sell,
     /// The scope `buy`.
@@ -47,6 +53,7 @@ impl Need {
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         match (is_safe, parts.as_slice()) {
             (true, ["api", "users", "currentuser"]) => Need::Nothing,
+            (true, ["api", "orders", _, "tickets", ..]) => Need::DoorCodes,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
             (false, ["api", "tickets", "verify"]) => Need::Read,
             (false, ["api", "tickets", _, "line" | "watch"] | ["api", "orders" | "payments", ..]) => Need::Buy,
@@ -55,36 +62,42 @@ impl Need {
         }
     }
 
-    /// Returns the name of the scope, or `None` if the request needs none.
-    pub fn scope(self) -> Option<&'static str> {
+    /// Returns the names of the scopes that a key must have.
+    pub fn scopes(self) -> &'static [&'static str] {
         match self {
-            Need::Read => Some("read"),
-            Need::Sell => Some("sell"),
-            Need::Buy => Some("buy"),
-            Need::Nothing | Need::SignIn => None,
+            Need::Read => &["read"],
+            Need::DoorCodes => &["read", "buy"],
+            Need::Sell => &["sell"],
+            Need::Buy => &["buy"],
+            Need::Nothing | Need::SignIn => &[],
         }
     }
 
     /// Returns 403 unless a key with these scopes may send the request.
     fn check(self, scopes: Scopes) -> Result<(), ApiError> {
-        let is_enough = match self {
-            Need::Nothing => true,
-            Need::Read => scopes.read,
-            Need::Sell => scopes.sell,
-            Need::Buy => scopes.buy,
-            Need::SignIn => return Err(ApiError::forbidden("key_not_allowed", "No API key may do this; sign in")),
-        };
-        let scope = self.scope().unwrap_or_default();
-        let missing = || ApiError::forbidden("scope_missing", format!("This API key does not have the scope {scope}"));
-        if is_enough { Ok(()) } else { Err(missing()) }
+        if self == Need::SignIn {
+            return Err(ApiError::forbidden("key_not_allowed", "No API key may do this; sign in"));
+        }
+        let held = [("read", scopes.read), ("sell", scopes.sell), ("buy", scopes.buy)];
+        match self.scopes().iter().find(|scope| held.contains(&(**scope, false))) {
+            Some(scope) => {
+                Err(ApiError::forbidden("scope_missing", format!("This API key does not have the scope {scope}")))
+            }
+            None => Ok(()),
+        }
     }
 }
 
-/// Returns a new token for a key of this user, and the hash that the ledger stores.
-pub fn new_token(user: UserId) -> (String, [u8; 32]) {
-    let token = format!("{PREFIX}{user}{}", base64url_encode(&rand::random::<[u8; SECRET_BYTES]>()));
+/// Returns a new token for a key of this user in a cluster at `version`, and the hash that the ledger stores.
+pub fn new_token(user: UserId, version: Version) -> (String, [u8; 32]) {
+    let secret_bytes = if Feature::Shows.enabled(version) { SECRET_BYTES } else { LEGACY_SECRET_BYTES };
+    let token = format!("{PREFIX}{user}{}", base64url_encode(&rand::random::<[u8; SECRET_BYTES]>()[..secret_bytes]));
     let hash = hash_of(&token);
     (token, hash)
+}
+
+fn is_legacy(token: &str) -> bool {
+    token.len() == PREFIX.len() + ID_CHARACTERS + (LEGACY_SECRET_BYTES * 4).div_ceil(3)
 }
 
 /// Returns whether a token has the form of an API key's.
@@ -120,6 +133,7 @@ pub(super) async fn look_up(app: &App, token: &str, need: Need) -> Result<Option
         None => app.read(Consistency::Linearizable, find).await?.value,
     };
     let Some((holder, scopes)) = found else { return Ok(None) };
+    let need = if need == Need::DoorCodes && is_legacy(token) { Need::Read } else { need };
     need.check(scopes)?;
     Ok(Some(holder))
 }
@@ -135,6 +149,7 @@ mod tests {
         for (is_safe, path, need) in [
             (true, "/api/orders", Need::Read),
             (true, "/api/tickets/7/events", Need::Read),
+            (true, "/api/orders/7/tickets/8.svg", Need::DoorCodes),
             (false, "/api/tickets", Need::Sell),
             (false, "/api/tickets/7/next-price", Need::Sell),
             (false, "/api/tickets/7/admit", Need::Sell),
@@ -164,7 +179,8 @@ mod tests {
     #[test]
     fn a_token_names_its_user() {
         let user = UserId(Id::mint(0, 1, 0));
-        let (token, hash) = new_token(user);
+        let (token, hash) = new_token(user, Feature::Shows.since());
+        assert!(!is_legacy(&token) && is_legacy(&new_token(user, Feature::ApiKeys.since()).0));
         assert!(is_token(&token) && hash == hash_of(&token));
         assert_eq!(owner(&token), Some(user));
         for other in ["hfk_", "hfk_é", "x", "hfk_00000000000000010000000"] {

@@ -12,7 +12,7 @@ use std::time::Duration;
 use axum::extract::FromRequestParts;
 use holdfast_ledger::command::{Actor, Service};
 use holdfast_ledger::entities::{KeyHolder, SignedIn};
-use holdfast_ledger::id::{ApiKeyId, SessionId};
+use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -166,6 +166,12 @@ pub async fn superseded(app: &App, headers: &HeaderMap) -> Result<Option<Caller>
     let is_there = app.read(Consistency::Stale, |state| query::session(state, user, session)).await?.value.is_some();
     let caller = Caller::new(&verified, by_cookie);
     Ok((is_there && !verified.is_expired(app.now_s())).then_some(caller))
+}
+
+/// Returns the user for whom the request's session token was signed, even if the session has ended.
+pub async fn token_owner(app: &App, headers: &HeaderMap) -> Result<Option<UserId>, ApiError> {
+    let Some((token, _)) = token_of(app, headers) else { return Ok(None) };
+    Ok(verify(app, token).await?.map(|verified| verified.signed_in.user))
 }
 
 async fn verify(app: &App, token: &str) -> Result<Option<Verified>, ApiError> {

@@ -1,6 +1,9 @@
 //! Webhooks: addresses to which events are posted.
 
 mod deliveries;
+mod masking;
+
+use std::borrow::Cow;
 
 use axum::extract::State;
 use axum::response::Response;
@@ -39,7 +42,9 @@ const SECRET_BYTES: usize = 32;
 struct WebhookView<'a> {
     #[schema(value_type = EntityId)]
     id: WebhookId,
-    url: &'a str,
+    /// A password in it is shown as `***`.
+    #[schema(value_type = String)]
+    url: Cow<'a, str>,
     /// The names of the posted events. Empty: all events.
     event_types: Vec<&'static str>,
     /// The secret that posts are signed with (Standard Webhooks). Shown once, when it is new.
@@ -76,7 +81,7 @@ impl<'a> WebhookView<'a> {
         let former = webhook.previous.as_ref().filter(|former| now_ms < former.until_ms);
         WebhookView {
             id,
-            url: &webhook.url,
+            url: masking::masked(&webhook.url),
             event_types: webhook.event_types.iter().map(EventType::name).collect(),
             secret: None,
             created_at: rfc3339(webhook.created_ms),
@@ -187,6 +192,7 @@ pub async fn create(
 ) -> Result<Response, ApiError> {
     // This takes no idempotency key, because a repeat has another secret and so is another request.
     let (url, event_types) = body.parse_known::<WebhookBody>()?.read()?;
+    let url = unmasked(&app, None, url).await?;
     let secret = new_secret();
     let command = Command::PutWebhook {
         webhook: None,
@@ -222,6 +228,7 @@ pub async fn change(
         let (url, event_types) = body.read()?;
         (url, event_types, body.new_secret.then(new_secret))
     };
+    let url = unmasked(&app, Some(id), url).await?;
     let command = Command::PutWebhook {
         webhook: Some(id),
         url: url.clone(),
@@ -238,6 +245,18 @@ pub async fn change(
     let webhook = Webhook { url, event_types, updated_ms: done.now_ms, ..known };
     let view = WebhookView { secret: secret.as_deref(), ..WebhookView::new(id, &webhook, seen.now_ms) };
     Ok(json(StatusCode::OK, &view, done.index))
+}
+
+/// Returns the stored URL if a client sends back the masked one that it has read. The stored password never goes to
+/// another URL.
+async fn unmasked(app: &App, webhook: Option<WebhookId>, url: String) -> Result<String, ApiError> {
+    if !masking::is_masked(&url) {
+        return Ok(url);
+    }
+    let webhooks = app.read(Consistency::Linearizable, query::webhooks).await?.value;
+    let stored = webhooks.into_iter().find(|(id, row)| Some(*id) == webhook && masking::masked(&row.url) == url);
+    let message = "The password in this URL is masked; send the URL with its password";
+    stored.map(|(_, row)| row.url).ok_or_else(|| ApiError::bad_field("url", "invalid", message))
 }
 
 fn row(webhooks: Vec<(WebhookId, Webhook)>, id: WebhookId) -> Result<Webhook, ApiError> {

@@ -86,6 +86,8 @@ pub struct ResumeQuery {
 /// The reader of a stream: its caller, the last index that it has seen, and its slot.
 pub struct Reader {
     caller: Option<Caller>,
+    /// The id of the key with which a service has signed its request.
+    service_key: Option<String>,
     /// The last log index that the reader has seen.
     resumes_at: Option<u64>,
     stopping: Option<watch::Receiver<bool>>,
@@ -126,6 +128,9 @@ impl FromRequestParts<App> for Reader {
             Some(Identity::SignedIn(caller)) => Some(*caller),
             _ => None,
         };
+        let is_service = matches!(parts.extensions.get(), Some(Identity::Service(_)));
+        let token = session::bearer_token(&parts.headers).filter(|_| is_service);
+        let service_key = token.and_then(|token| app.tokens.key_id(token));
         let peer = parts.extensions.get::<Peer>().copied().filter(|peer| app.limiter.applies_to(Some(*peer)));
         let slot = app.streams.take(peer).inspect_err(|error| {
             if let Some(Peer(address)) = peer.filter(|_| error.status() == StatusCode::TOO_MANY_REQUESTS) {
@@ -134,6 +139,7 @@ impl FromRequestParts<App> for Reader {
         })?;
         Ok(Reader {
             caller,
+            service_key,
             resumes_at,
             stopping: parts.extensions.get::<Stopping>().map(|Stopping(flag)| watch::Receiver::clone(flag)),
             slot,
@@ -143,9 +149,18 @@ impl FromRequestParts<App> for Reader {
 
 /// Returns an answer that continues until the reader disconnects.
 pub fn respond(app: App, reader: Reader, watched: impl Watched) -> Response {
-    let Reader { caller, stopping, slot, .. } = reader;
-    let running =
-        Running { app, caller, stopping, watched, said_at: Instant::now(), began: false, ended: false, _slot: slot };
+    let Reader { caller, service_key, stopping, slot, .. } = reader;
+    let running = Running {
+        app,
+        caller,
+        service_key,
+        stopping,
+        watched,
+        said_at: Instant::now(),
+        began: false,
+        ended: false,
+        _slot: slot,
+    };
     let frames = stream::unfold(running, |mut running| async move {
         let bytes = running.next().await?;
         Some((Ok::<_, std::convert::Infallible>(bytes), running))
@@ -164,6 +179,8 @@ struct Running<W> {
     app: App,
     /// The stream of a signed-in reader ends with the session.
     caller: Option<Caller>,
+    /// The stream of a service ends when this key is revoked.
+    service_key: Option<String>,
     stopping: Option<watch::Receiver<bool>>,
     watched: W,
     /// The time of the last bytes that were sent.
@@ -227,11 +244,19 @@ impl<W: Watched> Running<W> {
             biased;
             () = stopping => Woken::Stopping,
             _ = applied => Woken::Look,
+            () = self.app.removed() => Woken::Look,
         }
     }
 
     /// Returns the reason why the stream must end, if there is one.
     async fn is_over(&self) -> Option<&'static str> {
+        if self.app.node.is_removed() {
+            return Some("removed");
+        }
+        if let Some(key_id) = &self.service_key {
+            let key = self.app.node.read(Consistency::Stale, |state| query::service_key(state, key_id)).await;
+            return matches!(key, Ok(None)).then_some("revoked");
+        }
         let caller = self.caller?;
         if session::holds(&self.app, caller.signed_in).await.unwrap_or(true) {
             return None;

@@ -29,7 +29,8 @@ use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, Time};
 
 /// Why a signed ticket is rejected.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = TicketRejection)]
 #[serde(rename_all = "snake_case")]
 pub enum Rejection {
     /// The text is no signed ticket.
@@ -46,13 +47,12 @@ pub enum Rejection {
 
 /// The answer at the door.
 #[derive(Serialize, ToSchema)]
-#[schema(as = Verification)]
+#[schema(as = TicketCheck)]
 #[serde(rename_all = "camelCase")]
 struct VerificationView<'a> {
     valid: bool,
-    /// The reason why it is not valid: `malformed`, `forged`, `unknown_order`, `not_complete`, `refunded`, `admitted`.
+    /// The reason why it is not valid.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
     reason: Option<Rejection>,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]

@@ -98,6 +98,7 @@ impl Members for TicketBody<'_> {
         "reservedUntil",
         "reservedForSeconds",
         "priceVersion",
+        "detailsVersion",
         "nextPrice",
         "saleEnded",
         "refunded",

@@ -23,18 +23,21 @@ use utoipa::{IntoParams, ToSchema};
 use super::body::{NewListing, TicketBody};
 use super::chargeable;
 use super::known::Wanted;
-use super::timing::AskedTiming;
+use super::timing::{AskedTiming, outdated_sale_end};
 use super::versioned::{self, Versioned};
 use super::view::Views;
 use crate::app::{App, Ledger};
-use crate::extract::QueryOf;
 use crate::extract::body::{BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
+use crate::extract::{Limited, QueryOf};
 use crate::wire::error::{ApiError, Complaint, complaint};
 use crate::wire::fields::{Complaints, unknown_members};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam};
+use crate::wire::statuses;
 
+/// A body counts as at least one ticket for each this many bytes.
+const BYTES_PER_ROW: usize = 512;
 /// Changes of tickets that are asked for at the same time.
 const EDITS_AT_ONCE: usize = 32;
 
@@ -56,7 +59,7 @@ enum Line {
         updated: Option<bool>,
         /// Of the ticket that was there.
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schema(value_type = Option<String>)]
+        #[schema(value_type = Option<statuses::TicketStatus>)]
         status: Option<TicketStatus>,
         /// `true`: nobody can buy it. Its sale has ended, or its event has begun.
         #[serde(rename = "saleEnded", skip_serializing_if = "Option::is_none")]
@@ -75,7 +78,7 @@ enum Line {
         #[serde(skip_serializing_if = "Vec::is_empty")]
         changes: Vec<&'static str>,
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schema(value_type = Option<String>)]
+        #[schema(value_type = Option<statuses::TicketStatus>)]
         status: Option<TicketStatus>,
         #[serde(rename = "saleEnded", skip_serializing_if = "Option::is_none")]
         sale_ended: Option<bool>,
@@ -103,15 +106,16 @@ pub struct BulkQuery {
 pub async fn create_many(
     State(app): State<App>,
     caller: Caller,
+    limited: Limited,
     headers: HeaderMap,
     QueryOf(query): QueryOf<BulkQuery>,
     body: JsonBody<BULK_BODY_BYTES_MAX>,
 ) -> Result<Response, ApiError> {
-    let rows: Vec<&RawValue> = body.parse_array()?;
-    if rows.len() > BULK_TICKETS_MAX {
+    let Some(rows) = body.parse_array(BULK_TICKETS_MAX)? else {
         let message = format!("At most {BULK_TICKETS_MAX} tickets at once");
         return Err(ApiError::bad_field("tickets", "too_many_tickets", message));
-    }
+    };
+    limited.bulk_rows(&app, &caller, rows.len().max(body.size() / BYTES_PER_ROW))?;
     let read: Vec<Result<NewListing, Complaints>> =
         rows.iter().map(|row| listing_of(row).and_then(|listing| chargeable::new_listing(&app, listing))).collect();
     let good: Vec<NewListing> = read.iter().filter_map(|listing| listing.as_ref().ok().cloned()).collect();
@@ -265,6 +269,9 @@ impl Update<'_> {
         if listing.new.currency != ticket.currency {
             let message = "A ticket keeps its currency. Take it off sale and sell it under another id";
             return (Line::Refused { errors: vec![Complaint::on("currency", "currency_differs", message)] }, 0);
+        }
+        if let Some(complaint) = outdated_sale_end(&ticket.details, &wanted.details, &wanted.timing) {
+            return (Line::Refused { errors: vec![complaint] }, 0);
         }
         let sale_ended = self.views.would_have_ended(&wanted.details, &wanted.timing).then_some(true);
         let command = wanted.command(id, ticket, self.is_second);

@@ -2,12 +2,12 @@
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails};
-use holdfast_ledger::id::{TicketId, UserId};
+use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::{Currency, Decimal};
 
 use super::body::TicketBody;
 use super::price::BAD_PRICE_EDIT;
-use super::timing::AskedTiming;
+use super::timing::{AskedTiming, outdated_sale_end};
 use crate::wire::error::ApiError;
 use crate::wire::fields::Complaints;
 
@@ -31,6 +31,13 @@ impl Edit {
         Ok(Edit { title, price, details, timing, version })
     }
 
+    /// Returns 400 if the edit brings the event forward and leaves the end of the sale behind.
+    pub fn check_sale_end(&self, ticket: &Ticket) -> Result<(), ApiError> {
+        let timing = self.timing.applied(&ticket.timing, false);
+        let complaint = self.details.as_ref().and_then(|details| outdated_sale_end(&ticket.details, details, &timing));
+        complaint.map_or(Ok(()), |complaint| Err(Complaints::one(complaint).into_error()))
+    }
+
     /// Returns the command that every cluster knows.
     pub fn command(&self, ticket: TicketId) -> Command {
         let Edit { title, price, details, version, .. } = self;
@@ -39,7 +46,7 @@ impl Edit {
 
     /// Returns the command of version 2 that the seller needs for an edit of this ticket; `None` if the first one is
     /// enough.
-    pub fn revision(&self, user: UserId, id: TicketId, ticket: &Ticket) -> Option<Command> {
+    pub fn revision(&self, id: TicketId, ticket: &Ticket) -> Option<Command> {
         let Edit { title, price, details, timing, version } = self;
         let is_moved = details.as_ref().is_some_and(|details| details.venue != ticket.details.venue);
         let timing = timing.applied(&ticket.timing, is_moved);
@@ -47,7 +54,7 @@ impl Edit {
         // A buyer gets the ticket that they saw: without anything to correct, it cannot be edited.
         let differs = *title != ticket.title || details.as_ref().is_some_and(|details| *details != ticket.details);
         let is_correction = ticket.holding != Holding::Free && differs;
-        (ticket.seller == user && (is_timed || is_correction)).then(|| Command::ReviseTicket {
+        (is_timed || is_correction).then(|| Command::ReviseTicket {
             ticket: id,
             title: Some(title.clone()),
             price: Some(*price),

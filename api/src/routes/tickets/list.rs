@@ -86,6 +86,7 @@ pub async fn list(
     QueryOf(query): QueryOf<ListQuery>,
     listing: Listing,
 ) -> Result<Response, ApiError> {
+    let reader = caller.as_ref().ok().copied();
     let seen = if query.seller.as_deref() == Some("me") {
         let seller = caller?.signed_in.user;
         listing.read_whole(&app, |state, after, limit| query::tickets_of_seller(state, seller, after, limit)).await?
@@ -95,6 +96,6 @@ pub async fn list(
             |state: &Ledger, after: Option<&Cursor>, limit| app.ended_sales.available(state, &filter, after, limit);
         listing.read_whole(&app, find).await?
     };
-    let views = Views::new(seen.version, seen.now_ms);
+    let views = Views::new(seen.version, seen.now_ms).read_by(reader.as_ref());
     Ok(listing.answer(&seen, |(id, ticket)| views.of(*id, ticket)))
 }

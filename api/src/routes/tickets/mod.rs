@@ -42,7 +42,7 @@ use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::precondition::if_match;
-use crate::extract::session::Caller;
+use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{Complaints, path_id};
@@ -82,7 +82,7 @@ pub async fn create(
     let request = Versioned { first: Command::CreateTicket(new), second, beside: AskedTiming::identity(&[&asked]) };
     let done = request.once(&app, &caller, &headers).await??;
     let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("a new ticket is answered with its id") };
-    Ok(located(answer(&app, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
+    Ok(located(answer(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
 }
 
 /// `PUT /api/tickets/:id`: changes the title or price. Without any details, these stay as they are. Otherwise those
@@ -108,10 +108,12 @@ pub async fn edit(
     let id = path_id(&id, "id")?;
     chargeable::new_price(&app, id, Some(edit.price)).await?;
     let found = app.read(Consistency::Stale, |state| query::ticket(state, id)).await?.value;
-    let second = found.and_then(|ticket| edit.revision(caller.signed_in.user, id, &ticket));
+    let own = found.filter(|ticket| ticket.seller == caller.signed_in.user);
+    own.as_ref().map_or(Ok(()), |ticket| edit.check_sale_end(ticket))?;
+    let second = own.and_then(|ticket| edit.revision(id, &ticket));
     let request = Versioned { first: edit.command(id), second, beside: AskedTiming::identity(&[&edit.timing]) };
     let done = request.once(&app, &caller, &headers).await??;
-    answer(&app, StatusCode::OK, &done).await
+    answer(&app, &caller, StatusCode::OK, &done).await
 }
 
 /// `POST /api/tickets/:id/relist` `{price}`: puts a ticket on sale again that was taken off sale or refunded.
@@ -139,7 +141,7 @@ pub async fn relist(
     }
     let command = Command::RelistTicket { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    answer(&app, StatusCode::OK, &done).await
+    answer(&app, &caller, StatusCode::OK, &done).await
 }
 
 /// `PUT /api/tickets/:id/next-price` `{price}`: sets a price that takes effect at the next release, or at once if
@@ -176,7 +178,7 @@ pub async fn schedule_price(
     chargeable::new_price(&app, ticket, price).await?;
     let command = Command::SchedulePrice { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    ticket_answer(&app, StatusCode::OK, ticket, &done).await
+    ticket_answer(&app, &caller, StatusCode::OK, ticket, &done).await
 }
 
 /// `DELETE /api/tickets/:id`: takes the ticket off sale. If a buyer holds it, this happens at its release. Answers with
@@ -194,7 +196,7 @@ pub async fn withdraw(
     let ticket = path_id(&id, "id")?;
     let command = Command::WithdrawTicket { ticket };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    ticket_answer(&app, StatusCode::OK, ticket, &done).await
+    ticket_answer(&app, &caller, StatusCode::OK, ticket, &done).await
 }
 
 /// Returns the currency in which the price of a ticket is written. `None` if there is no such ticket, for which the
@@ -206,19 +208,25 @@ async fn currency_of(app: &App, id: &str) -> Result<Option<Currency>, ApiError> 
 }
 
 /// Answers with the ticket that a command has created or changed.
-async fn answer(app: &App, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
+async fn answer(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
     let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("a change of a ticket is answered with it") };
-    ticket_answer(app, status, ticket, done).await
+    ticket_answer(app, caller, status, ticket, done).await
 }
 
-async fn ticket_answer(app: &App, status: StatusCode, id: TicketId, done: &Done) -> Result<Response, ApiError> {
+async fn ticket_answer(
+    app: &App,
+    caller: &Caller,
+    status: StatusCode,
+    id: TicketId,
+    done: &Done,
+) -> Result<Response, ApiError> {
     let take = |subject| match subject {
         Subject::Ticket { ticket, held_until_ms } => Some((ticket, held_until_ms)),
         _ => None,
     };
     let seen = app.result_of(done, take, |state| ticket_held(state, id)).await?;
     let (ticket, held_until_ms) = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found"))?;
-    let views = Views::new(seen.version, seen.now_ms);
+    let views = Views::new(seen.version, seen.now_ms).read_by(Some(caller));
     let view = views.of(id, &ticket).held_until(held_until_ms, seen.now_ms);
     let mut response = json(status, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag(&ticket, held_until_ms, views.has_ended(&ticket)).value());
@@ -248,11 +256,13 @@ fn ticket_held(state: &Ledger, id: TicketId) -> Result<Option<(Ticket, Option<u6
 
 /// `GET /api/tickets/:id`: one ticket.
 #[utoipa::path(
-    get, path = "/api/tickets/{id}", tag = "tickets", params(ReadQuery, IfNoneMatchParam),
+    get, path = "/api/tickets/{id}", tag = "tickets", security((), ("session" = [])),
+    params(ReadQuery, IfNoneMatchParam),
     responses((status = 200, description = "Done", body = TicketView), (status = 304, description = "Not changed"))
 )]
 pub async fn show(
     State(app): State<App>,
+    identity: Identity,
     PathText(id): PathText,
     headers: HeaderMap,
     Fresh(freshness): Fresh,
@@ -261,7 +271,7 @@ pub async fn show(
     let seen = app.read(freshness, |state| ticket_held(state, id)).await?;
     let found = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index));
     let (ticket, held_until_ms) = found?;
-    let views = Views::new(seen.version, seen.now_ms);
+    let views = Views::new(seen.version, seen.now_ms).read_by(identity.caller());
     let tag = tag(&ticket, held_until_ms, views.has_ended(&ticket));
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);

@@ -21,6 +21,10 @@ pub fn read(
     complaints: &mut Complaints,
 ) -> Option<Decimal> {
     let plain = fields::decimal(raw);
+    if let Some(error) = fields::out_of_range(raw) {
+        complain(error, complaints);
+        return None;
+    }
     let fits = |price: Decimal| currency.is_some_and(|currency| price.to_minor(currency).is_ok());
     // The text `1.000` can be a thousand, so it is read as people write it. A JSON number has one meaning.
     let written = fields::text(raw).filter(|_| plain.is_none_or(fits));
@@ -36,14 +40,19 @@ pub fn read(
     let price = complaints.require(price.filter(|price| price.digits > 0), "price", words)?;
     match currency.map_or(Ok(0), |currency| price.to_minor(currency)) {
         Ok(minor) if minor <= PRICE_MINOR_MAX => Some(price),
-        Err(MoneyError::TooManyDecimals) => {
+        minor => {
+            complain(minor.err().unwrap_or(MoneyError::TooLarge), complaints);
+            None
+        }
+    }
+}
+
+fn complain(error: MoneyError, complaints: &mut Complaints) {
+    match error {
+        MoneyError::TooManyDecimals => {
             complaints.add("price", "too_many_decimals", "Price has more decimals than its currency");
-            None
         }
-        _ => {
-            complaints.add("price", "too_large", "Price is too large");
-            None
-        }
+        _ => complaints.add("price", "too_large", "Price is too large"),
     }
 }
 

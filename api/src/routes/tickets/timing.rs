@@ -3,11 +3,12 @@
 
 use holdfast_intake::moment::{self, Zone};
 use holdfast_intake::{ParseError, yes_no};
-use holdfast_ledger::entities::Timing;
+use holdfast_ledger::entities::{TicketDetails, Timing};
 use holdfast_ledger::limits::TIME_MS_MAX;
 use holdfast_ledger::storage::codec;
 use serde::Serialize;
 
+use crate::wire::error::Complaint;
 use crate::wire::fields::{self, Complaints, Raw};
 
 /// The members of a request that concern the time at a venue.
@@ -101,6 +102,18 @@ impl AskedTiming {
     pub fn identity(timings: &[&AskedTiming]) -> Vec<u8> {
         if timings.iter().any(|timing| timing.is_given()) { codec::encode(&timings).to_vec() } else { Vec::new() }
     }
+}
+
+/// Complains if an event is brought forward, and the end of its sale, which was before the start, stays and now lies
+/// after it. Tickets would be sold for an event that is over.
+pub fn outdated_sale_end(old: &TicketDetails, new: &TicketDetails, timing: &Timing) -> Option<Complaint> {
+    let (old_start, old_end, start, end) = (old.starts_ms?, old.sale_ends_ms?, new.starts_ms?, new.sale_ends_ms?);
+    // A form sends an untouched time back without its seconds.
+    let is_kept = old_end.abs_diff(end) < 60_000;
+    let message =
+        "The sale would end after the new start. Move its end too, or keep the ticket on sale after the start";
+    (old_end <= old_start && start < old_start && start < end && is_kept && !timing.sells_after_start)
+        .then(|| Complaint::on("saleEndsAt", "sale_ends_after_start", message))
 }
 
 #[cfg(test)]

@@ -12,7 +12,9 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
+use crate::extract::session::Caller;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::statuses;
 
 /// A ticket on the wire.
 #[derive(Serialize, ToSchema)]
@@ -31,7 +33,7 @@ pub struct TicketView<'a> {
     #[schema(value_type = Option<EntityId>)]
     order_id: Option<OrderId>,
     /// `available`, `locked`, `offered` to the next in line, `sold` or `withdrawn`.
-    #[schema(value_type = String)]
+    #[schema(value_type = statuses::TicketStatus)]
     status: TicketStatus,
     /// Buyers in the line for it.
     line_length: u32,
@@ -45,9 +47,12 @@ pub struct TicketView<'a> {
     #[schema(value_type = CurrencyCode)]
     currency: Currency,
     price_version: u64,
+    /// The version at the last correction of a sold ticket's details; 0 without one.
+    details_version: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     next_price: Option<Price>,
+    /// The seller's own id of the ticket. Only the seller reads it.
     #[serde(skip_serializing_if = "Option::is_none")]
     external_id: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -89,11 +94,18 @@ pub struct Views {
     version: Version,
     /// Ledger time.
     now_ms: u64,
+    /// The signed-in user who reads them.
+    reader: Option<UserId>,
 }
 
 impl Views {
     pub fn new(version: Version, now_ms: u64) -> Views {
-        Views { version, now_ms }
+        Views { version, now_ms, reader: None }
+    }
+
+    /// Returns views that also have the members which only a ticket's seller may read.
+    pub fn read_by(self, caller: Option<&Caller>) -> Views {
+        Views { reader: caller.map(|caller| caller.signed_in.user), ..self }
     }
 
     /// Returns views of tickets that this node has just read.
@@ -105,7 +117,8 @@ impl Views {
     }
 
     pub fn of<'a>(&self, id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
-        TicketView { sale_ended: self.has_ended(ticket).then_some(true), ..TicketView::new(id, ticket) }
+        let external_id = ticket.external_id.as_deref().filter(|_| self.reader == Some(ticket.seller));
+        TicketView { external_id, sale_ended: self.has_ended(ticket).then_some(true), ..TicketView::new(id, ticket) }
     }
 
     /// Returns whether the sale of a ticket has ended, although it is neither sold nor withdrawn.
@@ -153,8 +166,9 @@ impl<'a> TicketView<'a> {
             reserved_for_seconds: None,
             currency: ticket.currency,
             price_version: ticket.price_version,
+            details_version: ticket.details_version,
             next_price: ticket.price_next_minor.map(|minor| Price::new(minor, ticket.currency)),
-            external_id: ticket.external_id.as_deref(),
+            external_id: None,
             event_name: details.event_name.as_deref(),
             venue: details.venue.as_deref(),
             section: details.section.as_deref(),

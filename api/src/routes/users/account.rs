@@ -21,13 +21,12 @@ use super::{
     session_of, with_session, wrong_password,
 };
 use crate::app::{App, Ledger, Reading};
-use crate::extract::Limited;
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{Complaints, Raw};
+use crate::wire::fields::{Complaints, Members, Raw};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, IfNoneMatchParam, Time};
 
@@ -107,6 +106,10 @@ pub(super) struct EmailChange<'a> {
     password: Raw<'a>,
 }
 
+impl Members for EmailChange<'_> {
+    const KNOWN: &'static [&'static str] = &["email", "password"];
+}
+
 /// `PUT /api/users/me/email`: changes the address. It has to be verified again.
 #[utoipa::path(
     put, path = "/api/users/me/email", tag = "users", security(("session" = [])), params(IfMatchParam),
@@ -116,12 +119,11 @@ pub(super) struct EmailChange<'a> {
 pub async fn change_email(
     State(app): State<App>,
     caller: Caller,
-    limited: Limited,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (email, password) = {
-        let change: EmailChange = body.parse()?;
+        let change: EmailChange = body.parse_known()?;
         let mut complaints = Complaints::default();
         let email = new_email(change.email, &mut complaints);
         let password = present_password(change.password, &mut complaints);
@@ -129,7 +131,7 @@ pub async fn change_email(
     };
     let command = Command::ChangeEmail { email: email.clone() };
     precondition::check(&app, &caller, &headers, None, &command).await?;
-    check_password(&app, limited, &caller, password).await?;
+    check_password(&app, &caller, password).await?;
     check_older_forms(&app, &email).await?;
     let done = app.propose(caller.actor(), None, command).await?.map_err(email_refused)?;
     let id = caller.signed_in.user;
@@ -148,6 +150,10 @@ pub(super) struct PasswordChange<'a> {
     new_password: Raw<'a>,
 }
 
+impl Members for PasswordChange<'_> {
+    const KNOWN: &'static [&'static str] = &["password", "newPassword"];
+}
+
 /// `PUT /api/users/me/password`: changes the password. All other sessions end, and this one continues under a fresh
 /// token. If the response is lost, retry with the same `Idempotency-Key` and the old token.
 #[utoipa::path(
@@ -158,7 +164,6 @@ pub(super) struct PasswordChange<'a> {
 pub async fn change_password(
     State(app): State<App>,
     caller: Result<Caller, ApiError>,
-    limited: Limited,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
@@ -170,14 +175,14 @@ pub async fn change_password(
         Err(error) => (superseded(&app, &headers, key.is_some(), error).await?, true),
     };
     let (password, chosen) = {
-        let change: PasswordChange = body.parse()?;
+        let change: PasswordChange = body.parse_known()?;
         let mut complaints = Complaints::default();
         let password = present_password(change.password, &mut complaints);
         let chosen = new_password(change.new_password, "newPassword", &mut complaints);
         complaints.settle(password.zip(chosen))?
     };
-    if !is_password(&app, limited, &caller, password).await? {
-        let is_repeat = key.is_some() && is_password(&app, limited, &caller, chosen.clone()).await?;
+    if !is_password(&app, &caller, password).await? {
+        let is_repeat = key.is_some() && is_password(&app, &caller, chosen.clone()).await?;
         if !is_repeat {
             return Err(if is_superseded { ApiError::not_signed_in() } else { wrong_password() });
         }
@@ -191,7 +196,7 @@ pub async fn change_password(
             StatusCode::SERVICE_UNAVAILABLE => ApiError::done_unseen(done.index),
             _ => error,
         };
-        if !is_password(&app, limited, &caller, chosen).await.map_err(unseen)? {
+        if !is_password(&app, &caller, chosen).await.map_err(unseen)? {
             return Err(refused(&Refusal::IdempotencyKeyReused, 0).log_index(done.decided_at));
         }
     }
@@ -227,6 +232,10 @@ pub(super) struct Erasure<'a> {
     password: Raw<'a>,
 }
 
+impl Members for Erasure<'_> {
+    const KNOWN: &'static [&'static str] = &["password"];
+}
+
 /// `DELETE /api/users/me`: ends the account. Its address and password are deleted, live orders are cancelled.
 /// Purchases and sales stay, under an id that names nobody.
 #[utoipa::path(
@@ -237,19 +246,18 @@ pub(super) struct Erasure<'a> {
 pub async fn erase(
     State(app): State<App>,
     caller: Caller,
-    limited: Limited,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let password = {
-        let erasure: Erasure = body.parse()?;
+        let erasure: Erasure = body.parse_known()?;
         let mut complaints = Complaints::default();
         let password = present_password(erasure.password, &mut complaints);
         complaints.settle(password)?
     };
     let command = Command::EraseUser { user: caller.signed_in.user };
     precondition::check(&app, &caller, &headers, None, &command).await?;
-    check_password(&app, limited, &caller, password).await?;
+    check_password(&app, &caller, password).await?;
     app.propose(caller.actor(), None, command).await??;
     let cookie = [(header::SET_COOKIE, session::cookie_cleared(&app))];
     Ok((StatusCode::NO_CONTENT, cookie).into_response())

@@ -10,15 +10,15 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::account::{AccountView, account_answer, account_of};
+use super::guesses::Guesser;
 use super::{session_of, with_session};
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, RefusedCommand};
-use crate::extract::Limited;
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::Caller;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Raw};
+use crate::wire::fields::{self, Complaints, Members, Raw};
 use crate::wire::shapes::IfMatchParam;
 
 /// Random bytes of a token.
@@ -45,6 +45,10 @@ pub(super) struct Claim<'a> {
     token: Raw<'a>,
 }
 
+impl Members for Claim<'_> {
+    const KNOWN: &'static [&'static str] = &["token"];
+}
+
 /// `POST /api/users/claim-operator`: makes the caller the first operator. This works once for each cluster.
 #[utoipa::path(
     post, path = "/api/users/claim-operator", tag = "users", security(("session" = [])), params(IfMatchParam),
@@ -54,18 +58,17 @@ pub(super) struct Claim<'a> {
 pub async fn claim_operator(
     State(app): State<App>,
     caller: Caller,
-    limited: Limited,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let token = {
-        let claim: Claim = body.parse()?;
+        let claim: Claim = body.parse_known()?;
         let mut complaints = Complaints::default();
         let token = fields::text(claim.token).map(|text| text.trim().to_string()).filter(|text| !text.is_empty());
         let token = complaints.require(token, "token", BAD_TOKEN);
         complaints.settle(token)?
     };
-    limited.guess(&app, caller.signed_in.user)?;
+    Guesser::Session(caller.signed_in.user).count(&app, "operator token")?;
     let command = Command::ClaimOperator { token_hash: hash_of(&token) };
     match precondition::propose(&app, &caller, &headers, command).await? {
         Ok(done) => {

@@ -16,15 +16,15 @@ use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::guesses::Guesser;
 use super::{account_at, known_email, new_password};
 use crate::app::token::Purpose;
 use crate::app::{App, Done, RefusedCommand};
-use crate::extract::Limited;
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Raw};
+use crate::wire::fields::{self, Complaints, Members, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::IfMatchParam;
 
@@ -68,29 +68,29 @@ pub(super) struct LostPassword<'a> {
     email: Raw<'a>,
 }
 
+impl Members for LostPassword<'_> {
+    const KNOWN: &'static [&'static str] = &["email"];
+}
+
 /// `POST /api/users/reset`: sends a mail with a link to choose a new password. The answer does not reveal whether the
 /// address has an account.
 #[utoipa::path(
     post, path = "/api/users/reset", tag = "users", params(IfMatchParam), request_body = LostPassword,
     responses((status = 202, description = "If there is such an account, a mail is on its way"))
 )]
-pub async fn ask_for_reset(
-    State(app): State<App>,
-    limited: Limited,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
+pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
     let forms = {
-        let lost: LostPassword = body.parse()?;
+        let lost: LostPassword = body.parse_known()?;
         let mut complaints = Complaints::default();
         let forms = known_email(lost.email, &mut complaints);
         complaints.settle(forms)?
     };
-    limited.guess(&app, forms[0].to_lowercase())?;
     let account = app.read(Consistency::Linearizable, |state| account_at(state, &forms)).await?.value;
+    let user = account.map(|(user, _, _)| user);
+    Guesser::of(&app, &headers, &forms[0], user).await?.count(&app, "reset")?;
     let (lineage, index, ordinal) = NOBODY;
-    let user = account.map_or(UserId(Id::mint(lineage, index, ordinal)), |(user, _, _)| user);
+    let user = user.unwrap_or(UserId(Id::mint(lineage, index, ordinal)));
     // The ledger refuses unknown and banned users, and those with too many mails. The answer does not reveal it.
     let _ = app.propose(Actor::Anonymous, None, Command::RequestReset { user }).await?;
     Ok(accepted())
@@ -107,6 +107,10 @@ pub(super) struct NewPassword<'a> {
     password: Raw<'a>,
 }
 
+impl Members for NewPassword<'_> {
+    const KNOWN: &'static [&'static str] = &["token", "password"];
+}
+
 /// `POST /api/users/reset/confirm`: sets a new password with the token of the mail. All sessions end.
 #[utoipa::path(
     post, path = "/api/users/reset/confirm", tag = "users", params(IfMatchParam), request_body = NewPassword,
@@ -114,7 +118,7 @@ pub(super) struct NewPassword<'a> {
 )]
 pub async fn reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     let (token, password) = {
-        let chosen: NewPassword = body.parse()?;
+        let chosen: NewPassword = body.parse_known()?;
         let mut complaints = Complaints::default();
         let token = complaints.require(token(chosen.token), "token", BAD_LINK);
         let password = new_password(chosen.password, "password", &mut complaints);
@@ -150,6 +154,10 @@ pub(super) struct Verification<'a> {
     token: Raw<'a>,
 }
 
+impl Members for Verification<'_> {
+    const KNOWN: &'static [&'static str] = &["token"];
+}
+
 /// `POST /api/users/verify`: confirms the address with the token of the mail.
 #[utoipa::path(
     post, path = "/api/users/verify", tag = "users", params(IfMatchParam), request_body = Verification,
@@ -157,7 +165,7 @@ pub(super) struct Verification<'a> {
 )]
 pub async fn verify(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     let token = {
-        let verification: Verification = body.parse()?;
+        let verification: Verification = body.parse_known()?;
         let mut complaints = Complaints::default();
         let token = complaints.require(token(verification.token), "token", BAD_LINK);
         complaints.settle(token)?

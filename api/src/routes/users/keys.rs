@@ -15,6 +15,7 @@ use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::{check_password, present_password};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::body::JsonBody;
@@ -62,17 +63,22 @@ pub(super) struct NewKey<'a> {
     #[schema(value_type = String)]
     name: Raw<'a>,
     /// `read`: the user's tickets, orders and sales. `sell`: creates and changes tickets, and lets their holders in.
-    /// `buy`: places and pays orders, and asks for refunds.
+    /// `buy`: places and pays orders, and asks for refunds. Door codes need both `read` and `buy`.
     #[serde(default)]
     scopes: Vec<String>,
+    /// The caller's password. It is checked if it is sent.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    password: Raw<'a>,
 }
 
 impl Members for NewKey<'_> {
-    const KNOWN: &'static [&'static str] = &["name", "scopes"];
+    const KNOWN: &'static [&'static str] = &["name", "scopes", "password"];
 }
 
 impl NewKey<'_> {
-    fn read(&self) -> Result<(String, Scopes), ApiError> {
+    /// Returns the name and scopes, and the password if there is one.
+    fn read(&self) -> Result<((String, Scopes), Option<String>), ApiError> {
         let mut complaints = Complaints::default();
         let name = fields::text(self.name).map(|name| tidy(&name)).filter(|name| !name.is_empty());
         let name = complaints.require(name, "name", "Give the key a name");
@@ -80,7 +86,8 @@ impl NewKey<'_> {
         let [read, sell, buy] = SCOPES.map(|name| self.scopes.iter().any(|scope| scope == name));
         let scopes = is_known.then_some(Scopes { read, sell, buy });
         let scopes = complaints.require(scopes, "scopes", "Choose at least one of read, sell and buy");
-        complaints.settle(name.zip(scopes))
+        let password = self.password.and_then(|raw| present_password(Some(raw), &mut complaints));
+        Ok((complaints.settle(name.zip(scopes))?, password))
     }
 }
 
@@ -123,9 +130,12 @@ pub async fn create(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     // This takes no idempotency key, because a repeat has another token and so is another request.
-    let (name, scopes) = body.parse_known::<NewKey>()?.read()?;
+    let ((name, scopes), password) = body.parse_known::<NewKey>()?.read()?;
+    if let Some(password) = password {
+        check_password(&app, &caller, password).await?;
+    }
     let user = caller.signed_in.user;
-    let (token, token_hash) = api_key::new_token(user);
+    let (token, token_hash) = api_key::new_token(user, app.cluster_version());
     let command = Command::CreateApiKey { name: name.clone(), scopes, token_hash };
     let done = precondition::propose(&app, &caller, &headers, command).await??;
     let Reply::ApiKey { key: id } = done.reply else { unreachable!("a new key is answered with its id") };

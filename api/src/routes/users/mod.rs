@@ -8,6 +8,7 @@ mod account;
 mod agent;
 mod claim;
 mod email_links;
+mod guesses;
 mod keys;
 mod public_keys;
 mod sessions;
@@ -29,8 +30,8 @@ use http::header;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
+use self::guesses::Guesser;
 use crate::app::{App, Done, Ledger, RefusedCommand};
-use crate::extract::Limited;
 use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, Complaints, Raw};
@@ -84,8 +85,8 @@ fn with_session(app: &App, mut response: Response, signed_in: SignedIn) -> Respo
 
 /// Returns 400 unless `password` is the caller's own. So nobody can change the account from a browser that is left
 /// open.
-async fn check_password(app: &App, limited: Limited, caller: &Caller, password: String) -> Result<(), ApiError> {
-    match is_password(app, limited, caller, password).await? {
+async fn check_password(app: &App, caller: &Caller, password: String) -> Result<(), ApiError> {
+    match is_password(app, caller, password).await? {
         true => Ok(()),
         false => Err(wrong_password()),
     }
@@ -95,12 +96,11 @@ fn wrong_password() -> ApiError {
     ApiError::bad_field("password", "wrong_password", "This is not your password")
 }
 
-/// Returns whether `password` is the caller's own. Each call counts as a guess.
-async fn is_password(app: &App, limited: Limited, caller: &Caller, password: String) -> Result<bool, ApiError> {
+/// Returns whether `password` is the caller's own. A wrong one counts as a guess.
+async fn is_password(app: &App, caller: &Caller, password: String) -> Result<bool, ApiError> {
     let user = caller.signed_in.user;
-    limited.guess(app, user)?;
     let personal = app.read(Consistency::Linearizable, |state| query::personal(state, user)).await?.value;
-    app.passwords.matches(password, personal.map(|personal| personal.password_hash)).await
+    Guesser::Session(user).try_password(app, password, personal.map(|personal| personal.password_hash)).await
 }
 
 /// Reads the caller's present password, which the body must have.

@@ -11,17 +11,17 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::account::{account_of, role_names};
+use super::guesses::{Guesser, known_browser_cookie};
 use super::{
     BAD_EMAIL, account_at, agent, check_older_forms, known_email, new_email, new_password, present_password,
     session_of, with_session,
 };
 use crate::app::{App, Done, RefusedCommand};
-use crate::extract::Limited;
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Identity};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Raw};
+use crate::wire::fields::{Complaints, Members, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
 
@@ -40,6 +40,10 @@ pub(super) struct Credentials<'a> {
     with_token: bool,
 }
 
+impl Members for Credentials<'_> {
+    const KNOWN: &'static [&'static str] = &["email", "password", "withToken"];
+}
+
 #[derive(Serialize, ToSchema)]
 #[schema(as = Account)]
 pub(super) struct UserView<'a> {
@@ -52,11 +56,25 @@ pub(super) struct UserView<'a> {
 }
 
 /// Returns the answer to a sign-up or sign-in. The session's token goes into the body or into a cookie.
-fn signed_in(app: &App, status: StatusCode, email: &str, done: &Done, with_token: bool) -> Response {
+pub(super) fn signed_in(
+    app: &App,
+    headers: &HeaderMap,
+    status: StatusCode,
+    email: &str,
+    done: &Done,
+    with_token: bool,
+) -> Response {
     let session = session_of(done);
     let token = with_token.then(|| session::token(app, session));
     let response = json(status, &UserView { email, id: session.user, token }, done.decided_at);
-    if with_token { response } else { with_session(app, response, session) }
+    if with_token {
+        return response;
+    }
+    let mut response = with_session(app, response, session);
+    if let Some(cookie) = known_browser_cookie(app, headers, session.user) {
+        response.headers_mut().append(header::SET_COOKIE, cookie);
+    }
+    response
 }
 
 /// `POST /api/users/signup`: creates an account and its first session.
@@ -67,7 +85,7 @@ fn signed_in(app: &App, status: StatusCode, email: &str, done: &Done, with_token
 pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
     let (email, password, with_token) = {
-        let credentials: Credentials = body.parse()?;
+        let credentials: Credentials = body.parse_known()?;
         let mut complaints = Complaints::default();
         let email = new_email(credentials.email, &mut complaints);
         let password = new_password(credentials.password, "password", &mut complaints);
@@ -78,7 +96,7 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
     let password_hash = app.passwords.hash(password).await?;
     let command = Command::SignUp { email: email.clone(), password_hash, agent: agent::label(&headers) };
     match app.propose(Actor::Anonymous, None, command).await? {
-        Ok(done) => Ok(signed_in(&app, StatusCode::CREATED, &email, &done, with_token)),
+        Ok(done) => Ok(signed_in(&app, &headers, StatusCode::CREATED, &email, &done, with_token)),
         Err(RefusedCommand { refusal: Refusal::Invalid { field: Field::Email }, .. }) => {
             Err(ApiError::bad_field("email", "invalid", BAD_EMAIL))
         }
@@ -95,33 +113,26 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
         (status = 403, description = "The account is banned", body = Problem),
     )
 )]
-pub async fn sign_in(
-    State(app): State<App>,
-    limited: Limited,
-    headers: HeaderMap,
-    body: JsonBody,
-) -> Result<Response, ApiError> {
+pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
     let (forms, password, with_token) = {
-        let credentials: Credentials = body.parse()?;
+        let credentials: Credentials = body.parse_known()?;
         let mut complaints = Complaints::default();
         let forms = known_email(credentials.email, &mut complaints);
         let password = present_password(credentials.password, &mut complaints);
         let (forms, password) = complaints.settle(forms.zip(password))?;
         (forms, password, credentials.with_token)
     };
-    // Guesses are counted by the typed address, because a limit for existing accounts only would reveal which addresses
-    // have one.
-    limited.guess(&app, forms[0].to_lowercase())?;
     let account = app.read(Consistency::Linearizable, |state| account_at(state, &forms)).await?.value;
     let phc = account.as_ref().map(|(_, _, personal)| personal.password_hash.clone());
-    let matches = app.passwords.matches(password, phc).await?;
+    let guesser = Guesser::of(&app, &headers, &forms[0], account.as_ref().map(|(user, _, _)| *user)).await?;
+    let matches = guesser.try_password(&app, password, phc).await?;
     let Some((user, record, personal)) = account.filter(|_| matches) else {
         return Err(ApiError::invalid_credentials());
     };
     let command = Command::SignIn { user, epoch: record.epoch, agent: agent::label(&headers) };
     match app.propose(Actor::Anonymous, None, command).await? {
-        Ok(done) => Ok(signed_in(&app, StatusCode::OK, &personal.email, &done, with_token)),
+        Ok(done) => Ok(signed_in(&app, &headers, StatusCode::OK, &personal.email, &done, with_token)),
         Err(RefusedCommand { refusal: Refusal::Banned, .. }) => {
             Err(ApiError::forbidden("banned", "This account is banned"))
         }

@@ -1,0 +1,77 @@
+//! Rejects a body that is sent to a changing route which takes none. `{"amount": 10}` must not be dropped on its way to
+//! a route that refunds everything.
+//!
+//! The routes are taken from the OpenAPI description, so a new one is covered without any code.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use axum::body::{Body, HttpBody};
+use axum::extract::{MatchedPath, Request, State};
+use axum::middleware::Next;
+use axum::response::Response;
+use http::Method;
+use serde::Deserialize;
+use utoipa::openapi::OpenApi;
+
+use super::body::{self, BODY_BYTES_MAX, JsonBody};
+use super::session::Identity;
+use crate::wire::error::ApiError;
+use crate::wire::fields::Members;
+
+/// The changing operations that take no body, by route.
+#[derive(Clone)]
+pub struct Bodiless(Arc<HashMap<String, Vec<Operation>>>);
+
+struct Operation {
+    method: Method,
+    needs_caller: bool,
+}
+
+#[derive(Deserialize)]
+struct Empty {}
+
+impl Members for Empty {
+    const KNOWN: &'static [&'static str] = &[];
+}
+
+impl Bodiless {
+    pub fn of(described: &OpenApi) -> Bodiless {
+        let routes = described.paths.paths.iter().map(|(route, item)| {
+            let changing = [
+                (Method::POST, &item.post),
+                (Method::PUT, &item.put),
+                (Method::PATCH, &item.patch),
+                (Method::DELETE, &item.delete),
+            ];
+            let operations = changing.into_iter().filter_map(|(method, operation)| {
+                let operation = operation.as_ref().filter(|operation| operation.request_body.is_none())?;
+                Some(Operation { method, needs_caller: operation.security.is_some() })
+            });
+            (route.clone(), operations.collect())
+        });
+        Bodiless(Arc::new(routes.collect()))
+    }
+
+    /// Returns whether the request must have no body. A request without the caller that it needs gets its 401 first.
+    fn covers(&self, request: &Request) -> bool {
+        let extensions = request.extensions();
+        let has_caller = matches!(extensions.get(), Some(Identity::SignedIn(_) | Identity::Service(_)));
+        let operations = extensions.get::<MatchedPath>().and_then(|route| self.0.get(route.as_str()));
+        let is_this = |operation: &Operation| operation.method == request.method();
+        operations.into_iter().flatten().any(|operation| is_this(operation) && (has_caller || !operation.needs_caller))
+    }
+}
+
+/// Lets a request pass unless it has a body that its route would ignore. `{}` and `null` are treated as no body.
+pub async fn reject(State(routes): State<Bodiless>, request: Request, next: Next) -> Result<Response, ApiError> {
+    if request.body().is_end_stream() || !routes.covers(&request) {
+        return Ok(next.run(request).await);
+    }
+    let (parts, sent) = request.into_parts();
+    let bytes = body::read(sent, BODY_BYTES_MAX).await?;
+    if !matches!(bytes.trim_ascii(), b"" | b"null") {
+        JsonBody::<BODY_BYTES_MAX>::new(bytes).parse_known::<Empty>()?;
+    }
+    Ok(next.run(Request::from_parts(parts, Body::empty())).await)
+}

@@ -1,0 +1,99 @@
+//! Limits on what one address or account may cost. Past a limit the response names it, and others are served.
+
+use futures_util::future::join_all;
+use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
+use serde_json::json;
+
+use crate::client::{Answer, Client, PASSWORD, new_email};
+use crate::server::{World, settings};
+
+/// Starts a server behind a trusted proxy. Returns a function that makes a client at an address.
+pub fn behind_a_proxy(world: &World, rate_limits: RateLimits) -> impl Fn(&str) -> Client + use<> {
+    let trusted_proxies = TrustedProxies::parse(&["127.0.0.1".into()]).unwrap();
+    let nobody = Client::anonymous(&world.with(Settings { trusted_proxies, rate_limits, ..settings() }));
+    move |address| nobody.with("x-forwarded-for", address)
+}
+
+/// Returns a quota whose window does not end during a test.
+fn hourly(requests: u32) -> Quota {
+    Quota { requests, window_s: 3_600 }
+}
+
+async fn sign_in(client: &Client, email: &str, password: &str) -> Answer {
+    client.clone().post("/api/users/signin", json!({"email": email, "password": password})).await
+}
+
+#[tokio::test]
+async fn wrong_passwords_from_this_machine_are_limited_and_right_ones_are_not() {
+    let rate_limits = RateLimits { guesses: hourly(5), ..RateLimits::default() };
+    let (nobody, email) =
+        (Client::anonymous(&World::shared().with(Settings { rate_limits, ..settings() })), new_email());
+    nobody.clone().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
+    for _ in 0..8 {
+        sign_in(&nobody, &email, PASSWORD).await.is(200);
+    }
+    let answers = join_all((0..20).map(|_| sign_in(&nobody, &email, "wrong"))).await;
+    assert_eq!(answers.iter().filter(|answer| answer.status == 400).count(), 5, "also when they are sent at once");
+    let rejected = sign_in(&nobody, &email, PASSWORD).await.is(429);
+    assert_eq!((&rejected.body["limit"], &rejected.body["max"]), (&json!("guesses"), &json!(5)));
+}
+
+#[tokio::test]
+async fn a_strangers_guesses_do_not_lock_the_owner_out() {
+    let at = behind_a_proxy(World::shared(), RateLimits { guesses: hourly(3), ..RateLimits::default() });
+    let sign_up = async |email: &str| {
+        let mut browser = at("203.0.113.9").with("user-agent", "Mozilla/5.0");
+        let answer = browser.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
+        let lasting = answer.headers.get_all("set-cookie").iter().nth(1).expect("a second cookie").to_str().unwrap();
+        assert!(lasting.contains("Max-Age="), "{lasting}");
+        // The browser is closed, and forgets the session's cookie.
+        let mut reopened = browser.clone();
+        reopened.cookie = lasting.split(';').next().map(str::to_string);
+        (browser, reopened)
+    };
+    let email = new_email();
+    let ((owner, reopened), (_, stranger)) = (sign_up(&email).await, sign_up(&new_email()).await);
+    let reset = async |client: &Client| client.clone().post("/api/users/reset", json!({ "email": email })).await.status;
+    for _ in 0..3 {
+        sign_in(&stranger, &email, "wrong").await.is(400);
+        assert_eq!(reset(&stranger).await, 202);
+    }
+    sign_in(&stranger, &email, PASSWORD).await.is(429);
+    assert_eq!(reset(&stranger).await, 429);
+    for known in [&owner, &reopened] {
+        sign_in(known, &email, PASSWORD).await.is(200);
+        assert_eq!(reset(known).await, 202);
+    }
+    for status in [400, 400, 400, 429] {
+        sign_in(&reopened, &email, "wrong").await.is(status);
+    }
+}
+
+#[tokio::test]
+async fn bulk_requests_are_counted_by_their_tickets() {
+    let at = behind_a_proxy(World::shared(), RateLimits { bulk_rows: hourly(30), ..RateLimits::default() });
+    let mut seller = at("198.51.100.7");
+    seller.cookie = Client::new().await.cookie;
+    let rows = json!(vec![json!({"title": "x", "price": 5}); 15]);
+    seller.post("/api/tickets/bulk", rows.clone()).await.is(200);
+    seller.post("/api/tickets/bulk?check=true", rows.clone()).await.is(200);
+    let rejected = seller.post("/api/tickets/bulk", rows).await.is(429);
+    assert_eq!(
+        rejected.body["detail"],
+        "The limit is 30 tickets and seats sent in bulk by one account in 3600 seconds"
+    );
+    seller.ticket("5").await;
+}
+
+#[tokio::test]
+async fn an_address_that_causes_much_work_is_rejected_before_its_requests_run_out() {
+    let limits = RateLimits { per_address: hourly(6_000), processing_ms_per_request: 0, ..RateLimits::default() };
+    let at = behind_a_proxy(World::shared(), limits);
+    let (mut greedy, mut sent) = (at("198.51.100.7"), 0);
+    while greedy.status_of("GET", "/api/openapi.json", None).await == 200 {
+        sent += 1;
+    }
+    assert!(sent < 1_000, "the document is large, and counts as more than 10 ms");
+    assert_eq!(greedy.get("/api/tickets?limit=1").await.is(429).body["limit"], "processing");
+    at("203.0.113.9").get("/api/tickets?limit=1").await.is(200);
+}
