@@ -17,12 +17,16 @@ pub mod commands;
 mod data_dir;
 pub mod failure;
 mod hex;
+mod log_queue;
 pub mod node;
 mod operator_client;
 mod stop;
 pub mod testbed;
 pub mod tls;
 mod versions;
+
+// The reader of manifests, for the fuzzer.
+pub use backup::manifest;
 
 use std::collections::BTreeSet;
 use std::io::IsTerminal;
@@ -39,9 +43,13 @@ use commands::{
     notifications, payments, profile, serve, top, verify, version,
 };
 use data_dir::ownership;
-use failure::{Exit, Failure};
+use failure::Failure;
+use log_queue::LogQueue;
 use node::traces;
 use testbed::guard;
+
+/// Time limit for the last log lines when the process exits.
+const LOG_DRAIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// A distributed ledger for tickets: each is sold exactly once.
 #[derive(Debug, Parser)]
@@ -131,18 +139,34 @@ pub fn variables() -> BTreeSet<String> {
 pub fn run() -> ExitCode {
     let CommandLine { command, log_format, otlp, tls } = CommandLine::parse();
     tls::give(tls);
-    let (spans, exporter) = match traces::endpoint(otlp.as_deref()).map(|url| traces::open(&url)).transpose() {
-        Ok(opened) => opened.unzip(),
-        Err(failure) => return report(failure, log_format),
+    let log = match LogQueue::start(std::io::stderr()) {
+        Ok(log) => log,
+        Err(error) => return report(no_threads(error), log_format),
     };
-    install(log_format, spans);
-    let runtime = match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
-        Ok(runtime) => runtime,
-        Err(error) => return report(Failure::new(Exit::CannotStart, format!("threads: {error}")), log_format),
-    };
+    let result = execute(command, log_format, otlp.as_deref(), &log);
+    match (log.drain(LOG_DRAIN_TIMEOUT), result) {
+        (_, Ok(())) => ExitCode::SUCCESS,
+        (true, Err(failure)) => report(failure, log_format),
+        // Nobody reads standard error, so the message would keep the process from exiting.
+        (false, Err(failure)) => failure.exit.into(),
+    }
+}
+
+fn no_threads(error: std::io::Error) -> Failure {
+    Failure::cannot_start(format!("threads: {error}"))
+}
+
+/// Sets up logging, tracing and the runtime, and runs a command on them.
+fn execute(command: Command, log_format: LogFormat, otlp: Option<&str>, log: &LogQueue) -> Result<(), Failure> {
+    let (spans, exporter) = traces::endpoint(otlp).map(|url| traces::open(&url)).transpose()?.unzip();
+    install(log_format, log.clone(), spans);
+    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().map_err(no_threads)?;
     let result = runtime.block_on(async {
         if let Some(exporter) = exporter {
             tokio::spawn(exporter.run());
+        }
+        if matches!(command, Command::Serve(_) | Command::Payments(_) | Command::Notifications(_)) {
+            stop::survive_hangups();
         }
         match command {
             Command::Dev(args) => dev::run(args).await,
@@ -180,21 +204,18 @@ pub fn run() -> ExitCode {
     // waited for.
     runtime.shutdown_timeout(std::time::Duration::from_secs(5));
     ownership::hand_over();
-    match result {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => report(failure, log_format),
-    }
+    result
 }
 
 /// Installs the global parts of a process: the TLS provider and the log.
-fn install(log_format: LogFormat, spans: Option<traces::SpanLayer>) {
+fn install(log_format: LogFormat, queue: LogQueue, spans: Option<traces::SpanLayer>) {
     // If this function is called a second time, the first provider stays.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     // NATS's client logs every failed attempt. The relay and the consumers report the same once.
     let filter = tracing_subscriber::EnvFilter::try_from_env("HOLDFAST_LOG")
         .unwrap_or_else(|_| tracing_subscriber::EnvFilter::new("error,async_nats=off,holdfast=info"));
     let colours = std::io::stderr().is_terminal();
-    let log = tracing_subscriber::fmt::layer().with_ansi(colours).with_writer(std::io::stderr);
+    let log = tracing_subscriber::fmt::layer().with_ansi(colours).with_writer(move || queue.clone());
     let log = match log_format {
         LogFormat::Text => log.boxed(),
         LogFormat::Json => log.json().flatten_event(true).boxed(),

@@ -22,6 +22,20 @@ pub async fn requested() {
     }
 }
 
+/// Keeps SIGHUP from ending the process. Log rotation and closed terminals send it, and certificates are reloaded anyway
+/// when their files change.
+pub fn survive_hangups() {
+    if let Ok(mut hangup) = signal(SignalKind::hangup()) {
+        tokio::spawn(async move {
+            while hangup.recv().await.is_some() {
+                tracing::info!(
+                    "SIGHUP is ignored: certificates are reloaded when they change, and settings at a restart"
+                );
+            }
+        });
+    }
+}
+
 /// Raises a flag at the first signal, or at the end of standard input if `with_stdin`.
 pub fn flag(with_stdin: bool) -> watch::Receiver<bool> {
     let (sender, receiver) = watch::channel(false);

@@ -39,8 +39,9 @@ impl ServeArgs {
 pub async fn run(args: ServeArgs) -> Result<(), Failure> {
     let stop_with_stdin = args.stop_with_stdin;
     let settings = args.settings()?.resolve()?;
+    let scheme = if settings.tls.is_some() { "https" } else { "http" };
     node::run(settings, stop_with_stdin, |addresses| {
-        say!("ready: {}  operator: http://{}", addresses.url, addresses.operator);
+        say!("ready: {}  operator: {scheme}://{}", addresses.url, addresses.operator);
     })
     .await
 }

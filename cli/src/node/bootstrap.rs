@@ -8,13 +8,22 @@ use std::time::Duration;
 use holdfast_api::new_operator_token;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::outcome::Refusal;
-use holdfast_raft::node::{Node, Unavailable};
+use holdfast_ledger::query;
+use holdfast_raft::node::{Consistency, Node, Unavailable};
 
 /// Interval between two attempts while there is no quorum.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Waits for a quorum and returns a token that makes its holder the first operator; `None` if there has been one.
 pub async fn token(node: &Node) -> Option<String> {
+    // A restart never prints a token for a role that was claimed. `offer` can still make one.
+    if node
+        .read(Consistency::Stale, query::bootstrap)
+        .await
+        .is_ok_and(|row| row.is_some_and(|row| row.claimed_by.is_some()))
+    {
+        return None;
+    }
     loop {
         match offer(node).await {
             Ok(token) => return token,
@@ -24,7 +33,7 @@ pub async fn token(node: &Node) -> Option<String> {
     }
 }
 
-/// Makes a new token for the first operator, and invalidates the one before. `None` if there has been a first operator.
+/// Makes a new token for the first operator, and invalidates the one before. `None` while there is an administrator.
 pub async fn offer(node: &Node) -> Result<Option<String>, Unavailable> {
     let (token, token_hash) = new_operator_token();
     let command = Command::SetBootstrapToken { token_hash };

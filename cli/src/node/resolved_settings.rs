@@ -51,6 +51,8 @@ pub struct Resolved {
     pub rate_limits: RateLimits,
     /// Time that a client's connection may be idle.
     pub idle_timeout: Duration,
+    /// Time for which the node is not ready and still serves, before it stops or is removed.
+    pub drain: Duration,
     pub cors_origins: Vec<String>,
     /// Where buyers reach a person: an e-mail address or a page.
     pub help_address: Option<String>,

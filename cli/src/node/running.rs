@@ -40,7 +40,7 @@ use crate::node::payments;
 use crate::node::public_listener::PublicListener;
 use crate::node::service_manager;
 use crate::node::settings::{Payments, Resolved};
-use crate::stop::raised;
+use crate::stop::{self, raised};
 
 /// Interval between two attempts to publish the node's key while there is no quorum.
 const KEY_INTERVAL: Duration = Duration::from_millis(200);
@@ -163,14 +163,23 @@ impl Running {
         self.serving.set(false);
         service_manager::stopping();
         if matches!(end, End::Asked) {
-            // The node still answers, and forwards the requests that arrive meanwhile to the next leader.
-            self.node.hand_over().await;
+            self.drain().await;
             tracing::info!("stopping");
             self.stop_listeners();
             let _ = public.await;
         }
         tasks.iter().for_each(JoinHandle::abort);
         Ok(end)
+    }
+
+    /// Fails the readiness check, transfers leadership, and serves on for the drain time or until a second signal.
+    /// Requests that arrive meanwhile are forwarded to the next leader.
+    async fn drain(&self) {
+        self.node.drain_for_stop();
+        let wait = tokio::time::timeout(self.settings.drain, stop::requested());
+        let _ = tokio::join!(biased; wait, self.node.hand_over());
+        // This node may have been elected again meanwhile.
+        self.node.hand_over().await;
     }
 
     /// Ends all listeners once they have answered the requests under way.

@@ -97,6 +97,11 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_IDLE_TIMEOUT_S", value_name = "SECONDS", value_parser = clap::value_parser!(u32).range(1..=86_400))]
     pub idle_timeout_s: Option<u32>,
 
+    /// Time for which a node that is stopped or removed fails /readyz and still serves, in seconds, so that a load
+    /// balancer notices [default: 8 with --trusted-proxies, else 0]
+    #[arg(long, env = "HOLDFAST_DRAIN_S", value_name = "SECONDS")]
+    pub drain_s: Option<u16>,
+
     /// Origins of other sites whose scripts may use the API with their visitors' sessions, such as https://shop.example
     #[arg(long, env = "HOLDFAST_CORS_ORIGINS", value_delimiter = ',', value_name = "ORIGIN")]
     pub cors_origins: Option<Vec<String>>,
@@ -225,6 +230,9 @@ fn card_form(key: Option<String>, script: Option<String>) -> Result<Option<CardF
     form.map_err(|error| Failure::usage(format!("--stripe-publishable-key: {error}")))
 }
 
+/// The default drain time behind a load balancer. HAProxy's default checks take up to 6 s to notice.
+const DRAIN_BEHIND_BALANCER_S: u16 = 8;
+
 /// Size limit of the configuration file, in bytes.
 const CONFIG_BYTES_MAX: u64 = 1 << 20;
 
@@ -265,6 +273,7 @@ impl Settings {
             writes_per_account: self.writes_per_account.or(below.writes_per_account),
             guesses_per_account: self.guesses_per_account.or(below.guesses_per_account),
             idle_timeout_s: self.idle_timeout_s.or(below.idle_timeout_s),
+            drain_s: self.drain_s.or(below.drain_s),
             cors_origins: self.cors_origins.or(below.cors_origins),
             help_address: self.help_address.or(below.help_address),
             terms_url: self.terms_url.or(below.terms_url),
@@ -302,6 +311,8 @@ impl Settings {
             None => Ok(SocketAddr::from(([127, 0, 0, 1], port))),
         };
         let name = |typed: &Option<ListenAddress>| typed.as_ref().and_then(ListenAddress::name);
+        let has_balancer = self.trusted_proxies.as_ref().is_some_and(|proxies| !proxies.is_empty());
+        let drain_s = self.drain_s.unwrap_or(if has_balancer { DRAIN_BEHIND_BALANCER_S } else { 0 });
         let trusted_proxies = TrustedProxies::parse(&self.trusted_proxies.unwrap_or_default());
         let http_tls = public_certificate(self.http_tls_cert, self.http_tls_key)?;
         let cost = PasswordCost::default();
@@ -327,6 +338,7 @@ impl Settings {
             http_tls,
             trusted_proxies: trusted_proxies.map_err(|error| Failure::usage(format!("--trusted-proxies {error}")))?,
             rate_limits,
+            drain: Duration::from_secs(drain_s.into()),
             idle_timeout: self.idle_timeout_s.map_or(Limits::default().head_wait, |s| Duration::from_secs(s.into())),
             cors_origins: self.cors_origins.unwrap_or_default(),
             help_address: self.help_address.map(contact("--help-address", contacts::help_address)).transpose()?,

@@ -93,6 +93,7 @@ pub async fn start(
         http_addr,
         settings: holdfast_raft::settings::Settings {
             voters_target: settings.voters_target as usize,
+            drain_ms: settings.drain.as_millis() as u64,
             ..holdfast_raft::settings::Settings::with_timing(settings.timing.heartbeat_ms, settings.timing.election_ms)
         },
         storage: versions::storage(),

@@ -147,6 +147,7 @@ pub const CATALOGUE: &[Metric] = &[
         "holdfast_connections_closed_for_others_total",
         "Idle connections that were closed because all places were taken",
     ),
+    counter("holdfast_log_lines_dropped_total", "Log lines that were dropped because nobody read standard error"),
     gauge("holdfast_open_files", "Files and connections that this process has open"),
     gauge("holdfast_open_files_max", "Files and connections that this process may have open"),
     gauge("holdfast_disk_free_bytes", "Free space on the disk with the data folder"),

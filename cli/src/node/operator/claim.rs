@@ -1,4 +1,4 @@
-//! Makes a new token for the first operator, until one was used.
+//! Makes a new token for the first operator, or for a cluster that has no administrator left.
 
 use axum::Json;
 use axum::extract::State;
@@ -14,7 +14,7 @@ pub struct ClaimTokenView {
     pub token: String,
 }
 
-/// `POST /cluster/claim-token`: makes a token that replaces earlier ones. Answers 409 once there was a first operator.
+/// `POST /cluster/claim-token`: makes a token that replaces earlier ones. Returns 409 while there is an administrator.
 pub async fn give(State(node): State<Node>) -> Result<Json<ClaimTokenView>, Declined> {
     let claimed = || {
         let message =

@@ -16,6 +16,7 @@ mod events;
 mod inspect;
 mod join;
 mod members;
+mod policy;
 mod profile;
 mod service_keys;
 mod tokens;
@@ -46,19 +47,16 @@ use axum::extract::{DefaultBodyLimit, State};
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
-use holdfast_ledger::command::{Actor, Command, Submitted};
-use holdfast_ledger::entities::{Operation, Policy};
-use holdfast_raft::node::{Consistency, Health, JoinRequest, Node, ProblemKind};
+use holdfast_ledger::entities::Operation;
+use holdfast_raft::node::{Health, JoinRequest, Node, ProblemKind};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
-use serde_json::Value;
 
 use crate::hex::parse_hex;
 use crate::node::observe::Serving;
 
 use audit::AuditActor;
 use error_answer::ErrorAnswer;
-use members::Declined;
 
 /// The longest body that the operators' listener reads, in bytes.
 const BODY_BYTES_MAX: usize = 64 << 10;
@@ -80,7 +78,7 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
         .route("/cluster/drain", post(members::drain))
         .route("/cluster/version", get(version::look))
         .route("/cluster/raise", post(version::raise))
-        .route("/cluster/policy", get(policy).put(set_policy))
+        .route("/cluster/policy", get(policy::get).put(policy::put))
         .route("/cluster/service-keys", post(service_keys::register))
         .route("/events/rows", get(events::rows))
         .route("/audit", post(inspect::audit))
@@ -129,57 +127,4 @@ async fn join(
         by.ended(&node, Operation::AddMember, Some(admitted.node_id), true).await;
     }
     Ok(Json(Joined { cluster_id: format!("{:032x}", admitted.cluster_id), node_id: admitted.node_id }))
-}
-
-async fn policy(State(node): State<Node>) -> Result<Json<Policy>, Declined> {
-    Ok(Json(node.read(Consistency::Linearizable, |state| Ok(state.meta().policy.clone())).await?))
-}
-
-/// `PUT /cluster/policy`: changes the rules in the body and keeps the others.
-async fn set_policy(
-    State(node): State<Node>,
-    by: AuditActor,
-    body: Result<Json<Value>, JsonRejection>,
-) -> Result<Json<Policy>, Declined> {
-    let Json(changes) = body?;
-    let current = node.read(Consistency::Linearizable, |state| Ok(state.meta().policy.clone())).await?;
-    let policy = changed(&current, changes).map_err(|message| Declined::malformed(&message))?;
-    by.asks(&node, Operation::SetPolicy, None).await?;
-    let command = Command::SetPolicy(policy.clone());
-    let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-    match answer.outcome.settled {
-        Ok(_) => Ok(Json(policy)),
-        Err(refusal) => Err(Declined::malformed(&format!("the ledger refuses this: {}", refusal.code()))),
-    }
-}
-
-/// Returns `current` with the fields of `changes`.
-fn changed(current: &Policy, changes: Value) -> Result<Policy, String> {
-    let Value::Object(changes) = changes else {
-        return Err("a JSON object of policy fields is expected".into());
-    };
-    let mut merged = serde_json::to_value(current).map_err(|error| error.to_string())?;
-    for (name, value) in changes {
-        match merged.get_mut(&name) {
-            Some(slot) => *slot = value,
-            None => return Err(format!("{name}: no such rule")),
-        }
-    }
-    serde_json::from_value(merged).map_err(|error| error.to_string())
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn a_policy_change_keeps_other_fields() {
-        let policy = changed(&Policy::default(), json!({ "locks_per_user_max": 7 })).unwrap();
-        assert_eq!(policy, Policy { locks_per_user_max: 7, ..Policy::default() });
-        assert!(changed(&policy, json!({ "lock_ttl": 7 })).unwrap_err().contains("lock_ttl"));
-        assert!(changed(&policy, json!({ "lock_ttl_ms": -7 })).is_err());
-        assert!(changed(&policy, json!([])).is_err());
-    }
 }

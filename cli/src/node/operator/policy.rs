@@ -1,0 +1,91 @@
+//! The rules of the sale as one JSON object: the ledger's policy and its quotas.
+
+use axum::Json;
+use axum::extract::State;
+use axum::extract::rejection::JsonRejection;
+use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::entities::{Operation, Policy, Quotas};
+use holdfast_ledger::version::Feature;
+use holdfast_raft::node::{Consistency, Node};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::audit::AuditActor;
+use super::members::Declined;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rules {
+    #[serde(flatten)]
+    policy: Policy,
+    #[serde(flatten)]
+    quotas: Quotas,
+}
+
+/// `GET /cluster/policy`
+pub async fn get(State(node): State<Node>) -> Result<Json<Rules>, Declined> {
+    let rules = node.read(Consistency::Linearizable, |state| {
+        Ok(Rules { policy: state.meta().policy.clone(), quotas: state.quotas()? })
+    });
+    Ok(Json(rules.await?))
+}
+
+/// `PUT /cluster/policy`: changes the rules in the body and keeps the others.
+pub async fn put(
+    State(node): State<Node>,
+    by: AuditActor,
+    body: Result<Json<Value>, JsonRejection>,
+) -> Result<Json<Rules>, Declined> {
+    let Json(changes) = body?;
+    let Json(current) = get(State(node.clone())).await?;
+    let rules = changed(&current, changes).map_err(|message| Declined::malformed(&message))?;
+    let mut commands = vec![Command::SetPolicy(rules.policy.clone())];
+    if rules.quotas != current.quotas {
+        if !Feature::Quotas.enabled(node.status().version) {
+            let needed = Feature::Quotas.since();
+            return Err(Declined::malformed(&format!("quotas need cluster version {needed}: raise the version first")));
+        }
+        commands.push(Command::SetQuotas(rules.quotas));
+    }
+    by.asks(&node, Operation::SetPolicy, None).await?;
+    for command in commands {
+        let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+        if let Err(refusal) = response.outcome.settled {
+            return Err(Declined::malformed(&format!("the ledger refuses this: {}", refusal.code())));
+        }
+    }
+    Ok(Json(rules))
+}
+
+/// Returns `current` with the fields of `changes`.
+fn changed(current: &Rules, changes: Value) -> Result<Rules, String> {
+    let Value::Object(changes) = changes else {
+        return Err("a JSON object of policy fields is expected".into());
+    };
+    let mut merged = serde_json::to_value(current).map_err(|error| error.to_string())?;
+    for (name, value) in changes {
+        match merged.get_mut(&name) {
+            Some(slot) => *slot = value,
+            None => return Err(format!("{name}: no such rule")),
+        }
+    }
+    serde_json::from_value(merged).map_err(|error| error.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_policy_change_keeps_other_fields() {
+        let rules =
+            changed(&Rules::default(), json!({ "locks_per_user_max": 7, "tickets_per_seller_max": 9 })).unwrap();
+        assert_eq!(rules.policy, Policy { locks_per_user_max: 7, ..Policy::default() });
+        assert_eq!(rules.quotas, Quotas { tickets_per_seller_max: Some(9), ..Quotas::default() });
+        assert_eq!(changed(&rules, json!({ "tickets_per_seller_max": null })).unwrap().quotas, Quotas::default());
+        assert!(changed(&rules, json!({ "lock_ttl": 7 })).unwrap_err().contains("lock_ttl"));
+        assert!(changed(&rules, json!({ "lock_ttl_ms": -7 })).is_err());
+        assert!(changed(&rules, json!([])).is_err());
+    }
+}
