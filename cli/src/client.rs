@@ -255,10 +255,12 @@ impl Client {
         } else {
             up
         };
-        let (Some(id), Some(cookie), 200 | 201) = (reply.body["id"].as_str(), &reply.cookie, reply.status) else {
-            return Err(Failure::failed(format!("sign in as {email}: {}", reply.complaint())));
-        };
-        Ok(Account { id: id.to_string(), email: email.to_string(), cookie: Mutex::new(cookie.clone()) })
+        Account::of(&reply, email)
+    }
+
+    /// Returns a new guest, who will give `email` when they pay.
+    pub async fn guest(&self, email: &str, first_node: usize) -> Result<Account, Failure> {
+        Account::of(&self.send(Ask::new(Method::POST, "/api/users/guest").at(first_node)).await?, email)
     }
 
     /// Returns all items of a paged list, at most `items_max`.
@@ -287,6 +289,14 @@ impl Client {
 }
 
 impl Account {
+    /// Reads the response that opened a session.
+    fn of(reply: &Reply, email: &str) -> Result<Account, Failure> {
+        let (Some(id), Some(cookie), 200 | 201) = (reply.body["id"].as_str(), &reply.cookie, reply.status) else {
+            return Err(Failure::failed(format!("sign in as {email}: {}", reply.complaint())));
+        };
+        Ok(Account { id: id.to_string(), email: email.to_string(), cookie: Mutex::new(cookie.clone()) })
+    }
+
     /// Returns the session as a `Cookie` header.
     pub fn cookie(&self) -> String {
         self.cookie.lock().unwrap_or_else(PoisonError::into_inner).clone()

@@ -51,7 +51,8 @@ pub async fn unpack(store: &Store, manifest: &Manifest, data: &Path) -> Result<N
     }
     disk.sync_dir(STATE_DIRECTORY).map_err(complain)?;
     let local = |port: u16| format!("127.0.0.1:{port}");
-    let founded = new_cluster::from_state(Arc::new(disk), manifest.lineage.saturating_add(1), local(4000), local(3000)).await;
+    let founded =
+        new_cluster::from_state(Arc::new(disk), manifest.lineage.saturating_add(1), local(4000), local(3000)).await;
     let founded = founded.map_err(|fault| offline::failure(data, &fault))?;
     let (found, said) = (format!("{:032x}", founded.held.state_hash), &manifest.state_hash);
     if found != *said || founded.held.index != manifest.index {

@@ -2,15 +2,18 @@
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::Args;
 
 use crate::addresses::{self, LISTEN, ListenAddress};
+use crate::client::{Ask, Client};
 use crate::failure::Failure;
 use crate::node;
 use crate::node::event_broker::EventBroker;
 use crate::node::notifications::MAIL;
 use crate::node::settings::{Resolved, Settings};
+use crate::testbed::shows::{FREE, SEATED, STANDING};
 
 /// Run a single node; no other program is needed, data stays in the folder
 #[derive(Debug, Args)]
@@ -24,6 +27,9 @@ pub struct DevArgs {
     /// Address that operators use [default: any free port]
     #[arg(long, env = LISTEN, value_name = "ADDR")]
     pub operator: Option<ListenAddress>,
+    /// Put three sample shows on sale, unless there are shows already
+    #[arg(long)]
+    pub sample_shows: bool,
 }
 
 /// Runs a node that is a whole cluster. It begins the cluster in a new folder, and continues it in an old one.
@@ -44,6 +50,37 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
         say!("Holdfast is ready: {}", addresses.url);
         say!("Mails: {}", mail.display());
         say!("Operators: http://{}  ·  Ctrl-C stops it, the data stays.", addresses.operator);
+        match args.sample_shows {
+            true => drop(tokio::spawn(add_samples(addresses.url.clone()))),
+            false => say!("For something to buy, start it with --sample-shows."),
+        }
     })
     .await
+}
+
+async fn add_samples(url: String) {
+    match publish_samples(url).await {
+        Ok(Some((email, password))) => {
+            say!("Three sample shows are on sale. Their organiser: {email}, password {password}")
+        }
+        Ok(None) => say!("There are shows already, so no samples are added."),
+        Err(failure) => say_aside!("--sample-shows: {failure}"),
+    }
+}
+
+/// Returns the organiser's email address and password, or `None` if there are shows already.
+async fn publish_samples(url: String) -> Result<Option<(String, String)>, Failure> {
+    let client = Client::new(&[url], Duration::from_secs(30))?;
+    let listed = client.send(Ask::get("/api/shows?limit=1")).await?.expect(200, "the list of shows")?;
+    if listed.get(0).is_some() {
+        return Ok(None);
+    }
+    // The node may listen beyond this machine, so the password is not a known one.
+    let email = format!("organiser-{:04x}@samples.example", rand::random::<u16>());
+    let password = format!("{:016x}", rand::random::<u64>());
+    let organiser = client.account(&email, &password, 0).await?;
+    for sample in [SEATED, STANDING, FREE] {
+        sample.publish(&client, &organiser).await?;
+    }
+    Ok(Some((email, password)))
 }

@@ -1,4 +1,4 @@
-//! Real processes on loopback, and buyers and sellers that use them: for `demo`, `bench` and the tests.
+//! Real processes on loopback, and buyers and sellers that use them: for `demo`, `bench`, the samples of `dev`, and the tests.
 //!
 //! Nothing that serves a cluster imports this module.
 
@@ -10,5 +10,6 @@ pub mod money;
 pub mod nats_server;
 pub mod policy;
 pub mod sale;
+pub mod shows;
 pub mod stream_audit;
 pub mod tools;

@@ -5,6 +5,7 @@
 
 mod report;
 mod setup;
+mod shows;
 
 use std::io::IsTerminal;
 use std::path::PathBuf;
@@ -154,6 +155,8 @@ async fn demonstrate(args: &DemoArgs, plan: Plan) -> Result<(Report, Demo), Fail
     say!("Reading every order, payment, charge, event and mail again …");
     let settled = demo.wait_until_idle(SETTLE_TIMEOUT).await?;
     let audit = audit(&client, &buyers, &settled.charges).await?;
+    say!("Selling a seated and a standing show to guests …");
+    shows::sell(&client).await?.iter().for_each(|line| say!("{line}"));
     let report = Report::new(&sale.tally, (args.tickets, args.buyers), audit, settled, fail_over, took);
     Ok((report, demo))
 }
