@@ -1,10 +1,11 @@
 #!/bin/sh
 # Installs the other programs that the demonstration, the tests and the benchmarks need, in one folder. Versions and hashes are
 # pinned. Programs that are there already are not fetched again.
-# Usage: tools.sh FOLDER run|tests|bench
+# Usage: tools.sh FOLDER run|check|tests|bench
 #   run    nats-server, for `holdfast demo`
+#   check  cargo-nextest
 #   tests  also an older nats-server, a stand-in for Stripe, an SMTP server, a server that speaks S3, Chromium with its driver,
-#          fonts, axe-core, promtool, the linters of Python and JavaScript, the libraries of the example in examples/, the
+#          fonts, axe-core, promtool, HAProxy, nginx, the linters of Python and JavaScript, the libraries of the example in examples/, the
 #          schemas of Kubernetes, a generator of clients, cargo-nextest, and the programs of `bench`
 #   bench  PostgreSQL and etcd
 set -eu
@@ -132,6 +133,12 @@ etcd_server() {
     program_of etcd-server usr/bin/etcd etcd
 }
 
+# The package of HAProxy is installed, because it needs libraries of its own. That of nginx would take port 80.
+balancers() {
+    [ ! -x /usr/sbin/haproxy ] || ln -sf /usr/sbin/haproxy "$tools/haproxy"
+    [ -x "$tools/nginx" ] || command -v nginx >/dev/null || program_of nginx usr/sbin/nginx nginx
+}
+
 # Installs the linter and the type checker of the pages' scripts.
 script_linters() {
     assets="$here/../api/assets"
@@ -171,7 +178,7 @@ test_runner() {
     command -v cargo-nextest >/dev/null && return
     fresh nextest "$here/tools/nextest.txt" && return
     echo "setup: installing cargo-nextest"
-    (python_tools nextest nextest) || echo "setup: without cargo-nextest, no test gets a second try"
+    python_tools nextest nextest
 }
 
 axe() {
@@ -207,13 +214,15 @@ if [ "$purpose" = tests ]; then
     command -v curl >/dev/null && command -v ip >/dev/null || needs network
     command -v npm >/dev/null || needs node
     command -v chromium >/dev/null && command -v chromedriver >/dev/null || needs browser
+    [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer
+    command -v strace >/dev/null || needs tracer
     fc-list 2>/dev/null | grep -q NotoColorEmoji || needs fonts
 fi
-[ "$purpose" = run ] || has_database || needs database
+case $purpose in tests | bench) has_database || needs database ;; esac
 if [ -n "$missing" ]; then
     # shellcheck disable=SC2086
     install $missing || true
-elif [ "$purpose" != run ] && command -v apt-get >/dev/null && ! apt-cache show nats-server >/dev/null 2>&1; then
+elif [ "$purpose" != run ] && [ "$purpose" != check ] && command -v apt-get >/dev/null && ! apt-cache show nats-server >/dev/null 2>&1; then
     root=""
     [ "$(id -u)" = 0 ] || root=sudo
     apt update -qq
@@ -227,9 +236,10 @@ beside() {
 
 case $purpose in
     run) beside broker ;;
+    check) beside test_runner ;;
     bench) beside etcd_server ;;
     tests)
-        beside etcd_server old_broker alert_checker
+        beside etcd_server old_broker alert_checker balancers
         beside broker python_servers test_runner manifests client_generator
         beside s3_server
         beside axe script_linters mirror

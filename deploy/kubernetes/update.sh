@@ -20,6 +20,16 @@ wanted() {
     kube get statefulset holdfast --output 'jsonpath={.status.updateRevision}'
 }
 
+# Fails if a member of the cluster has no pod. Kubernetes cannot know that such a voter is down.
+check_members() {
+    pods=$(kube get statefulset holdfast --output 'jsonpath={.spec.replicas}')
+    # The status has an exit code of its own without a quorum. The disruption budget covers that case.
+    members=$(kube exec deployment/operator -- holdfast cluster status --json | grep -o '"peer_addr"' | wc -l)
+    [ "$members" -le "$pods" ] && return
+    echo "the cluster has $members members and $pods pods: set \`nodes\` in settings.env and apply it, or remove members" >&2
+    exit 1
+}
+
 # evict POD: succeeds if the pod may go.
 evict() {
     printf '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"%s","namespace":"%s"}}' "$1" "$namespace" |
@@ -41,6 +51,7 @@ while :; do
         --output 'jsonpath={range .items[*]}{.metadata.name}{"\n"}{end}')
     [ -n "$old" ] || break
     for pod in $old; do
+        check_members
         # A refusal names its reason. The next pod may be the one that is away, and that one may go.
         if evict "$pod"; then
             echo "$pod is replaced"

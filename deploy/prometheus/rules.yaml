@@ -44,7 +44,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Leaders change often; a slow disk or network is the usual cause.
+          summary: Leaders change often; unless nodes were restarted on purpose, look for a slow disk or network.
       - alert: HoldfastHighNumberOfFailedProposals
         expr: sum by (instance) (rate(holdfast_proposals_failed_total[15m])) > 5
         for: 15m

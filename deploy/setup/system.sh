@@ -67,6 +67,8 @@ package() {
         macos:promtool) echo prometheus ;;
         debian:network | ubuntu:network | arch:network | alpine:network | suse:network) echo curl iproute2 ;;
         fedora:network) echo curl iproute ;;
+        *:tracer) echo strace ;;
+        *:balancer) echo haproxy ;;
         macos:network) echo curl ;;
         fedora:database | suse:database) echo postgresql-server ;;
         *:database) echo postgresql ;;

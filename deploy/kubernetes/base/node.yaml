@@ -61,6 +61,8 @@ spec:
             - --tls-key=/tls/tls.key
             - --tls-ca=/tls/ca.crt
             - --require-join-token
+            # The hook before SIGTERM drains the node.
+            - --drain-s=0
             - --log-format=json
           env:
             - name: POD_NAME

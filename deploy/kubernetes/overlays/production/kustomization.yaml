@@ -102,3 +102,7 @@ replacements:
     targets:
       - select: { kind: StatefulSet, name: holdfast }
         fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_TERMS_URL].value"]
+  - source: { kind: ConfigMap, name: settings, fieldPath: data.nodes }
+    targets:
+      - select: { kind: StatefulSet, name: holdfast }
+        fieldPaths: [spec.replicas]

@@ -93,7 +93,7 @@ fn render(overlay: &str, settings: &[String]) -> Option<Output> {
 fn rendered_manifests_are_up_to_date() {
     for overlay in OVERLAYS {
         let Some(manifests) = render(overlay, &examples()) else {
-            eprintln!("skipped: without kubectl, nothing shows whether the rendered files are up to date");
+            crate::support::skip("without kubectl, nothing shows whether the rendered files are up to date");
             return;
         };
         assert!(manifests.status.success(), "{overlay}: {}", text(&manifests.stderr));
@@ -112,7 +112,7 @@ fn production_asks_for_each_setting_by_its_name() {
     for missing in &all {
         let (name, _) = missing.split_once('=').expect("a setting");
         let others: Vec<String> = all.iter().filter(|setting| *setting != missing).cloned().collect();
-        let Some(refused) = render("production", &others) else { return eprintln!("skipped: no kubectl") };
+        let Some(refused) = render("production", &others) else { return crate::support::skip("no kubectl") };
         assert!(!refused.status.success(), "{name} is not asked for");
         assert!(text(&refused.stderr).contains(&format!("data.{name}")), "{name}: {}", text(&refused.stderr));
     }

@@ -60,9 +60,12 @@ fn the_settings_beside_the_units_fit_them() {
     assert!(node.card_form.is_some() && node.http_tls.is_some());
     let backups = node.backups.expect("backups").to;
     let unit = unit("holdfast");
-    let writable: Vec<String> =
-        value(&unit, "StateDirectory").split(' ').map(|folder| format!("/var/lib/{folder}")).collect();
-    assert_eq!(writable, [node.data.display().to_string(), backups], "the unit may write there");
+    assert_eq!(format!("/var/lib/{}", value(&unit, "StateDirectory")), node.data.display().to_string());
+    assert_eq!(
+        value(&unit, "ReadWritePaths"),
+        format!("-{backups}"),
+        "the unit may write there, and starts without it"
+    );
 }
 
 #[test]
@@ -92,7 +95,7 @@ fn systemd_accepts_the_units() {
         path
     });
     let Ok(checked) = Command::new("systemd-analyze").args(["verify", "--man=no"]).args(&units).output() else {
-        return eprintln!("skipped: systemd is not here");
+        return crate::support::skip("systemd is not here");
     };
     let found = text(&checked.stderr);
     assert!(checked.status.success() && !found.contains("holdfast"), "{found}");

@@ -8,8 +8,9 @@ use std::process::Command;
 use super::deploy;
 use crate::support::text;
 
-/// Runs the update of pods that are old and ready or not. Returns the log of what happened to them.
-fn update(ready: [bool; 3]) -> Vec<String> {
+/// Runs the update of pods that are old and ready or not. Returns the log of what happened to them, or the script's
+/// message.
+fn update(ready: [bool; 3], members: &str) -> Result<Vec<String>, String> {
     let dir = tempfile::tempdir().expect("a folder");
     let path = |name: &str| dir.path().join(name);
     for folder in ["pods", "bin"] {
@@ -23,16 +24,16 @@ fn update(ready: [bool; 3]) -> Vec<String> {
     }
     let search = format!("{}:{}", path("bin").display(), std::env::var("PATH").unwrap_or_default());
     let mut script = Command::new("timeout");
-    script.arg("60").arg(deploy().join("kubernetes/update.sh")).env("PATH", search);
+    script.arg("60").arg(deploy().join("kubernetes/update.sh")).env("PATH", search).env("MEMBERS", members);
     let ended = script.env("PODS", path("pods")).env("LOG", path("log")).output().expect("the script starts");
-    assert!(ended.status.success(), "{}{}", text(&ended.stdout), text(&ended.stderr));
-    fs::read_to_string(path("log")).expect("the log").lines().map(str::to_string).collect()
+    let log = fs::read_to_string(path("log")).unwrap_or_default().lines().map(str::to_string).collect();
+    if ended.status.success() { Ok(log) } else { Err(format!("{log:?} {}", text(&ended.stderr))) }
 }
 
 #[test]
 fn an_update_takes_one_node_at_a_time() {
     for (ready, first) in [([true, true, true], "holdfast-0"), ([true, true, false], "holdfast-2")] {
-        let log = update(ready);
+        let log = update(ready, "3").expect("the update succeeds");
         assert_eq!(log.len(), 6, "{log:?}");
         assert!(log[0].starts_with(first), "the node that is away goes first: {log:?}");
         for pair in log.chunks(2) {
@@ -40,4 +41,10 @@ fn an_update_takes_one_node_at_a_time() {
             assert_eq!(pair[1], format!("{pod} is ready"), "the next one waits for it: {log:?}");
         }
     }
+}
+
+#[test]
+fn an_update_evicts_nothing_while_a_member_has_no_pod() {
+    let message = update([true; 3], "5").expect_err("two members have no pod");
+    assert!(message.starts_with("[] ") && message.contains("5 members and 3 pods"), "{message}");
 }

@@ -107,6 +107,7 @@ impl Site {
                 self.replicas.remove(set);
                 return None;
             }
+            ["delete", "job", job, "--ignore-not-found"] => drop(self.jobs.remove(job)),
             ["rollout", "restart", "deployment/operator"] => assert_eq!(self.stop("operator-0").await, Some(0)),
             ["wait", "--for=condition=Complete", job, _] | ["logs", job] => {
                 assert!(job.strip_prefix("job/").is_some_and(|name| self.jobs.contains_key(name)), "{job} has ended");

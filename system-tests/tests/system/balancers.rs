@@ -1,0 +1,117 @@
+//! The shipped configurations of HAProxy and nginx, in front of three nodes that are restarted under load.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use holdfast_cli::testbed::cluster::{Cluster, free_port};
+use holdfast_cli::testbed::guard::Guarded;
+use holdfast_cli::testbed::tools;
+use reqwest::{Client, Method};
+use rustix::process::Signal;
+use serde_json::{Value, json};
+
+use crate::deployment::deploy;
+use crate::signals::send;
+use crate::support::{WAIT, plan, program};
+
+/// Returns a shipped configuration with the test's addresses, and without the public certificate.
+fn configuration(file: &str, cluster: &Cluster, listen: &str) -> String {
+    let shipped = std::fs::read_to_string(deploy().join("balancers").join(file)).expect("a shipped file");
+    let lines = shipped.lines().filter(|line| !line.trim().starts_with("ssl_certificate"));
+    let text = lines.map(|line| format!("{line}\n")).collect::<String>();
+    let text = (1..).zip(&cluster.members).fold(text, |text, (number, member)| {
+        text.replace(&format!("node-{number}.internal:3000"), &member.http.to_string())
+    });
+    text.replace("payments.internal:6000", &cluster.members[0].http.to_string())
+        .replace(":443 ssl crt /etc/haproxy/public.pem", listen)
+        .replace("listen 443 ssl", &format!("listen {listen}"))
+}
+
+/// Sends one request without any retry, and returns the body of its successful response.
+async fn call(http: &Client, method: Method, url: String, body: Option<Value>) -> Value {
+    let mut request =
+        http.request(method.clone(), &url).header("idempotency-key", format!("\"{}\"", rand::random::<u128>()));
+    if let Some(body) = body {
+        request = request.json(&body);
+    }
+    let response = request.send().await.unwrap_or_else(|error| panic!("{method} {url}: {error:?}"));
+    let (status, text) = (response.status(), response.text().await.expect("a body"));
+    assert!(status.is_success(), "{method} {url}: {status} {text}");
+    serde_json::from_str(&text).unwrap_or_default()
+}
+
+/// Lists, locks, reads and releases tickets until `over`. Returns the number of rounds.
+async fn shop(url: String, name: usize, over: Arc<AtomicBool>) -> u64 {
+    let [seller, buyer] = [(); 2].map(|()| {
+        Client::builder().no_proxy().tls_certs_only([]).cookie_store(true).timeout(WAIT).build().expect("a client")
+    });
+    for (http, role) in [(&seller, "seller"), (&buyer, "buyer")] {
+        let account = json!({ "email": format!("{role}-{name}@test.example"), "password": "password" });
+        call(http, Method::POST, format!("{url}/api/users/signup"), Some(account)).await;
+    }
+    let mut rounds = 0;
+    while !over.load(Ordering::Relaxed) {
+        let ticket = json!({ "title": "Seat", "price": "20.00" });
+        let ticket = call(&seller, Method::POST, format!("{url}/api/tickets"), Some(ticket)).await;
+        let order =
+            call(&buyer, Method::POST, format!("{url}/api/orders"), Some(json!({ "ticketId": ticket["id"] }))).await;
+        for method in [Method::GET, Method::DELETE] {
+            call(&buyer, method, format!("{url}/api/orders/{}", order["id"].as_str().expect("an id")), None).await;
+        }
+        rounds += 1;
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    rounds
+}
+
+async fn restart_behind(balancer: &str, file: &str, args: impl Fn(&Path, &Path) -> Vec<String>) {
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut plan = plan(dir.path(), 3);
+    plan.flags.extend(["--drain-s", "3"].map(String::from));
+    let mut cluster = Cluster::start(plan).await.expect("the cluster forms");
+    let listen = free_port().expect("a port").local_addr().expect("its address").to_string();
+    let config = dir.path().join(file);
+    std::fs::write(&config, configuration(file, &cluster, &listen)).expect("written");
+    let binary = tools::find(balancer, &program()).expect("the test tools");
+    let log = dir.path().join("balancer.log");
+    let _balancer = Guarded::start(&program(), &binary, args(dir.path(), &config), &[], &log).expect("it starts");
+    let (url, started) = (format!("http://{listen}"), Instant::now());
+    while !crate::support::http(WAIT).get(format!("{url}/readyz")).send().await.is_ok_and(|it| it.status() == 200) {
+        assert!(started.elapsed() < WAIT, "{}", std::fs::read_to_string(&log).unwrap_or_default());
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+
+    let over = Arc::new(AtomicBool::new(false));
+    let shops: Vec<_> = (0..3).map(|name| tokio::spawn(shop(url.clone(), name, over.clone()))).collect();
+    for node in 0..3 {
+        send(cluster.members[node].pid().expect("it runs"), Signal::TERM);
+        assert_eq!(cluster.stop(node).expect("it stops"), Some(0));
+        cluster.restart(node).expect("it starts");
+        cluster.wait_for_voters().await.expect("all vote again");
+    }
+    over.store(true, Ordering::Relaxed);
+    for shop in shops {
+        assert!(shop.await.expect("no request failed") > 3);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rolling_restart_behind_haproxy_fails_no_request() {
+    restart_behind("haproxy", "haproxy.cfg", |_, config| vec!["-db".into(), "-f".into(), config.display().to_string()])
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rolling_restart_behind_nginx_fails_no_request() {
+    restart_behind("nginx", "nginx.conf", |dir, config| {
+        let (main, dir) = (dir.join("main.conf"), dir.display());
+        let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(|name| format!("{name}_temp_path {dir};"));
+        let http = format!("access_log off; {} include {};", paths.concat(), config.display());
+        let text = format!("daemon off; master_process off; pid {dir}/nginx.pid; events {{}} http {{ {http} }}");
+        std::fs::write(&main, text).expect("written");
+        ["-e", "stderr", "-c", &main.display().to_string()].map(String::from).to_vec()
+    })
+    .await;
+}
