@@ -1,5 +1,5 @@
-# `make run` shows Holdfast at work, `make test` checks all of it.
-# Both build with the profile `quick`; `make package` and `cargo install` build the program for users, with `release`.
+# `make run` shows Holdfast at work, `make check` runs the quick tests, and `make test` all of them.
+# These build with the profile `quick`; `make package` and `cargo install` build the program for users, with `release`.
 
 # The variable of the home folder may be unset, as in a container, and the path may contain a space.
 HOME_DIR := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
@@ -26,22 +26,37 @@ SIM_TESTS := RUSTFLAGS="--cfg madsim" CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim"
 DENY_ENV := $(CARGO_TARGET_DIR)/deny
 # `make -n` would start a step that names `$(MAKE)`.
 THIS := $(MAKE) --no-print-directory
+STAGE := deploy/setup/stage.sh
+NEXTEST_PATH := export PATH="$$PATH:$(CARGO_TARGET_DIR)/tools/nextest/bin"
+# Many tests wait for brokers, providers and clocks, so more run at once than there are cores.
+NEXTEST := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2))" \
+	--no-fail-fast --cargo-profile quick $(CARGO_FLAGS)
 
 # Steps build on each other, and cargo uses all processors by itself. So `make -j8` must not start them together.
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run test fmt clippy scripts unit sim sim-build audit setup tools-run tools-tests tools-bench build package screens bench
+.PHONY: run check test soak upgrade-test fmt clippy scripts unit unit-build sim sim-build audit setup tools-run tools-check tools-tests tools-bench build package screens bench
 
 run: tools-run build
 	"$(PROGRAM)" demo
 
+# Formatting, lints, and the tests that need no browser, broker, simulator or other program.
+check: tools-check
+	@$(STAGE) format cargo fmt --all --check
+	@$(STAGE) build $(THIS) unit-build
+	@$(NEXTEST_PATH); $(STAGE) tests env $(NEXTEST) --profile check
+
 # The other programs come first, because they are fetched while RocksDB is compiled. The simulator's tests compute all the
 # time, while the others often wait for brokers and clocks. So both run side by side, and the others have priority.
-test: tools-tests fmt scripts sim-build
+test:
+	@$(STAGE) tools $(THIS) tools-tests
+	@$(STAGE) linters $(THIS) fmt scripts
+	@$(STAGE) build $(THIS) unit-build
+	@$(STAGE) simulator-build $(THIS) sim-build
 	@log="$$(mktemp)"; trap 'kill $$simulator 2>/dev/null' INT TERM; \
-	nice -n 19 $(THIS) sim >"$$log" 2>&1 & simulator=$$!; \
-	$(THIS) unit; units=$$?; \
+	$(STAGE) simulator nice -n 19 $(THIS) sim >"$$log" 2>&1 & simulator=$$!; \
+	$(STAGE) tests $(THIS) unit; units=$$?; \
 	wait $$simulator; simulated=$$?; cat "$$log"; rm -f "$$log"; exit $$((units | simulated))
 
 # Builds the program, and checks that it has no feature that only tests turn on.
@@ -65,14 +80,19 @@ scripts: tools-tests
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/biome" lint
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/tsc" -p api/assets/jsconfig.json
 
-# Many tests wait for brokers, banks and clocks, so there are more at once than processors.
 unit: tools-tests
-	export PATH="$$PATH:$(CARGO_TARGET_DIR)/tools/nextest/bin"; \
-	if command -v cargo-nextest >/dev/null; then \
-		$(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2))" --no-fail-fast --cargo-profile quick $(CARGO_FLAGS); \
-	else \
-		$(LINTED) cargo test --no-fail-fast --profile quick $(CARGO_FLAGS); \
-	fi
+	$(NEXTEST_PATH); $(NEXTEST)
+
+unit-build: setup
+	$(LINTED) cargo test --no-run --profile quick $(CARGO_FLAGS)
+
+# Three nodes under mixed load, with a fault every minute. MINUTES=N changes the 30 minutes.
+soak: tools-tests
+	$(NEXTEST_PATH); HOLDFAST_SOAK_MINUTES=$(or $(MINUTES),30) $(NEXTEST) --run-ignored only --no-capture -E 'test(/^soak::/)'
+
+# Upgrades a cluster of the binary RELEASED to this build, one node after the other, under load.
+upgrade-test: tools-check
+	$(NEXTEST_PATH); HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(NEXTEST) --run-ignored only -E 'test(a_released_cluster)'
 
 # The simulator is built separately: under cfg(madsim), without RocksDB, with openraft's own validation on.
 sim: setup
@@ -83,7 +103,7 @@ sim-build: setup
 
 # Takes pictures of every page. Six are in docs/screens, and all of them in screens/ of the target folder.
 screens: tools-tests
-	cargo test --profile quick --locked -p holdfast --test cli -- --ignored take_pictures
+	cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 
 # Measures Holdfast, PostgreSQL and etcd in turns, with the build that people install. BEFORE=FILE names another build to measure.
 bench: tools-bench
@@ -104,6 +124,9 @@ setup:
 # Installs the other programs that the demonstration, the tests and the benchmarks start, in $(CARGO_TARGET_DIR)/tools.
 tools-run:
 	@deploy/setup.sh "$(CARGO_TARGET_DIR)" run
+
+tools-check:
+	@deploy/setup.sh "$(CARGO_TARGET_DIR)" check
 
 tools-tests:
 	@deploy/setup.sh "$(CARGO_TARGET_DIR)" tests

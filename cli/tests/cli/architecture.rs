@@ -303,3 +303,37 @@ fn every_folder_is_in_the_architecture_document() {
         }
     }
 }
+
+/// Cargo does not notice a file that no `mod` line declares, so its tests would never run.
+#[test]
+fn every_test_file_is_declared() {
+    let mut files = Vec::new();
+    LAYERED.iter().chain(&["system-tests"]).for_each(|name| sources(&root().join(name).join("tests"), &mut files));
+    assert!(files.len() > 100, "only {} files are found", files.len());
+    for file in &files {
+        let module = if file.ends_with("mod.rs") { file.parent().expect("a directory") } else { file };
+        let (name, parent) = (module.file_stem().expect("a name").display(), module.parent().expect("a directory"));
+        if file.ends_with("main.rs") || parent.ends_with("tests") {
+            continue;
+        }
+        let declares =
+            |owner| fs::read_to_string(parent.join(owner)).is_ok_and(|text| text.contains(&format!("mod {name};")));
+        assert!(["main.rs", "mod.rs"].into_iter().any(declares), "no `mod` line declares {}", file.display());
+    }
+}
+
+#[test]
+fn random_tests_generate_every_command() {
+    let read = |path: &str| fs::read_to_string(root().join(path)).expect(path);
+    let (commands, mut files) = (read("ledger/src/command/mod.rs"), Vec::new());
+    sources(&root().join("ledger/tests"), &mut files);
+    let generators = files.iter().filter(|file| file.to_string_lossy().contains("arbitrary"));
+    let generators: String = generators.map(|file| fs::read_to_string(file).expect("a source")).collect();
+    let variants = commands.split_once("pub enum Command {").expect("the commands").1.lines();
+    let names = variants.filter_map(|line| line.strip_prefix("    ")?.split([' ', '(', ',']).next());
+    let names: Vec<&str> =
+        names.filter(|name| name.starts_with(char::is_uppercase) && *name != "ForgetLocks").collect();
+    let missing: Vec<_> =
+        names.iter().filter(|name| lines_with(&generators, &format!("Command::{name}")).is_empty()).collect();
+    assert!(names.len() > 60 && missing.is_empty(), "no random test generates {missing:?}");
+}

@@ -1,20 +1,23 @@
-//! Checks that a data folder of each released version still opens: `tests/fixtures/version-1.tar.gz`, with the hash of
-//! its state beside it.
+//! Checks that a data directory of each release still opens: the archives in `tests/fixtures`, each with the hash of
+//! its state.
 //!
-//! A folder is made once, by the build that introduces its version: `cargo test --workspace --test cli make_the_folder
+//! A folder is made once, by the build that introduces its version: `cargo test --workspace --test cli --test system make_the_folder
 //! -- --ignored`.
 
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::{Duration, Instant};
 
 use holdfast_cli::client::Client;
-use holdfast_cli::testbed::cluster::Cluster;
+use holdfast_cli::testbed::cluster::{Cluster, Plan};
 use holdfast_cli::testbed::money;
 use holdfast_cli::testbed::sale::{Buyer, Offer, Seller, Tally};
 use holdfast_ledger::money::Currency;
 use serde_json::json;
 
-use crate::support::{Load, PATIENCE, assert_verified, cluster, holdfast, plan, text};
+use crate::members::{done, id};
+use crate::support::{Load, PATIENCE, WAIT, assert_verified, cluster, holdfast, http, plan, program, text};
 
 const PRICE_MINOR: u64 = 12_50;
 
@@ -56,13 +59,94 @@ fn offer(ticket: String) -> Offer {
     Offer { ticket, title: "A seat more".into(), price_minor: PRICE_MINOR, currency: Currency::USD }
 }
 
+/// Unpacks the data directory of a version, checks its hash, and returns it.
+fn unpack(version: u8, dir: &Path) -> PathBuf {
+    tar(&[
+        "-xzf",
+        &fixture(&format!("version-{version}.tar.gz")).display().to_string(),
+        "-C",
+        &dir.display().to_string(),
+    ]);
+    let data = dir.join("node-1");
+    let hash = std::fs::read_to_string(fixture(&format!("version-{version}.hash"))).expect("its hash");
+    assert_eq!(state_hash(&data), hash.trim(), "the state is what it was, byte for byte");
+    data
+}
+
+/// Raises the cluster's version, and returns the names of its shows once there are `count`.
+async fn shows_after_raise(cluster: &Cluster, count: usize) -> Vec<String> {
+    done(cluster, 0, &["raise"]);
+    let (client, started) = (Client::new(&cluster.urls(), PATIENCE).expect("a client"), Instant::now());
+    loop {
+        let shows = client.list("/api/shows", None, 100).await;
+        if let Some(shows) = shows.as_ref().ok().filter(|shows| shows.len() == count) {
+            return shows.iter().map(|show| show["name"].as_str().expect("a name").to_string()).collect();
+        }
+        assert!(started.elapsed() < WAIT, "{shows:?}");
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_events_of_a_version_5_directory_become_shows() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let data = unpack(5, dir.path());
+    let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
+    assert_eq!(shows_after_raise(&cluster, 2).await, ["Król Lear", "Cubs at Dodgers"]);
+    let old_link = format!("{}/events/Kr%C3%B3l%20Lear/2036-03-14T18:30Z", cluster.urls()[0]);
+    let page = http(WAIT).get(old_link).send().await.expect("a response");
+    assert!(page.status() == 200 && page.url().path().starts_with("/shows/"), "{page:?}");
+    cluster.stop_all();
+    assert_verified(&data);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the binary of the last release: make upgrade-test RELEASED=FILE"]
+async fn a_released_cluster_is_upgraded_under_load() {
+    let released = std::env::var_os("HOLDFAST_RELEASED").expect("the path of a released binary");
+    let dir = tempfile::tempdir().expect("a directory");
+    let installed = dir.path().join("holdfast");
+    symlink(released, &installed).expect("a link");
+    let mut cluster =
+        Cluster::start(Plan { program: installed.clone(), ..plan(dir.path(), 3) }).await.expect("it forms");
+    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let seller = Seller::sign_up(&client, "theatre@test.example", "password").await.expect("a seller");
+    let seat = |at: u32| {
+        json!({ "title": "Stalls", "price": 20, "eventName": "Hamlet", "venue": "Globe", "row": "A", "seat": at.to_string(),
+            "startsAt": format!("2040-01-0{}T19:00:00Z", 1 + at % 3) })
+    };
+    seller.create(&(1..=900).map(seat).collect::<Vec<_>>()).await.expect("tickets");
+    let load = Load::start(&cluster, 4, 5_000).await;
+    load.wait_for(10).await;
+
+    std::fs::remove_file(&installed).expect("removed");
+    symlink(program(), &installed).expect("a link");
+    let operators: Vec<String> = cluster.members.iter().map(|member| member.operator.to_string()).collect();
+    for node in 0..3 {
+        assert_eq!(cluster.stop(node).expect("it stops"), Some(0));
+        cluster.restart(node).expect("it starts");
+        cluster.wait_for_voters().await.expect("all vote again");
+        // Each build leads the other for a while.
+        for leader in [node, 2] {
+            if cluster.wait_for_leader().await.expect("a leader") != leader {
+                done(&cluster, node, &["transfer", &id(&cluster, leader).await.to_string()]);
+            }
+            load.wait_for(10).await;
+        }
+    }
+    assert_eq!(shows_after_raise(&cluster, 3).await, ["Hamlet"; 3]);
+    load.wait_for(10).await;
+    load.end(&cluster).await;
+    let compared = holdfast(&["verify", "--operator", &operators.join(",")]);
+    assert!(compared.status.success(), "{}{}", text(&compared.stdout), text(&compared.stderr));
+    cluster.stop_all();
+    cluster.members.iter().for_each(|member| assert_verified(&member.data));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_folder_of_the_first_version_opens_and_continues() {
     let dir = tempfile::tempdir().expect("a folder");
-    tar(&["-xzf", &fixture("version-1.tar.gz").display().to_string(), "-C", &dir.path().display().to_string()]);
-    let data = dir.path().join("node-1");
-    let hash = std::fs::read_to_string(fixture("version-1.hash")).expect("its hash");
-    assert_eq!(state_hash(&data), hash.trim(), "the state is what it was, byte for byte");
+    let data = unpack(1, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
     let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
     let buyer = Buyer::sign_up(&client, 0, "buyer-0@test.example", "password").await.expect("the buyer is known");

@@ -12,7 +12,7 @@ use crate::support::{assert_verified, cluster};
 async fn a_full_disk_stops_the_node_and_loses_nothing() {
     let dir = tempfile::tempdir().expect("a folder");
     let Some(disk) = SmallDisk::mount(dir.path()) else {
-        eprintln!("skipped: mounting a small file system is not allowed here");
+        crate::support::skip("mounting a small file system is not allowed here");
         return;
     };
     let mut cluster = cluster(dir.path(), 1).await;

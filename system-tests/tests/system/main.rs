@@ -4,6 +4,7 @@
 
 mod alerts;
 mod backups;
+mod balancers;
 mod bank;
 mod bench;
 mod browser;
@@ -33,6 +34,8 @@ mod refusals;
 mod rush;
 mod services;
 mod setup;
+mod signals;
+mod soak;
 mod support;
 mod tls;
 mod traces;

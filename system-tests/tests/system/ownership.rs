@@ -35,7 +35,7 @@ fn succeeds(args: &[&str]) {
 async fn new_files_of_root_belong_to_their_folders_owner() {
     let dir = tempfile::tempdir().expect("a folder");
     if chown(dir.path(), Some(USER), None).is_err() {
-        return eprintln!("skipped: only root can give files to another user");
+        return crate::support::skip("only root can give files to another user");
     }
     let cluster = cluster(&dir.path().join("nodes"), 1).await;
     let [store, data] = ["store", "data"].map(|name| dir.path().join(name));

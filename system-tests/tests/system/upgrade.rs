@@ -47,7 +47,7 @@ async fn rolling_upgrade_and_rollback_under_load() {
     load.wait_for(10).await;
     assert_eq!(done(&cluster, 0, &["version"])["version"], SHIPPED);
     refused(&cluster, 0, &["raise"], "version_reached");
-    refused(&cluster, 0, &["raise", "--to", "6"], "too_old");
+    refused(&cluster, 0, &["raise", "--to", &NEXT.to_string()], "too_old");
 
     // The nodes are upgraded one after the other. In between one goes back, which is possible because nothing has
     // changed yet.
@@ -55,7 +55,7 @@ async fn rolling_upgrade_and_rollback_under_load() {
     exchange(&mut cluster, 2, true).await;
     exchange(&mut cluster, 1, false).await;
     exchange(&mut cluster, 1, true).await;
-    let (_, answer) = ask(&cluster, 0, &["raise", "--to", "6", "--dry-run"]);
+    let (_, answer) = ask(&cluster, 0, &["raise", "--to", &NEXT.to_string(), "--dry-run"]);
     assert_eq!(answer["error"]["code"], "too_old", "one node is old: {answer}");
     let early = ask_next(&cluster, 1).await;
     assert_eq!(early["code"], "version", "{early}");
@@ -90,16 +90,19 @@ async fn there_is_no_way_back(cluster: &mut Cluster, newcomer: &std::path::Path)
     assert_eq!(cluster.stop(1).expect("stops"), Some(0));
     let data = cluster.members[1].data.clone();
     let marked = fs::read_to_string(data.join("cluster-version")).expect("the folder says what it came to");
-    assert_eq!(marked, "6\n");
-    refuses_to_start(&data, &["version 6", "knows versions 1 to 5"]);
+    assert_eq!(marked, format!("{NEXT}\n"));
+    refuses_to_start(&data, &[&format!("version {NEXT}"), &format!("knows versions 1 to {SHIPPED}")]);
     // The log shows the version as well, if the folder's own mark was lost.
-    fs::write(data.join("cluster-version"), "5\n").expect("written");
+    fs::write(data.join("cluster-version"), format!("{SHIPPED}\n")).expect("written");
     let (code, line) = serve(&data, &[]);
-    assert!(code == Some(9) && line.contains("entry ") && line.contains("version 6"), "{code:?}: {line}");
+    assert!(
+        code == Some(9) && line.contains("entry ") && line.contains(&format!("version {NEXT}")),
+        "{code:?}: {line}"
+    );
     // A newcomer with an old build is refused, too.
     let first = cluster.members[0].operator.to_string();
     let (code, line) = serve(newcomer, &["--join", &first]);
-    assert!(code == Some(9) && line.contains("the cluster is at version 6"), "{code:?}: {line}");
+    assert!(code == Some(9) && line.contains(&format!("the cluster is at version {NEXT}")), "{code:?}: {line}");
     cluster.restart(1).expect("starts");
     cluster.wait_for_voters().await.expect("the newer build is at home there");
     let audit = holdfast(&["audit", "verify", "--operator", &first]);
@@ -133,7 +136,10 @@ fn backups_need_a_build_that_knows_their_version(dir: &std::path::Path) {
         let refused = run(&[&["backup"], args, &["--from", &path("after")]].concat(), false);
         let said = text(&refused.stderr);
         assert_eq!((refused.status.code(), said.lines().count()), (Some(9), 1), "{args:?}: {said}");
-        assert!(said.contains("at version 6") && said.contains("knows versions 1 to 5"), "{said}");
+        assert!(
+            said.contains(&format!("at version {NEXT}")) && said.contains(&format!("knows versions 1 to {SHIPPED}")),
+            "{said}"
+        );
     }
     assert!(!dir.join("not-restored").exists(), "nothing was made");
 }

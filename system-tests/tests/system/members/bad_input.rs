@@ -118,7 +118,7 @@ fn a_folder_that_cannot_be_written_is_named() {
 async fn a_read_only_disk_is_reported_in_one_line() {
     let dir = tempfile::tempdir().expect("a folder");
     let Some(disk) = small_disk::SmallDisk::mount(dir.path()) else {
-        eprintln!("skipped: mounting a small file system is not allowed here");
+        crate::support::skip("mounting a small file system is not allowed here");
         return;
     };
     let mut cluster = cluster(dir.path(), 1).await;

@@ -35,8 +35,10 @@ pub fn folder(test: &str) -> Option<&'static Path> {
 fn run(test: &str) {
     match Command::new(UNSHARE[0]).args(&UNSHARE[1..]).args(["sh", "-c", TRY]).output() {
         Ok(tried) if tried.status.success() => {}
-        Ok(tried) => return eprintln!("skipped: namespaces are not allowed here: {}", text(&tried.stderr).trim()),
-        Err(error) => return eprintln!("skipped: no namespaces without unshare: {error}"),
+        Ok(tried) => {
+            return crate::support::skip(&format!("namespaces are not allowed here: {}", text(&tried.stderr).trim()));
+        }
+        Err(error) => return crate::support::skip(&format!("no namespaces without unshare: {error}")),
     }
     // Each link of this chain ends with the one before it.
     let ended = Command::new("setpriv")

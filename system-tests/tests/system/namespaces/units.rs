@@ -67,7 +67,7 @@ fn unpack(root: &Path, guide: &str) -> String {
 fn the_guide_for_systemd_makes_a_cluster() {
     let Some(folder) = inside::folder("namespaces::units::the_guide_for_systemd_makes_a_cluster") else { return };
     if !std::fs::read_to_string("/proc/filesystems").is_ok_and(|known| known.contains("overlay")) {
-        return eprintln!("skipped: this kernel has no overlay file system");
+        return crate::support::skip("this kernel has no overlay file system");
     }
     let mut network = Network::new(folder);
     for machine in MACHINES {

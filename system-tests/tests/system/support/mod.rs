@@ -53,8 +53,14 @@ pub fn old_broker() -> Option<&'static str> {
     if tools::find(&format!("no-{OLD_BROKER}"), &program()).is_err() {
         return Some(OLD_BROKER);
     }
-    eprintln!("left out: this system has no {OLD_BROKER}");
+    skip(&format!("this system has no {OLD_BROKER}"));
     None
+}
+
+/// Notes that a test cannot run on this machine. In CI that is a failure, so that no test is left out unnoticed.
+pub fn skip(reason: &str) {
+    assert!(std::env::var_os("CI").is_none(), "this test cannot run, and CI skips none: {reason}");
+    eprintln!("skipped: {reason}");
 }
 
 /// Runs the program to its end.
