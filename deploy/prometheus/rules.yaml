@@ -219,6 +219,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The relay cannot publish; `holdfast events status` says why.
+      - alert: HoldfastRelayStopped
+        expr: holdfast_relay_failing{phase="stopped"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The relay has stopped, so no emails and webhooks are sent.
+          action: Run `holdfast events status`, which names the cause and the way out.
+      - alert: HoldfastRelayFailing
+        expr: holdfast_relay_failing{phase="retrying"} == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The broker is down or stores nothing; `holdfast events status` says why.
       - alert: HoldfastDeadLetters
         # An event before the first scrape is no increase.
         expr: increase(holdfast_dead_letters_total[15m]) > 0 or (holdfast_dead_letters_total unless holdfast_dead_letters_total offset 15m) > 0

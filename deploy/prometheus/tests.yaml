@@ -192,6 +192,23 @@ tests:
           - { labels: '{alertname="HoldfastRelayErrors"}', value: 1 }
           - { labels: '{alertname="HoldfastServerErrors"}', value: 1 }
 
+  - name: the broker's disk is full, and then the relay meets a stray message
+    interval: 1m
+    input_series:
+      - { series: 'up{job="holdfast", instance="a"}', values: '1x20' }
+      - { series: 'holdfast_relay_failing{job="holdfast", instance="a", phase="retrying"}', values: '1x9 0x10' }
+      - { series: 'holdfast_relay_failing{job="holdfast", instance="a", phase="stopped"}', values: '0x9 1x10' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="HoldfastRelayFailing"}', value: 1 }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="HoldfastRelayStopped"}', value: 1 }
+
   - name: one copy of the services is down, and the mail server refuses its password
     interval: 1m
     input_series:

@@ -1,6 +1,7 @@
 //! Delivers committed changes to all followers of the ledger: the relay, the broker's client, and a library for
 //! consumers.
 
+pub mod backoff;
 pub mod banned;
 pub mod broker;
 pub mod check;
@@ -12,6 +13,5 @@ pub mod nats;
 pub mod order_number;
 pub mod outbox;
 pub mod overview;
-mod pause;
 pub mod relay;
 pub mod wire;

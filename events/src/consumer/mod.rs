@@ -15,6 +15,7 @@
 //! again.
 
 mod inbox;
+mod outage;
 mod work;
 
 #[cfg(not(madsim))]
@@ -28,6 +29,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use tokio::sync::watch;
 
+use crate::backoff::Backoff;
 use crate::broker::{SharedBroker, StartAt};
 use crate::wire;
 
@@ -78,8 +80,7 @@ impl Settings {
     }
 
     fn retry_after(&self, deliveries: u64) -> Duration {
-        let doubled = 1u32 << deliveries.saturating_sub(1).min(16);
-        self.retry_min.saturating_mul(doubled).min(self.retry_max)
+        Backoff::new(self.retry_min, self.retry_max).delay(deliveries.saturating_sub(1))
     }
 }
 

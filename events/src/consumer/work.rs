@@ -11,20 +11,19 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::inbox::{InboxError, Key, Place};
+use super::outage::Outage;
 use super::{Consumer, HandlerError, OnGap, Received, Settings};
+use crate::backoff::{Backoff, jittered};
 use crate::broker::{
     BrokerError, Connection, DEAD_STREAM, Delivery, Pull, PullSettings, StartAt, StreamSettings, ledger_stream,
     newest_lineage,
 };
-use crate::pause::jittered;
 use crate::{dead, wire};
 
 /// How long a fetch waits for a first message. Then the worker looks for a new lineage.
 const FETCH_WAIT: Duration = Duration::from_secs(2);
-/// The pause before it looks again for a missing stream or an unreachable broker. It doubles while the broker is away …
-const AWAY_PAUSE_MIN: Duration = Duration::from_millis(500);
-/// … up to this, and is spread by half.
-const AWAY_PAUSE_MAX: Duration = Duration::from_secs(2);
+/// The delays before a worker looks again for a missing stream or an unreachable broker.
+const RECONNECT: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(2));
 /// The number of entities that are handled at the same time.
 const ENTITIES_MAX: usize = 16;
 /// Maximum number of messages whose failures are counted. Beyond it, counting starts again for the oldest.
@@ -34,6 +33,7 @@ const FAILING_MAX: usize = 10_000;
 struct Work<'a> {
     consumer: &'a Consumer,
     connection: &'a dyn Connection,
+    outage: &'a Outage,
     stream: String,
     /// Failures by the number of the message.
     failures: std::sync::Mutex<BTreeMap<u64, u32>>,
@@ -61,26 +61,18 @@ pub(super) async fn run(consumer: &Consumer, stop: watch::Receiver<bool>) {
     let durable = &consumer.settings.durable;
     // The first dead letter is then an increase, which an alert sees.
     dead_letters(durable).increment(0);
-    let mut complained: Option<String> = None;
-    let mut pause = AWAY_PAUSE_MIN;
+    let (outage, mut delay) = (Outage::default(), None);
     while !is_raised(&stop) {
         let began = Instant::now();
-        match session(consumer, &stop).await {
-            Ok(()) => complained = None,
-            Err(error) => {
-                let error = error.to_string();
-                if complained.as_ref() != Some(&error) {
-                    tracing::warn!("consumer {durable}: {error}");
-                    complained = Some(error);
-                }
-            }
+        let failure = session(consumer, &stop, &outage).await.err();
+        if let Some(error) = failure.as_ref().filter(|error| outage.failed(error)) {
+            tracing::warn!("consumer {durable}: {error}");
         }
         // A session that has worked for a while has met a new problem.
-        if complained.is_none() || began.elapsed() > FETCH_WAIT {
-            pause = AWAY_PAUSE_MIN;
-        }
-        unless_stopped(&stop, sleep(jittered(pause))).await;
-        pause = (pause * 2).min(AWAY_PAUSE_MAX);
+        let is_repeated = failure.is_some() && began.elapsed() <= FETCH_WAIT;
+        let next = RECONNECT.after(delay.filter(|_| is_repeated));
+        unless_stopped(&stop, sleep(jittered(next))).await;
+        delay = Some(next);
     }
 }
 
@@ -105,7 +97,7 @@ async fn unless_stopped<T>(stop: &watch::Receiver<bool>, work: impl Future<Outpu
 }
 
 /// Consumes the stream of the newest lineage on one connection, until there is a newer one.
-async fn session(consumer: &Consumer, stop: &watch::Receiver<bool>) -> Result<(), BrokerError> {
+async fn session(consumer: &Consumer, stop: &watch::Receiver<bool>, outage: &Outage) -> Result<(), BrokerError> {
     let connection = consumer.broker.connect().await?;
     let Some(lineage) = newest_lineage(&*connection).await? else { return Ok(()) };
     connection.ensure(&StreamSettings::dead()).await?;
@@ -114,8 +106,13 @@ async fn session(consumer: &Consumer, stop: &watch::Receiver<bool>) -> Result<()
     let replayed = pull(&consumer.settings, Some(dead::redo_subject(&consumer.settings.durable)), StartAt::First);
     let fresh = connection.pull(&stream, fresh).await?;
     let replayed = connection.pull(DEAD_STREAM, replayed).await?;
-    let work =
-        |stream: String| Work { consumer, connection: &*connection, stream, failures: std::sync::Mutex::default() };
+    let work = |stream: String| Work {
+        consumer,
+        connection: &*connection,
+        outage,
+        stream,
+        failures: std::sync::Mutex::default(),
+    };
     let (main, redo) = (work(stream), work(DEAD_STREAM.into()));
     // If one of them ends, both do, because their shared connection has failed.
     let (over, ended) = watch::channel(false);
@@ -152,6 +149,9 @@ impl Work<'_> {
             let fetch = pull.fetch(self.consumer.settings.batch_max, FETCH_WAIT);
             let Some(Some(fetched)) = unless_stopped(stop, unless_stopped(ended, fetch)).await else { return Ok(()) };
             let fetched = fetched?;
+            if lineage.is_some() && self.outage.ended() {
+                tracing::info!("consumer {}: the broker works again", self.consumer.settings.durable);
+            }
             if fetched.is_empty() {
                 let newest = newest_lineage(self.connection).await?;
                 // The older stream is read to its end first. Entities of postponed events are read again with the new

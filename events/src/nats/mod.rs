@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use async_nats::RequestErrorKind;
@@ -42,6 +43,8 @@ use crate::broker::{
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// The longest wait for one answer of the broker.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// The deadline of a call that makes several requests.
+const CALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// The number of addresses that are tried.
 const URLS_MAX: usize = 16;
 /// The number of streams whose names are read.
@@ -51,6 +54,8 @@ const STREAMS_MAX: usize = 10_000;
 #[derive(Debug, Clone)]
 pub struct Nats {
     servers: Vec<ServerAddr>,
+    /// The index of the server that the next connection tries first.
+    preferred: Arc<AtomicUsize>,
     login: Option<Login>,
     credentials: Option<PathBuf>,
     ca: Option<PathBuf>,
@@ -72,7 +77,7 @@ impl Nats {
         let servers: Vec<ServerAddr> = servers.collect::<Result<_, _>>()?;
         let several = || BrokerError::Misconfigured("the URLs name several users: name one and the same".into());
         let login = login::named_by(&servers).map_err(|()| several())?;
-        Ok(Nats { servers, login, credentials, ca: None })
+        Ok(Nats { servers, preferred: Arc::default(), login, credentials, ca: None })
     }
 
     /// Trusts the authorities in this PEM file instead of the system's, and connects only over TLS. The file is read at
@@ -81,13 +86,19 @@ impl Nats {
         Nats { ca: ca.map(Path::to_path_buf), ..self }
     }
 
-    /// Tries one server after the other, in the given order.
+    /// Tries one server after the other, beginning with the one that worked last.
     async fn open(&self) -> Result<NatsConnection, BrokerError> {
         let mut reasons = Vec::new();
         let mut refused = false;
-        for server in &self.servers {
-            match self.open_at(server).await {
-                Ok(connection) => return Ok(connection),
+        let first = self.preferred.load(Ordering::Relaxed);
+        for index in (0..self.servers.len()).map(|tried| (first + tried) % self.servers.len()) {
+            // If the caller gives up on a server that hangs, its next call begins with another.
+            self.preferred.store(index + 1, Ordering::Relaxed);
+            match self.open_working(&self.servers[index]).await {
+                Ok(connection) => {
+                    self.preferred.store(index, Ordering::Relaxed);
+                    return Ok(connection);
+                }
                 Err(BrokerError::Away(reason)) => reasons.push(reason),
                 Err(BrokerError::Refused(reason)) => {
                     // The error of a server that answered is more useful than that of one that did not.
@@ -99,6 +110,17 @@ impl Nats {
         }
         let reasons = reasons.join("; ");
         Err(if refused { BrokerError::Refused(reasons) } else { BrokerError::Away(reasons) })
+    }
+
+    /// Connects to a server. If there is a choice, its JetStream must respond too: a server that is cut off from its
+    /// cluster still accepts connections.
+    async fn open_working(&self, server: &ServerAddr) -> Result<NatsConnection, BrokerError> {
+        let connection = within(CONNECT_TIMEOUT + REQUEST_TIMEOUT, self.open_at(server)).await?;
+        if self.servers.len() > 1 {
+            let names = within(CONNECT_TIMEOUT, connection.names()).await;
+            names.map_err(|error| BrokerError::Away(format!("{}: {error}", name_of(server))))?;
+        }
+        Ok(connection)
     }
 
     async fn open_at(&self, server: &ServerAddr) -> Result<NatsConnection, BrokerError> {
@@ -141,9 +163,19 @@ impl Nats {
     }
 }
 
+/// Returns a server's URL without its login.
+fn name_of(server: &ServerAddr) -> String {
+    format!("{}://{}:{}", server.scheme(), server.host(), server.port())
+}
+
+/// Gives a call a deadline. The client's own timeouts do not cover its queue, which fills when a server stops reading.
+async fn within<T>(limit: Duration, call: impl Future<Output = Result<T, BrokerError>>) -> Result<T, BrokerError> {
+    timeout(limit, call).await.unwrap_or_else(|_| Err(BrokerError::Away("no answer in time".into())))
+}
+
 /// Describes the problem with a server, and its possible solution, without secrets.
 fn no_connection(server: &ServerAddr, error: &ConnectError) -> BrokerError {
-    let name = format!("{}://{}:{}", server.scheme(), server.host(), server.port());
+    let name = name_of(server);
     let text = with_cause(error);
     match error.kind() {
         ConnectErrorKind::Authentication | ConnectErrorKind::AuthorizationViolation => BrokerError::Refused(format!(
@@ -309,7 +341,7 @@ fn message(subject: &str, headers: Option<&HeaderMap>, body: bytes::Bytes) -> Me
 
 impl Connection for NatsConnection {
     fn streams(&self) -> BoxFuture<'_, Result<Vec<String>, BrokerError>> {
-        self.names().boxed()
+        within(CALL_TIMEOUT, self.names()).boxed()
     }
 
     fn state<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<Option<StreamState>, BrokerError>> {
@@ -317,7 +349,7 @@ impl Connection for NatsConnection {
     }
 
     fn ensure<'a>(&'a self, settings: &'a StreamSettings) -> BoxFuture<'a, Result<StreamState, BrokerError>> {
-        self.ensure_stream(settings).boxed()
+        within(CALL_TIMEOUT, self.ensure_stream(settings)).boxed()
     }
 
     fn spread<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<(), BrokerError>> {
@@ -335,7 +367,7 @@ impl Connection for NatsConnection {
     }
 
     fn message<'a>(&'a self, stream: &'a str, seq: u64) -> BoxFuture<'a, Result<Option<Stored>, BrokerError>> {
-        self.stored(stream, seq).boxed()
+        within(CALL_TIMEOUT, self.stored(stream, seq)).boxed()
     }
 
     fn publish<'a>(
@@ -344,7 +376,7 @@ impl Connection for NatsConnection {
         message: Message,
         expected_last: Option<u64>,
     ) -> BoxFuture<'a, Result<Acknowledged, BrokerError>> {
-        self.send(stream, message, expected_last).boxed()
+        within(REQUEST_TIMEOUT, self.send(stream, message, expected_last)).boxed()
     }
 
     fn pull<'a>(
@@ -352,11 +384,11 @@ impl Connection for NatsConnection {
         stream: &'a str,
         settings: PullSettings,
     ) -> BoxFuture<'a, Result<Box<dyn Pull>, BrokerError>> {
-        self.open_pull(stream, settings).boxed()
+        within(CALL_TIMEOUT, self.open_pull(stream, settings)).boxed()
     }
 
     fn delete<'a>(&'a self, stream: &'a str, seq: u64) -> BoxFuture<'a, Result<bool, BrokerError>> {
-        self.delete_message(stream, seq).boxed()
+        within(CALL_TIMEOUT, self.delete_message(stream, seq)).boxed()
     }
 
     fn forget<'a>(&'a self, stream: &'a str, durable: &'a str) -> BoxFuture<'a, Result<bool, BrokerError>> {

@@ -12,7 +12,7 @@ use futures_util::{FutureExt, StreamExt};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use super::{NatsConnection, broken, message, with_cause};
+use super::{NatsConnection, REQUEST_TIMEOUT, broken, message, with_cause, within};
 use crate::broker::{Acker, BrokerError, Delivery, Pull, PullSettings, StartAt, Verdict};
 use crate::wire::time::rfc3339;
 
@@ -163,6 +163,7 @@ impl Acker for NatsAcker {
             Verdict::Working => AckKind::Progress,
             Verdict::Again(delay) => AckKind::Nak(Some(delay)),
         };
-        async move { self.0.ack_with(kind).await.map_err(|error| BrokerError::Away(error.to_string())) }.boxed()
+        let sent = async move { self.0.ack_with(kind).await.map_err(|error| BrokerError::Away(error.to_string())) };
+        within(REQUEST_TIMEOUT, sent).boxed()
     }
 }

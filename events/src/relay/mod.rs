@@ -5,8 +5,8 @@
 //! relays, or if a publish arrives after its sender gave up. The same holds if the broker has lost its last messages.
 //! The relay runs on the leader to save traffic, and not for safety.
 //!
-//! A session starts on a new connection. It reads the stream's last number L, and checks that message L equals row L.
-//! Then it publishes from L + 1 with a bounded window in flight. After any error the window is dropped, and a new
+//! A session starts on a new connection. It reads the stream's last number L, and checks the messages up to L against
+//! their rows. Then it publishes from L + 1 with a bounded window in flight. After any error the window is dropped, and a new
 //! session reads L again. So a broker that was wiped or restored gets its events from the outbox again, under the same
 //! numbers. The ledger gets a report first, so that it keeps these rows until the stream has them. The relay never
 //! guesses: if a stream is ahead of the ledger, or has other events, it stops until an operator has looked.
@@ -24,9 +24,9 @@ use std::time::Duration;
 use holdfast_raft::node::Unavailable;
 use tokio::time::sleep;
 
+use crate::backoff::{Backoff, jittered};
 use crate::broker::{BrokerError, SharedBroker};
 use crate::outbox::Outbox;
-use crate::pause::jittered;
 use status::Board;
 
 /// The limits and pauses of a relay.
@@ -128,14 +128,15 @@ impl<O: Outbox> Relay<O> {
 
     /// Relays while it is polled and this node leads.
     pub async fn run(&self) {
-        let mut backoff = self.settings.backoff_min;
+        let backoff = Backoff::new(self.settings.backoff_min, self.settings.backoff_max);
+        let mut delay = None;
         loop {
             if !self.outbox.leads() {
                 self.board.follows();
                 sleep(self.settings.leader_look).await;
                 continue;
             }
-            let Err(ended) = self.session(&mut backoff).await;
+            let Err(ended) = self.session(&mut delay).await;
             let pause = match &ended {
                 RelayError::NotLeading => continue,
                 RelayError::Stopped(_) => self.settings.stopped_pause,
@@ -144,9 +145,8 @@ impl<O: Outbox> Relay<O> {
                     self.settings.backoff_min
                 }
                 RelayError::Broker(_) | RelayError::Ledger(_) => {
-                    let pause = backoff;
-                    backoff = (backoff * 2).min(self.settings.backoff_max);
-                    pause
+                    let next = backoff.after(delay);
+                    *delay.insert(next)
                 }
             };
             self.board.ended(&ended);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, try_join_all};
 use futures_util::stream::{FuturesOrdered, StreamExt};
 use holdfast_ledger::event::Event;
 use holdfast_ledger::planted::{Bug, at_work};
@@ -22,8 +22,8 @@ use crate::wire;
 
 /// The number of rows read at once.
 const PAGE_ROWS: usize = 100;
-/// The header by which the broker recognises a repeated publish.
-const MESSAGE_ID: &str = "Nats-Msg-Id";
+/// The number of messages that are compared with their rows at once.
+const COMPARED_AT_ONCE: u64 = 64;
 
 /// A stream whose end was checked.
 struct Opened {
@@ -68,19 +68,21 @@ enum Step {
 }
 
 impl<O: Outbox> Relay<O> {
-    /// Runs a session until it fails, and returns the reason. `backoff` starts again once an event was published, or
+    /// Runs a session until it fails, and returns the reason. The backoff, whose last delay is `delay`, starts again once an event was published, or
     /// the session has lasted.
-    pub(super) async fn session(&self, backoff: &mut Duration) -> Result<Infallible, RelayError> {
+    pub(super) async fn session(&self, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
         self.board.opens();
         let opening = tokio::time::timeout(self.settings.ack_timeout * 2, self.open()).await;
         let away = || BrokerError::Away("no answer in time".into());
         let opened = opening.map_err(|_| RelayError::Broker(away()))??;
         self.board.relays(&opened.stream, opened.last);
-        self.pump(opened, backoff).await
+        self.pump(opened, delay).await
     }
 
     /// Connects, creates the stream if necessary, and checks that it ends with the right row.
     async fn open(&self) -> Result<Opened, RelayError> {
+        // Events pile up while the broker is down, too.
+        self.board.read(&self.outbox.rows(0, 0).await?.figures);
         let connection = self.broker.connect().await?;
         // Events in the stream beyond these figures do not come from this ledger.
         let figures = self.outbox.figures().await?;
@@ -88,7 +90,10 @@ impl<O: Outbox> Relay<O> {
         let Figures { lineage, last: emitted, first: kept, .. } = figures;
         if let Some(newer) = newest_lineage(&*connection).await?.filter(|newest| *newest > lineage) {
             return Err(RelayError::Stopped(format!(
-                "the broker holds events of lineage {newer} and this ledger is of lineage {lineage}: an older ledger must not publish beside it"
+                "the broker holds events of lineage {newer} and this ledger is of lineage {lineage}: an older ledger must not publish beside it. \
+                 Stop this cluster if the restored one replaces it. If that one was given up, run `nats stream rm {}`, \
+                 or restore again with a --lineage above {newer}",
+                ledger_stream(newer)
             )));
         }
         let first = self.first_of_lineage(&figures).await?;
@@ -108,14 +113,12 @@ impl<O: Outbox> Relay<O> {
             state = connection.ensure(&settings).await?;
         }
         if state.last > emitted {
-            return Err(RelayError::Stopped(format!(
-                "{stream} ends with event {} and the ledger has emitted {emitted}: the stream is another ledger's, or this ledger has lost its end",
-                state.last
-            )));
+            let finding = format!("{stream} ends with event {} and the ledger has emitted {emitted}", state.last);
+            return Err(foreign(&stream, finding));
         }
         if state.last + 1 < first {
             return Err(RelayError::Stopped(format!(
-                "{stream} ends with event {} and events before {first} are no longer stored: remove the stream, and it is created again from {first}",
+                "{stream} ends with event {} and events before {first} are no longer stored: run `nats stream rm {stream}`, and it is created again from {first}",
                 state.last
             )));
         }
@@ -124,7 +127,7 @@ impl<O: Outbox> Relay<O> {
             return Ok(Opened { last: emitted, ..opened });
         }
         if state.last >= first && state.last >= kept {
-            self.check_end(&opened).await?;
+            self.check_end(&opened, first.max(kept), figures.acked).await?;
         }
         Ok(opened)
     }
@@ -150,24 +153,39 @@ impl<O: Outbox> Relay<O> {
         Ok(rows.events.into_iter().next().filter(|event| event.seq == seq))
     }
 
-    /// Checks that message L is row L. A message that the stream has dropped by age cannot be compared.
-    async fn check_end(&self, opened: &Opened) -> Result<(), RelayError> {
-        let Some(row) = self.row(opened.last).await? else { return Ok(()) };
-        let Some(stored) = opened.connection.message(&opened.stream, opened.last).await? else { return Ok(()) };
-        match difference(&row, &opened.cluster, &stored) {
-            None => Ok(()),
-            Some(what) => Err(RelayError::Stopped(format!(
-                "message {} of {} is not event {} of this ledger ({what}): the stream is another ledger's",
-                opened.last, opened.stream, opened.last
-            ))),
+    /// Checks that the stream's last messages, from `first` on, are this ledger's events.
+    ///
+    /// The last message alone proves too little. A stray message takes the place of one event, and the later events of
+    /// the same window then fit behind it. So up to a window of messages is compared, as far as the ledger has no
+    /// acknowledgement of them. A message that the stream has dropped by age cannot be compared.
+    async fn check_end(&self, opened: &Opened, first: u64, acked: u64) -> Result<(), RelayError> {
+        let unchecked = opened.last.saturating_sub(self.settings.window_max as u64).max(acked);
+        let mut after = unchecked.min(opened.last - 1).max(first - 1);
+        while after < opened.last {
+            let limit = COMPARED_AT_ONCE.min(opened.last - after);
+            let rows = self.outbox.rows(after, limit as usize).await?.events;
+            let Some(last) = rows.last() else { break };
+            after = last.seq;
+            let stored =
+                try_join_all(rows.iter().map(|row| opened.connection.message(&opened.stream, row.seq))).await?;
+            for (row, stored) in rows.iter().zip(stored) {
+                if let Some(what) = stored.and_then(|stored| difference(row, &opened.cluster, &stored)) {
+                    let (seq, stream) = (row.seq, &opened.stream);
+                    return Err(foreign(
+                        stream,
+                        format!("message {seq} of {stream} is not event {seq} of this ledger ({what})"),
+                    ));
+                }
+            }
         }
+        Ok(())
     }
 
-    /// Checks that the stream still ends with `confirmed` or a later event.
+    /// Checks that the stream still ends with `confirmed`. The next session examines any other end.
     async fn look_at_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
         let state = tokio::time::timeout(self.settings.ack_timeout, opened.connection.state(&opened.stream)).await;
         match state.map_err(|_| BrokerError::Away("no answer in time".into()))?? {
-            Some(state) if state.last >= confirmed => Ok(()),
+            Some(state) if state.last == confirmed => Ok(()),
             state => {
                 let ends = state.map_or("is not there".into(), |state| format!("ends with {}", state.last));
                 Err(BrokerError::WrongLast(format!("{} {ends}, it had event {confirmed}", opened.stream)).into())
@@ -175,7 +193,7 @@ impl<O: Outbox> Relay<O> {
         }
     }
 
-    async fn pump(&self, opened: Opened, backoff: &mut Duration) -> Result<Infallible, RelayError> {
+    async fn pump(&self, opened: Opened, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
         let now = Instant::now();
         let mut window =
             Window { acks: FuturesOrdered::new(), sent: opened.last, confirmed: opened.last, due: now, seen: now };
@@ -197,11 +215,11 @@ impl<O: Outbox> Relay<O> {
             self.tell(&mut mirror, window.confirmed, opened.losses);
             match self.next(&mut window, &mut mirror, queue.is_empty() && !more, index).await? {
                 Step::Acknowledged(seq) => {
-                    *backoff = self.settings.backoff_min;
+                    *delay = None;
                     window.confirmed = seq;
                     window.seen = Instant::now();
                     window.due = window.seen + self.settings.ack_timeout;
-                    self.board.confirmed(seq);
+                    self.board.acknowledged(seq);
                     metrics::counter!("holdfast_events_published_total").increment(1);
                 }
                 Step::Applied => more = true,
@@ -222,7 +240,9 @@ impl<O: Outbox> Relay<O> {
                         opened.connection.spread(&opened.stream).await?;
                         spread = Instant::now();
                     }
-                    *backoff = self.settings.backoff_min;
+                    if window.acks.is_empty() {
+                        *delay = None;
+                    }
                 }
             }
         }
@@ -238,7 +258,9 @@ impl<O: Outbox> Relay<O> {
             if window.acks.is_empty() {
                 window.due = Instant::now() + self.settings.ack_timeout;
             }
-            let message = encoded(&event, &opened.cluster);
+            // No `Nats-Msg-Id`: the expected number already rejects repeats. Clusters of NATS 2.10 and 2.11 record the id
+            // of a publish that they reject, and would drop its retry as a duplicate.
+            let message: Message = wire::publish(&event, &opened.cluster).into();
             let unfenced = at_work(Bug::RelayWithoutFence) || at_work(Bug::SkipOutboxOnLeaderChange);
             let expected_last = Some(window.sent).filter(|_| !unfenced);
             window.acks.push_back(opened.connection.publish(&opened.stream, message, expected_last).await?);
@@ -292,12 +314,13 @@ impl<O: Outbox> Relay<O> {
     }
 }
 
-/// Returns the message of an event, with the id by which a broker recognises a repeated one.
-fn encoded(event: &Event, cluster: &str) -> Message {
-    let mut message: Message = wire::publish(event, cluster).into();
-    let id = message.header(wire::header::CE_ID).expect("the wire format has ids").to_string();
-    message.headers.push((MESSAGE_ID.into(), id));
-    message
+/// Returns the error about a stream with messages that are not this ledger's.
+fn foreign(stream: &str, finding: String) -> RelayError {
+    RelayError::Stopped(format!(
+        "{finding}. If another cluster uses this broker, give each its own broker or account. If the message is a stray \
+         one, or its ledger was given up, run `nats stream rm {stream}`: the relay then fills a new stream from the outbox. \
+         If a backup was restored twice, restore it again with a higher --lineage"
+    ))
 }
 
 /// Returns the difference between a stored message and the event that it should be, or `None` if there is none.

@@ -2,13 +2,13 @@
 
 use std::sync::{Arc, Mutex};
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::RelayError;
 use crate::outbox::Figures;
 
 /// The phases of the relay.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
     /// Another node leads and relays.
@@ -24,7 +24,7 @@ pub enum Phase {
 }
 
 /// The status of the relay at a moment.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
     pub phase: Phase,
     /// The stream to which the relay publishes.
@@ -43,6 +43,34 @@ pub struct Status {
     pub errors: u64,
 }
 
+impl Phase {
+    /// Returns the name of the phase, as in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Phase::Following => "following",
+            Phase::Opening => "opening",
+            Phase::Relaying => "relaying",
+            Phase::Retrying => "retrying",
+            Phase::Stopped => "stopped",
+        }
+    }
+}
+
+impl Status {
+    fn advance(&mut self, published: u64) {
+        self.published = published;
+        self.waiting = self.emitted.saturating_sub(published);
+    }
+
+    fn works(&mut self) {
+        if self.phase != Phase::Relaying {
+            let again = if self.trouble.take().is_some() { " again" } else { "" };
+            tracing::info!(stream = self.stream.as_deref(), published = self.published, "events are relayed{again}");
+            self.phase = Phase::Relaying;
+        }
+    }
+}
+
 /// The place where the relay writes its status.
 #[derive(Clone, Default)]
 pub(super) struct Board(Arc<Mutex<Status>>);
@@ -53,11 +81,21 @@ impl Board {
     }
 
     fn change(&self, change: impl FnOnce(&mut Status)) {
-        change(&mut self.0.lock().expect("no holder of the status panics"));
+        let mut status = self.0.lock().expect("no holder of the status panics");
+        let before = status.phase;
+        change(&mut status);
+        if status.phase != before {
+            for (phase, name) in [(Phase::Retrying, "retrying"), (Phase::Stopped, "stopped")] {
+                metrics::gauge!("holdfast_relay_failing", "phase" => name).set(u8::from(status.phase == phase));
+            }
+        }
     }
 
     pub fn follows(&self) {
         self.change(|status| {
+            if status.phase != Phase::Following {
+                metrics::gauge!("holdfast_events_waiting").set(0);
+            }
             status.phase = Phase::Following;
             status.trouble = None;
         });
@@ -72,29 +110,29 @@ impl Board {
         });
     }
 
+    /// Records that a session has begun. A failure stays visible while events wait: a full broker accepts connections.
     pub fn relays(&self, stream: &str, published: u64) {
         self.change(|status| {
-            if status.phase != Phase::Relaying {
-                tracing::info!(stream, published, "events are relayed");
-            }
-            status.phase = Phase::Relaying;
             status.stream = Some(stream.into());
-            status.trouble = None;
+            status.advance(published);
+            if status.trouble.is_none() || status.waiting == 0 {
+                status.works();
+            }
         });
-        self.confirmed(published);
     }
 
-    pub fn confirmed(&self, published: u64) {
+    /// Records that the stream has stored an event.
+    pub fn acknowledged(&self, published: u64) {
         self.change(|status| {
-            status.published = published;
-            status.waiting = status.emitted.saturating_sub(published);
+            status.advance(published);
+            status.works();
         });
     }
 
     pub fn read(&self, figures: &Figures) {
         self.change(|status| {
             status.emitted = figures.last;
-            status.waiting = figures.last.saturating_sub(status.published);
+            status.waiting = figures.last.saturating_sub(status.published.max(figures.acked));
             let too_many = status.waiting > figures.waiting_soft_max;
             if too_many && !status.waiting_too_many {
                 tracing::error!(waiting = status.waiting, "more events are waiting for the broker than they should");

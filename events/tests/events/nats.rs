@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_events::broker::{SharedBroker, ledger_stream};
+use holdfast_events::broker::{Message, SharedBroker, ledger_stream};
 use holdfast_events::nats::Nats;
 use holdfast_events::relay::{Phase, Settings};
 
@@ -122,4 +122,55 @@ async fn a_stream_with_unsafe_settings_is_refused() {
     eventually("the error names the problem", || async { relay.relay.status().trouble.is_some() }).await;
     let trouble = relay.relay.status().trouble.expect("a reason");
     assert_eq!(trouble, "stream LEDGER_V1_0000: max_bytes is 100000, and must be unlimited");
+}
+
+/// The events behind the stray message's place are in flight already, and the broker accepts them.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stray_message_stops_the_relay_until_the_stream_is_removed() {
+    let Some(server) = Server::start(VERSIONS[0]).await else { return };
+    let (ledger, broker, stream) = (Ledger::new(1), server.broker(), ledger_stream(0));
+    ledger.emit_tickets(2);
+    let relay = relay(&ledger, &broker, Settings { stream_look: Duration::from_secs(3_600), ..patient() });
+    relay.has_published(2).await;
+    let connection = broker.connect().await.expect("a connection");
+    let stray = Message { subject: "ledger.v1.test".into(), headers: Vec::new(), body: "hello".into() };
+    assert_eq!(connection.publish(&stream, stray, None).await.expect("sent").await, Ok(3));
+    ledger.emit_tickets(20);
+    eventually("the relay names the message and the way out", || async {
+        let status = relay.relay.status();
+        let trouble = status.trouble.unwrap_or_default();
+        status.phase == Phase::Stopped
+            && trouble.contains("message 3 of LEDGER_V1_0000 is not event 3")
+            && trouble.contains("`nats stream rm LEDGER_V1_0000`")
+    })
+    .await;
+
+    assert_eq!(connection.remove(&stream).await, Ok(true));
+    relay.has_published(22).await;
+    is_complete(&ledger, &broker).await;
+}
+
+/// Like a broker whose disk is full, this one responds to everything and stores nothing.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failure_stays_visible_until_an_event_is_stored() {
+    let Some(server) = Server::start(VERSIONS[0]).await else { return };
+    let (ledger, broker) = (Ledger::new(1), server.broker());
+    let relay = relay(&ledger, &broker, patient());
+    relay.has_published(0).await;
+    let jetstream = async_nats::jetstream::new(async_nats::connect(server.url()).await.expect("a server"));
+    let config = jetstream.get_stream(ledger_stream(0)).await.expect("the stream").cached_info().config.clone();
+    let full = async_nats::jetstream::stream::Config { max_message_size: 1, ..config.clone() };
+    jetstream.update_stream(full).await.expect("a limit");
+    ledger.emit_tickets(5);
+    eventually("a publish fails", || async { relay.relay.status().phase == Phase::Retrying }).await;
+    let errors = relay.relay.status().errors;
+    while relay.relay.status().errors < errors + 10 {
+        let status = relay.relay.status();
+        assert_eq!((status.phase, status.trouble.is_some(), status.published), (Phase::Retrying, true, 0));
+        tokio::time::sleep(Duration::from_micros(200)).await;
+    }
+
+    jetstream.update_stream(config).await.expect("no limit");
+    relay.has_published(5).await;
+    assert_eq!(relay.relay.status().trouble, None);
 }

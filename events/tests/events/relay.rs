@@ -169,7 +169,7 @@ async fn the_stream_of_another_ledger_is_not_published_to() {
     relay(&theirs, &broker, quick()).has_published(20).await;
     ours.emit_tickets(30);
     let reason = relay(&ours, &broker, quick()).is_stopped().await;
-    assert!(reason.contains("message 20 of LEDGER_V1_0000 is not event 20 of this ledger"), "{reason}");
+    assert!(reason.contains("message 1 of LEDGER_V1_0000 is not event 1 of this ledger"), "{reason}");
     assert_eq!(memory.messages(&ledger_stream(0)).len(), 20);
 }
 
@@ -268,14 +268,13 @@ impl Connection for UnfencedConnection {
         self.0.message(stream, seq)
     }
 
-    /// Publishes without the expected number and without the id, and reports success to the relay.
+    /// Publishes without the expected number, and reports success to the relay.
     fn publish<'a>(
         &'a self,
         stream: &'a str,
-        mut message: Message,
+        message: Message,
         expected_last: Option<u64>,
     ) -> BoxFuture<'a, Result<Acknowledged, BrokerError>> {
-        message.headers.retain(|(name, _)| name != "Nats-Msg-Id");
         async move {
             let stored = self.0.publish(stream, message, None).await?;
             Ok(async move { stored.await.map(|seq| expected_last.map_or(seq, |last| last + 1)) }.boxed())

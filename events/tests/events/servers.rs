@@ -90,7 +90,8 @@ impl Server {
         server
     }
 
-    fn launch(&mut self) {
+    /// Starts the process, and does not wait for it.
+    pub fn launch(&mut self) {
         let port = if self.port == 0 { "-1".to_string() } else { self.port.to_string() };
         let folder = self.folder.path();
         let mut command = Command::new(&self.program);

@@ -10,6 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use holdfast_events::backoff::Backoff;
 use http::StatusCode;
 use tokio::time::{Instant, sleep};
 
@@ -101,7 +102,11 @@ impl OverHttp {
             .headers(request.headers().clone())
             .body(request.body().clone())
             .send();
-        let unreachable = |error: reqwest::Error| Unreachable(format!("{url}: {}", innermost(&error)));
+        let unreachable = |error: reqwest::Error| {
+            let cause = innermost(&error);
+            let advice = if cause.contains("UnknownIssuer") { "; set SSL_CERT_FILE to the file of its CA" } else { "" };
+            Unreachable(format!("{url}: {cause}{advice}"))
+        };
         let mut answer = sent.await.map_err(unreachable)?;
         let mut response = http::Response::new(Bytes::new());
         *response.status_mut() = answer.status();
@@ -116,7 +121,7 @@ impl Api for OverHttp {
         async move {
             let give_up = Instant::now() + self.patience.whole;
             let first = self.answered.load(Ordering::Relaxed);
-            let mut back_off = self.patience.back_off_min;
+            let backoff = Backoff::new(self.patience.back_off_min, self.patience.back_off_max);
             for tried in 0.. {
                 let index = (first + tried) % self.urls.len();
                 let why = match self.try_node(index, &request).await {
@@ -130,11 +135,11 @@ impl Api for OverHttp {
                 };
                 // Another node may answer at once; only a whole round without an answer is a reason to wait.
                 if (tried + 1).is_multiple_of(self.urls.len()) {
-                    if Instant::now() + back_off > give_up {
+                    let delay = backoff.delay((tried / self.urls.len()) as u64);
+                    if Instant::now() + delay > give_up {
                         return Err(why);
                     }
-                    sleep(back_off.mul_f64(rand::random_range(0.5..1.0))).await;
-                    back_off = (back_off * 2).min(self.patience.back_off_max);
+                    sleep(delay.mul_f64(rand::random_range(0.5..1.0))).await;
                 }
             }
             unreachable!("the loop ends by returning")

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_events::backoff::Backoff;
 use holdfast_events::wire::types::PaymentStatus;
 use tokio::time::sleep;
 use tracing::{info, warn};
@@ -17,9 +18,8 @@ use crate::client::Signed;
 
 /// Between two looks at the ledger's list.
 const INTERVAL: Duration = Duration::from_secs(5);
-/// The pause after the first refusal, in milliseconds of ledger time. It doubles with each try.
-const PAUSE_MIN_MS: u64 = 5_000;
-const PAUSE_MAX_MS: u64 = 3_600_000;
+/// The delays after refusals, in ledger time.
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(5), Duration::from_secs(3_600));
 /// Payments of one look. The others have their turn when these are settled.
 const TROUBLED_MAX: usize = 10_000;
 
@@ -32,8 +32,7 @@ pub struct FailedCaptures {
 
 /// Returns whether it is time for the next try.
 fn is_due(row: &PaymentRow) -> bool {
-    let doubled = PAUSE_MIN_MS.saturating_mul(1 << row.tries.min(16));
-    row.status == PaymentStatus::CaptureFailed && row.idle_ms >= doubled.min(PAUSE_MAX_MS)
+    row.status == PaymentStatus::CaptureFailed && Duration::from_millis(row.idle_ms) >= BACKOFF.delay(row.tries.into())
 }
 
 impl FailedCaptures {
@@ -79,7 +78,7 @@ mod tests {
         let failed = |tries, idle_ms| {
             is_due(&PaymentRow { status: PaymentStatus::CaptureFailed, tries, idle_ms, ..PaymentRow::requested(1) })
         };
-        for (tries, pause_ms) in [(0, 5_000), (1, 10_000), (5, 160_000), (10, PAUSE_MAX_MS), (u32::MAX, PAUSE_MAX_MS)] {
+        for (tries, pause_ms) in [(0, 5_000), (1, 10_000), (5, 160_000), (10, 3_600_000), (u32::MAX, 3_600_000)] {
             assert!(!failed(tries, pause_ms - 1) && failed(tries, pause_ms), "{tries}");
         }
         assert!(!is_due(&PaymentRow { idle_ms: u64::MAX, ..PaymentRow::requested(1) }), "it has not failed");

@@ -1,7 +1,7 @@
 //! `holdfast events status`: shows the progress of a node's relay.
 
 use clap::Args;
-use serde_json::Value;
+use holdfast_events::relay::{Phase, Status};
 
 use super::ANSWER_WAIT;
 use crate::failure::Failure;
@@ -18,30 +18,31 @@ pub struct StatusArgs {
 
 pub async fn run(args: StatusArgs) -> Result<(), Failure> {
     let status = relaying(&Operators::at(&args.at.operator, ANSWER_WAIT)?).await?;
-    let text = |name: &str| status[name].as_str().unwrap_or("none").to_string();
-    if args.json {
-        say!("{status}");
-    } else if status == Value::Null {
-        say!("This node relays no events: it was started without --nats.");
-    } else {
-        say!("phase:      {}", text("phase"));
-        say!("stream:     {}", text("stream"));
-        say!("published:  {} of {}, {} waiting", status["published"], status["emitted"], status["waiting"]);
-        say!("trouble:    {}", text("trouble"));
+    match &status {
+        _ if args.json => say!("{}", serde_json::json!(status)),
+        None => say!("This node relays no events: it was started without --nats."),
+        Some(status) => {
+            say!("phase:      {}", status.phase.name());
+            say!("stream:     {}", status.stream.as_deref().unwrap_or("none"));
+            say!("published:  {} of {}, {} waiting", status.published, status.emitted, status.waiting);
+            say!("trouble:    {}", status.trouble.as_deref().unwrap_or("none"));
+        }
     }
-    match status["phase"].as_str() {
-        Some("stopped") => Err(Failure::failed(format!("the relay has stopped: {}", text("trouble")))),
-        _ => Ok(()),
+    match status.filter(|status| status.phase == Phase::Stopped) {
+        Some(stopped) => {
+            Err(Failure::failed(format!("the relay has stopped: {}", stopped.trouble.unwrap_or_default())))
+        }
+        None => Ok(()),
     }
 }
 
 /// Returns the relay's status at the leader, or at the first node that answers if none of the addresses is the
-/// leader's.
-async fn relaying(operators: &Operators) -> Result<Value, Failure> {
+/// leader's. `None`: that node has no broker.
+async fn relaying(operators: &Operators) -> Result<Option<Status>, Failure> {
     let (mut first, mut last) = (None, Failure::usage("--operator: an address is needed"));
     for address in &operators.addresses {
-        match operators.ask_at::<Value>(address, "/events/relay", None::<&Value>).await {
-            Ok(status) if matches!(status["phase"].as_str(), None | Some("following")) => {
+        match operators.ask_at::<Option<Status>>(address, "/events/relay", None::<&serde_json::Value>).await {
+            Ok(status) if status.as_ref().is_none_or(|status| status.phase == Phase::Following) => {
                 first = first.or(Some(status));
             }
             Ok(status) => return Ok(status),

@@ -138,6 +138,8 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_consumer_waiting", "Events that a consumer has not handled yet; only on the leader")
         .by(&["consumer"]),
     counter("holdfast_relay_errors_total", "Sessions of the relay that ended with an error"),
+    gauge("holdfast_relay_failing", "1 while the relay is retrying or has stopped, until an event is stored again")
+        .by(&["phase"]),
     // HTTP.
     counter("holdfast_http_requests_total", "Requests to the public listener; pages send further requests to the API")
         .by(&["method", "route", "status"]),

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use holdfast_events::backoff::Backoff;
 use tokio::time::Instant;
 
 const PAUSE_MIN: Duration = Duration::from_secs(2);
@@ -90,7 +91,7 @@ impl Retries {
         let mut state = self.lock();
         state.is_down = true;
         let last = state.waiting.remove(&seq);
-        let pause = last.as_ref().map_or(PAUSE_MIN, |last| (last.pause * 2).min(PAUSE_MAX));
+        let pause = Backoff::new(PAUSE_MIN, PAUSE_MAX).after(last.as_ref().map(|last| last.pause));
         let spread = pause.mul_f64(rand::random_range(1.0 - SPREAD..=1.0));
         let due = Instant::now() + spread.max(asked.unwrap_or_default().min(PAUSE_MAX));
         let waiting =

@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::sync::Mutex as Lock;
 use std::time::Duration;
 
+use holdfast_events::backoff::Backoff;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep_until};
 
@@ -65,7 +66,7 @@ pub struct Pace {
 #[derive(Default)]
 struct Pause {
     until: Option<Instant>,
-    length: Duration,
+    length: Option<Duration>,
 }
 
 impl Pace {
@@ -95,8 +96,8 @@ impl Pace {
             return;
         }
         if is_refused {
-            pause.length = (pause.length * 2).clamp(PAUSE_MIN, PAUSE_MAX);
-            pause.until = Some(Instant::now() + pause.length);
+            let length = Backoff::new(PAUSE_MIN, PAUSE_MAX).after(pause.length);
+            *pause = Pause { until: Some(Instant::now() + length), length: Some(length) };
         } else {
             *pause = Pause::default();
         }
