@@ -160,7 +160,11 @@ impl Scan {
         match envelope.event_type {
             // Buyers who pay at once get no mail about their remaining time.
             EventType::OrderCreated => drop(self.mails_may.insert(format!("locked.{entity}.{version}"))),
-            EventType::OrderCancelled => drop(self.mails_may.insert(format!("expired.{entity}.{version}"))),
+            EventType::OrderCancelled => {
+                self.mails_may
+                    .extend(["expired", "unavailable"].map(|template| format!("{template}.{entity}.{version}")));
+            }
+            EventType::UserApiKeyCreated => drop(self.mails_may.insert(format!("key-created.{entity}.{version}"))),
             // Only the last of a payment's changes may be its refund.
             EventType::PaymentUpdated => {
                 let names = ["refunded", "refund-failed"].map(|template| format!("{template}.{entity}.{version}"));

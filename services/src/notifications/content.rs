@@ -3,6 +3,7 @@
 //! A letter has the same content in its plain and in its HTML part. Its name follows from its occasion, so a letter
 //! that is written again is the same one.
 
+use holdfast_events::order_number::order_number;
 use holdfast_ledger::id::{Id, OrderId, TicketId, UserId};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -24,10 +25,12 @@ pub(super) enum Template {
     Offer,
     Reset,
     Verification,
+    Unavailable,
+    KeyCreated,
 }
 
 impl Template {
-    pub(super) const ALL: [Template; 15] = [
+    pub(super) const ALL: [Template; 17] = [
         Template::Locked,
         Template::Confirmed,
         Template::Expired,
@@ -43,6 +46,8 @@ impl Template {
         Template::Offer,
         Template::Reset,
         Template::Verification,
+        Template::Unavailable,
+        Template::KeyCreated,
     ];
 
     pub(super) fn name(self) -> &'static str {
@@ -62,6 +67,8 @@ impl Template {
             Template::Offer => "offer",
             Template::Reset => "reset",
             Template::Verification => "verification",
+            Template::Unavailable => "unavailable",
+            Template::KeyCreated => "key-created",
         }
     }
 }
@@ -81,6 +88,8 @@ pub(super) struct Purchase {
     pub(super) event: String,
     pub(super) lines: Vec<Line>,
     pub(super) total: String,
+    /// The total is 0, so nobody pays.
+    pub(super) is_free: bool,
 }
 
 /// The page to which the letter leads.
@@ -106,6 +115,8 @@ pub(super) struct Letter {
     pub(super) reason: &'static str,
     /// The page on which the reader stops letters of this kind.
     pub(super) unsubscribe: Option<String>,
+    /// It is about an order that costs nothing.
+    pub(super) is_free: bool,
 }
 
 /// The event that a letter is about, and the address of the pages.
@@ -120,6 +131,9 @@ pub(super) struct About<'a> {
 
 const BUYER: &str = "You receive this because you ordered tickets with this address.";
 const SELLER: &str = "You receive this because you sell tickets with this address.";
+const RESERVED: &str = "If your bank still shows an amount, it is only reserved and will be released.";
+const MAY_HAVE_PAID: &str = "We have had an outage, and are checking the payments from that time. If you have paid for this \
+    order, you will get either your tickets, with another email, or your money back.";
 const ACCOUNT: &str = "You receive this because somebody, probably you, asked for it. If it was not you, nothing has changed: \
     you can ignore this mail.";
 
@@ -137,6 +151,7 @@ impl Letter {
             link: None,
             reason,
             unsubscribe: None,
+            is_free: false,
         }
     }
 
@@ -147,9 +162,10 @@ impl Letter {
 
     /// Adds the tickets of an order, their sum, and the order's number.
     fn lists(mut self, purchase: Purchase) -> Letter {
+        self.is_free = purchase.is_free;
         self.lines = purchase.lines;
         self.lines.push(Line { title: "Total".into(), price: purchase.total });
-        self.lines.push(Line { title: "Order number".into(), price: purchase.order.to_string() });
+        self.lines.push(Line { title: "Order number".into(), price: order_number(&purchase.order.to_string()) });
         self
     }
 
@@ -172,6 +188,12 @@ impl Letter {
 
     pub(super) fn locked(about: About<'_>, purchase: Purchase, span: &str) -> Letter {
         let subject = format!("Held for {span}: {}", purchase.event);
+        if purchase.is_free {
+            return Letter::new(Template::Locked, about, subject, BUYER)
+                .says(format!("These free tickets are held for you for {span}."))
+                .says("If you do not confirm your order in this time, others can have them.")
+                .about_order(about, "Confirm now", purchase);
+        }
         Letter::new(Template::Locked, about, subject, BUYER)
             .says(format!(
                 "These tickets are held for you for {span}. Nobody else can buy them, and their price is fixed."
@@ -181,16 +203,38 @@ impl Letter {
     }
 
     pub(super) fn confirmed(about: About<'_>, purchase: Purchase) -> Letter {
+        let thanks = if purchase.is_free { "Thank you for your order." } else { "Thank you for your payment." };
         Letter::new(Template::Confirmed, about, format!("Your tickets: {}", purchase.event), BUYER)
-            .says("Thank you for your payment. These tickets are yours.")
+            .says(format!("{thanks} These tickets are yours."))
             .about_order(about, "Show your tickets", purchase)
     }
 
-    pub(super) fn expired(about: About<'_>, purchase: Purchase) -> Letter {
-        Letter::new(Template::Expired, about, format!("No longer held: {}", purchase.event), BUYER)
-            .says("Your time to pay has run out, so these tickets are on sale again. You have paid nothing.")
-            .says("If your bank still shows an amount, it is only reserved and will be released.")
-            .about_order(about, "Show the order", purchase)
+    /// `is_restored`: the ledger was restored since the order was placed, and may have lost its payment.
+    pub(super) fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> Letter {
+        let letter = Letter::new(Template::Expired, about, format!("No longer held: {}", purchase.event), BUYER);
+        let letter = match (purchase.is_free, is_restored) {
+            (true, _) => letter.says("Your time to confirm has run out, so others can have these tickets."),
+            (false, false) => letter
+                .says("Your time to pay has run out, so these tickets are on sale again. You have paid nothing.")
+                .says(RESERVED),
+            (false, true) => {
+                letter.says("Your time to pay has run out, so these tickets are no longer held.").says(MAY_HAVE_PAID)
+            }
+        };
+        letter.about_order(about, "Show the order", purchase)
+    }
+
+    /// Returns the email about a lock that has ended with its seller's account or listing.
+    pub(super) fn unavailable(about: About<'_>, purchase: Purchase, is_restored: bool) -> Letter {
+        let letter =
+            Letter::new(Template::Unavailable, about, format!("No longer available: {}", purchase.event), BUYER)
+                .says("Tickets of this order are no longer for sale, so the order is cancelled.");
+        let letter = match (purchase.is_free, is_restored) {
+            (true, _) => letter,
+            (false, false) => letter.says(format!("You have paid nothing. {RESERVED}")),
+            (false, true) => letter.says(MAY_HAVE_PAID),
+        };
+        letter.about_order(about, "Show the order", purchase)
     }
 
     pub(super) fn refunded(about: About<'_>, purchase: Purchase) -> Letter {
@@ -238,11 +282,11 @@ impl Letter {
         letter.says("Your tickets stay valid.").about_order(about, "Show the order", purchase)
     }
 
-    /// Returns the mail about a correction. Its name is derived from its text. So a buyer gets one mail if a seller
-    /// corrects all tickets of an event.
-    pub(super) fn corrected(about: About<'_>, purchase: Purchase) -> Letter {
+    /// Returns the email about a correction. Its name follows from the tickets' present state, so the events of all
+    /// tickets of an order lead to one email. `revision` tells a return to earlier details from a repeat.
+    pub(super) fn corrected(about: About<'_>, purchase: Purchase, revision: u64) -> Letter {
         let words: String = purchase.lines.iter().map(|line| format!("{}\n", line.title)).collect();
-        let name = format!("corrected.{}.{:016x}", purchase.order, xxh3_64(words.as_bytes()));
+        let name = format!("corrected.{}.{:016x}", purchase.order, xxh3_64(words.as_bytes()).wrapping_add(revision));
         let letter = Letter::new(Template::Corrected, about, format!("Changed: {}", purchase.event), BUYER)
             .says("The seller has changed the date, the place or the seats of your tickets. This is how they are now.")
             .about_order(about, "Show your tickets", purchase);
@@ -250,8 +294,9 @@ impl Letter {
     }
 
     pub(super) fn sale(about: About<'_>, purchase: Purchase) -> Letter {
+        let state = if purchase.is_free { "taken, free of charge" } else { "sold and paid for" };
         Letter::new(Template::Sale, about, format!("Sold: {}", purchase.event), SELLER)
-            .says("These tickets of yours are sold and paid for.")
+            .says(format!("These tickets of yours are {state}."))
             .lists(purchase)
             .leads("Show your sales", format!("{}/sell/sales", about.site))
     }
@@ -293,6 +338,14 @@ impl Letter {
         Letter::new(Template::Reset, about, "Choose a new password".into(), ACCOUNT)
             .says(format!("With this link you can choose a new password. It works once, and for {span}."))
             .leads("Choose a new password", url)
+    }
+
+    pub(super) fn key_created(about: About<'_>) -> Letter {
+        let reason = "You receive this because your account has this address.";
+        Letter::new(Template::KeyCreated, about, "A new API key for your account".into(), reason)
+            .says("An API key was created for your account. A program that has it can act in your name.")
+            .says("If you did not create it, revoke it and change your password.")
+            .leads("Show your keys", format!("{}/account", about.site))
     }
 
     pub(super) fn verification(about: About<'_>, url: String, span: &str) -> Letter {

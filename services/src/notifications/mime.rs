@@ -6,12 +6,16 @@
 use std::time::{Duration, UNIX_EPOCH};
 
 use askama::Template as _;
+use base64::Engine as _;
 use lettre::address::Envelope;
 use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, Message, MultiPart, SinglePart};
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::content::Letter;
+
+/// The bytes of text in one encoded word, so that its line stays within 76 characters (RFC 2047, section 2).
+const ENCODED_WORD_BYTES: usize = 39;
 
 /// The sender of all mails.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -85,7 +89,7 @@ impl Mail {
             .date(UNIX_EPOCH + Duration::from_millis(letter.time_ms))
             .from(sender.mailbox.clone())
             .to(to)
-            .subject(one_line(&letter.subject))
+            .raw_header(subject(&letter.subject))
             .raw_header(HeaderValue::new(automatic, "auto-generated".into()))
             .multipart(body)
             .map_err(|_| NoAddress)?;
@@ -117,9 +121,22 @@ fn in_ascii(address: &str) -> String {
     format!("{reader}@{domain}")
 }
 
-/// Returns a text as one line. A ticket's title may have several.
-fn one_line(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
+/// Returns the subject header, in one line of text. Email clients decode whatever looks like an encoded word, so such a
+/// subject is encoded as a whole.
+fn subject(text: &str) -> HeaderValue {
+    let name = HeaderName::new_from_ascii_str("Subject");
+    let text: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
+    if !text.contains("=?") {
+        return HeaderValue::new(name, text);
+    }
+    let (mut words, mut rest) = (Vec::new(), text.as_str());
+    while !rest.is_empty() {
+        let end = (1..=ENCODED_WORD_BYTES).rfind(|end| rest.is_char_boundary(*end)).expect("a character fits");
+        words.push(format!("=?utf-8?b?{}?=", base64::engine::general_purpose::STANDARD.encode(&rest[..end])));
+        rest = &rest[end..];
+    }
+    let encoded = words.join("\r\n ");
+    HeaderValue::dangerous_new_pre_encoded(name, text, encoded)
 }
 
 #[cfg(test)]

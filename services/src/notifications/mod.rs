@@ -9,6 +9,8 @@
 //! resets and verifications at that moment. The broker keeps the events that are still to be sent.
 
 mod content;
+mod daily_limit;
+mod delivery;
 mod dispatch;
 mod format;
 #[cfg(not(madsim))]
@@ -17,6 +19,7 @@ mod mime;
 #[path = "mime_simulated.rs"]
 mod mime;
 mod occasion;
+mod orders;
 mod sent_log;
 pub mod transport;
 #[cfg(not(madsim))]
@@ -32,6 +35,8 @@ use holdfast_events::consumer::{self, Consumer, Handler, HandlerError, Inbox, In
 use tokio::sync::watch;
 
 use crate::client::{RequestError, Signed};
+use daily_limit::DailyLimit;
+use delivery::Delivery;
 use dispatch::Mailer;
 use transport::Post;
 #[cfg(not(madsim))]
@@ -54,6 +59,9 @@ const RETRY_MIN: Duration = Duration::from_millis(500);
 const RETRY_MAX: Duration = Duration::from_secs(300);
 /// Events whose mails wait for their next try. Beyond that no new mails are written.
 const PUT_OFF_MAX: usize = 5_000;
+
+/// Emails of one kind that an unconfirmed address gets in a day, by default.
+pub const UNCONFIRMED_PER_DAY: u32 = 5;
 
 /// The settings of the service.
 #[derive(Debug, Clone)]
@@ -90,6 +98,7 @@ pub struct Notifications {
     sent: SentLog,
     settings: Settings,
     patience: Patience,
+    limit: DailyLimit,
 }
 
 impl Notifications {
@@ -100,7 +109,15 @@ impl Notifications {
         sent: SentLog,
         settings: Settings,
     ) -> Notifications {
-        Notifications { api, broker, post, sent, settings, patience: Patience::default() }
+        Notifications {
+            api,
+            broker,
+            post,
+            sent,
+            settings,
+            patience: Patience::default(),
+            limit: DailyLimit(UNCONFIRMED_PER_DAY),
+        }
     }
 
     /// Sets the times after which mails come again.
@@ -108,17 +125,23 @@ impl Notifications {
         Notifications { patience, ..self }
     }
 
+    /// Sets how many emails of one kind an unconfirmed address gets in a day. 0: no limit.
+    pub fn unconfirmed_per_day(self, emails: u32) -> Notifications {
+        Notifications { limit: DailyLimit(emails), ..self }
+    }
+
     /// Runs until `stop` becomes true. Then it finishes the mails and posts that are on their way, as far as they get
     /// an answer soon.
     pub async fn run(&self, stop: watch::Receiver<bool>) {
-        dispatch::begin_counters();
-        let mailer = Arc::new(Mailer {
+        delivery::begin_counters();
+        let delivery = Delivery {
             api: self.api.clone(),
             post: self.post.clone(),
             sent: self.sent.clone(),
-            public_url: self.settings.public_url.clone(),
             sender: self.settings.sender.clone(),
-        });
+            limit: self.limit,
+        };
+        let mailer = Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery });
         let workers = (0..WORKERS).map(|_| {
             let mut settings = consumer::Settings::new(DURABLE, None);
             settings.handle_timeout = HANDLE_TIMEOUT;
@@ -164,7 +187,7 @@ struct Mails(Arc<Mailer>);
 
 impl Handler for Mails {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
-        self.0.handle(&received.message).boxed()
+        self.0.handle(received).boxed()
     }
 
     fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {

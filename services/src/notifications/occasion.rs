@@ -21,6 +21,10 @@ pub(super) enum Occasion {
     Expired {
         order: OrderId,
     },
+    /// The lock has ended because its tickets are no longer for sale, as after a ban of their seller.
+    Unavailable {
+        order: OrderId,
+    },
     /// All money is back with the buyer.
     Refunded {
         order: OrderId,
@@ -49,6 +53,7 @@ pub(super) enum Occasion {
     /// The seller has corrected a sold ticket: its date, its place or its seat.
     Corrected {
         order: OrderId,
+        ticket: TicketId,
     },
     /// Everybody who watches the ticket gets a mail.
     PriceChanged {
@@ -59,6 +64,10 @@ pub(super) enum Occasion {
         ticket: TicketId,
         user: UserId,
         until: Time,
+    },
+    /// An API key was created for the user's account.
+    KeyCreated {
+        user: UserId,
     },
     /// A user has requested a link. The request contains its purpose.
     Link {
@@ -77,9 +86,11 @@ pub(super) fn of(message: &Message) -> Option<Occasion> {
         (EventType::OrderCompleted | EventType::OrderReinstated, Body::Order(order)) => {
             Some(Occasion::Sold { order: order.id })
         }
-        (EventType::OrderCancelled, Body::Order(order)) if order.reason == Some(CancelReason::Expired) => {
-            Some(Occasion::Expired { order: order.id })
-        }
+        (EventType::OrderCancelled, Body::Order(order)) => match order.reason? {
+            CancelReason::Expired => Some(Occasion::Expired { order: order.id }),
+            CancelReason::Withdrawn => Some(Occasion::Unavailable { order: order.id }),
+            CancelReason::Buyer | CancelReason::Banned | CancelReason::PaymentFailed | CancelReason::Operator => None,
+        },
         (EventType::OrderRefunded, Body::Order(order)) => match (order.status, order.refunded) {
             (OrderStatus::Complete, Some(refunded)) => Some(Occasion::PartlyRefunded { order: order.id, refunded }),
             (OrderStatus::Refunded, _) => Some(Occasion::SaleRefunded { order: order.id }),
@@ -105,7 +116,7 @@ pub(super) fn of(message: &Message) -> Option<Occasion> {
         }
         (EventType::TicketUpdated, Body::Ticket(ticket)) if ticket.details_version == Some(version) => {
             let order = ticket.order_id.filter(|_| ticket.status == TicketStatus::Sold);
-            order.map(|order| Occasion::Corrected { order })
+            order.map(|order| Occasion::Corrected { order, ticket: ticket.id })
         }
         // After any later change the price's version is lower than the ticket's.
         (EventType::TicketUpdated, Body::Ticket(ticket)) if ticket.price_version == version => {
@@ -118,6 +129,7 @@ pub(super) fn of(message: &Message) -> Option<Occasion> {
         (EventType::UserResetRequested | EventType::UserVerificationRequested, Body::UserRequest(request)) => {
             Some(Occasion::Link { user: request.id, request: request.request_id })
         }
+        (EventType::UserApiKeyCreated, _) => Some(Occasion::KeyCreated { user: UserId(message.envelope.entity) }),
         _ => None,
     }
 }

@@ -10,7 +10,7 @@ use holdfast_ledger::command::Service;
 use holdfast_services::client::Signed;
 use holdfast_services::health::{self, Readiness};
 use holdfast_services::notifications::transport::{Folder, Post, Smtp};
-use holdfast_services::notifications::{Notifications, Sender, SentLog, Settings};
+use holdfast_services::notifications::{Notifications, Patience, Sender, SentLog, Settings, UNCONFIRMED_PER_DAY};
 use tokio::task::JoinHandle;
 
 use crate::addresses::ListenAddress;
@@ -53,12 +53,19 @@ pub struct NotificationsArgs {
     /// URL of the pages, with which links in mails begin; default: the first --api
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     public_url: Option<String>,
+    /// Emails of one kind that an unconfirmed address gets in a day; 0: no limit. Emails about money are never limited
+    #[arg(long, env = "HOLDFAST_UNCONFIRMED_PER_DAY", default_value_t = UNCONFIRMED_PER_DAY, value_name = "N")]
+    #[arg(value_parser = clap::value_parser!(u32).range(..=1_000))]
+    unconfirmed_per_day: u32,
     /// Post events to loopback and private addresses as well
     #[arg(long, env = "HOLDFAST_ALLOW_PRIVATE")]
     allow_private: bool,
     /// Address of /livez, /readyz and /metrics; port 0: any free one
     #[arg(long, env = "HOLDFAST_LISTEN", value_name = "ADDR")]
     listen: Option<ListenAddress>,
+    /// Seconds after which the event of a silent instance goes to another
+    #[arg(long, hide = true, value_parser = clap::value_parser!(u64).range(1..=3_600))]
+    ack_wait: Option<u64>,
     /// Stop when standard input is closed: a parent's children do not outlive it
     #[arg(long, hide = true)]
     stop_with_stdin: bool,
@@ -104,7 +111,13 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
         tokio::spawn(watch_api(api.clone(), readiness.clone())),
         tokio::spawn(service::watch_nats(broker.clone(), readiness)),
     ];
-    Notifications::new(api, broker, post, sent, settings).run(stopping).await;
+    let usual = Patience::default();
+    let patience = Patience { ack_wait: args.ack_wait.map_or(usual.ack_wait, Duration::from_secs), ..usual };
+    Notifications::new(api, broker, post, sent, settings)
+        .patience(patience)
+        .unconfirmed_per_day(args.unconfirmed_per_day)
+        .run(stopping)
+        .await;
     watching.iter().for_each(JoinHandle::abort);
     if let Some(served) = served {
         // Requests that run are answered, or end with their own time limit.

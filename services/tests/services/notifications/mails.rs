@@ -32,6 +32,7 @@ async fn every_mail_reads_as_agreed() {
         // It comes with the confirmation.
         ("sale", confirmed()),
         ("expired", expired()),
+        ("unavailable", order_event(EventType::OrderCancelled, 1, OrderStatus::Cancelled(CancelReason::Withdrawn))),
         ("refunded", refunded()),
         ("partly-refunded", order_refunded(3, OrderStatus::Complete, 500)),
         ("sale-refunded", order_refunded(4, OrderStatus::Refunded, 1999)),
@@ -41,6 +42,7 @@ async fn every_mail_reads_as_agreed() {
         ("corrected", corrected(5)),
         ("price-changed", price_changed("Dodgers @ Giants", 4, 4)),
         ("offer", offered()),
+        ("key-created", key_created()),
         ("reset", link_asked_for(EventType::UserResetRequested, 2, 50)),
         ("verification", link_asked_for(EventType::UserVerificationRequested, 3, 51)),
     ];

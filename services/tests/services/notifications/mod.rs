@@ -3,6 +3,7 @@
 mod mails;
 mod smtp;
 mod webhooks;
+mod wording;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -305,4 +306,9 @@ fn link_asked_for(event_type: EventType, version: u64, request: u32) -> Event {
     let body =
         EventBody::UserRequest { user: buyer(), request: RequestId(id(request)), expires_ms: TIME_MS + 3_600_000 };
     event(event_type, buyer().0, version, body)
+}
+
+fn key_created() -> Event {
+    let body = EventBody::User { user: buyer(), banned: false, erased: false, verified: true, epoch: 0 };
+    event(EventType::UserApiKeyCreated, buyer().0, 4, body)
 }

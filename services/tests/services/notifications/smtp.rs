@@ -18,6 +18,8 @@ enum Says {
     Later,
     /// 550, already to the reader's address.
     Never,
+    /// 550 without an enhanced code after the data, as SendGrid answers to an unverified sender.
+    SenderUnverified,
     /// Nothing: the connection ends, and nobody knows whether the mail was taken.
     Nothing,
 }
@@ -28,6 +30,7 @@ enum Says {
 struct Server {
     script: Arc<Mutex<Vec<Says>>>,
     tries: Arc<Mutex<Vec<(String, bool)>>>,
+    greetings: Arc<Mutex<Vec<String>>>,
 }
 
 impl Server {
@@ -71,7 +74,11 @@ impl Server {
                 return Ok(());
             }
             let answer = match line.split_whitespace().next().unwrap_or_default().to_uppercase().as_str() {
-                "EHLO" | "MAIL" | "NOOP" | "RSET" => "250 ok\r\n",
+                "EHLO" => {
+                    self.greetings.lock().unwrap().push(line.trim().to_string());
+                    "250 ok\r\n"
+                }
+                "MAIL" | "NOOP" | "RSET" => "250 ok\r\n",
                 "RCPT" => {
                     says = self.next();
                     if says == Says::Never {
@@ -88,6 +95,7 @@ impl Server {
                     self.had(&mail, says == Says::Taken);
                     match says {
                         Says::Nothing => return Ok(()),
+                        Says::SenderUnverified => "550 The from address does not match a verified identity\r\n",
                         Says::Later => "451 try later\r\n",
                         Says::Taken | Says::Never => "250 taken\r\n",
                     }
@@ -133,6 +141,24 @@ async fn a_550_is_not_tried_again() {
     until("the next mail", || server.tries().len() >= 2).await;
     assert_eq!(server.tries(), [("refused".to_string(), false), (message_id(&expired(), "expired"), true)]);
     running.end().await;
+}
+
+/// The email stays with the broker, and `/readyz` and the log report the cause.
+#[tokio::test]
+async fn a_misconfigured_server_loses_no_email() {
+    for (script, login, options) in
+        [(&[Says::SenderUnverified][..], "", ""), (&[], "user:password@", ""), (&[], "", "?tls=required")]
+    {
+        let (server, url) = Server::start(script).await;
+        let smtp = Arc::new(Smtp::new(&(url.replace("//", &format!("//{login}")) + options)).expect("a URL"));
+        let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
+        running.publish(&confirmed()).await;
+        until("an operator can see it", || smtp.is_refused()).await;
+        let broker = running.broker.clone();
+        running.end().await;
+        assert_eq!(broker.unacknowledged(&ledger_stream(0), "notifications"), 1, "{login}{options}");
+        assert_eq!(server.greetings.lock().unwrap()[0], "EHLO example.org");
+    }
 }
 
 /// An older account may have such an address. This server does not know SMTPUTF8, so it takes no mail for it.

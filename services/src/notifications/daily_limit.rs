@@ -1,0 +1,66 @@
+//! The daily limit of emails to an address that nobody has confirmed.
+//!
+//! Anybody can sign up with a stranger's address, and cause emails with words of their choice at no cost. Emails about
+//! money are never limited. The others count by address, whichever account has it, as names in the [`SentLog`].
+
+use super::content::{Letter, Template};
+use super::sent_log::{SendState, Sending, SentLog};
+
+const DAY_S: u64 = 86_400;
+
+/// Emails of one group a day. 0: no limit.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct DailyLimit(pub(super) u32);
+
+/// Whether a letter may be sent.
+pub(super) enum Allowance {
+    Unlimited,
+    /// It takes this slot, which is free again unless it is marked as done.
+    Slot(Sending),
+    UsedUp,
+}
+
+impl DailyLimit {
+    pub(super) fn reserve(
+        self,
+        sent: &SentLog,
+        letter: &Letter,
+        address: &str,
+        is_confirmed: bool,
+        now_s: u64,
+    ) -> Allowance {
+        let Some(group) = group(letter).filter(|_| !is_confirmed && self.0 > 0) else { return Allowance::Unlimited };
+        let (mailbox, day) = (mailbox(address), now_s / DAY_S);
+        let free = (0..self.0).find_map(|slot| match sent.begin(&format!("limit.{group}.{day}.{slot}.{mailbox}")) {
+            SendState::New(sending) => Some(sending),
+            SendState::Sent | SendState::Busy => None,
+        });
+        free.map_or(Allowance::UsedUp, Allowance::Slot)
+    }
+}
+
+/// Returns the group that a letter counts in. Reminders must not use up the allowance of free tickets or of warnings.
+fn group(letter: &Letter) -> Option<&'static str> {
+    match letter.template {
+        Template::Locked | Template::Expired | Template::Unavailable | Template::PriceChanged => Some("reminders"),
+        Template::Offer => Some("offers"),
+        Template::KeyCreated => Some("keys"),
+        Template::Confirmed => letter.is_free.then_some("free-tickets"),
+        Template::Corrected => letter.is_free.then_some("free-changes"),
+        Template::Sale => letter.is_free.then_some("free-sales"),
+        // The routes limit requests for links, and the owner of an address must always be able to get one.
+        Template::Reset | Template::Verification => None,
+        Template::Refunded
+        | Template::PartlyRefunded
+        | Template::RefundFailed
+        | Template::ChargedBack
+        | Template::RefundRefused
+        | Template::SaleRefunded => None,
+    }
+}
+
+/// Returns an address without its case and its `+tag` (RFC 5233), which lead to the same mailbox.
+fn mailbox(address: &str) -> String {
+    let (user, domain) = address.rsplit_once('@').unwrap_or((address, ""));
+    format!("{}@{domain}", user.split('+').next().unwrap_or(user)).to_lowercase()
+}

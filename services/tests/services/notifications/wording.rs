@@ -1,0 +1,131 @@
+//! Emails stay true and few: after several changes, after a restore, for free orders, and to unconfirmed addresses.
+
+use base64::Engine as _;
+
+use super::*;
+
+async fn started(routes: &Routes) -> (SentMails, Running) {
+    let post = SentMails::default();
+    (post.clone(), Running::start(routes, Arc::new(post), SentLog::memory(1_000), false).await)
+}
+
+impl Routes {
+    /// Changes members of a response.
+    fn change(&self, call: String, members: Value) {
+        let mut routes = self.0.lock().unwrap();
+        let body = routes.get_mut(&call).expect("a route").1.as_object_mut().expect("an object");
+        body.extend(members.as_object().expect("members").clone());
+    }
+
+    fn change_ticket(&self, members: Value) {
+        self.change(format!("GET /api/tickets/{}", ticket()), members);
+    }
+}
+
+impl SentMails {
+    /// Returns the emails whose names begin with `prefix`, without soft line breaks.
+    fn texts(&self, prefix: &str) -> Vec<String> {
+        let mails = self.0.lock().unwrap();
+        let named = mails.iter().filter(|mail| mail.name().starts_with(prefix));
+        named.map(|mail| String::from_utf8_lossy(mail.bytes()).replace("=\r\n", "")).collect()
+    }
+}
+
+impl Running {
+    async fn has_handled_all(&self) {
+        until("all events are handled", || self.broker.unacknowledged(&ledger_stream(0), "notifications") == 0).await;
+    }
+}
+
+#[tokio::test]
+async fn changes_that_follow_each_other_closely_are_one_email() {
+    let routes = Routes::with_buyer("Floor");
+    let (post, mut running) = started(&routes).await;
+    for version in 5..35 {
+        routes.change_ticket(
+            json!({ "title": format!("Title {version}"), "detailsVersion": version, "priceVersion": version }),
+        );
+        running.publish(&corrected(version)).await;
+        running.publish(&price_changed("Floor", version, version)).await;
+        tokio::task::yield_now().await;
+    }
+    running.has_handled_all().await;
+    for prefix in ["corrected.", "price-changed."] {
+        let texts = post.texts(prefix);
+        assert!(texts.len() == 1 && texts[0].contains("Title 34"), "{:?}", post.names());
+    }
+}
+
+#[tokio::test]
+async fn the_newest_email_is_true_after_a_move_back() {
+    let routes = Routes::with_buyer("Quartet");
+    let (post, mut running) = started(&routes).await;
+    for (version, day) in [(5, "08"), (6, "15"), (7, "08")] {
+        routes.change_ticket(json!({ "startsAt": format!("2031-04-{day}T19:00:00.000Z"), "detailsVersion": version }));
+        running.publish(&corrected(version)).await;
+        running.has_handled_all().await;
+    }
+    let is_the_8th = post.texts("corrected.").iter().map(|text| text.contains("Tue 8 Apr 2031")).collect::<Vec<_>>();
+    assert_eq!(is_the_8th, [true, false, true]);
+}
+
+#[tokio::test]
+async fn an_order_that_expires_after_a_restore_may_have_been_paid() {
+    let (post, mut running) = started(&Routes::with_buyer("Floor")).await;
+    running.publish(&Event { lineage: 1, ..expired() }).await;
+    running.has_handled_all().await;
+    let text = &post.texts("expired.")[0];
+    assert!(text.contains("or your money back") && !text.contains("paid nothing"), "{text}");
+}
+
+#[tokio::test]
+async fn emails_about_a_free_order_mention_no_payment() {
+    let routes = Routes::with_buyer("Floor");
+    let line = json!({ "id": ticket(), "title": "Floor", "price": 0 });
+    routes.change(format!("GET /api/services/orders/{}", order()), json!({ "total": 0, "tickets": [line] }));
+    let (post, mut running) = started(&routes).await;
+    for event in [locked(), expired(), confirmed()] {
+        running.publish(&event).await;
+    }
+    running.has_handled_all().await;
+    assert_eq!(post.names().len(), 3);
+    for text in post.texts("") {
+        assert!(!["pay", "Pay", "paid", "bank"].iter().any(|word| text.contains(word)), "{text}");
+    }
+}
+
+#[tokio::test]
+async fn an_unconfirmed_address_gets_few_reminders_and_every_email_about_money() {
+    let routes = Routes::with_buyer("Floor");
+    let (post, mut running) = started(&routes).await;
+    let contact = format!("GET /api/services/users/{}/contact", buyer());
+    for version in 0..8 {
+        routes.change(contact.clone(), json!({ "verified": false, "email": format!("Buyer+{version}@example.org") }));
+        running.publish(&Event { version, ..locked() }).await;
+        running.publish(&Event { version, ..confirmed() }).await;
+        running.has_handled_all().await;
+    }
+    assert_eq!((post.texts("locked.").len(), post.texts("confirmed.").len()), (5, 8));
+
+    routes.change(contact, json!({ "verified": true }));
+    running.publish(&Event { version: 9, ..locked() }).await;
+    running.has_handled_all().await;
+    assert_eq!(post.texts("locked.").len(), 6);
+}
+
+#[tokio::test]
+async fn an_encoded_word_in_a_title_is_shown_as_typed() {
+    let title = "Große Show =?utf-8?q?=0A=E2=80=AE?= für alle, die früh kommen";
+    let (post, mut running) = started(&Routes::with_buyer(title)).await;
+    running.publish(&confirmed()).await;
+    running.has_handled_all().await;
+    let text = String::from_utf8(post.0.lock().unwrap()[0].bytes().to_vec()).expect("ASCII").replace("\r\n ", " ");
+    let subject = text.lines().find_map(|line| line.strip_prefix("Subject: ")).expect("a subject");
+    let decoded = |word: &str| {
+        let encoded =
+            word.strip_prefix("=?utf-8?b?").and_then(|rest| rest.strip_suffix("?=")).expect("an encoded word");
+        String::from_utf8(base64::engine::general_purpose::STANDARD.decode(encoded).expect("base64"))
+            .expect("whole characters")
+    };
+    assert_eq!(subject.split(' ').map(decoded).collect::<String>(), format!("Your tickets: {title}, Sun 25 Jul 2027"));
+}
