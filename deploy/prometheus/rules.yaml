@@ -180,6 +180,34 @@ groups:
         annotations:
           summary: The bank refuses a step for a reason that an operator has to mend, such as a wrong key.
           action: The log of the payments service names the reason. It repeats the step by itself.
+      - alert: HoldfastLostCharges
+        expr: max(holdfast_payments_lost_charges) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: After a restore, buyers have paid for orders that the ledger does not have.
+          action: Refund or keep each charge at /operator/payments. `holdfast payments reconcile` lists them too.
+      - alert: HoldfastReconciliationStuck
+        expr: holdfast_payments_reconciling == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: New charges wait until the provider's charges are compared with the restored ledger.
+          action: The log of the payments service names the cause. It retries by itself.
+      - alert: HoldfastWrongProvider
+        expr: holdfast_payments_wrong_provider == 1
+        labels: { severity: warning }
+        annotations:
+          summary: A node or service has another payment provider than its cluster, and takes no payments.
+          action: Give it the settings of the others.
+      - alert: HoldfastUnknownTokens
+        # One buyer can send unknown tokens, so it counts only while no payment succeeds.
+        expr: >-
+          sum(increase(holdfast_payments_unknown_tokens_total[15m])) > 5
+          unless sum(increase(holdfast_payments_steps_total{step="capture", outcome="recorded"}[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Stripe knows none of the buyers' cards.
+          action: Check that the nodes' publishable key and the service's secret key belong to one account.
       - alert: HoldfastCaptureFailed
         # A new node counts from 0 while it catches up, so only the highest number counts.
         expr: delta(max by (job) (holdfast_payments_by_status{status="capture_failed"})[15m:1m]) > 0
@@ -207,6 +235,14 @@ groups:
         annotations:
           summary: The mail server takes no mail, so buyers get none.
           action: The log of the notifications service has the server's answer. The mails are sent once the server takes them.
+      - alert: HoldfastMailsRejected
+        expr: >-
+          sum(increase(holdfast_mails_total{outcome="refused"}[1h])) > 5
+          and sum(increase(holdfast_mails_total{outcome="refused"}[1h])) > sum(increase(holdfast_mails_total{outcome="sent"}[1h]))
+        labels: { severity: warning }
+        annotations:
+          summary: The mail server rejects most recipients, and these emails are not sent again.
+          action: The log of the notifications service has the server's reply.
       - alert: HoldfastConsumerBehind
         expr: max by (job, consumer) (holdfast_consumer_waiting) > 10000
         for: 15m
@@ -220,10 +256,10 @@ groups:
         annotations:
           summary: The relay cannot publish; `holdfast events status` says why.
       - alert: HoldfastRelayStopped
-        expr: holdfast_relay_failing{phase="stopped"} == 1
+        expr: holdfast_relay_failing{phase=~"stopped|missing"} == 1
         labels: { severity: critical }
         annotations:
-          summary: The relay has stopped, so no emails and webhooks are sent.
+          summary: The relay has stopped, or the leader has no broker, so no emails and webhooks are sent.
           action: Run `holdfast events status`, which names the cause and the way out.
       - alert: HoldfastRelayFailing
         expr: holdfast_relay_failing{phase="retrying"} == 1

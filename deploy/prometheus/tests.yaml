@@ -209,6 +209,37 @@ tests:
         exp_samples:
           - { labels: '{alertname="HoldfastRelayStopped"}', value: 1 }
 
+  - name: after a restore, with wrong keys and a server that rejects everybody
+    interval: 1m
+    input_series:
+      - { series: 'up{job="holdfast", instance="a"}', values: '1x20' }
+      - { series: 'holdfast_payments_lost_charges{job="holdfast-services", instance="p"}', values: '2x20' }
+      - { series: 'holdfast_payments_reconciling{job="holdfast-services", instance="p"}', values: '1x20' }
+      - { series: 'holdfast_payments_wrong_provider{job="holdfast", instance="a"}', values: '1x20' }
+      - { series: 'holdfast_payments_unknown_tokens_total{job="holdfast-services", instance="p"}', values: '0+1x20' }
+      - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="refused"}', values: '0+1x20' }
+      - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="sent"}', values: '70x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="HoldfastLostCharges"}', value: 1 }
+          - { labels: '{alertname="HoldfastReconciliationStuck"}', value: 1 }
+          - { labels: '{alertname="HoldfastWrongProvider"}', value: 1 }
+          - { labels: '{alertname="HoldfastUnknownTokens"}', value: 1 }
+          - { labels: '{alertname="HoldfastMailsRejected"}', value: 1 }
+
+  - name: some buyers mistype their address or send unknown tokens, and the others buy
+    interval: 1m
+    input_series:
+      - { series: 'up{job="holdfast", instance="a"}', values: '1x20' }
+      - { series: 'holdfast_payments_unknown_tokens_total{job="holdfast-services", instance="p"}', values: '0+1x20' }
+      - { series: 'holdfast_payments_steps_total{job="holdfast-services", step="capture", outcome="recorded"}', values: '0+9x20' }
+      - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="refused"}', values: '0+1x20' }
+      - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="sent"}', values: '0+9x20' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS)', eval_time: 15m, exp_samples: [] }
+
   - name: one copy of the services is down, and the mail server refuses its password
     interval: 1m
     input_series:

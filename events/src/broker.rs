@@ -231,6 +231,11 @@ pub trait Broker: Send + Sync + 'static {
     /// Opens a connection. It ends when the last handle is dropped, or when the broker closes it. Then every call
     /// fails.
     fn connect(&self) -> BoxFuture<'_, Result<Arc<dyn Connection>, BrokerError>>;
+
+    /// Returns whether the broker outlives this process.
+    fn is_external(&self) -> bool {
+        false
+    }
 }
 
 /// The acknowledgement of a publish, when it arrives: the number of the message.

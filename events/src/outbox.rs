@@ -6,6 +6,7 @@ use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::event::Event;
 use holdfast_ledger::planted::{Bug, at_work, foreseen};
 use holdfast_ledger::query;
+use holdfast_ledger::version::Feature;
 use holdfast_raft::failpoint::{Point, reach};
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 
@@ -63,6 +64,20 @@ pub struct NodeOutbox(Node);
 impl NodeOutbox {
     pub fn new(node: Node) -> NodeOutbox {
         NodeOutbox(node)
+    }
+
+    /// Returns whether the ledger has recorded that its events go to a broker.
+    pub async fn has_broker(&self) -> Result<bool, Unavailable> {
+        self.0.read(Consistency::Stale, |state| Ok(state.deployment()?.relays_events)).await
+    }
+
+    /// Records that events go to a broker, if the cluster's version can store that.
+    pub async fn record_broker(&self) -> Result<(), Unavailable> {
+        if !Feature::Deployment.enabled(self.0.status().version) || self.has_broker().await? {
+            return Ok(());
+        }
+        let command = Command::SetDeployment { provider: None, relays_events: Some(true) };
+        self.0.propose(Submitted { actor: Actor::System, idempotency: None, command }).await.map(drop)
     }
 
     async fn read(&self, consistency: Consistency, after: u64, limit: usize) -> Result<Rows, Unavailable> {

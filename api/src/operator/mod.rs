@@ -6,9 +6,11 @@
 
 mod audit;
 mod cluster;
+mod deployment;
 mod events;
 mod invariants;
 mod keys;
+mod lost_charges;
 mod orders;
 mod outbox;
 mod payments;
@@ -40,6 +42,10 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(payments::stuck))
         .routes(routes!(payments::show))
         .routes(routes!(payments::retry_capture))
+        .routes(routes!(lost_charges::list))
+        .routes(routes!(lost_charges::refund))
+        .routes(routes!(lost_charges::keep))
+        .routes(routes!(deployment::show, deployment::change))
         .routes(routes!(outbox::show))
         .routes(routes!(events::show))
         .routes(routes!(audit::list))

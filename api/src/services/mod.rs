@@ -3,20 +3,30 @@
 //! They return data that only these programs may see, such as a payment's token or an account's address, and turn their
 //! results into commands. Each handler checks which service may call it.
 
+pub mod deployment;
 mod directory;
+pub mod lost_charges;
 mod payments;
 mod payments_due;
 
+use holdfast_ledger::command::Command;
+use holdfast_ledger::outcome::Refusal;
+use holdfast_ledger::version::FIRST;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
+use crate::wire::error::{ApiError, refused};
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(payments::list))
         .routes(routes!(payments::show))
         .routes(routes!(payments::record))
+        .routes(routes!(payments::of_order))
+        .routes(routes!(deployment::show, deployment::record))
+        .routes(routes!(lost_charges::list, lost_charges::record))
+        .routes(routes!(lost_charges::record_refunded))
         .routes(routes!(directory::order))
         .routes(routes!(directory::contact))
         .routes(routes!(directory::link))
@@ -24,4 +34,14 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(directory::webhooks))
         .routes(routes!(directory::remove_webhook))
         .routes(routes!(directory::disable_webhook))
+}
+
+/// Rejects a command that the cluster's version does not have yet.
+fn check_version(app: &App, command: &Command) -> Result<(), ApiError> {
+    let needs = command.needs();
+    if needs == FIRST {
+        return Ok(());
+    }
+    let version = app.node.status().version;
+    if needs > version { Err(refused(&Refusal::VersionTooLow { needs, version }, 0)) } else { Ok(()) }
 }

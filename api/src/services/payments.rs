@@ -15,10 +15,9 @@ use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::entities::{Dispute, Fence, Order, Payment};
 use holdfast_ledger::id::{OrderId, PaymentId, UserId};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::{FIRST, Version};
+use holdfast_ledger::version::Version;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -29,7 +28,7 @@ use crate::extract::paging::Listing;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, precondition};
 use crate::routes::payments::{dispute_status, payment_and_order, refund_status};
-use crate::wire::error::{ApiError, refused};
+use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Raw, path_id};
 use crate::wire::headers::{Tag, json};
 use crate::wire::shapes::{CurrencyCode, EntityId, IfMatchParam, Time};
@@ -88,6 +87,8 @@ struct PaymentRow<'a> {
     version: u64,
     /// The version at which the cluster works.
     cluster_version: u8,
+    /// The lineage of the ledger, which a restore raises.
+    lineage: u16,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
     /// Milliseconds since the payment began, by ledger time.
@@ -96,18 +97,21 @@ struct PaymentRow<'a> {
     idle_ms: u64,
 }
 
-/// A payment with its order, and the cluster's version.
+/// A payment with its order, and the cluster's version and lineage.
 struct PaymentAndOrder {
     payment: Payment,
     order: Order,
     cluster_version: Version,
+    lineage: u16,
 }
 
 impl PaymentAndOrder {
     fn read(state: &Ledger, id: PaymentId) -> Result<Option<PaymentAndOrder>, StoreError> {
-        let cluster_version = state.meta().version;
-        let found = payment_and_order(state, id)?;
-        Ok(found.map(|(payment, order)| PaymentAndOrder { payment, order, cluster_version }))
+        Ok(payment_and_order(state, id)?.map(|(payment, order)| PaymentAndOrder::new(state, payment, order)))
+    }
+
+    fn new(state: &Ledger, payment: Payment, order: Order) -> PaymentAndOrder {
+        PaymentAndOrder { payment, order, cluster_version: state.meta().version, lineage: state.meta().lineage }
     }
 
     /// Returns the entity tag of the payment. It is weak, because the answer counts milliseconds.
@@ -118,7 +122,7 @@ impl PaymentAndOrder {
 
 impl<'a> PaymentRow<'a> {
     fn new(id: PaymentId, found: &'a PaymentAndOrder, now_ms: u64) -> PaymentRow<'a> {
-        let PaymentAndOrder { payment, order, cluster_version } = found;
+        let PaymentAndOrder { payment, order, cluster_version, lineage } = found;
         let (refund, refund_failure) = refund_status(payment.refund.as_ref());
         PaymentRow {
             id,
@@ -143,6 +147,7 @@ impl<'a> PaymentRow<'a> {
             tries: payment.tries,
             version: payment.version,
             cluster_version: *cluster_version,
+            lineage: *lineage,
             created_at: rfc3339(payment.created_ms),
             age_ms: now_ms.saturating_sub(payment.created_ms),
             idle_ms: now_ms.saturating_sub(payment.changed_ms),
@@ -199,11 +204,11 @@ fn page_of(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(PaymentId, PaymentAndOrder)>, StoreError> {
-    let (page, cluster_version) = (list(state, after, limit)?, state.meta().version);
+    let page = list(state, after, limit)?;
     let mut rows = Vec::with_capacity(page.rows.len());
     for (id, payment) in page.rows {
         let order = query::order(state, payment.order)?;
-        rows.extend(order.map(|order| (id, PaymentAndOrder { payment, order, cluster_version })));
+        rows.extend(order.map(|order| (id, PaymentAndOrder::new(state, payment, order))));
     }
     Ok(Page { rows, next: page.next })
 }
@@ -222,6 +227,33 @@ pub async fn show(
     caller.require(Service::Payments)?;
     let id: PaymentId = path_id(&id, "id")?;
     shown(id, app.read(freshness, |state| PaymentAndOrder::read(state, id)).await?)
+}
+
+/// `GET /api/services/orders/:id/payments`: the payments of an order, oldest first.
+#[utoipa::path(
+    get, path = "/api/services/orders/{id}/payments", tag = "services", security(("service" = [])), params(ReadQuery),
+    responses((status = 200, description = "The order's payments", body = Vec<PaymentRow>))
+)]
+pub async fn of_order(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Payments)?;
+    let id: OrderId = path_id(&id, "id")?;
+    let read = |state: &Ledger| {
+        let Some(order) = query::order(state, id)? else { return Ok(None) };
+        let mut payments = Vec::with_capacity(order.payments.len());
+        for id in order.payments {
+            payments.extend(PaymentAndOrder::read(state, id)?.map(|found| (id, found)));
+        }
+        Ok(Some(payments))
+    };
+    let seen = app.read(freshness, read).await?;
+    let payments = seen.value.as_ref().ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
+    let rows: Vec<_> = payments.iter().map(|(id, found)| PaymentRow::new(*id, found, seen.now_ms)).collect();
+    Ok(json(StatusCode::OK, &rows, seen.index))
 }
 
 fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Response, ApiError> {
@@ -336,13 +368,7 @@ pub async fn record(
     caller.require(Service::Payments)?;
     let id: PaymentId = path_id(&id, "id")?;
     let command = body.parse::<RecordBody>()?.command(id, &step)?.ok_or_else(|| ApiError::not_found("not_found"))?;
-    let needs = command.needs();
-    if needs > FIRST {
-        let version = app.node.status().version;
-        if needs > version {
-            return Err(refused(&Refusal::VersionTooLow { needs, version }, 0));
-        }
-    }
+    super::check_version(&app, &command)?;
     precondition::check_payment(&app, &headers, id).await?;
     let done = app.propose(Actor::Service(caller.0), None, command).await??;
     shown(id, app.read_own(done.index, |state| PaymentAndOrder::read(state, id)).await?)

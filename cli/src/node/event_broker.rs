@@ -16,6 +16,8 @@ use crate::failure::Failure;
 
 /// Without a relay, the leader acknowledges events at this interval. Retention is hours, so minutes cost little.
 const ACK_INTERVAL: Duration = Duration::from_secs(60);
+/// The interval at which a working relay checks that the ledger knows of the broker.
+const CLAIM_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum number of messages that the broker within the process keeps.
 const MEMORY_MESSAGES_MAX: usize = 100_000;
 
@@ -55,18 +57,21 @@ pub struct Carrier {
     outbox: NodeOutbox,
     relay: Option<Relay<NodeOutbox>>,
     overview: Option<Arc<Overview>>,
+    /// The broker outlives this process.
+    is_external: bool,
 }
 
 impl Carrier {
     pub fn new(node: Node, broker: Option<SharedBroker>) -> Carrier {
         let outbox = NodeOutbox::new(node);
+        let is_external = broker.as_ref().is_some_and(|broker| broker.is_external());
         let carried = broker.map(|broker| {
             let relay = Relay::new(outbox.clone(), broker.clone(), relay::Settings::default());
             let overview = Arc::new(Overview::new(broker, relay.watch()));
             (relay, overview)
         });
         let (relay, overview) = carried.unzip();
-        Carrier { outbox, relay, overview }
+        Carrier { outbox, relay, overview, is_external }
     }
 
     /// Returns the relay's progress; `None` without consumers.
@@ -82,6 +87,9 @@ impl Carrier {
     /// Relays events. Never returns.
     pub async fn run(self) {
         match self.relay {
+            Some(relay) if self.is_external => {
+                tokio::join!(relay.run(), relay::claim_outbox(self.outbox, relay.watch(), CLAIM_INTERVAL));
+            }
             Some(relay) => relay.run().await,
             None => relay::acknowledge_alone(self.outbox, ACK_INTERVAL).await,
         }

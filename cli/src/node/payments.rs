@@ -1,7 +1,7 @@
 //! The service beside a node, in one process: what a single `holdfast dev` needs, and a cluster without a broker.
 //!
 //! Every node runs one and works on what is open while it leads, over its own routes, without a socket. The book of its
-//! bank is the process's own.
+//! bank is the process's own. It takes no payments in a cluster whose provider is Stripe.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -33,7 +33,13 @@ pub async fn run(app: App, router: Router, seed: [u8; SEED_BYTES], sandbox: Arc<
     let api = Arc::new(InProcess::<Router, Body>::new(router));
     let api = Signed::new(api, key, &app.settings.issuer, system_clock());
     // Asking the sandbox costs nothing, and it sends no webhooks.
-    let pauses = Pauses { longest: REST, waiting: REST, each_waiting: Duration::ZERO, ..Pauses::default() };
+    let pauses = Pauses {
+        longest: REST,
+        waiting: REST,
+        pending_refund: REST,
+        each_waiting: Duration::ZERO,
+        ..Pauses::default()
+    };
     let settings = Settings { in_hand_max: IN_HAND_MAX, sweep_interval: None, pauses, ..Settings::default() };
     let saga = Saga::new(api, sandbox, settings);
     let ring = async {

@@ -197,6 +197,10 @@ impl Broker for Nats {
     fn connect(&self) -> BoxFuture<'_, Result<Arc<dyn Connection>, BrokerError>> {
         async { Ok(Arc::new(self.open().await?) as Arc<dyn Connection>) }.boxed()
     }
+
+    fn is_external(&self) -> bool {
+        true
+    }
 }
 
 struct NatsConnection {

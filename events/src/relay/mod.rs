@@ -13,9 +13,11 @@
 //!
 //! The relay never stops sales. While the broker is away the outbox grows, and the ledger's policy bounds it.
 
+mod ownership;
 mod session;
 mod status;
 
+pub use ownership::{acknowledge_alone, claim_outbox};
 pub use status::{Phase, Status};
 
 use std::sync::Arc;
@@ -162,21 +164,5 @@ pub struct StatusWatch(Board);
 impl StatusWatch {
     pub fn status(&self) -> Status {
         self.0.status()
-    }
-}
-
-/// Acknowledges events from time to time, at the leader of a cluster without a relay. Otherwise the outbox would grow
-/// until it stops new locks. Never ends.
-pub async fn acknowledge_alone(outbox: impl Outbox, interval: Duration) {
-    loop {
-        sleep(interval).await;
-        if !outbox.leads() {
-            continue;
-        }
-        let Ok(rows) = outbox.rows(0, 0).await else { continue };
-        if rows.figures.last > rows.figures.acked {
-            // A failed acknowledgement is repeated after the next pause.
-            let _ = outbox.acknowledge(rows.figures.last, rows.figures.losses).await;
-        }
     }
 }

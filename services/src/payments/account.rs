@@ -16,8 +16,9 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
+use super::lost_charges;
 use super::provider::{Intent, MoneyBack, PaymentProvider, ProviderError, Standing};
-use super::row::PaymentRow;
+use super::row::{PaymentRow, payments_of};
 use super::saga::Saga;
 use crate::client::{RequestError, Signed};
 
@@ -32,8 +33,11 @@ pub const MONEY_BACK_EVENTS: &[&str] = &[
     "charge.dispute.closed",
     "charge.dispute.funds_reinstated",
 ];
-/// Between two looks at the account's events.
+/// Between two reads of the account's events, and two attempts with a charge that could not be read.
 const INTERVAL: Duration = Duration::from_secs(30);
+/// Between two reads of the events where webhooks bring them. Stripe allows an idle account 10,000 reads a month
+/// (<https://docs.stripe.com/rate-limits>), and two instances then make 5,760.
+const INTERVAL_WITH_WEBHOOKS: Duration = Duration::from_secs(15 * 60);
 /// The first look goes back this far, in seconds, because the service may have been away.
 const FIRST_S: u64 = 24 * 3_600;
 /// Each look begins this long before the last one, in seconds, because clocks differ.
@@ -76,6 +80,8 @@ pub struct AccountWatch {
     pub api: Signed,
     pub provider: Arc<dyn PaymentProvider>,
     pub saga: Saga,
+    /// Whether the provider's webhooks are accepted.
+    pub has_webhooks: bool,
 }
 
 impl AccountWatch {
@@ -88,7 +94,9 @@ impl AccountWatch {
     async fn run(self, mut queue: mpsc::Receiver<String>) {
         let (mut waiting, mut unread) = (BTreeSet::new(), Unread::default());
         let (mut next, mut since_s) = (Instant::now(), self.api.now_s().saturating_sub(FIRST_S));
-        let mut are_disputes_read = false;
+        let (mut are_disputes_read, mut events_due) = (false, next);
+        let events_interval = if self.has_webhooks { INTERVAL_WITH_WEBHOOKS } else { INTERVAL };
+        let mut reconciled_since = self.saga.reconciled_since();
         loop {
             tokio::select! {
                 Some(intent_id) = queue.recv() => {
@@ -96,9 +104,18 @@ impl AccountWatch {
                         waiting.insert(intent_id);
                     }
                 }
+                // A restored ledger has lost the refunds and disputes since its backup, too.
+                Ok(()) = reconciled_since.changed() => {
+                    since_s = since_s.min(reconciled_since.borrow().saturating_sub(OVERLAP_S));
+                    (next, events_due) = (Instant::now(), Instant::now());
+                }
                 () = sleep_until(next) => {
                     are_disputes_read = are_disputes_read || self.add_open_disputes(&mut waiting).await;
-                    since_s = self.read_events(since_s, &mut waiting, &mut unread).await;
+                    if events_due <= Instant::now() {
+                        since_s = self.read_events(since_s, &mut waiting, &mut unread).await;
+                        let is_down = matches!(unread.0, Some(ProviderError::Unreachable(_)));
+                        events_due = Instant::now() + if is_down { INTERVAL } else { events_interval };
+                    }
                     for intent_id in std::mem::take(&mut waiting) {
                         if !self.look(&intent_id).await {
                             waiting.insert(intent_id);
@@ -150,8 +167,25 @@ impl AccountWatch {
         let Some(payment) = intent.payment else { return true };
         match self.api.get::<PaymentRow>(&format!("/api/services/payments/{payment}")).await {
             Ok(row) if row.intent_id.as_deref() == Some(intent_id) => self.settle(row, &intent).await,
-            Ok(_) | Err(RequestError::Refused { status: 404, .. }) => true,
+            Ok(_) | Err(RequestError::Refused { status: 404, .. }) => self.settle_restored(&intent).await,
             Err(_) => false,
+        }
+    }
+
+    /// Handles a charge that its payment does not name. After a restore, another payment of its order may have it, or
+    /// it is a lost charge. `false`: that is to be tried again.
+    async fn settle_restored(&self, intent: &Intent) -> bool {
+        let Some(order) = intent.order else { return true };
+        let rows = match payments_of(&self.api, order).await {
+            Ok(rows) => rows.unwrap_or_default(),
+            Err(error) => return !matches!(error, RequestError::Unreachable(_)),
+        };
+        match rows.into_iter().find(|row| row.intent_id.as_ref() == Some(&intent.id)) {
+            Some(row) => self.settle(row, intent).await,
+            None if intent.standing == Standing::Refunded => {
+                lost_charges::record_refunded(&self.api, &intent.id).await.is_ok()
+            }
+            None => true,
         }
     }
 

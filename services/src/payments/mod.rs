@@ -9,9 +9,13 @@
 
 pub mod account;
 pub mod captures;
+mod deployment;
 pub mod follow;
+mod lost_charges;
 pub mod provider;
 pub mod reconcile;
+mod recovery;
+mod restores;
 mod rests;
 pub mod row;
 pub mod saga;

@@ -6,6 +6,30 @@ use futures_util::future::BoxFuture;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+
+/// The decline code of a token that the provider does not know.
+pub const UNKNOWN_TOKEN: &str = "resource_missing";
+
+/// The providers, ordered by how real their money is.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ProviderKind {
+    #[default]
+    Sandbox,
+    StripeTest,
+    StripeLive,
+}
+
+impl std::fmt::Display for ProviderKind {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            ProviderKind::Sandbox => "the sandbox",
+            ProviderKind::StripeTest => "Stripe",
+            ProviderKind::StripeLive => "Stripe in live mode",
+        })
+    }
+}
 
 /// Why a step was not taken.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -151,6 +175,11 @@ impl MoneyBack {
 /// number, such as `capture-1`. A repeated key gets the first answer again and has no further effect. Callers read the
 /// charge with [`inspect`](PaymentProvider::inspect) before they repeat a step.
 pub trait PaymentProvider: Send + Sync + 'static {
+    /// Returns which provider this is.
+    fn kind(&self) -> ProviderKind {
+        ProviderKind::Sandbox
+    }
+
     /// Announces a charge, unconfirmed, and answers with its id at the provider. No money is held yet.
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>>;
 

@@ -4,8 +4,8 @@
 //! way, and are not compared. So a difference that is reported was there while nobody worked on it.
 //!
 //! Charges of other ledgers on the same account are left out. A charge belongs to this ledger if it carries the name of
-//! the service's key, or no name at all. Names that the charges of recorded payments carry count as well, because the
-//! service may have had another key before.
+//! a key that the ledger has registered for payments, or no name at all. Names that the charges of recorded payments
+//! carry count as well. Lost charges that an operator has decided to keep are no differences.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,6 +13,8 @@ use holdfast_events::wire::types::{DisputeStatus, PaymentStatus};
 use holdfast_ledger::id::PaymentId;
 use serde::Serialize;
 
+use super::deployment::Deployment;
+use super::lost_charges;
 use super::provider::{Intent, PaymentProvider, ProviderError, Standing};
 use super::row::PaymentRow;
 use crate::client::{RequestError, Signed};
@@ -99,60 +101,38 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
         }
     }
     let after = payments(api).await?;
-    let (mut own, others) = split(api.key_id(), intents, &after);
+    let deployment = Deployment::read(api).await?;
+    let kept = if deployment.is_stored() { lost_charges::kept(api).await? } else { BTreeSet::new() };
+    let names = deployment.payment_keys.into_iter().chain([api.key_id().to_string()]).collect();
+    let (mut own, others) = split(names, intents, &after);
     for intent in own.iter_mut().filter(|intent| intent.disputed && intent.standing == Standing::Captured) {
         // A lost dispute about a part of the price is a refund in the ledger.
         let back = provider.money_back(intent).await?;
         intent.refunded_minor = back.refunded_minor;
     }
-    Ok(Report { others, ..compare(&before, &own, &after) })
+    let mut report = Report { others, ..compare(&before, &own, &after) };
+    report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !kept.contains(id)));
+    Ok(report)
 }
 
 /// Returns the charges that belong to this ledger, and the number of the others.
-fn split(name: &str, intents: Vec<Intent>, payments: &BTreeMap<PaymentId, PaymentRow>) -> (Vec<Intent>, usize) {
+fn split(
+    mut names: BTreeSet<String>,
+    intents: Vec<Intent>,
+    payments: &BTreeMap<PaymentId, PaymentRow>,
+) -> (Vec<Intent>, usize) {
     let recorded: BTreeSet<&str> = payments.values().filter_map(|row| row.intent_id.as_deref()).collect();
-    let names = intents.iter().filter(|intent| recorded.contains(intent.id.as_str())).flat_map(|intent| &intent.ledger);
-    let mut names: BTreeSet<String> = names.cloned().collect();
-    names.insert(name.to_string());
+    names.extend(
+        intents
+            .iter()
+            .filter(|intent| recorded.contains(intent.id.as_str()))
+            .filter_map(|intent| intent.ledger.clone()),
+    );
     let all = intents.len();
     let is_own = |intent: &Intent| intent.ledger.as_ref().is_none_or(|ledger| names.contains(ledger));
     let own: Vec<Intent> = intents.into_iter().filter(is_own).collect();
     let others = all - own.len();
     (own, others)
-}
-
-/// Returns the charges with money since `since_s` that the ledger does not know, because it was restored to a time
-/// before them. The ledger is asked only for payments that these charges name.
-pub async fn forgotten(
-    api: &Signed,
-    provider: &dyn PaymentProvider,
-    since_s: u64,
-) -> Result<Vec<Difference>, ReconcileError> {
-    let (mut found, mut last) = (Vec::new(), None::<String>);
-    loop {
-        let page = provider.list(last.as_deref()).await?;
-        let is_recent = |intent: &&Intent| intent.created_s.is_none_or(|created_s| created_s >= since_s);
-        let recent = page.iter().filter(is_recent).count();
-        for intent in page.iter().filter(is_recent).filter(|intent| has_money(intent.standing)) {
-            let is_own = intent.ledger.as_deref().is_none_or(|ledger| ledger == api.key_id());
-            let Some(payment) = intent.payment.filter(|_| is_own) else { continue };
-            match api.get::<PaymentRow>(&format!("/api/services/payments/{payment}")).await {
-                Ok(row) => {
-                    // The order is over, so the payment ends without a look at its charge.
-                    let is_given_up = row.intent_id.is_none() && !row.is_awaited();
-                    let row = PaymentRow { next: row.next.filter(|_| !is_given_up), ..row };
-                    found.extend(orphan(intent, &BTreeMap::from([(payment, row)])));
-                }
-                Err(RequestError::Refused { status: 404, .. }) => found.extend(orphan(intent, &BTreeMap::new())),
-                Err(error) => return Err(error.into()),
-            }
-        }
-        // The newest come first.
-        if recent < page.len() || page.is_empty() {
-            return Ok(found);
-        }
-        last = page.last().map(|intent| intent.id.clone());
-    }
 }
 
 async fn payments(api: &Signed) -> Result<BTreeMap<PaymentId, PaymentRow>, ReconcileError> {
@@ -183,7 +163,9 @@ fn compare(
         let found = by_id.get(intent_id.as_str());
         report.differences.extend(against(row, intent_id, found.copied()));
     }
-    for intent in intents.iter().filter(|intent| has_money(intent.standing)) {
+    // After a restore, a payment may have a charge that names a lost payment.
+    let recorded: BTreeSet<&str> = after.values().filter_map(|row| row.intent_id.as_deref()).collect();
+    for intent in intents.iter().filter(|intent| has_money(intent.standing) && !recorded.contains(intent.id.as_str())) {
         report.differences.extend(orphan(intent, after));
     }
     report.differences.sort_by_key(|difference| (difference.kind, difference.payment));
@@ -341,7 +323,7 @@ mod tests {
         let named = |number, name: &str| Intent { ledger: Some(name.into()), ..intent(number, Standing::Captured) };
         let rows = BTreeMap::from([(row(1, PaymentStatus::Captured).id, row(1, PaymentStatus::Captured))]);
         let intents = vec![named(1, "earlier"), named(2, "earlier"), named(3, "now"), named(4, "other")];
-        let (own, others) = split("now", intents, &rows);
+        let (own, others) = split(BTreeSet::from(["now".into()]), intents, &rows);
         assert_eq!((own.len(), others), (3, 1));
     }
 

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use holdfast_events::backoff::Backoff;
 use holdfast_events::wire::types::PaymentStep;
 use holdfast_ledger::id::PaymentId;
 use tokio::time::Instant;
@@ -25,7 +26,9 @@ pub struct Pauses {
     pub longest: Duration,
     /// The longest pause between two looks at a charge which a buyer or a bank decides.
     pub waiting: Duration,
-    /// Added to that for each payment that waits so.
+    /// The longest pause between two looks at a refund that is pending, which can take days.
+    pub pending_refund: Duration,
+    /// Added to both for each payment that waits so.
     pub each_waiting: Duration,
 }
 
@@ -35,6 +38,7 @@ impl Default for Pauses {
             first: Duration::from_millis(500),
             longest: Duration::from_secs(15),
             waiting: Duration::from_secs(30),
+            pending_refund: Duration::from_secs(600),
             each_waiting: Duration::from_millis(500),
         }
     }
@@ -96,18 +100,19 @@ impl Rests {
 
     /// Lets the payment rest, twice as long as the last time if nothing has changed since.
     pub fn begin(&self, row: &PaymentRow, cause: Cause) {
-        let Pauses { first, longest, waiting, each_waiting } = self.pauses;
+        let Pauses { first, longest, waiting, pending_refund, each_waiting } = self.pauses;
         let state = state_of(row);
         let mut resting = self.lock();
         let last = resting.get(&row.id).filter(|rest| rest.state == state && rest.cause == cause);
-        let pause = last.map_or(first, |rest| rest.pause * 2);
-        let (pause, spread) = match cause {
-            Cause::Failed => (pause.min(longest), Duration::ZERO),
+        let (max, spread) = match cause {
+            Cause::Failed => (longest, Duration::ZERO),
             Cause::Waits => {
                 let others = resting.values().filter(|rest| rest.cause == Cause::Waits).count();
-                (pause.min(waiting), each_waiting * u32::try_from(others).unwrap_or(u32::MAX))
+                let max = if row.next == Some(PaymentStep::Refund) { pending_refund } else { waiting };
+                (max, each_waiting * u32::try_from(others).unwrap_or(u32::MAX))
             }
         };
+        let pause = Backoff::new(first, max).after(last.map(|rest| rest.pause));
         if resting.len() < RESTS_MAX || resting.contains_key(&row.id) {
             resting.insert(row.id, Rest { state, cause, pause, until: Instant::now() + pause + spread });
         }

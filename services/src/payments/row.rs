@@ -5,6 +5,8 @@ use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::version::{Feature, Version};
 use serde::Deserialize;
 
+use crate::client::{RequestError, Signed};
+
 /// One attempt to pay for an order.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -47,6 +49,9 @@ pub struct PaymentRow {
     /// The cluster's version. 0 if the node that answered is too old to report it.
     #[serde(default)]
     pub cluster_version: Version,
+    /// The lineage of the ledger, which a restore raises. 0 if the node that answered is too old to report it.
+    #[serde(default)]
+    pub lineage: u16,
     /// When it was begun, by ledger time, as RFC 3339 has it.
     #[serde(default)]
     pub created_at: String,
@@ -75,6 +80,14 @@ impl PaymentRow {
     }
 }
 
+/// Returns the payments of an order, or `None` if the ledger does not have the order.
+pub(super) async fn payments_of(api: &Signed, order: OrderId) -> Result<Option<Vec<PaymentRow>>, RequestError> {
+    match api.get(&format!("/api/services/orders/{order}/payments")).await {
+        Err(error) if error.code() == Some("order_not_found") => Ok(None),
+        response => response.map(Some),
+    }
+}
+
 #[cfg(test)]
 impl PaymentRow {
     /// Returns a payment that waits for its authorisation.
@@ -100,6 +113,7 @@ impl PaymentRow {
             fault: None,
             tries: 0,
             cluster_version: Feature::OrderRefunds.since(),
+            lineage: 0,
             created_at: String::new(),
             age_ms: 0,
             idle_ms: 0,

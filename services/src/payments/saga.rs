@@ -15,14 +15,16 @@ use std::time::Duration;
 
 use holdfast_events::wire::types::PaymentStep;
 use holdfast_ledger::id::PaymentId;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tracing::{debug, info, warn};
 
+use super::deployment::{Clearance, Gate};
 use super::provider::PaymentProvider;
+use super::restores::RestoreWatch;
 use super::rests::{Cause, Pauses, Rests};
 use super::row::PaymentRow;
-use super::step::{StepError, advance, report_fault};
+use super::step::{StepError, advance, report_fault, unknown_tokens};
 use crate::client::{RequestError, Signed};
 
 /// Steps of one payment, repeats included, before it is put back for the next look.
@@ -41,6 +43,8 @@ pub struct Settings {
     pub sweep_age_ms: u64,
     /// The shortest time between two looks after [`Saga::ring`].
     pub look_again: Duration,
+    /// The interval between two checks for a restore, and for lost charges to refund.
+    pub recovery_interval: Duration,
     /// How long payments rest between their steps.
     pub pauses: Pauses,
     /// How long steps under way may take to finish when the service stops.
@@ -54,6 +58,7 @@ impl Default for Settings {
             sweep_interval: Some(Duration::from_secs(1)),
             sweep_age_ms: 0,
             look_again: Duration::from_millis(5),
+            recovery_interval: Duration::from_secs(2),
             pauses: Pauses::default(),
             drain: Duration::from_secs(20),
         }
@@ -65,7 +70,7 @@ impl Default for Settings {
 pub enum PaymentProgress {
     /// Nothing is left to do.
     Done,
-    /// The buyer or their bank has to decide; the sweeper looks again.
+    /// The buyer or their bank has to decide, or the cluster does not clear the step yet; the sweeper looks again.
     Waits,
     /// This process already works on the payment or on too many others, or the service stops.
     Busy,
@@ -88,6 +93,9 @@ struct Work {
     /// The payments under way, and whether each has to be read once more.
     in_hand: Mutex<BTreeMap<PaymentId, bool>>,
     rests: Rests,
+    gate: Gate,
+    /// The time from which charges were compared after the last restore, in seconds since the Unix epoch.
+    reconciled_since: watch::Sender<u64>,
     bell: Notify,
     stopping: AtomicBool,
     /// The last look at the ledger was answered.
@@ -128,6 +136,8 @@ impl Work {
 impl Saga {
     pub fn new(api: Signed, provider: Arc<dyn PaymentProvider>, settings: Settings) -> Saga {
         Saga(Arc::new(Work {
+            gate: Gate::new(api.clone(), provider.kind()),
+            reconciled_since: watch::Sender::new(u64::MAX),
             api,
             provider,
             settings,
@@ -147,6 +157,16 @@ impl Saga {
     /// Returns whether the cluster answered the last request for open payments.
     pub fn is_answered(&self) -> bool {
         self.0.answered.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether the cluster has another provider, so that this saga takes no steps.
+    pub fn has_wrong_provider(&self) -> bool {
+        self.0.gate.is_excluded()
+    }
+
+    /// Returns the time from which the ledger has lost changes of charges. It changes after each restore.
+    pub(super) fn reconciled_since(&self) -> watch::Receiver<u64> {
+        self.0.reconciled_since.subscribe()
     }
 
     /// Takes all steps of one payment that are possible now, even if it rests.
@@ -186,9 +206,21 @@ impl Saga {
         }
     }
 
-    /// Sweeps until `stop` resolves, and then waits for the steps under way. No step begins after `stop`.
+    /// Sweeps and reconciles until `stop` resolves, and then waits for the steps in flight. No step begins after `stop`.
     pub async fn run(&self, stop: impl Future<Output = ()>) {
         begin_counters();
+        let Work { api, provider, gate, reconciled_since, settings, .. } = &*self.0;
+        let (interval, polls_when_idle) = (settings.recovery_interval, settings.sweep_interval.is_some());
+        let restores = RestoreWatch { api, provider: &**provider, gate, reconciled_since, interval, polls_when_idle };
+        tokio::select! {
+            biased;
+            () = self.sweep(stop) => {}
+            never = restores.run() => match never {},
+        }
+        self.drain().await;
+    }
+
+    async fn sweep(&self, stop: impl Future<Output = ()>) {
         let mut stop = std::pin::pin!(stop);
         let settings = self.0.settings;
         let mut min_age_ms = 0;
@@ -214,7 +246,6 @@ impl Saga {
             // A long list is read again after a longer pause, so that the payments themselves have the time.
             sleep(settings.look_again.max(took)).await;
         }
-        self.drain().await;
     }
 
     /// Waits for the steps under way, and begins no others.
@@ -297,7 +328,12 @@ impl Saga {
                 return PaymentProgress::Busy;
             }
             let Some(step) = row.next else { return PaymentProgress::Done };
-            let advanced = advance(&self.0.api, &*self.0.provider, &row, step, just_seen).await;
+            let ledger_name = match self.0.gate.clear(&row).await {
+                Ok(Clearance::Granted { ledger_name }) => ledger_name,
+                Ok(Clearance::Withheld) => return PaymentProgress::Waits,
+                Err(error) => return self.rest(&row, step, StepError::Away(error.to_string())).await,
+            };
+            let advanced = advance(&self.0.api, &*self.0.provider, &row, step, just_seen, ledger_name).await;
             steps(step, outcome_name(&advanced)).increment(1);
             just_seen = advanced.is_ok();
             let halt = match advanced {
@@ -343,6 +379,7 @@ impl Saga {
 
 /// Lets the counters of steps begin at 0, so that the first fault is an increase.
 fn begin_counters() {
+    unknown_tokens().increment(0);
     for step in [PaymentStep::Authorize, PaymentStep::Capture, PaymentStep::Void, PaymentStep::Refund] {
         for outcome in ["recorded", "waits", "overtaken", "away", "fault"] {
             steps(step, outcome).increment(0);

@@ -11,13 +11,14 @@
 //! step is repeated there.
 
 use holdfast_events::wire::types::{PaymentStep, RefundStatus};
+use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
 use holdfast_ledger::planted::{Bug, at_work};
 use serde::Serialize;
 use serde_json::{Value, json};
 use tracing::{error, warn};
 
-use super::provider::{Authorization, Charge, Intent, PaymentProvider, ProviderError, Refund, Standing};
+use super::provider::{Authorization, Charge, Intent, PaymentProvider, ProviderError, Refund, Standing, UNKNOWN_TOKEN};
 use super::row::PaymentRow;
 use crate::client::{RequestError, Signed};
 
@@ -60,16 +61,17 @@ impl From<ProviderError> for StepError {
 }
 
 /// Takes the payment's next step, and returns the payment after it. With `just_seen`, the caller has taken the previous
-/// step a moment ago, so the charge need not be read first.
+/// step a moment ago, so the charge need not be read first. A new charge carries `ledger_name`.
 pub async fn advance(
     api: &Signed,
     provider: &dyn PaymentProvider,
     row: &PaymentRow,
     step: PaymentStep,
     just_seen: bool,
+    ledger_name: String,
 ) -> Result<PaymentRow, StepError> {
     let work = Work { api, provider, row, just_seen };
-    let Some(intent_id) = &row.intent_id else { return work.begin(step).await };
+    let Some(intent_id) = &row.intent_id else { return work.begin(step, ledger_name).await };
     match step {
         PaymentStep::Authorize => work.authorize(intent_id).await,
         PaymentStep::Capture => work.capture(intent_id).await,
@@ -120,7 +122,7 @@ impl Work<'_> {
 
     /// Takes the first step: creates an intent, and records it before anything is confirmed. A payment that is voided
     /// without an intent is void at once.
-    async fn begin(&self, step: PaymentStep) -> Result<PaymentRow, StepError> {
+    async fn begin(&self, step: PaymentStep, ledger: String) -> Result<PaymentRow, StepError> {
         if step == PaymentStep::Void {
             return self.record_done("voided").await;
         }
@@ -130,14 +132,19 @@ impl Work<'_> {
         let charge = Charge {
             payment: self.row.id,
             order: self.row.order_id,
-            ledger: self.api.key_id().to_string(),
+            ledger,
             amount_minor: self.row.amount_minor,
             currency: self.row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?,
             token: self.row.token.clone().unwrap_or_default(),
         };
         match self.provider.create_intent(&self.key("intent"), &charge).await {
             Ok(intent_id) => self.record("intent", json!({ "intentId": intent_id })).await,
-            Err(ProviderError::Declined(code)) => self.record_failure("declined", &code).await,
+            Err(ProviderError::Declined(code)) => {
+                if code == UNKNOWN_TOKEN {
+                    unknown_tokens().increment(1);
+                }
+                self.record_failure("declined", &code).await
+            }
             Err(error) => Err(error.into()),
         }
     }
@@ -330,8 +337,11 @@ impl Work<'_> {
     /// Looks at the charge, and makes sure that it is this payment's.
     async fn inspect(&self, intent_id: &str) -> Result<Intent, StepError> {
         let intent = self.provider.inspect(intent_id).await?;
+        // After a restore, a payment may have taken over the charge of a lost payment of its order.
+        let is_adopted =
+            |payment: PaymentId| intent.order == Some(self.row.order_id) && payment.0.lineage() != self.row.lineage;
         match intent.payment {
-            Some(payment) if payment != self.row.id => {
+            Some(payment) if payment != self.row.id && !is_adopted(payment) => {
                 Err(StepError::Fault(format!("the charge {intent_id} belongs to another payment: {payment}")))
             }
             _ => Ok(intent),
@@ -355,6 +365,12 @@ pub async fn report_fault(api: &Signed, row: &PaymentRow, step: PaymentStep, why
     if let Err(error) = api.post::<PaymentRow>(&path, &json!({ "reason": reason })).await {
         warn!(%payment, %error, "the reason could not be recorded");
     }
+}
+
+/// Returns the counter of tokens that the provider does not know. Many of them mean that the card form has the
+/// publishable key of another account.
+pub fn unknown_tokens() -> metrics::Counter {
+    metrics::counter!("holdfast_payments_unknown_tokens_total")
 }
 
 /// Shortens a provider's code to the length that the ledger stores.

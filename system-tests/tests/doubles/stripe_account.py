@@ -133,6 +133,13 @@ class Account:
         if card and is_live and card.startswith(("pm_card_", "tok_")):
             message = f"No such PaymentMethod: '{card}'; it exists in test mode, but a live mode key was used."
             raise invalid("resource_missing", message, "payment_method")
+        # An id that is not of this account: https://docs.stripe.com/error-codes#resource-missing
+        if card == "pm_missing":
+            message = f"No such PaymentMethod: '{card}'"
+            raise invalid("resource_missing", message, "payment_method")
+        if card == "tok_missing":
+            param = "payment_method_data[card][token]"
+            raise invalid("resource_missing", f"No such token: '{card}'", param)
         intent_id = self.new_id("pi")
         self.intents[intent_id] = {
             "id": intent_id,

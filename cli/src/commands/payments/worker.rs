@@ -69,7 +69,8 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
     let stopping = stop::flag(args.stop_with_stdin);
     let needs: &[&'static str] = if broker.is_some() { &["api", service::NATS] } else { &["api"] };
     let readiness = Readiness::new(needs);
-    let watch = AccountWatch { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone() };
+    let has_webhooks = webhook_secret.is_some() && args.listen.is_some();
+    let watch = AccountWatch { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone(), has_webhooks };
     let (account, watching_account) = watch.start();
     let captures = FailedCaptures { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone() };
     let served = match args.listen.map(|typed| typed.resolve("--listen")).transpose()? {
@@ -93,7 +94,7 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
     let following = broker.map(|broker| {
         let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
         let settings = consumer::Settings::new(DURABLE, wire::filter("payment"));
-        let follow = Follow { saga: saga.clone(), api, provider: opened.provider };
+        let follow = Follow { saga: saga.clone() };
         let consumer = Consumer::new(broker, settings, inbox, follow);
         let stopping = stopping.clone();
         tokio::spawn(async move { consumer.run(stopping).await })
@@ -123,6 +124,7 @@ fn routes(opened: &Opened, webhooks: Option<Webhooks>, readiness: Readiness) -> 
 async fn watch_api(saga: Saga, readiness: Readiness) {
     loop {
         readiness.set("api", saga.is_answered());
+        readiness.set("provider", !saga.has_wrong_provider());
         tokio::time::sleep(READY_INTERVAL).await;
     }
 }

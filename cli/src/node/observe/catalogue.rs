@@ -138,8 +138,7 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_consumer_waiting", "Events that a consumer has not handled yet; only on the leader")
         .by(&["consumer"]),
     counter("holdfast_relay_errors_total", "Sessions of the relay that ended with an error"),
-    gauge("holdfast_relay_failing", "1 while the relay is retrying or has stopped, until an event is stored again")
-        .by(&["phase"]),
+    gauge("holdfast_relay_failing", "1 while the relay is retrying, stopped, or missing at the leader").by(&["phase"]),
     // HTTP.
     counter("holdfast_http_requests_total", "Requests to the public listener; pages send further requests to the API")
         .by(&["method", "route", "status"]),
@@ -181,6 +180,11 @@ pub const CATALOGUE: &[Metric] = &[
     // Services.
     counter("holdfast_payments_steps_total", "Steps with the bank, by outcome").by(&["step", "outcome"]).of_services(),
     counter("holdfast_payments_webhooks_total", "Webhooks from the bank").by(&["status"]).of_services(),
+    counter("holdfast_payments_unknown_tokens_total", "Card tokens that the provider does not know").of_services(),
+    gauge("holdfast_payments_wrong_provider", "1 while the cluster has another provider than this process")
+        .of_services(),
+    gauge("holdfast_payments_reconciling", "1 while charges are compared with a restored ledger").of_services(),
+    gauge("holdfast_payments_lost_charges", "Charges that a restore has lost, neither refunded nor kept").of_services(),
     counter("holdfast_mails_total", "Mails, by template and outcome").by(&["template", "outcome"]).of_services(),
     counter("holdfast_webhooks_total", "Webhooks to other programs").by(&["outcome"]).of_services(),
     counter("holdfast_dead_letters_total", "Events that could not be handled and were put aside")

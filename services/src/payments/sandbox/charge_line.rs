@@ -12,7 +12,7 @@ use crate::payments::tokens::Behaviour;
 /// The provider's code for a step that the state of the charge does not allow.
 const UNEXPECTED: &str = "payment_intent_unexpected_state";
 /// The beginning of the ids of intents; order and attempt follow.
-pub(super) const INTENT_PREFIX: &str = "pi_sandbox_";
+pub const INTENT_PREFIX: &str = "pi_sandbox_";
 
 /// One line of the book.
 #[derive(Debug, Clone, PartialEq, Eq)]

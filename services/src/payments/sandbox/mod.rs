@@ -9,6 +9,7 @@
 mod charge_line;
 
 pub use charge_line::ChargeLine;
+pub(super) use charge_line::INTENT_PREFIX;
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -18,7 +19,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use tokio::time::sleep;
 
-use self::charge_line::{INTENT_PREFIX, declined, refused};
+use self::charge_line::{declined, refused};
 use super::provider::{Authorization, Charge, Dispute, Intent, MoneyBack, PaymentProvider, ProviderError, Refund};
 use super::tokens::{Behaviour, behaviour};
 

@@ -7,7 +7,7 @@ use holdfast_ledger::card_amounts;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
-use crate::payments::provider::{Dispute, Intent, MoneyBack, ProviderError, Refund, Standing};
+use crate::payments::provider::{Dispute, Intent, MoneyBack, ProviderError, Refund, Standing, UNKNOWN_TOKEN};
 
 /// The code of a card's token that was used before.
 const TOKEN_USED: &str = "token_already_used";
@@ -164,12 +164,20 @@ impl ErrorBody {
         self.code.as_deref() == Some(TOKEN_USED) || self.has_words("may not be used again")
     }
 
+    /// Returns whether Stripe does not know the card's token, which the buyer has supplied
+    /// (<https://docs.stripe.com/error-codes#resource-missing>).
+    fn is_about_an_unknown_token(&self) -> bool {
+        let is_token =
+            matches!(self.param.as_deref(), Some("payment_method" | "payment_method_data[card][token]" | "token"));
+        is_token && self.code.as_deref() == Some(UNKNOWN_TOKEN)
+    }
+
     fn has_words(&self, words: &str) -> bool {
         self.message.as_ref().is_some_and(|message| message.contains(words))
     }
 
     /// Returns the meaning of a refusal. Only `card_error` is about the buyer's card
-    /// (<https://docs.stripe.com/api/errors>), and a token that was used before is the buyer's to replace.
+    /// (<https://docs.stripe.com/api/errors>), and a token that is unknown or was used before is the buyer's to replace.
     pub fn meaning(&self) -> ProviderError {
         let code = self.code();
         match code.as_str() {
@@ -186,6 +194,7 @@ impl ErrorBody {
             _ if self.is_about_the_mode() => ProviderError::Fault(format!(
                 "{code}: of the publishable key and the secret key, one is for test mode and one for live mode"
             )),
+            _ if self.is_about_an_unknown_token() => ProviderError::Declined(code),
             _ => ProviderError::Fault(match &self.param {
                 Some(param) => format!("{code} ({param})"),
                 None => code,

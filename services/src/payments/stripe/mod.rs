@@ -28,7 +28,7 @@ use self::bodies::{AccountBody, DisputeBody, EventBody, IntentBody, ListBody, Re
 use self::pace::{Endpoint, Pace};
 use super::account::MONEY_BACK_EVENTS;
 use super::provider::{
-    Authorization, Charge, Dispute, Intent, MoneyBack, PaymentProvider, ProviderError, Refund, Standing,
+    Authorization, Charge, Dispute, Intent, MoneyBack, PaymentProvider, ProviderError, ProviderKind, Refund, Standing,
 };
 use crate::client::innermost;
 
@@ -251,6 +251,10 @@ impl Stripe {
 }
 
 impl PaymentProvider for Stripe {
+    fn kind(&self) -> ProviderKind {
+        if self.is_live() { ProviderKind::StripeLive } else { ProviderKind::StripeTest }
+    }
+
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         async move {
             let units = card_amounts::to_stripe(charge.currency, charge.amount_minor);

@@ -1,9 +1,11 @@
 //! Payments: the saga, its providers and its webhooks against a real node and its routes.
 
 mod credentials;
+mod deployment;
 mod money_back;
 mod pages;
 mod provider;
+mod restores;
 mod saga;
 mod secrets;
 mod stripe;

@@ -111,7 +111,8 @@ async fn money_given_back_at_the_bank_reaches_the_order() {
     let world = World::new(usual()).await;
     let bank = Arc::new(Sandbox::default());
     let saga = world.start(bank.clone());
-    let watch = AccountWatch { api: world.signed(Service::Payments), provider: bank.clone(), saga };
+    let watch =
+        AccountWatch { api: world.signed(Service::Payments), provider: bank.clone(), saga, has_webhooks: false };
     let (account, watching) = watch.start();
     tokio::spawn(watching);
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
@@ -156,7 +157,7 @@ async fn open_disputes_are_looked_at_when_the_service_starts() {
     world.as_system(Command::RecordDispute { payment: payment.parse().unwrap(), status: opened }).await;
     let lost = Dispute { status: DisputeStatus::Lost, amount_minor: 2_000 };
     bank.dispute(&bank.charges()[0].intent_id, lost).unwrap();
-    let watch = AccountWatch { api: world.signed(Service::Payments), provider: bank, saga };
+    let watch = AccountWatch { api: world.signed(Service::Payments), provider: bank, saga, has_webhooks: false };
     let (_account, watching) = watch.start();
     tokio::spawn(watching);
     world.payment_until(&payment, |payment| payment["dispute"] == "lost").await;

@@ -17,7 +17,7 @@ use holdfast_ledger::version::Feature;
 use holdfast_services::client::{OverHttp, Patience, Signed};
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{Charge, Dispute, PaymentProvider};
-use holdfast_services::payments::reconcile::{Kind, forgotten, reconcile};
+use holdfast_services::payments::reconcile::{Kind, reconcile};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
@@ -109,7 +109,7 @@ async fn money_of_a_payment_that_was_given_up_is_named() {
     }
     world.start(Arc::new(Sandbox::default()));
     buyer.settled(&payment, "voided").await;
-    let found = forgotten(&world.signed(Service::Payments), &bank, 0).await.unwrap();
+    let found = reconcile(&world.signed(Service::Payments), &bank).await.unwrap().differences;
     let kinds: Vec<_> = found.iter().map(|difference| difference.kind).collect();
     assert_eq!(kinds, [Kind::StillHeld]);
 }
@@ -226,7 +226,7 @@ async fn refunds_are_found_among_the_accounts_events() {
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     buyer.settled(&payment, "captured").await;
     bank.give_back(&bank.charges()[0].intent_id, None).unwrap();
-    let watch = AccountWatch { api: world.signed(Service::Payments), provider: stripe, saga };
+    let watch = AccountWatch { api: world.signed(Service::Payments), provider: stripe, saga, has_webhooks: false };
     let (_account, watching) = watch.start();
     tokio::spawn(watching);
     buyer.settled(&payment, "refunded").await;
@@ -242,7 +242,8 @@ async fn a_lost_dispute_about_a_part_leaves_the_order_complete() {
     let url = serve(sandbox_server::routes(bank.clone())).await;
     let stripe = Arc::new(Stripe::new(&url, "sk_test_1").unwrap().at_most(0));
     let saga = world.start(stripe.clone());
-    let watch = AccountWatch { api: world.signed(Service::Payments), provider: stripe.clone(), saga };
+    let watch =
+        AccountWatch { api: world.signed(Service::Payments), provider: stripe.clone(), saga, has_webhooks: false };
     let (account, watching) = watch.start();
     tokio::spawn(watching);
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
@@ -280,7 +281,8 @@ async fn a_provider_that_is_away_declines_nobody() {
     let taken = stranger.take_up(payment.parse().unwrap()).await;
     assert!(matches!(taken, holdfast_services::payments::PaymentProgress::Away(_)), "{taken:?}");
     assert_eq!(buyer.order_status(&order).await, "awaiting:payment");
-    world.start(Arc::new(Sandbox::default()));
+    let back = serve(sandbox_server::routes(Arc::new(Sandbox::default()))).await;
+    world.start(Arc::new(Stripe::new(&back, "sk_test_1").unwrap()));
     buyer.settled(&payment, "captured").await;
 }
 

@@ -92,7 +92,12 @@ async fn an_authorisation_that_ends_after_a_failed_capture_cancels_the_order() {
     let world = World::new(usual()).await;
     let bank = Arc::new(Sandbox::default());
     let saga = world.start(bank.clone());
-    let watch = AccountWatch { api: world.signed(Service::Payments), provider: bank.clone(), saga: saga.clone() };
+    let watch = AccountWatch {
+        api: world.signed(Service::Payments),
+        provider: bank.clone(),
+        saga: saga.clone(),
+        has_webhooks: false,
+    };
     let (account, watching) = watch.start();
     tokio::spawn(watching);
     let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, Some(account), SECRET, system_clock()).routes()));

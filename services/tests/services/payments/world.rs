@@ -10,10 +10,12 @@ use holdfast_api::{App, CardForm, PasswordCost, STRIPE_SCRIPT, Settings, Signing
 use holdfast_ledger::command::{Actor, Command, Service, Submitted};
 use holdfast_ledger::entities::Policy;
 use holdfast_ledger::outcome::Reply;
-use holdfast_ledger::version::{Feature, Version};
+use holdfast_ledger::version::{Version, Versions};
 use holdfast_raft::clock::SystemClock;
 use holdfast_raft::disk::Folder;
 use holdfast_raft::node::{Node, Options, Start};
+use holdfast_raft::state::StateSettings;
+use holdfast_raft::storage::StorageSettings;
 use holdfast_raft::transport::grpc::Grpc;
 use holdfast_services::client::{Api, InProcess, Signed};
 use holdfast_services::key::ServiceKey;
@@ -44,7 +46,13 @@ pub struct World {
 
 impl World {
     pub async fn new(policy: Policy) -> World {
+        World::at_version(policy, Versions::SHIPPED.max).await
+    }
+
+    /// Starts a node that knows no version above this one.
+    pub async fn at_version(policy: Policy, version: Version) -> World {
         let folder = tempfile::tempdir().unwrap();
+        let versions = Versions { max: version, ..Versions::SHIPPED };
         let options = Options {
             disk: Arc::new(Folder::open(folder.path().join("data")).unwrap()),
             transport: Arc::new(Grpc::default()),
@@ -53,7 +61,7 @@ impl World {
             peer_addr: None,
             http_addr: "127.0.0.1:0".into(),
             settings: Default::default(),
-            storage: Default::default(),
+            storage: StorageSettings { state: StateSettings { versions, ..Default::default() }, ..Default::default() },
             start: Start::Bootstrap,
         };
         let node = Node::start(options).await.expect("a new folder starts");
@@ -62,7 +70,7 @@ impl World {
         let router = router(&node, Settings { payment_wait: Duration::from_millis(50), ..Settings::default() });
         let world = World { node, router, folder };
         // A new cluster raises its version by itself, and with it the rules that nobody has set.
-        world.reaches(Feature::OrderRefunds.since()).await;
+        world.reaches(version).await;
         for command in [Command::SetPolicy(policy), register, key(Service::Payments).register()] {
             world.as_system(command).await;
         }
@@ -126,7 +134,14 @@ impl World {
     pub fn saga_by(&self, api: Signed, provider: Arc<dyn PaymentProvider>) -> Saga {
         let settings = payments::Settings {
             sweep_interval: Some(Duration::from_millis(50)),
-            pauses: Pauses { first: REST, longest: REST, waiting: REST, each_waiting: Duration::ZERO },
+            pauses: Pauses {
+                first: REST,
+                longest: REST,
+                waiting: REST,
+                pending_refund: REST,
+                each_waiting: Duration::ZERO,
+            },
+            recovery_interval: REST,
             ..payments::Settings::default()
         };
         Saga::new(api, provider, settings)

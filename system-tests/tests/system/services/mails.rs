@@ -1,11 +1,9 @@
 //! Mails to a strict and slow mail server.
 
-use std::time::Duration;
-
 use holdfast_cli::client::Ask;
 use serde_json::json;
 
-use super::{Shop, until};
+use super::{Shop, metric, until};
 use crate::support::stand_in::StandIn;
 use crate::support::{PATIENCE, http};
 
@@ -66,14 +64,17 @@ async fn domains_beyond_ascii_get_their_mails() {
 async fn a_slow_server_gets_each_mail_once() {
     let log = tempfile::tempdir().expect("a folder");
     let folder = log.path().join("mails").display().to_string();
-    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &folder, "--accept-after", "35"]).await;
-    let mut shop = shop(&smtp, "tickets@shop.example").await;
-    let (nats, flags) =
-        (shop.deployment.broker.url(), ["--smtp", &smtp.url, "--from", "tickets@shop.example"].map(str::to_string));
-    shop.deployment.add_service("notifications", 1, &nats, &flags).await.expect("the service starts");
+    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &folder, "--accept-after", "9"]).await;
+    let dir = tempfile::tempdir().expect("a directory");
+    let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
+    let mut shop = Shop::closed(dir, stripe).await;
+    let flags = ["--smtp", &smtp.url, "--from", "tickets@shop.example", "--ack-wait", "4"].map(str::to_string);
+    let nats = shop.deployment.broker.url();
+    shop.deployment.add_service("notifications", 2, &nats, &flags).await.expect("the services start");
     ask_for_link(&shop, "stall@test.example").await;
-    wait_for(&mut smtp, "took reset.").await;
-    tokio::time::sleep(Duration::from_secs(45)).await;
+    let sent = async |service| metric(service, "holdfast_mails_total", &["\"reset\"", "\"sent\""]).await;
+    let services = &shop.deployment.notifications;
+    until("the server has replied", async || sent(&services[0]).await + sent(&services[1]).await > 0.0).await;
     let taken: Vec<String> = smtp.lines().await.into_iter().filter(|line| line.contains("took reset.")).collect();
     assert_eq!(taken.len(), 1, "{taken:?}");
 }

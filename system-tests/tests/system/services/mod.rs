@@ -6,21 +6,23 @@ mod charges;
 mod counters;
 mod keys;
 mod mails;
+mod provider;
 mod rates;
 mod receivers;
 mod refunds;
+mod restores;
 
 use std::time::Instant;
 
 use holdfast_cli::client::{Ask, Reply};
-use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan};
+use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan, Worker};
 use holdfast_cli::testbed::tools;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::support::people::{Locked, People};
 use crate::support::stand_in::StandIn;
-use crate::support::{WAIT, holdfast_beside, plan, program, text};
+use crate::support::{WAIT, holdfast_beside, http, plan, program, text};
 
 const SECRET_KEY: &str = "sk_test_1";
 const WEBHOOK_SECRET: &str = "whsec_test";
@@ -47,10 +49,16 @@ impl Shop {
 
     /// Opens a shop without a payments service.
     async fn closed(dir: TempDir, stripe: StandIn) -> Shop {
+        Shop::with_node_flags(dir, stripe, &[]).await
+    }
+
+    /// Opens a shop without a payments service, whose node has these further flags.
+    async fn with_node_flags(dir: TempDir, stripe: StandIn, flags: &[&str]) -> Shop {
         for (name, secret) in [("stripe.key", SECRET_KEY), ("webhook.secret", WEBHOOK_SECRET)] {
             std::fs::write(dir.path().join(name), secret).expect("written");
         }
-        let nodes = plan(dir.path(), 1);
+        let mut nodes = plan(dir.path(), 1);
+        nodes.flags.extend(flags.iter().map(|flag| flag.to_string()));
         let broker = tools::find("nats-server", &program()).expect("the test tools");
         let plan = DeploymentPlan { nodes, broker, payments: (0, Vec::new()), notifications: (0, Vec::new()) };
         let deployment = Deployment::start(plan).await.expect("everything starts");
@@ -174,6 +182,14 @@ async fn agree(shop: &Shop, intent: &str) -> String {
     let question = http.build().expect("a client").get(format!("{}/bank/{intent}/yes", shop.stripe.url));
     let answer = question.send().await.expect("the bank answers");
     answer.headers()["location"].to_str().expect("an address").to_string()
+}
+
+/// Returns the sum of a service's series of a metric that have all of these labels.
+async fn metric(service: &Worker, name: &str, labels: &[&str]) -> f64 {
+    let response = http(WAIT).get(format!("{}/metrics", service.url)).send().await.expect("a response");
+    let text = response.text().await.expect("text");
+    let series = text.lines().filter(|line| line.starts_with(name) && labels.iter().all(|label| line.contains(label)));
+    series.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum()
 }
 
 /// Waits until `holds` returns true.

@@ -105,7 +105,8 @@ async fn buyers_are_seen_after_a_long_time_at_their_bank() {
     let locked = shop.lock("20", "USD").await;
     locked.pay("pm_card_authenticationRequired");
     locked.payment_until("sent to their bank", |payment| payment["nextAction"]["url"].is_string()).await;
-    tokio::time::sleep(Duration::from_secs(8)).await;
+    // More polls than the charge may have updates.
+    until("it is polled", async || shop.requests(|row| row["endpoint"] == "read").await.len() > 4).await;
     agree(&shop, &intent_of(&locked).await).await;
     locked.settled("captured").await;
     assert_eq!(shop.requests(|row| row["status"] == 429).await.len(), 0, "Stripe's limits");

@@ -3,7 +3,7 @@
 use holdfast_cli::client::Ask;
 use serde_json::{Value, json};
 
-use super::{Shop, until};
+use super::{Shop, metric, until};
 use crate::support::stand_in::StandIn;
 
 /// Starts a shop that posts its events to a receiver, and returns it with the webhook and its secret.
@@ -41,19 +41,19 @@ async fn refused_events_do_not_delay_others() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_receiver_that_is_back_gets_all_waiting_events() {
     let log = tempfile::tempdir().expect("a folder");
-    let receiver = StandIn::start(log.path(), "receiver", &["--say", "503"]).await;
+    let mut receiver = StandIn::start(log.path(), "receiver", &["--say", "503", "--retry-after", "3600"]).await;
     let address = receiver.address().to_string();
     let (shop, _) = shop(&receiver.url).await;
     for _ in 0..60 {
         shop.people.ticket("Seat").await;
     }
-    // By then, pauses are longer than this test waits afterwards.
-    tokio::time::sleep(std::time::Duration::from_secs(40)).await;
+    // Each of them is now due in an hour.
+    let later = async || metric(&shop.deployment.notifications[0], "holdfast_webhooks_total", &["\"later\""]).await;
+    until("all are rejected", async || count(&mut receiver, " 503 ").await >= 60 && later().await >= 60.0).await;
     receiver.stop();
     let mut receiver = StandIn::start(log.path(), "receiver", &["--listen", &address]).await;
     shop.people.ticket("Another seat").await;
-    let all = until("all come", async || count(&mut receiver, " 200 ").await >= 61);
-    tokio::time::timeout(std::time::Duration::from_secs(20), all).await.expect("all come soon");
+    until("all come", async || count(&mut receiver, " 200 ").await >= 61).await;
 }
 
 /// Returns the webhook as operators see it.
@@ -90,7 +90,8 @@ async fn a_slow_receiver_gets_each_event_once() {
     let (shop, _) = shop(&receiver.url).await;
     shop.people.ticket("Seat").await;
     until("it is posted", async || count(&mut receiver, "ticket:created").await > 0).await;
-    tokio::time::sleep(std::time::Duration::from_secs(25)).await;
+    let sent = async || metric(&shop.deployment.notifications[0], "holdfast_webhooks_total", &["\"sent\""]).await;
+    until("the response counts", async || sent().await > 0.0).await;
     assert_eq!(count(&mut receiver, "ticket:created").await, 1);
 }
 

@@ -1,0 +1,78 @@
+//! Decisions that hold for all nodes and services: the payment provider, and whether events go to a broker.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::Deployment;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::app::{App, Ledger, Reading};
+use crate::extract::body::JsonBody;
+use crate::extract::idempotency;
+use crate::extract::roles::{Onlooker, Operator};
+use crate::services::deployment::ProviderName;
+use crate::wire::error::ApiError;
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::IdempotencyParam;
+
+/// The cluster's decisions.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Deployment)]
+#[serde(rename_all = "camelCase")]
+struct DeploymentView {
+    /// Nodes and services with a less real provider take no payments.
+    provider: ProviderName,
+    /// A leader without a broker keeps the events for a leader that has one.
+    relays_events: bool,
+    /// The ledger was restored, and no charge begins until the payments service has compared it with the provider.
+    awaits_reconciliation: bool,
+}
+
+fn respond(seen: &Reading<Deployment>) -> Response {
+    let view = DeploymentView {
+        provider: seen.value.provider.into(),
+        relays_events: seen.value.relays_events,
+        awaits_reconciliation: seen.value.unreconciled_from.is_some(),
+    };
+    json(StatusCode::OK, &view, seen.index)
+}
+
+/// `GET /api/operator/deployment`: the cluster's payment provider, and whether it has a broker.
+#[utoipa::path(
+    get, path = "/api/operator/deployment", tag = "operators", security(("session" = ["operator-read"])),
+    responses((status = 200, description = "The deployment", body = DeploymentView))
+)]
+pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+    Ok(respond(&app.read(Consistency::Linearizable, Ledger::deployment).await?))
+}
+
+/// The decisions to change. An absent one stays.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = DeploymentChange)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ChangeBody {
+    provider: Option<ProviderName>,
+    relays_events: Option<bool>,
+}
+
+/// `PUT /api/operator/deployment`: goes back to a less real provider, or gives up the broker. Stop the processes with the
+/// old settings first, or they record them again. Since version 6 of the cluster.
+#[utoipa::path(
+    put, path = "/api/operator/deployment", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = ChangeBody,
+    responses((status = 200, description = "The changed deployment", body = DeploymentView))
+)]
+pub async fn change(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let ChangeBody { provider, relays_events } = body.parse()?;
+    let command = Command::SetDeployment { provider: provider.map(Into::into), relays_events };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(respond(&app.read_own(done.index, Ledger::deployment).await?), done.replayed))
+}

@@ -1,0 +1,148 @@
+//! The routes by which the payments service reads and records the cluster's provider, and reconciles after a restore.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_ledger::entities::Provider;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::Feature;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::app::{App, Ledger};
+use crate::extract::body::JsonBody;
+use crate::extract::roles::ServiceCaller;
+use crate::extract::{Fresh, ReadQuery, precondition};
+use crate::wire::error::ApiError;
+use crate::wire::headers::json;
+
+/// The newest payments, among which the last charge is sought.
+const RECENT_PAYMENTS: usize = 100;
+/// Where the ledger records no reconciliation, every start of the service compares charges of at most this age.
+const UNRECORDED_WINDOW_MS: u64 = 30 * 86_400_000;
+
+/// The payment provider of a cluster.
+#[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ProviderName {
+    Sandbox,
+    StripeTest,
+    StripeLive,
+}
+
+impl From<Provider> for ProviderName {
+    fn from(provider: Provider) -> ProviderName {
+        match provider {
+            Provider::Sandbox => ProviderName::Sandbox,
+            Provider::StripeTest => ProviderName::StripeTest,
+            Provider::StripeLive => ProviderName::StripeLive,
+        }
+    }
+}
+
+impl From<ProviderName> for Provider {
+    fn from(name: ProviderName) -> Provider {
+        match name {
+            ProviderName::Sandbox => Provider::Sandbox,
+            ProviderName::StripeTest => Provider::StripeTest,
+            ProviderName::StripeLive => Provider::StripeLive,
+        }
+    }
+}
+
+/// What the payments service has to know about the cluster.
+#[derive(Serialize, ToSchema)]
+#[schema(as = ServiceDeployment)]
+#[serde(rename_all = "camelCase")]
+struct DeploymentView {
+    provider: ProviderName,
+    lineage: u16,
+    cluster_version: u8,
+    /// The ids of all keys that the ledger has registered for payments, oldest first.
+    payment_keys: Vec<String>,
+    /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unreconciled_since: Option<u64>,
+    /// Below version 6 of the cluster, which stores no provider: the provider's id of the last charge.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_intent_id: Option<String>,
+}
+
+impl DeploymentView {
+    fn read(state: &Ledger) -> Result<DeploymentView, StoreError> {
+        let (meta, deployment) = (state.meta(), state.deployment()?);
+        let registered = query::service_keys(state)?.into_iter().filter(|(_, key)| key.service == Service::Payments);
+        let mut keys = deployment.revoked_payment_keys;
+        keys.extend(registered.map(|(id, key)| (id, key.registered_ms)));
+        keys.sort_by_key(|(_, registered_ms)| *registered_ms);
+        let (restored_from, earliest_ms, last_intent_id) = if Feature::Deployment.enabled(meta.version) {
+            (deployment.unreconciled_from, 0, None)
+        } else {
+            let recent = query::last_payments_upto(state, meta.lineage, RECENT_PAYMENTS)?;
+            let last_intent_id = recent.into_iter().find_map(|(_, payment)| payment.intent_id);
+            (meta.lineage.checked_sub(1), meta.now_ms.saturating_sub(UNRECORDED_WINDOW_MS), last_intent_id)
+        };
+        // The backup is at least as new as its last payment.
+        let last = restored_from.map(|lineage| query::last_payments_upto(state, lineage, 1)).transpose()?;
+        let since_ms = last.map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));
+        Ok(DeploymentView {
+            provider: deployment.provider.into(),
+            lineage: meta.lineage,
+            cluster_version: meta.version,
+            payment_keys: keys.into_iter().map(|(id, _)| id).collect(),
+            unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
+            last_intent_id,
+        })
+    }
+}
+
+/// `GET /api/services/deployment`: the cluster's payment provider, and whether a restore has to be reconciled.
+#[utoipa::path(
+    get, path = "/api/services/deployment", tag = "services", security(("service" = [])), params(ReadQuery),
+    responses((status = 200, description = "The deployment", body = DeploymentView))
+)]
+pub async fn show(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Payments)?;
+    let seen = app.read(freshness, DeploymentView::read).await?;
+    Ok(json(StatusCode::OK, &seen.value, seen.index))
+}
+
+/// What the payments service records.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = DeploymentRecord)]
+struct RecordBody {
+    /// The service's provider. It replaces only a less real one: the sandbox, or Stripe in test mode.
+    provider: Option<ProviderName>,
+    /// The lineage whose ledger was compared with the provider's charges.
+    reconciled: Option<u16>,
+}
+
+/// `POST /api/services/deployment`: records the provider, or a reconciliation. Since version 6 of the cluster.
+#[utoipa::path(
+    post, path = "/api/services/deployment", tag = "services", security(("service" = [])), request_body = RecordBody,
+    responses((status = 200, description = "Recorded, now or before", body = DeploymentView))
+)]
+pub async fn record(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Payments)?;
+    precondition::check_untagged(&headers)?;
+    let RecordBody { provider, reconciled } = body.parse()?;
+    let provider = provider.map(|name| Command::SetDeployment { provider: Some(name.into()), relays_events: None });
+    for command in provider.into_iter().chain(reconciled.map(|lineage| Command::RecordReconciled { lineage })) {
+        super::check_version(&app, &command)?;
+        app.propose(Actor::Service(caller.0), None, command).await??;
+    }
+    let seen = app.read(Consistency::Linearizable, DeploymentView::read).await?;
+    Ok(json(StatusCode::OK, &seen.value, seen.index))
+}

@@ -1,0 +1,51 @@
+//! Who acknowledges the outbox: a relay, or, in a cluster without a broker, the leader by itself.
+//!
+//! That is one decision for the whole cluster, stored in the ledger. Otherwise one node without a broker would, while it
+//! leads, let the ledger drop events that no consumer has seen.
+
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use super::{Phase, StatusWatch};
+use crate::outbox::{NodeOutbox, Outbox};
+
+/// Records in the ledger that the cluster has a broker, whenever this node's relay works. Never ends.
+pub async fn claim_outbox(outbox: NodeOutbox, relay: StatusWatch, interval: Duration) {
+    loop {
+        if relay.status().phase == Phase::Relaying {
+            // A failure is retried after the interval.
+            let _ = outbox.record_broker().await;
+        }
+        sleep(interval).await;
+    }
+}
+
+/// Acknowledges events from time to time, at the leader of a cluster without a broker. Otherwise the outbox would grow
+/// until it stops new locks. Never ends.
+pub async fn acknowledge_alone(outbox: NodeOutbox, interval: Duration) {
+    let mut was_missing = false;
+    loop {
+        sleep(interval).await;
+        let leads = outbox.leads();
+        let Ok(has_broker) = outbox.has_broker().await else { continue };
+        let is_missing = leads && has_broker;
+        if is_missing != was_missing {
+            metrics::gauge!("holdfast_relay_failing", "phase" => "missing").set(u8::from(is_missing));
+            if is_missing {
+                tracing::error!(
+                    "this node leads a cluster with a broker, and has none: events wait; start it with --nats"
+                );
+            }
+        }
+        was_missing = is_missing;
+        if !leads || has_broker {
+            continue;
+        }
+        let Ok(rows) = outbox.rows(0, 0).await else { continue };
+        if rows.figures.last > rows.figures.acked {
+            // A failed acknowledgement is repeated after the next interval.
+            let _ = outbox.acknowledge(rows.figures.last, rows.figures.losses).await;
+        }
+    }
+}

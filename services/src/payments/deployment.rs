@@ -1,0 +1,192 @@
+//! The cluster's decisions about payments, and whether they let this instance take a step.
+//!
+//! - **The provider.** An instance with play money takes no step in a cluster that has a more real provider. A Stripe
+//!   instance records Stripe when it starts, and live mode once Stripe has accepted a live charge.
+//! - **Restores.** No charge begins, and no payment without a charge ends, until [`recovery`](super::recovery) has
+//!   compared the provider's charges with the restored ledger.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU16, Ordering};
+use std::time::Duration;
+
+use holdfast_ledger::planted::{Bug, at_work};
+use holdfast_ledger::version::{Feature, Version};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::sync::{Mutex, Notify};
+use tokio::time::Instant;
+use tracing::{error, info};
+
+use super::provider::ProviderKind;
+use super::row::PaymentRow;
+use super::sandbox::INTENT_PREFIX;
+use crate::client::{RequestError, Signed};
+
+const PATH: &str = "/api/services/deployment";
+/// How long a response is reused. A payment of another lineage ends that at once.
+const CACHE_TTL: Duration = Duration::from_secs(1);
+
+/// The response of `GET /api/services/deployment`.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Deployment {
+    provider: ProviderKind,
+    pub lineage: u16,
+    cluster_version: Version,
+    /// The ids of all keys that the ledger has registered for payments, oldest first.
+    pub payment_keys: Vec<String>,
+    /// The ledger may lack charges from this time on, in seconds since the Unix epoch.
+    pub unreconciled_since: Option<u64>,
+    last_intent_id: Option<String>,
+}
+
+impl Deployment {
+    /// Reads the deployment. A node of an older release has no such route, and no such decisions.
+    pub async fn read(api: &Signed) -> Result<Deployment, RequestError> {
+        match api.get(PATH).await {
+            Err(RequestError::Refused { status: 404, .. }) => Ok(Deployment::default()),
+            response => response,
+        }
+    }
+
+    /// Returns whether the ledger stores the provider, reconciliations and lost charges.
+    pub fn is_stored(&self) -> bool {
+        Feature::Deployment.enabled(self.cluster_version)
+    }
+
+    /// Returns the cluster's provider. Where the ledger does not store it, the last charge shows whether it is Stripe.
+    fn provider(&self) -> ProviderKind {
+        let is_stripes = self.last_intent_id.as_ref().is_some_and(|id| !id.starts_with(INTENT_PREFIX));
+        if !self.is_stored() && is_stripes { ProviderKind::StripeTest } else { self.provider }
+    }
+}
+
+/// Whether a payment's next step may be taken.
+pub enum Clearance {
+    /// It may. A new charge carries this name of the ledger.
+    Granted {
+        ledger_name: String,
+    },
+    Withheld,
+}
+
+/// One instance's view of the deployment.
+pub struct Gate {
+    api: Signed,
+    kind: ProviderKind,
+    cached: Mutex<Option<(Instant, Arc<Deployment>)>>,
+    /// The lineage with which this instance has compared the provider's charges.
+    reconciled: AtomicU16,
+    is_excluded: AtomicBool,
+    /// Notified when a payment waits for a reconciliation.
+    pub reconciliation_wanted: Notify,
+}
+
+impl Gate {
+    pub fn new(api: Signed, kind: ProviderKind) -> Gate {
+        Gate {
+            api,
+            kind,
+            cached: Mutex::default(),
+            reconciled: AtomicU16::new(0),
+            is_excluded: AtomicBool::new(false),
+            reconciliation_wanted: Notify::new(),
+        }
+    }
+
+    /// Returns whether the cluster has another provider, so that this instance takes no steps.
+    pub fn is_excluded(&self) -> bool {
+        self.is_excluded.load(Ordering::Relaxed)
+    }
+
+    /// Decides about the next step of a payment.
+    pub async fn clear(&self, row: &PaymentRow) -> Result<Clearance, RequestError> {
+        let has_charge = row.intent_id.is_some();
+        let Some(deployment) = self.deployment(Some(row.lineage), has_charge).await? else {
+            return Ok(Clearance::Withheld);
+        };
+        // Without a record in the ledger, every start compares again. Only older orders can have lost charges, so the
+        // others do not wait for that.
+        let is_concerned = deployment.is_stored() || row.order_id.0.lineage() < deployment.lineage;
+        let is_pending =
+            deployment.lineage != row.lineage || is_concerned && self.unreconciled_since(&deployment).is_some();
+        if is_pending && !has_charge {
+            self.reconciliation_wanted.notify_one();
+            return Ok(Clearance::Withheld);
+        }
+        // The oldest key is in every backup that has any key, so a restored ledger recognises its charges.
+        let oldest = deployment.payment_keys.first().filter(|_| !at_work(Bug::ReconcileOwnKeyOnly));
+        Ok(Clearance::Granted { ledger_name: oldest.map_or(self.api.key_id(), String::as_str).to_string() })
+    }
+
+    /// Returns the time from which this instance still has to compare charges.
+    pub fn unreconciled_since(&self, deployment: &Deployment) -> Option<u64> {
+        let is_done = self.reconciled.load(Ordering::Relaxed) == deployment.lineage;
+        deployment.unreconciled_since.filter(|_| !is_done && !at_work(Bug::SkipReconciliation))
+    }
+
+    /// Records that the provider's charges were compared with the ledger of this deployment.
+    pub async fn record_reconciled(&self, deployment: &Deployment) -> Result<(), RequestError> {
+        if deployment.is_stored() {
+            self.api.post::<Value>(PATH, &json!({ "reconciled": deployment.lineage })).await?;
+        }
+        self.reconciled.store(deployment.lineage, Ordering::Relaxed);
+        Ok(())
+    }
+
+    /// Returns the deployment, or `None` if the cluster has another provider. Records this instance's provider if it is
+    /// more real than the cluster's.
+    pub async fn deployment(
+        &self,
+        lineage: Option<u16>,
+        has_charge: bool,
+    ) -> Result<Option<Arc<Deployment>>, RequestError> {
+        let mut cached = self.cached.lock().await;
+        let is_fresh = |(read_at, deployment): &(Instant, Arc<Deployment>)| {
+            read_at.elapsed() < CACHE_TTL && lineage.is_none_or(|lineage| lineage == deployment.lineage)
+        };
+        let (read_at, mut deployment) = match cached.take().filter(is_fresh) {
+            Some(fresh) => fresh,
+            None => (Instant::now(), Arc::new(Deployment::read(&self.api).await?)),
+        };
+        // A live key that was given by mistake charges nothing, and can be taken back.
+        let provider = if has_charge { self.kind } else { self.kind.min(ProviderKind::StripeTest) };
+        if deployment.is_stored() && provider > deployment.provider {
+            deployment = Arc::new(self.api.post(PATH, &json!({ "provider": provider })).await?);
+        }
+        *cached = Some((read_at, deployment.clone()));
+        self.note(deployment.provider());
+        Ok(Some(deployment).filter(|_| !self.is_excluded()))
+    }
+
+    fn note(&self, cluster: ProviderKind) {
+        let is_excluded = self.kind < cluster;
+        metrics::gauge!("holdfast_payments_wrong_provider").set(u8::from(is_excluded));
+        match (self.is_excluded.swap(is_excluded, Ordering::Relaxed), is_excluded) {
+            (false, true) => error!(
+                "the cluster's payment provider is {cluster} and this process has {}, so it takes no payments: \
+                 give it the settings of the others (--nats on a node; --provider and the secret key on a service)",
+                self.kind
+            ),
+            (true, false) => info!("this process has the cluster's payment provider again"),
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_charge_shows_the_provider_where_the_ledger_stores_none() {
+        let provider = |cluster_version, id: Option<&str>| {
+            Deployment { cluster_version, last_intent_id: id.map(str::to_string), ..Deployment::default() }.provider()
+        };
+        let stored = Feature::Deployment.since();
+        assert_eq!(provider(stored - 1, Some("pi_3Nx")), ProviderKind::StripeTest);
+        assert_eq!(provider(stored - 1, Some("pi_sandbox_1_1")), ProviderKind::Sandbox);
+        assert_eq!(provider(stored - 1, None), ProviderKind::Sandbox);
+        assert_eq!(provider(stored, Some("pi_3Nx")), ProviderKind::Sandbox, "an operator has gone back");
+    }
+}

@@ -1,0 +1,166 @@
+//! Reconciliation after a restore: the provider remembers charges that the ledger has lost.
+//!
+//! The provider's charges since the backup's last payment are read, under every key that the ledger has had. Each one
+//! with money that no payment names is resolved:
+//!
+//! | the charge | result |
+//! |---|---|
+//! | its payment is in the backup, still without a charge | the payment continues with it |
+//! | not captured | voided |
+//! | captured | the ledger decides: it completes the order, has it refunded, or lists it for an operator |
+//! | captured, below the cluster version that records this | refunded if the ledger has its order, otherwise logged |
+//!
+//! Every step is idempotent, so several instances may reconcile at once, and any may start over.
+
+use std::collections::BTreeSet;
+
+use futures_util::stream::{self, StreamExt, TryStreamExt};
+use holdfast_events::wire::types::PaymentStatus;
+use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::planted::{Bug, at_work};
+use serde_json::{Value, json};
+use tracing::{error, info, warn};
+
+use super::deployment::Deployment;
+use super::lost_charges::{self, provider_key};
+use super::provider::{Intent, PaymentProvider, ProviderError, Refund, Standing};
+use super::reconcile::{ROWS_MAX, ReconcileError};
+use super::row::{PaymentRow, payments_of};
+use crate::client::{RequestError, Signed};
+
+/// Allows for the difference between ledger time and the provider's clock, in seconds.
+const CLOCK_MARGIN_S: u64 = 15 * 60;
+/// Charges that are resolved at the same time.
+const CONCURRENCY: usize = 16;
+
+/// One comparison of the provider's charges with a restored ledger. After an error it resumes at the same page.
+pub struct Recovery<'a> {
+    api: &'a Signed,
+    provider: &'a dyn PaymentProvider,
+    pub lineage: u16,
+    /// The last charge of the pages that are done.
+    cursor: Option<String>,
+    differences: usize,
+    unresolved: usize,
+}
+
+/// What became of a charge.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Resolution {
+    /// The ledger has it, or it holds no money.
+    NoDifference,
+    Resolved,
+    /// Nothing records it, and an operator has to decide.
+    Unresolved,
+}
+
+impl<'a> Recovery<'a> {
+    pub fn new(api: &'a Signed, provider: &'a dyn PaymentProvider, lineage: u16) -> Recovery<'a> {
+        Recovery { api, provider, lineage, cursor: None, differences: 0, unresolved: 0 }
+    }
+
+    /// Resolves the lost charges since `since_s`.
+    pub async fn run(&mut self, deployment: &Deployment, since_s: u64) -> Result<(), ReconcileError> {
+        let since_s = since_s.min(self.oldest_without_charge().await?).saturating_sub(CLOCK_MARGIN_S);
+        let mut names = BTreeSet::from([self.api.key_id()]);
+        if !at_work(Bug::ReconcileOwnKeyOnly) {
+            names.extend(deployment.payment_keys.iter().map(String::as_str));
+        }
+        loop {
+            // The newest come first.
+            let mut page = self.provider.list(self.cursor.as_deref()).await?;
+            let (cursor, listed) = (page.last().map(|intent| intent.id.clone()), page.len());
+            page.retain(|intent| intent.created_s.is_none_or(|created_s| created_s >= since_s));
+            let is_last = listed == 0 || page.len() < listed;
+            page.retain(|intent| intent.ledger.as_deref().is_none_or(|ledger| names.contains(ledger)));
+            let resolving = stream::iter(page).map(|intent| self.resolve(deployment, intent));
+            let resolutions: Vec<Resolution> = resolving.buffered(CONCURRENCY).try_collect().await?;
+            self.differences += resolutions.iter().filter(|found| **found != Resolution::NoDifference).count();
+            self.unresolved += resolutions.iter().filter(|found| **found == Resolution::Unresolved).count();
+            self.cursor = cursor;
+            if is_last {
+                break;
+            }
+        }
+        if !deployment.is_stored() {
+            lost_charges::gauge().set(self.unresolved as f64);
+        }
+        info!(
+            lineage = self.lineage,
+            differences = self.differences,
+            "recent charges were compared with the restored ledger"
+        );
+        Ok(())
+    }
+
+    /// Returns the start of the oldest open payment without a charge. Its charge may be older than the last payment.
+    async fn oldest_without_charge(&self) -> Result<u64, RequestError> {
+        let open = self.api.pages::<PaymentRow>("/api/services/payments?state=open", ROWS_MAX).await?;
+        let age_ms = open.iter().filter(|row| row.intent_id.is_none()).map(|row| row.age_ms).max();
+        Ok(self.api.now_s().saturating_sub(age_ms.unwrap_or(0) / 1_000))
+    }
+
+    async fn resolve(&self, deployment: &Deployment, intent: Intent) -> Result<Resolution, ReconcileError> {
+        let (Some(payment), Some(order)) = (intent.payment, intent.order) else { return Ok(Resolution::NoDifference) };
+        let has_money = matches!(intent.standing, Standing::Waits | Standing::Held | Standing::Captured);
+        if !has_money || payment.0.lineage() == self.lineage {
+            return Ok(Resolution::NoDifference);
+        }
+        let payments = payments_of(self.api, order).await?;
+        let rows = payments.as_deref().unwrap_or_default();
+        if rows.iter().any(|row| row.intent_id.as_ref() == Some(&intent.id)) {
+            return Ok(Resolution::NoDifference);
+        }
+        warn!(intent = intent.id, %order, standing = ?intent.standing,
+            "after the ledger was restored, the provider has a charge that it does not know");
+        let awaits_it =
+            |row: &PaymentRow| row.id == payment && row.status == PaymentStatus::Requested && row.intent_id.is_none();
+        if rows.iter().any(awaits_it) && self.attach(payment, &intent).await? {
+            return Ok(Resolution::Resolved);
+        }
+        if intent.standing != Standing::Captured && self.void(order, &intent).await? {
+            return Ok(Resolution::Resolved);
+        }
+        if deployment.is_stored() {
+            lost_charges::record(self.api, order, &intent).await?;
+            return Ok(Resolution::Resolved);
+        }
+        if payments.is_some() && self.refund(order, &intent).await? {
+            return Ok(Resolution::Resolved);
+        }
+        error!(intent = intent.id, %order, "money was taken for an order that the ledger has lost: an operator has to look");
+        Ok(Resolution::Unresolved)
+    }
+
+    /// Lets a payment continue with its charge. Returns `false` if it has another one by now.
+    async fn attach(&self, payment: PaymentId, intent: &Intent) -> Result<bool, RequestError> {
+        let path = format!("/api/services/payments/{payment}/intent");
+        match self.api.post::<Value>(&path, &json!({ "intentId": intent.id })).await {
+            Err(RequestError::Refused { status: 409, .. }) => Ok(false),
+            recorded => recorded.map(|_| true),
+        }
+    }
+
+    /// Voids a charge. Returns `false` if it was captured meanwhile.
+    async fn void(&self, order: OrderId, intent: &Intent) -> Result<bool, ProviderError> {
+        let Err(error) = self.provider.void(&provider_key(order, "void", &intent.id), &intent.id).await else {
+            return Ok(true);
+        };
+        match self.provider.inspect(&intent.id).await?.standing {
+            Standing::Captured => Ok(false),
+            Standing::Held => Err(error),
+            // A charge that its bank is processing cannot be cancelled. Nobody captures it, so it lapses.
+            Standing::Created | Standing::Waits | Standing::Declined | Standing::Voided | Standing::Refunded => {
+                Ok(true)
+            }
+        }
+    }
+
+    /// Refunds a charge. Returns `false` if the provider does not.
+    async fn refund(&self, order: OrderId, intent: &Intent) -> Result<bool, ProviderError> {
+        match self.provider.refund(&provider_key(order, "refund", &intent.id), &intent.id).await {
+            Err(error @ ProviderError::Unreachable(_)) => Err(error),
+            refund => Ok(matches!(refund, Ok(Refund::Arrived | Refund::Pending))),
+        }
+    }
+}

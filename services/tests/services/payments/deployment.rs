@@ -1,0 +1,54 @@
+//! Settings of one process do not decide for the cluster.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_events::outbox::{NodeOutbox, Outbox};
+use holdfast_events::relay::acknowledge_alone;
+use holdfast_ledger::command::{Command, Service};
+use holdfast_ledger::entities::Roles;
+use holdfast_ledger::version::Feature;
+use holdfast_services::payments::PaymentProgress;
+use holdfast_services::payments::sandbox::Sandbox;
+use serde_json::{Value, json};
+use tokio::time::{sleep, timeout};
+
+use super::world::{World, usual};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn below_version_6_the_sandbox_takes_no_payment_after_a_charge_at_stripe() {
+    let world = World::at_version(usual(), Feature::Deployment.since() - 1).await;
+    let (_, _, earlier) = world.paid_with("pm_1").await;
+    let (api, path) = (world.signed(Service::Payments), format!("/api/services/payments/{earlier}/intent"));
+    api.post::<Value>(&path, &json!({ "intentId": "pi_3Nx" })).await.expect("recorded");
+    let (sandbox, (_, _, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
+    let saga = world.saga(sandbox.clone());
+    assert_eq!(saga.take_up(payment.parse().unwrap()).await, PaymentProgress::Waits);
+    assert!(saga.has_wrong_provider() && sandbox.charges().is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_leader_without_a_broker_keeps_the_events_of_a_cluster_with_one() {
+    let world = World::new(usual()).await;
+    let outbox = NodeOutbox::new(world.node.clone());
+    outbox.record_broker().await.expect("recorded");
+    tokio::spawn(acknowledge_alone(outbox.clone(), Duration::from_millis(1)));
+    world.order().await;
+    world.order().await;
+    let figures = outbox.figures().await.expect("figures");
+    assert!(figures.last > 0 && figures.acked == 0, "{figures:?}");
+
+    let mut operator = world.person().await;
+    let account = operator.get("/api/users/currentuser").await["currentUser"].clone();
+    let user = account["id"].as_str().unwrap().parse().unwrap();
+    world.as_system(Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } }).await;
+    let login = json!({ "email": account["email"], "password": "passw0rd" });
+    operator.send("POST", "/api/users/signin", Some(login)).await.is(200);
+    operator.send("PUT", "/api/operator/deployment", Some(json!({ "relaysEvents": false }))).await.is(200);
+    let acknowledged = async {
+        while outbox.figures().await.expect("figures").acked < figures.last {
+            sleep(Duration::from_millis(10)).await;
+        }
+    };
+    timeout(Duration::from_secs(60), acknowledged).await.expect("without a broker it acknowledges");
+}

@@ -1,0 +1,54 @@
+//! A ledger whose lineage has risen, and a provider with charges that the ledger does not have. The system tests restore
+//! real backups; these cover the older cluster versions.
+
+use std::sync::Arc;
+
+use holdfast_ledger::command::{Command, Service};
+use holdfast_ledger::id::{Id, OrderId, PaymentId};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::version::Feature;
+use holdfast_services::payments::provider::{Charge, PaymentProvider, Standing};
+use holdfast_services::payments::sandbox::Sandbox;
+
+use super::world::{World, key, usual};
+
+/// Captures 20 dollars for an order behind the ledger's back, and returns the charge's id.
+async fn captured(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
+    let (ledger, token) = (key(Service::Payments).key_id().to_string(), "tok_visa".to_string());
+    let charge = Charge { payment, order, ledger, amount_minor: 2_000, currency: Currency::USD, token };
+    let id = sandbox.create_intent(&format!("{order}:lost"), &charge).await.expect("created");
+    sandbox.authorize("", &id, "tok_visa").await.expect("authorised");
+    sandbox.capture("", &id).await.expect("captured");
+    id
+}
+
+fn lost_id() -> Id {
+    Id::mint(0, 1_000_000, 0)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn below_version_6_a_lost_charge_is_refunded_before_its_order_is_charged_again() {
+    let world = World::at_version(usual(), Feature::Deployment.since() - 1).await;
+    let (sandbox, (mut buyer, order)) = (Arc::new(Sandbox::default()), world.order().await);
+    let lost = captured(&sandbox, order.parse().unwrap(), PaymentId(lost_id())).await;
+    let without_order = captured(&sandbox, OrderId(lost_id()), PaymentId(lost_id())).await;
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    let payment = buyer.pay(&order, "tok_visa").await;
+    world.start(sandbox.clone());
+    buyer.settled(&payment, "captured").await;
+    assert_eq!(sandbox.known(&lost).unwrap().standing, Standing::Refunded);
+    assert_eq!(sandbox.known(&without_order).unwrap().standing, Standing::Captured, "an operator decides");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_payment_in_the_backup_continues_with_its_charge() {
+    for version in [Feature::Deployment.since() - 1, Feature::Deployment.since()] {
+        let world = World::at_version(usual(), version).await;
+        let (sandbox, (mut buyer, order, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
+        let charge = captured(&sandbox, order.parse().unwrap(), payment.parse().unwrap()).await;
+        world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+        world.start(sandbox.clone());
+        assert_eq!(buyer.settled(&payment, "captured").await["intentId"], charge);
+        assert_eq!(sandbox.charges().iter().map(|line| line.captures).collect::<Vec<_>>(), [1]);
+    }
+}
