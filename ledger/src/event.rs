@@ -6,10 +6,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::entities::{
-    CancelReason, Dispute, Fence, Holding, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus, Refund, RefundAnswer,
-    Timing,
+    CancelReason, Dispute, Fence, Holding, NamedPrice, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus, Refund,
+    RefundAnswer, ShowStatus, Timing,
 };
-use crate::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
+use crate::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use crate::money::Currency;
 
 pub use crate::event_type::EventType;
@@ -62,6 +62,15 @@ pub enum More {
         refunded_minor: u64,
         asked_ms: u64,
         answer: Option<RefundAnswer>,
+    },
+    /// The fields of `Ticket`, for a ticket that belongs to a show. Since version 6 of the cluster.
+    ShowTicket {
+        starts_ms: Option<u64>,
+        timing: Timing,
+        details_version: u64,
+        refunded: bool,
+        show: ShowId,
+        category: Option<CategoryId>,
     },
 }
 
@@ -124,5 +133,25 @@ pub enum EventBody {
         ticket: TicketId,
         user: UserId,
         status: PlaceStatus,
+    },
+    Show {
+        organiser: UserId,
+        status: ShowStatus,
+        name: String,
+        venue: String,
+        zone: Option<String>,
+        starts_ms: u64,
+        sale_starts_ms: Option<u64>,
+        sale_ends_ms: u64,
+        currency: Currency,
+    },
+    Category {
+        show: ShowId,
+        name: String,
+        price_minor: u64,
+        prices: Vec<NamedPrice>,
+        currency: Currency,
+        /// `None` for a seated category.
+        capacity: Option<u32>,
     },
 }

@@ -2,8 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::version::{FIRST, Feature, Version};
+
 macro_rules! event_types {
-    ($($name:ident = $wire:literal),+ $(,)?) => {
+    ($($name:ident = $wire:literal $(since $feature:ident)?),+ $(,)?) => {
         /// The types of events. The first six are the original application's.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum EventType {
@@ -18,6 +20,13 @@ macro_rules! event_types {
             pub fn name(&self) -> &'static str {
                 match self {
                     $(EventType::$name => $wire),+
+                }
+            }
+
+            /// Returns the lowest cluster version whose nodes can decode the type.
+            pub fn since(&self) -> Version {
+                match self {
+                    $(EventType::$name => FIRST $(.max(Feature::$feature.since()))?),+
                 }
             }
 
@@ -51,6 +60,11 @@ event_types! {
     LineTaken = "line:taken",
     LineLeft = "line:left",
     LinePassed = "line:passed",
-    OrderRefunded = "order:refunded",
-    UserApiKeyCreated = "user:api_key_created",
+    OrderRefunded = "order:refunded" since OrderRefunds,
+    UserApiKeyCreated = "user:api_key_created" since RightsEnd,
+    ShowCreated = "show:created" since Shows,
+    ShowUpdated = "show:updated" since Shows,
+    ShowMoved = "show:moved" since Shows,
+    CategoryCreated = "category:created" since Shows,
+    CategoryUpdated = "category:updated" since Shows,
 }

@@ -172,6 +172,10 @@ typed_id! {
     WebhookId,
     /// The id of a key with which a program acts for a user.
     ApiKeyId,
+    /// The id of a show.
+    ShowId,
+    /// The id of a category of a show.
+    CategoryId,
 }
 
 #[cfg(test)]

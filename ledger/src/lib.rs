@@ -13,6 +13,7 @@ pub mod command;
 pub mod entities;
 pub mod event;
 pub mod id;
+pub mod identity;
 pub mod invariants;
 pub mod limits;
 pub mod money;
@@ -25,6 +26,7 @@ pub mod storage;
 pub mod version;
 
 mod apply;
+mod best_available;
 mod commands;
 mod email;
 mod entry;

@@ -103,3 +103,47 @@ pub const REVOKED_KEYS_MAX: usize = 64;
 
 /// The tickets of a banned or erased seller that one step checks for locks.
 pub const CLOSING_TICKETS_MAX: usize = 200;
+/// The number of tickets, or of order lines, that one entry migrates after the raise to version 6.
+pub const MIGRATED_PER_ENTRY_MAX: usize = 200;
+/// The number of sold tickets whose buyers one entry tells that their show has moved.
+pub const NOTICES_PER_ENTRY_MAX: usize = 50;
+/// The length of a show's description, in characters.
+pub const DESCRIPTION_LETTERS_MAX: usize = 4_000;
+/// The length of a show's refund rule, in characters.
+pub const REFUND_RULE_LETTERS_MAX: usize = 1_000;
+/// The size of a show's large picture, in bytes.
+pub const PICTURE_LARGE_BYTES_MAX: usize = 256 << 10;
+/// The size of a show's small picture, in bytes.
+pub const PICTURE_SMALL_BYTES_MAX: usize = 64 << 10;
+/// The number of categories of one show.
+pub const CATEGORIES_PER_SHOW_MAX: usize = 200;
+/// The length of a category's name, in characters.
+pub const CATEGORY_NAME_LETTERS_MAX: usize = 60;
+/// The number of named prices of one category.
+pub const NAMED_PRICES_MAX: usize = 8;
+/// The length of a price's name, in characters.
+pub const PRICE_NAME_LETTERS_MAX: usize = 30;
+/// The capacity of a standing category.
+pub const CAPACITY_MAX: u32 = 1_000_000;
+/// The number of seats of one show.
+pub const SEATS_PER_SHOW_MAX: u32 = 200_000;
+/// The number of seats of one segment, which are the bits of a `u128`.
+pub const SEGMENT_SEATS_MAX: usize = 128;
+/// The length of a section's, row's or seat's label in a seating plan, in characters.
+pub const LABEL_LETTERS_MAX: usize = 60;
+/// The number of tickets that one request for the best available asks for.
+pub const PARTY_MAX: usize = 10;
+/// The number of length classes of free runs. A run of the last class leaves two seats or more beside any party.
+pub const RUN_CLASSES: usize = PARTY_MAX + 2;
+/// The number of categories that a buyer names.
+pub const PREFERRED_CATEGORIES_MAX: usize = 8;
+/// The number of tickets of a show that one user may have, unless its organiser sets another.
+pub const TICKETS_PER_BUYER_DEFAULT: u32 = 8;
+/// The number of waiting lists that one user is on.
+pub const WAITING_LISTS_PER_USER_MAX: usize = 20;
+/// The number of waiting parties that one entry serves or drops.
+pub const PARTIES_PER_SWEEP_MAX: usize = 20;
+/// How long a guest who has not ordered is kept, in milliseconds.
+pub const GUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
+/// The number of orders of one guest. Joining an account moves them in one entry.
+pub const GUEST_ORDERS_MAX: u32 = 50;

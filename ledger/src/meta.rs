@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{PaymentStatus, Policy};
-use crate::id::TicketId;
+use crate::entities::{PaymentStatus, Policy, ShowPolicy};
+use crate::id::{OrderId, TicketId};
 use crate::version::Version;
 
 /// The one row of [`Table::Meta`](crate::storage::tables::Table::Meta).
@@ -57,6 +57,40 @@ pub struct Meta {
     /// The number of payments that an operator has to look at.
     #[serde(skip)]
     pub payments_troubled: u64,
+    #[serde(skip)]
+    pub shows: ShowsMeta,
+}
+
+/// The rules and counters about shows. Since version 6 of the cluster.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShowsMeta {
+    pub migration: Migration,
+    pub policy: ShowPolicy,
+    /// The number of shows, organised and open.
+    pub count: u64,
+    /// The number of seats with several tickets from before version 6.
+    pub duplicate_seats: u64,
+    /// The number of moved shows whose buyers are still being told.
+    pub moves_due: u64,
+    /// The number of categories whose free stock fits a waiting party.
+    pub waiting_due: u64,
+}
+
+/// How far the sweep has brought the rows from before version 6 into shows and sales.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Migration {
+    /// The cluster is below version 6.
+    #[default]
+    NotStarted,
+    /// Tickets up to this one are in their shows.
+    Tickets {
+        upto: TicketId,
+    },
+    /// All tickets are in their shows, and orders up to this one have their sales.
+    Orders {
+        upto: OrderId,
+    },
+    Done,
 }
 
 /// The form of the words in the search index.

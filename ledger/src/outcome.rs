@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{ApiKeyId, OrderId, PaymentId, PlaceId, RequestId, SessionId, TicketId, UserId, WebhookId};
+use crate::entities::TicketChange;
+use crate::id::{
+    ApiKeyId, CategoryId, OrderId, PaymentId, PlaceId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
+};
 use crate::money::Currency;
 
 /// The decision about a command.
@@ -70,6 +73,19 @@ pub enum Reply {
     ApiKey {
         key: ApiKeyId,
     },
+    Show {
+        show: ShowId,
+        version: u64,
+    },
+    Category {
+        category: CategoryId,
+        version: u64,
+    },
+    /// The numbers of seats that were added, and that the show had already.
+    Seats {
+        added: u32,
+        existing: u32,
+    },
 }
 
 /// The field with the invalid input.
@@ -99,6 +115,47 @@ pub enum Field {
     Version,
     TimeZone,
     Name,
+    Venue,
+    Starts,
+    Doors,
+    SaleStarts,
+    Description,
+    RefundRule,
+    TicketsPerBuyer,
+    Picture,
+    Prices,
+    PriceName,
+    Capacity,
+    Segments,
+    Quantity,
+    Categories,
+}
+
+/// What is wrong with a segment of a seating plan.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SegmentFault {
+    /// It has no seats, or more than [`SEGMENT_SEATS_MAX`](crate::limits::SEGMENT_SEATS_MAX).
+    Length,
+    /// The show has no such category, or it is a standing one.
+    Category,
+    /// A seat's label is empty, or a label is too long or has hidden characters.
+    Label,
+    /// The best position is not in the segment.
+    Best,
+    /// The show, or an earlier part of the request, has this seat.
+    SeatTaken { section: String, row: String, seat: String },
+}
+
+/// Why an organised show sells nothing at the moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Closed {
+    Draft,
+    NotStarted {
+        sale_starts_ms: u64,
+    },
+    Ended,
+    /// The organiser is banned or erased.
+    Organiser,
 }
 
 /// The things whose number is bounded.
@@ -120,6 +177,14 @@ pub enum Bound {
     ApiKeys,
     /// Tickets that a seller has listed.
     Listings,
+    /// An organiser's shows.
+    Shows,
+    /// A show's categories.
+    Categories,
+    /// A show's seats.
+    Seats,
+    /// A guest's orders.
+    GuestOrders,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -283,6 +348,96 @@ pub enum Refusal {
         admitted_ms: u64,
         gate: String,
     },
+
+    ShowNotFound,
+    CategoryNotFound,
+    /// Another ticket of the show has this seat. It is named only to its own seller.
+    SeatTaken {
+        ticket: Option<TicketId>,
+    },
+    /// A loose ticket has the name, venue and start of an organised show.
+    ShowIsOrganised {
+        show: ShowId,
+    },
+    /// Another show with this name, venue and start is published or has tickets.
+    ShowExists {
+        show: ShowId,
+    },
+    /// The show has another category of this name.
+    CategoryExists {
+        category: CategoryId,
+    },
+    /// The policy requires an operator's approval to organise shows.
+    OrganiserNotApproved,
+    /// The capacity is below the number of locked and sold tickets.
+    CapacityTooLow {
+        taken: u32,
+    },
+    /// `at` counts the request's segments from 0.
+    InvalidSegment {
+        at: u32,
+        fault: SegmentFault,
+    },
+    /// The ticket's show and category decide this, or the ticket is ordered by quantity.
+    ManagedByShow {
+        ticket: TicketId,
+        show: ShowId,
+    },
+    NotOnSale {
+        show: ShowId,
+        reason: Closed,
+    },
+    /// Organisers cannot buy at their own shows.
+    OwnShow,
+    /// Live locks, or parties on the waiting list, hold the stock that the party needs. In this refusal and the next
+    /// two, `largest` is the largest party that can be seated now.
+    AllHeld {
+        largest: u32,
+    },
+    SoldOut {
+        largest: u32,
+    },
+    /// Enough seats are free, but not side by side.
+    NoAdjacentSeats {
+        largest: u32,
+    },
+    /// The party can be seated only above its highest price, from `price_minor` on.
+    AboveMaxPrice {
+        price_minor: u64,
+        currency: Currency,
+    },
+    /// The order would exceed the show's limit for one buyer, who already has `held` tickets.
+    BuyerLimit {
+        max: u32,
+        held: u32,
+    },
+    /// The category can seat the party, so there is nothing to wait for.
+    StockAvailable,
+    /// The show, date or seat of locked tickets has changed. The next payment is accepted.
+    TicketChanged {
+        order: OrderId,
+        changes: Vec<TicketChange>,
+    },
+    /// The order's total is 0: `ConfirmOrder` completes it.
+    NothingToPay {
+        order: OrderId,
+    },
+    /// The order's total is not 0.
+    PaymentRequired {
+        order: OrderId,
+    },
+    /// Guests cannot do this.
+    AccountRequired,
+    /// The show, or the guest's claim, needs an account with a verified address.
+    VerifiedAccountRequired,
+    /// The guest has not given an address yet.
+    EmailRequired,
+    /// The guest's session was not opened by the emailed link.
+    EmailNotProven,
+    /// A guest has one live order at a time.
+    GuestHasOrder {
+        order: OrderId,
+    },
 }
 
 impl Refusal {
@@ -316,6 +471,10 @@ impl Refusal {
                 Bound::Places => "too_many_places",
                 Bound::ApiKeys => "too_many_api_keys",
                 Bound::Listings => "too_many_listings",
+                Bound::Shows => "too_many_shows",
+                Bound::Categories => "too_many_categories",
+                Bound::Seats => "too_many_seats",
+                Bound::GuestOrders => "too_many_guest_orders",
             },
             VersionMismatch { .. } => "version_mismatch",
             TicketReserved { .. } => "ticket_reserved",
@@ -353,6 +512,37 @@ impl Refusal {
             RefundRefused => "refund_refused",
             RefundNotAsked => "refund_not_asked",
             AlreadyAdmitted { .. } => "already_admitted",
+            ShowNotFound => "show_not_found",
+            CategoryNotFound => "category_not_found",
+            SeatTaken { .. } | InvalidSegment { fault: SegmentFault::SeatTaken { .. }, .. } => "seat_taken",
+            ShowIsOrganised { .. } => "show_is_organised",
+            ShowExists { .. } => "show_exists",
+            CategoryExists { .. } => "category_exists",
+            OrganiserNotApproved => "organiser_not_approved",
+            CapacityTooLow { .. } => "capacity_too_low",
+            InvalidSegment { .. } => "invalid",
+            ManagedByShow { .. } => "managed_by_show",
+            NotOnSale { reason, .. } => match reason {
+                Closed::Draft => "show_not_published",
+                Closed::NotStarted { .. } => "sale_not_started",
+                Closed::Ended => "sale_ended",
+                Closed::Organiser => "seller_banned",
+            },
+            OwnShow => "own_ticket",
+            AllHeld { .. } => "all_held",
+            SoldOut { .. } => "sold_out",
+            NoAdjacentSeats { .. } => "no_adjacent_seats",
+            AboveMaxPrice { .. } => "above_max_price",
+            BuyerLimit { .. } => "buyer_limit",
+            StockAvailable => "stock_available",
+            TicketChanged { .. } => "ticket_changed",
+            NothingToPay { .. } => "nothing_to_pay",
+            PaymentRequired { .. } => "payment_required",
+            AccountRequired => "account_required",
+            VerifiedAccountRequired => "verified_account_required",
+            EmailRequired => "email_required",
+            EmailNotProven => "email_not_proven",
+            GuestHasOrder { .. } => "guest_has_order",
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 use crate::version::{FIRST, Version};
 
-pub use crate::meta::{Meta, WordIndex};
+pub use crate::meta::{Meta, Migration, ShowsMeta, WordIndex};
 
 /// The replicated state, on any store.
 pub struct State<S> {
@@ -37,6 +37,8 @@ pub(crate) struct Fronts {
     pub request_ms: Option<u64>,
     /// The time of the oldest idempotency record.
     pub idempotency_ms: Option<u64>,
+    /// The first end of guests who have not ordered.
+    pub guest_ms: Option<u64>,
     /// The first stored events.
     pub outbox: Option<Front>,
     /// Whether locks on the tickets of a banned or erased seller may be left.
@@ -109,6 +111,10 @@ impl<S: Read> State<S> {
             || self.idempotency_is_due()
             || self.words_are_due()
             || self.outbox_is_due()
+            || self.guest_is_due()
+            || self.migration_is_due()
+            || self.meta.shows.moves_due > 0
+            || self.meta.shows.waiting_due > 0
     }
 }
 

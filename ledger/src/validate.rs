@@ -1,9 +1,11 @@
 //! Checks texts and numbers from people and providers: titles, descriptions, prices, codes.
 
-use crate::entities::{TicketDetails, Timing};
+use crate::entities::{ShowDetails, Ticket, TicketDetails, Timing};
+use crate::id::TicketId;
 use crate::limits::{
-    EXTERNAL_ID_BYTES_MAX, EXTERNAL_ID_LETTERS_MAX, PASSWORD_HASH_BYTES_MAX, PROVIDER_TEXT_BYTES_MAX, TEXT_BYTES_MAX,
-    TEXT_LETTERS_MAX, TIME_MS_MAX, TITLE_BYTES_MAX, TITLE_LETTERS_MAX, ZONE_BYTES_MAX,
+    CAPACITY_MAX, DESCRIPTION_LETTERS_MAX, EXTERNAL_ID_BYTES_MAX, EXTERNAL_ID_LETTERS_MAX, PASSWORD_HASH_BYTES_MAX,
+    PROVIDER_TEXT_BYTES_MAX, REFUND_RULE_LETTERS_MAX, TEXT_BYTES_MAX, TEXT_LETTERS_MAX, TIME_MS_MAX, TITLE_BYTES_MAX,
+    TITLE_LETTERS_MAX, ZONE_BYTES_MAX,
 };
 use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
 use crate::outcome::{Field, Refusal};
@@ -34,6 +36,40 @@ pub(crate) fn check_external_id(id: &str, version: Version) -> Result<(), Refusa
 pub(crate) fn is_text(text: &str, letters_max: usize) -> bool {
     let hides = |c: char| c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     text.chars().count() <= letters_max && !text.chars().any(hides)
+}
+
+/// Returns whether a text is not blank, and passes [`is_text`].
+pub(crate) fn is_name(text: &str, letters_max: usize) -> bool {
+    !text.trim().is_empty() && is_text(text, letters_max)
+}
+
+/// Checks the texts of a show, and that its times are in order.
+pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
+    let is_prose = |text: &str, max| text.chars().count() <= max && text.lines().all(|line| is_text(line, max));
+    let sale_ends_ms = show.sale_ends_ms.unwrap_or(show.starts_ms);
+    let checks = [
+        (is_name(&show.name, TEXT_LETTERS_MAX), Field::Name),
+        (is_name(&show.venue, TEXT_LETTERS_MAX), Field::Venue),
+        (show.starts_ms <= TIME_MS_MAX, Field::Starts),
+        (show.doors_ms.is_none_or(|doors_ms| doors_ms <= show.starts_ms), Field::Doors),
+        (sale_ends_ms <= TIME_MS_MAX, Field::SaleEnds),
+        (show.sale_starts_ms.is_none_or(|starts_ms| starts_ms < sale_ends_ms), Field::SaleStarts),
+        (is_prose(&show.description, DESCRIPTION_LETTERS_MAX), Field::Description),
+        (is_prose(&show.refund_rule, REFUND_RULE_LETTERS_MAX), Field::RefundRule),
+        (show.tickets_per_buyer_max.is_none_or(|max| (1..=CAPACITY_MAX).contains(&max)), Field::TicketsPerBuyer),
+    ];
+    match checks.into_iter().find(|(holds, _)| !holds) {
+        Some((_, field)) => Err(Refusal::Invalid { field }),
+        None => check_timing(&Timing { zone: show.zone.clone(), sells_after_start: false }),
+    }
+}
+
+/// Refuses a ticket of an organised show, whose show and category decide about it.
+pub(crate) fn check_loose(id: TicketId, ticket: &Ticket) -> Result<(), Refusal> {
+    match ticket.show.filter(|_| ticket.allocation.is_some()) {
+        Some(show) => Err(Refusal::ManagedByShow { ticket: id, show }),
+        None => Ok(()),
+    }
 }
 
 /// Returns a text that people type, such as a reason, in one line. It may be empty.

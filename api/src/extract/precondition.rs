@@ -116,6 +116,7 @@ fn version(state: &Ledger, entity: &Target, wanted: u64) -> Result<Option<u64>, 
         Target::Order(id) => query::order(state, *id)?.map(|order| order.version),
         Target::Payment(id) => query::payment(state, *id)?.map(|payment| payment.version),
         Target::User(id) => query::user(state, *id)?.map(|user| user.version),
+        Target::Show(id) => query::show(state, *id)?.map(|show| show.version),
         Target::Checked => None,
         // It never had a tag, so none matches.
         Target::Untagged => Some(if wanted == 0 { u64::MAX } else { 0 }),

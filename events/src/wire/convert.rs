@@ -3,14 +3,14 @@
 
 use holdfast_ledger::entities::{self, Holding};
 use holdfast_ledger::event::{Event, EventBody, More};
-use holdfast_ledger::id::{OrderId, PlaceId, TicketId, UserId};
+use holdfast_ledger::id::{CategoryId, OrderId, PlaceId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 
 use super::message::Body;
 use super::types::{
-    CancelReason, DisputeStatus, Expiration, LeftReason, Order, OrderStatus, OrderTicket, Payment, PaymentStatus,
-    PaymentStep, Place, PlaceStatus, RefundAnswer, RefundRequest, RefundStatus, Ticket, TicketStatus, User,
-    UserRequest,
+    CancelReason, Category, DisputeStatus, Expiration, LeftReason, NamedPrice, Order, OrderStatus, OrderTicket,
+    Payment, PaymentStatus, PaymentStep, Place, PlaceStatus, RefundAnswer, RefundRequest, RefundStatus, Show,
+    ShowStatus, Ticket, TicketStatus, User, UserRequest,
 };
 use super::values::{Price, Time};
 
@@ -82,13 +82,53 @@ impl Body {
             EventBody::Place { place, ticket, user, status } => {
                 Body::Place(place_body(*place, version, *ticket, *user, *status))
             }
+            EventBody::Show {
+                organiser,
+                status,
+                name,
+                venue,
+                zone,
+                starts_ms,
+                sale_starts_ms,
+                sale_ends_ms,
+                currency,
+            } => Body::Show(Show {
+                id: ShowId(event.entity),
+                version,
+                user_id: *organiser,
+                status: show_status(*status),
+                name: name.clone(),
+                venue: venue.clone(),
+                time_zone: zone.clone(),
+                starts_at: Time { ms: *starts_ms },
+                sale_starts_at: sale_starts_ms.map(|ms| Time { ms }),
+                sale_ends_at: Time { ms: *sale_ends_ms },
+                currency: *currency,
+            }),
+            EventBody::Category { show, name, price_minor, prices, currency, capacity } => Body::Category(Category {
+                id: CategoryId(event.entity),
+                version,
+                show_id: *show,
+                name: name.clone(),
+                price: Price::new(*price_minor, *currency),
+                prices: prices.iter().map(|price| named_price(price, *currency)).collect(),
+                currency: *currency,
+                capacity: *capacity,
+            }),
         }
     }
 
     /// Adds the fields of later versions of the cluster. Each is absent if it has nothing to report.
     fn add(&mut self, more: &More) {
         match (self, more) {
-            (Body::Ticket(body), More::Ticket { starts_ms, timing, details_version, refunded }) => {
+            (
+                Body::Ticket(body),
+                More::Ticket { starts_ms, timing, details_version, refunded }
+                | More::ShowTicket { starts_ms, timing, details_version, refunded, .. },
+            ) => {
+                if let More::ShowTicket { show, category, .. } = more {
+                    (body.show_id, body.category_id) = (Some(*show), *category);
+                }
                 body.starts_at = starts_ms.map(|ms| Time { ms });
                 body.time_zone = timing.zone.clone();
                 body.details_version = Some(*details_version).filter(|version| *version > 0);
@@ -161,6 +201,8 @@ fn ticket_body(
         starts_at: None,
         time_zone: None,
         details_version: None,
+        show_id: None,
+        category_id: None,
         refunded: None,
     }
 }
@@ -235,6 +277,17 @@ pub fn ticket_status(holding: Holding, withdrawn: bool) -> (TicketStatus, Option
         Holding::Offered { .. } => (TicketStatus::Offered, None),
         Holding::Sold { order } => (TicketStatus::Sold, Some(order)),
     }
+}
+
+pub fn show_status(status: entities::ShowStatus) -> ShowStatus {
+    match status {
+        entities::ShowStatus::Draft => ShowStatus::Draft,
+        entities::ShowStatus::Published => ShowStatus::Published,
+    }
+}
+
+pub fn named_price(price: &entities::NamedPrice, currency: Currency) -> NamedPrice {
+    NamedPrice { name: price.name.clone(), price: Price::new(price.price_minor, currency) }
 }
 
 pub fn order_status(status: entities::OrderStatus) -> OrderStatus {

@@ -6,7 +6,7 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};
 use serde_json::{Map, Value, json};
 
-use super::types::{Expiration, Order, Payment, Place, Ticket, User, UserRequest};
+use super::types::{Category, Expiration, Order, Payment, Place, Show, Ticket, User, UserRequest};
 use super::{ALL, parts};
 
 /// The version of every schema. Fields may be added to it. Any other change needs a new version.
@@ -88,6 +88,11 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::LineTaken => "The buyer with the offer has locked the ticket.",
         EventType::LineLeft => "A place in the line ended: the buyer left, or the ticket is no longer for sale.",
         EventType::LinePassed => "An offer expired, and the next buyer in line gets it.",
+        EventType::ShowCreated => "An organiser drafted a show.",
+        EventType::ShowUpdated => "A show was published, or its details or picture changed.",
+        EventType::ShowMoved => "A published show has a new name, venue or start. Each sold ticket is updated next.",
+        EventType::CategoryCreated => "A show has a new category of seats or standing tickets.",
+        EventType::CategoryUpdated => "The name, prices or capacity of a category changed.",
         EventType::OrderRefunded => {
             "Money of an order was returned: all of it, or a part while the order stays complete."
         }
@@ -114,6 +119,8 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::LineTaken
         | EventType::LineLeft
         | EventType::LinePassed => of::<Place>(),
+        EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => of::<Show>(),
+        EventType::CategoryCreated | EventType::CategoryUpdated => of::<Category>(),
     }
 }
 

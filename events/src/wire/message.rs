@@ -10,7 +10,7 @@ use holdfast_ledger::id::Id;
 use serde::{Deserialize, Serialize};
 
 use super::time::parse_rfc3339;
-use super::types::{Entity, Expiration, Order, Payment, Place, Ticket, User, UserRequest};
+use super::types::{Category, Entity, Expiration, Order, Payment, Place, Show, Ticket, User, UserRequest};
 use super::{by_name, header};
 
 /// The context of an event, from its headers.
@@ -44,6 +44,8 @@ pub enum Body {
     User(User),
     UserRequest(UserRequest),
     Place(Place),
+    Show(Show),
+    Category(Category),
 }
 
 /// One event as a consumer sees it.
@@ -120,6 +122,10 @@ impl Message {
             | EventType::LineTaken
             | EventType::LineLeft
             | EventType::LinePassed => Body::Place(json(&envelope, body)?),
+            EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => {
+                Body::Show(json(&envelope, body)?)
+            }
+            EventType::CategoryCreated | EventType::CategoryUpdated => Body::Category(json(&envelope, body)?),
         };
         Ok(Message { envelope, body })
     }

@@ -13,6 +13,7 @@ pub mod convert;
 pub mod definitions;
 mod message;
 pub mod schema_files;
+mod shows;
 pub mod time;
 pub mod trace;
 pub mod types;

@@ -3,11 +3,12 @@
 //! A field that was added later is optional, because older messages do not have it. A breaking change gets a new
 //! version of the subject prefix and the schema, never a new meaning under the old one. Readers ignore unknown fields.
 
-use holdfast_ledger::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
+use holdfast_ledger::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use super::shows::{Category, NamedPrice, Show, ShowStatus};
 use super::values::{CurrencyCode, IdText, Price, Time};
 
 /// The status of a ticket.
@@ -57,6 +58,14 @@ pub struct Ticket {
     /// Present and true after a refund took the ticket back from its buyer, until it is on sale again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refunded: Option<bool>,
+    /// The ticket's show. A show without an organiser has no events of its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub show_id: Option<ShowId>,
+    /// The ticket's category, if its show has an organiser.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub category_id: Option<CategoryId>,
 }
 
 /// The status of an order.
@@ -331,4 +340,5 @@ macro_rules! entity {
 
 entity! {
     Ticket by id, Order by id, Expiration by order_id, Payment by id, User by id, UserRequest by id, Place by id,
+    Show by id, Category by id,
 }

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use holdfast_events::wire::{self, Body, Malformed, Message, header};
 use holdfast_ledger::entities::{
-    CancelReason, Fence, Holding, LeftReason, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus, RefundAnswer,
+    CancelReason, Fence, Holding, LeftReason, NamedPrice, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus,
+    RefundAnswer, ShowStatus,
 };
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
-use holdfast_ledger::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
+use holdfast_ledger::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::storage::codec;
 use serde_json::{Value, json};
@@ -60,6 +61,43 @@ fn order_event(event_type: EventType, status: OrderStatus) -> Event {
     event(event_type, id(3), body)
 }
 
+fn show_event(event_type: EventType) -> Event {
+    let body = EventBody::Show {
+        organiser: UserId(id(1)),
+        status: ShowStatus::Published,
+        name: "Winter Gala".into(),
+        venue: "Town Hall".into(),
+        zone: Some("Europe/London".into()),
+        starts_ms: 1_800_000_000_000,
+        sale_starts_ms: None,
+        sale_ends_ms: 1_800_000_000_000,
+        currency: Currency::USD,
+    };
+    event(event_type, id(7), body)
+}
+
+fn category_event(event_type: EventType) -> Event {
+    let body = EventBody::Category {
+        show: ShowId(id(7)),
+        name: "Floor".into(),
+        price_minor: 1999,
+        prices: vec![NamedPrice { name: "Child".into(), price_minor: 0 }],
+        currency: Currency::USD,
+        capacity: Some(400),
+    };
+    event(event_type, id(8), body)
+}
+
+#[test]
+fn a_ticket_names_its_show_and_category() {
+    let (show, category) = (ShowId(id(7)), Some(CategoryId(id(8))));
+    let timing = Default::default();
+    let more = More::ShowTicket { starts_ms: Some(0), timing, details_version: 3, refunded: false, show, category };
+    let ticket = body(&Event { more, ..ticket_event(EventType::TicketUpdated) });
+    assert_eq!((&ticket["showId"], &ticket["categoryId"]), (&json!(show), &json!(category)));
+    assert_eq!(ticket["detailsVersion"], 3);
+}
+
 /// Returns one event of every type.
 pub fn samples() -> Vec<Event> {
     let payment = |status, next| EventBody::Payment {
@@ -108,6 +146,8 @@ pub fn samples() -> Vec<Event> {
         EventType::LineTaken => event(*event_type, id(6), place(PlaceStatus::Taken { order })),
         EventType::LineLeft => event(*event_type, id(6), place(PlaceStatus::Left(LeftReason::Closed))),
         EventType::LinePassed => event(*event_type, id(6), place(PlaceStatus::Passed)),
+        EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => show_event(*event_type),
+        EventType::CategoryCreated | EventType::CategoryUpdated => category_event(*event_type),
     };
     wire::ALL.iter().map(one).collect()
 }

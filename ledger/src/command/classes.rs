@@ -26,7 +26,14 @@ impl Command {
             | Command::ListTickets(_)
             | Command::PlaceOrder { .. }
             | Command::JoinLine { .. }
-            | Command::WatchTicket { .. } => true,
+            | Command::WatchTicket { .. }
+            | Command::CreateShow { .. }
+            | Command::AddSeats { .. }
+            | Command::PutPicture { .. }
+            | Command::PlaceBestOrder { .. }
+            | Command::PlaceSeatOrder { .. }
+            | Command::JoinWaitingList { .. }
+            | Command::BeginGuest { .. } => true,
             Command::SignIn { .. }
             | Command::SignOut { .. }
             | Command::RefreshSession
@@ -93,7 +100,17 @@ impl Command {
             | Command::EnableWebhook { .. }
             | Command::AskRefund { .. }
             | Command::RefuseRefund { .. }
-            | Command::AdmitTicket { .. } => false,
+            | Command::AdmitTicket { .. }
+            | Command::ReviseShow { .. }
+            | Command::PublishShow { .. }
+            | Command::PutCategory { .. }
+            | Command::ConfirmOrder { .. }
+            | Command::LeaveWaitingList { .. }
+            | Command::SetGuestEmail { .. }
+            | Command::ResumeGuest { .. }
+            | Command::ClaimGuest { .. }
+            | Command::SetShowPolicy { .. }
+            | Command::SetOrganiser { .. } => false,
             #[cfg(feature = "next-version")]
             Command::ForgetLocks { .. } => false,
         }
@@ -102,6 +119,12 @@ impl Command {
     /// Returns the lowest cluster version that accepts the command. Older nodes cannot decode it.
     pub fn needs(&self) -> Version {
         match self {
+            // Released builds accept the event types of versions up to 5 at any version.
+            Command::PutWebhook { event_types, .. }
+                if event_types.iter().any(|kind| Feature::Shows.enabled(kind.since())) =>
+            {
+                Feature::Shows.since()
+            }
             Command::SignUp { .. }
             | Command::SignIn { .. }
             | Command::SignOut { .. }
@@ -175,6 +198,23 @@ impl Command {
             | Command::RecordLostCharge { .. }
             | Command::SettleLostCharge { .. } => Feature::Deployment.since(),
             Command::AdmitTicket { .. } => Feature::DoorAdmissions.since(),
+            Command::CreateShow { .. }
+            | Command::AddSeats { .. }
+            | Command::PutPicture { .. }
+            | Command::PlaceBestOrder { .. }
+            | Command::PlaceSeatOrder { .. }
+            | Command::JoinWaitingList { .. }
+            | Command::BeginGuest { .. }
+            | Command::ReviseShow { .. }
+            | Command::PublishShow { .. }
+            | Command::PutCategory { .. }
+            | Command::ConfirmOrder { .. }
+            | Command::LeaveWaitingList { .. }
+            | Command::SetGuestEmail { .. }
+            | Command::ResumeGuest { .. }
+            | Command::ClaimGuest { .. }
+            | Command::SetShowPolicy { .. }
+            | Command::SetOrganiser { .. } => Feature::Shows.since(),
             #[cfg(feature = "next-version")]
             Command::ForgetLocks { .. } => crate::version::Versions::SHIPPED.max + 1,
         }

@@ -7,21 +7,24 @@
 mod actor;
 mod arguments;
 mod classes;
+mod shows;
 mod target;
 
 use serde::{Deserialize, Serialize};
 
 use crate::entities::{
-    Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Roles, Scopes, Step, TicketDetails, Timing,
+    Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Roles, Scopes, ShowDetails, ShowPolicy,
+    Step, TicketDetails, Timing,
 };
 use crate::event_type::EventType;
-use crate::id::{ApiKeyId, OrderId, PaymentId, RequestId, SessionId, TicketId, UserId, WebhookId};
+use crate::id::{ApiKeyId, CategoryId, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId};
 use crate::money::{Currency, Decimal};
 use crate::version::Version;
 
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
+pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
 pub use target::Target;
 
 /// One entry of the log: one or more commands, stamped with the leader's time.
@@ -421,6 +424,89 @@ pub enum Command {
     SettleLostCharge {
         intent_id: String,
         status: LostChargeStatus,
+    },
+    /// Creates an organised show as a draft. Replies `Show`. Actor: a seller whom the policy allows to organise.
+    CreateShow {
+        details: Box<ShowDetails>,
+        currency: Currency,
+    },
+    /// Replaces the details of a show. A new name, venue or start moves a published show, and its buyers are told.
+    /// Refused if `version` is given and the show has another one. Replies `Show`. Actor: the organiser.
+    ReviseShow {
+        show: ShowId,
+        details: Box<ShowDetails>,
+        version: Option<u64>,
+    },
+    /// Lists a show, and opens its sale. Replies `Show`. Actor: the organiser.
+    PublishShow {
+        show: ShowId,
+    },
+    /// Sets or removes a show's picture. Replies `Show`. Actor: the organiser.
+    PutPicture {
+        show: ShowId,
+        picture: Option<NewPicture>,
+    },
+    /// Creates a category, or changes the given one. Replies `Category`. Actor: the organiser.
+    PutCategory {
+        show: ShowId,
+        category: Option<CategoryId>,
+        new: NewCategory,
+    },
+    /// Adds segments with up to [`BULK_TICKETS_MAX`](crate::limits::BULK_TICKETS_MAX) seats in all, or none of them.
+    /// Segments that the show already has are skipped. Replies `Seats`. Actor: the organiser.
+    AddSeats {
+        show: ShowId,
+        segments: Vec<NewSegment>,
+    },
+    /// Locks the best adjacent seats, or standing tickets. Replies `Order`. Actor: a user.
+    PlaceBestOrder(Party),
+    /// Like `PlaceOrder`, with a named price for each seat. Actor: a user.
+    PlaceSeatOrder {
+        seats: Vec<WantedSeat>,
+    },
+    /// Completes an order whose total is 0, without a payment. Replies `Order`. Actor: the order's user.
+    ConfirmOrder {
+        order: OrderId,
+    },
+    /// Joins the waiting list of a category that cannot seat the party. When it can, the ledger places an order for
+    /// the user. Replies `Done` or `Unchanged`. Actor: a user with an account.
+    JoinWaitingList {
+        category: CategoryId,
+        quantity: u32,
+    },
+    /// Leaves a waiting list. Replies `Done`. Actor: a user.
+    LeaveWaitingList {
+        category: CategoryId,
+    },
+    /// Creates a guest and their first session. Replies `SignedIn`. Actor: anybody.
+    BeginGuest {
+        agent: String,
+    },
+    /// Sets the address to which a guest's tickets are sent. Replies `Done` or `Unchanged`. Actor: the guest.
+    SetGuestEmail {
+        email: String,
+    },
+    /// Opens a session for a guest with an emailed link, which the proposer has checked. This session has proved the
+    /// address. Replies `SignedIn`. Actor: anybody.
+    ResumeGuest {
+        user: UserId,
+        /// The address to which the link was sent. Refused if the guest has another one by now.
+        email: String,
+        agent: String,
+    },
+    /// With a password, makes the guest an account, and replies `SignedIn`. Without one, moves the guest's purchases
+    /// to the verified account of the same address, erases the guest, and replies `Done`. Actor: the guest, in the
+    /// session that `ResumeGuest` opened.
+    ClaimGuest {
+        password_hash: Option<String>,
+    },
+    /// Sets the rules for organisers. Actor: operator-admin or the system.
+    SetShowPolicy(ShowPolicy),
+    /// Approves an organiser or ends the approval, and sets their own limit. Actor: operator-admin or the system.
+    SetOrganiser {
+        user: UserId,
+        approved: bool,
+        shows_max: Option<u32>,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

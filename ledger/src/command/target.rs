@@ -4,7 +4,7 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use super::Command;
-use crate::id::{OrderId, PaymentId, TicketId, UserId};
+use crate::id::{OrderId, PaymentId, ShowId, TicketId, UserId};
 
 /// The entity whose version a caller may make a condition of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -13,6 +13,7 @@ pub enum Target {
     Order(OrderId),
     Payment(PaymentId),
     User(UserId),
+    Show(ShowId),
     /// The command carries the expected version, and the ledger compares it.
     Checked,
     /// A new entity, or one without a version.
@@ -23,7 +24,10 @@ impl Command {
     /// Returns the entity that the command changes when `caller` sends it.
     pub fn target(&self, caller: UserId) -> Target {
         match self {
-            Command::EditTicket { .. } | Command::ReviseTicket { .. } | Command::CancelOrder { .. } => Target::Checked,
+            Command::EditTicket { .. }
+            | Command::ReviseTicket { .. }
+            | Command::CancelOrder { .. }
+            | Command::ReviseShow { .. } => Target::Checked,
             Command::SchedulePrice { ticket, .. }
             | Command::RelistTicket { ticket, .. }
             | Command::WithdrawTicket { ticket }
@@ -37,7 +41,9 @@ impl Command {
             | Command::RequestRefund { order }
             | Command::AskRefund { order, .. }
             | Command::RefuseRefund { order, .. }
+            | Command::ConfirmOrder { order }
             | Command::BeginPayment { order, .. } => Target::Order(*order),
+            Command::PublishShow { show } | Command::PutPicture { show, .. } => Target::Show(*show),
             Command::RetryCapture { payment } => Target::Payment(*payment),
             Command::SetRoles { user, .. }
             | Command::BanUser { user }
@@ -46,6 +52,8 @@ impl Command {
             | Command::EraseUser { user } => Target::User(*user),
             Command::ChangeEmail { .. }
             | Command::ChangePassword { .. }
+            | Command::SetGuestEmail { .. }
+            | Command::ClaimGuest { .. }
             | Command::RequestVerification
             | Command::ClaimOperator { .. } => Target::User(caller),
             Command::SignUp { .. }
@@ -95,7 +103,18 @@ impl Command {
             | Command::CreateApiKey { .. }
             | Command::RevokeApiKey { .. }
             | Command::DisableWebhook { .. }
-            | Command::EnableWebhook { .. } => Target::Untagged,
+            | Command::EnableWebhook { .. }
+            | Command::CreateShow { .. }
+            | Command::AddSeats { .. }
+            | Command::PlaceBestOrder { .. }
+            | Command::PlaceSeatOrder { .. }
+            | Command::JoinWaitingList { .. }
+            | Command::BeginGuest { .. }
+            | Command::PutCategory { .. }
+            | Command::LeaveWaitingList { .. }
+            | Command::ResumeGuest { .. }
+            | Command::SetShowPolicy { .. }
+            | Command::SetOrganiser { .. } => Target::Untagged,
             #[cfg(feature = "next-version")]
             Command::ForgetLocks { .. } => Target::Untagged,
         }

@@ -21,6 +21,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
         return unchanged();
     }
     entry.reclaim_user(id)?;
+    entry.leave_waiting_lists(id)?;
     entry.leave_lines(id, LeftReason::Banned)?;
     entry.cancel_orders_of(id, CancelReason::Banned)?;
     let mut user = entry.user_required(id)?;

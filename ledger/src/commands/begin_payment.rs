@@ -4,6 +4,7 @@
 //!   not cost the buyer the seat.
 //! - An order has one payment at a time. A repeated command returns the payment that has begun or is complete.
 //! - After a decline, another attempt may follow while the lock lives, as often as the policy allows.
+//! - A guest needs an address. If the show, date or seat of a ticket has changed, the payment is refused once.
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "two tabs".
 
@@ -38,6 +39,11 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if order.payments.len() as u32 >= max {
         return Err(Refusal::AttemptsUsedUp { max }.into());
     }
+    if order.total_minor() == 0 {
+        return Err(Refusal::NothingToPay { order: id }.into());
+    }
+    entry.check_has_email(user)?;
+    entry.check_as_seen(id, &mut order)?;
     let payment = begin(entry, id, &mut order, token)?;
     Ok(Reply::Payment { payment, order: id })
 }

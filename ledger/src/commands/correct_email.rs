@@ -5,7 +5,7 @@
 //!
 //! Story: "an operator corrects an address".
 
-use super::change_email::change;
+use super::{change_email, set_guest_email};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::UserId;
 use crate::outcome::Refusal;
@@ -13,6 +13,10 @@ use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId, email: &str) -> Decided {
     caller.operator()?;
-    entry.user(id)?.filter(|user| !user.erased).ok_or(Refusal::UserNotFound)?;
-    change(entry, id, email)
+    let user = entry.user(id)?.filter(|user| !user.erased).ok_or(Refusal::UserNotFound)?;
+    if user.guest.is_some() {
+        set_guest_email::change(entry, id, email)
+    } else {
+        change_email::change(entry, id, email)
+    }
 }

@@ -5,11 +5,12 @@
 //! - Title, price and currency are required. The price is above 0 and has no more decimals than the currency.
 //! - A second creation with the same id of the seller returns the first ticket, so an import may be repeated.
 //! - Each of several tickets has its own outcome.
+//! - Since version 6, a seat of a show has one ticket, and a loose ticket cannot be for an organised show.
 //!
-//! Stories: "import twice is import once", "a sale ends when the event begins".
+//! Stories: "import twice is import once", "a sale ends when the event begins", "a seat has one ticket".
 
 use crate::command::NewTicket;
-use crate::entities::{Holding, Ticket, Timing};
+use crate::entities::{Ticket, Timing};
 use crate::entry::{Caller, Decided, Entry, Stop, settle};
 use crate::id::{TicketId, UserId};
 use crate::limits::BULK_TICKETS_MAX;
@@ -71,31 +72,14 @@ fn create<S: Write>(
             return Ok((id, false));
         }
     }
+    entry.check_seat(seller, &new.details)?;
     entry.take_ticket_quota(seller, 1)?;
     let id = TicketId(entry.mint());
     let ticket = Ticket {
-        version: 0,
-        seller,
-        title: new.title.clone(),
-        price_minor,
-        currency: new.currency,
-        price_version: 0,
-        price_next_minor: None,
-        holding: Holding::Free,
-        withdrawn: false,
-        withdraw_at_release: false,
         external_id: new.external_id.clone(),
         details: new.details.clone(),
-        created_ms: entry.now_ms(),
-        waiting: 0,
-        watchers: 0,
-        closing: false,
         timing: timing.clone(),
-        details_version: 0,
-        refunded: None,
-        last_changes: Vec::new(),
-        #[cfg(feature = "next-version")]
-        next: Default::default(),
+        ..Ticket::new(seller, new.title.clone(), price_minor, new.currency, entry.now_ms())
     };
     entry.create_ticket(id, ticket)?;
     Ok((id, true))

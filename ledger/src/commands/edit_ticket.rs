@@ -14,7 +14,7 @@ use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
-use crate::validate::{check_details, check_title, price_minor};
+use crate::validate::{check_details, check_loose, check_title, price_minor};
 
 /// The new values.
 pub(super) struct Edit<'a> {
@@ -33,6 +33,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if ticket.seller != user {
         return Err(Refusal::NotOwner.into());
     }
+    check_loose(id, &ticket)?;
     if ticket.withdrawn {
         return Err(Refusal::TicketWithdrawn { ticket: id }.into());
     }
@@ -45,11 +46,12 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if let Some(details) = edit.details {
         check_details(details, version)?;
     }
+    let details = edit.details.map(|details| entry.checked_details(&ticket, details)).transpose()?;
     entry.update_listing(id, &mut ticket, |ticket| {
         ticket.title = edit.title.to_string();
         ticket.set_price(price_minor);
-        if let Some(details) = edit.details {
-            ticket.details = details.clone();
+        if let Some(details) = details {
+            ticket.details = details;
         }
     })?;
     Ok(Reply::Ticket { ticket: id, version: ticket.version })

@@ -24,14 +24,22 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     if entry.user(id)?.ok_or(Refusal::UserNotFound)?.erased {
         return unchanged();
     }
+    erase(entry, id)
+}
+
+/// Erases a user who is not erased yet.
+pub(super) fn erase<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
     entry.reclaim_user(id)?;
+    entry.leave_waiting_lists(id)?;
     entry.leave_lines(id, LeftReason::Erased)?;
     entry.cancel_orders_of(id, CancelReason::Buyer)?;
     entry.unwatch_all(id)?;
     let personal: Personal = entry.state.row_required(Table::Personal, id.as_bytes())?;
     entry.state.remove(Table::Personal, id.as_bytes())?;
-    entry.state.remove(Table::UsersByEmail, email::folded(&personal.email).as_bytes())?;
     let mut user = entry.user_required(id)?;
+    if user.guest.is_none() {
+        entry.state.remove(Table::UsersByEmail, email::folded(&personal.email).as_bytes())?;
+    }
     entry.close_sessions(id, &mut user)?;
     entry.end_api_keys(id)?;
     entry.drop_requests(id, &mut user, |_| true)?;

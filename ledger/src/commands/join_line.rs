@@ -14,11 +14,13 @@ use crate::outcome::{Bound, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::validate::check_loose;
 use crate::version::Feature;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {
     let user_id = caller.user()?;
     let mut ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
+    check_loose(id, &ticket)?;
     let stands: Option<PlaceId> = entry.state.row(Table::PlacesByUser, &keys::pair(user_id.0, id.0))?;
     if let Some(place) = stands {
         let version = entry.place_required(place)?.version;

@@ -6,20 +6,26 @@
 
 use crate::command::Command;
 use crate::entry::{Caller, Decided, Entry};
+use crate::id::UserId;
 use crate::outcome::Refusal;
 use crate::storage::store::Write;
 
 mod ack_outbox;
+mod add_seats;
 mod admit_ticket;
 mod ask_refund;
 mod ban_user;
+mod begin_guest;
 mod begin_payment;
 mod cancel_order;
 mod change_email;
 mod change_password;
+mod claim_guest;
 mod claim_operator;
+mod confirm_order;
 mod correct_email;
 mod create_api_key;
+mod create_show;
 mod create_tickets;
 mod disable_webhook;
 mod edit_ticket;
@@ -27,9 +33,15 @@ mod enable_webhook;
 mod erase_user;
 mod extend_lock;
 mod join_line;
+mod join_waiting_list;
 mod leave_line;
+mod leave_waiting_list;
 mod note_operation;
+mod place_best_order;
 mod place_order;
+mod publish_show;
+mod put_category;
+mod put_picture;
 mod put_webhook;
 mod raise_lineage;
 mod raise_version;
@@ -60,17 +72,22 @@ mod request_refund;
 mod request_reset;
 mod request_verification;
 mod reset_password;
+mod resume_guest;
 mod retire_node_key;
 mod retry_capture;
+mod revise_show;
 mod revise_ticket;
 mod revoke_api_key;
 mod revoke_service_key;
 mod schedule_price;
 mod set_bootstrap_token;
 mod set_deployment;
+mod set_guest_email;
+mod set_organiser;
 mod set_policy;
 mod set_quotas;
 mod set_roles;
+mod set_show_policy;
 mod settle_lost_charge;
 mod sign_in;
 mod sign_out;
@@ -87,6 +104,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
     let (needs, version) = (command.needs(), entry.state.meta.version);
     if needs > version {
         return Err(Refusal::VersionTooLow { needs, version }.into());
+    }
+    if let Some(user) = account_needed(caller, command) {
+        entry.check_account(user)?;
     }
     match command {
         Command::SignUp { email, password_hash, agent } => sign_up::run(entry, email, password_hash, agent),
@@ -118,7 +138,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SchedulePrice { ticket, price } => schedule_price::run(entry, caller, *ticket, *price),
         Command::WithdrawTicket { ticket } => withdraw_ticket::run(entry, caller, *ticket),
 
-        Command::PlaceOrder { tickets } => place_order::run(entry, caller, tickets),
+        Command::PlaceOrder { tickets } => place_order::run(entry, caller, tickets.iter().map(|wanted| (wanted, None))),
         Command::CancelOrder { order, version } => cancel_order::run(entry, caller, *order, *version),
         Command::ExtendLock { order } => extend_lock::run(entry, caller, *order),
         Command::ReleaseLock { order } => release_lock::run(entry, caller, *order),
@@ -201,7 +221,46 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::AskRefund { order, reason } => ask_refund::run(entry, caller, *order, reason),
         Command::RefuseRefund { order, reason } => refuse_refund::run(entry, caller, *order, reason),
         Command::AdmitTicket { ticket, order, gate } => admit_ticket::run(entry, caller, *ticket, *order, gate),
+
+        Command::CreateShow { details, currency } => create_show::run(entry, caller, details, *currency),
+        Command::ReviseShow { show, details, version } => revise_show::run(entry, caller, *show, details, *version),
+        Command::PublishShow { show } => publish_show::run(entry, caller, *show),
+        Command::PutPicture { show, picture } => put_picture::run(entry, caller, *show, picture.as_ref()),
+        Command::PutCategory { show, category, new } => put_category::run(entry, caller, *show, *category, new),
+        Command::AddSeats { show, segments } => add_seats::run(entry, caller, *show, segments),
+        Command::PlaceBestOrder(party) => place_best_order::run(entry, caller, party),
+        Command::PlaceSeatOrder { seats } => {
+            place_order::run(entry, caller, seats.iter().map(|seat| (&seat.wanted, seat.price_name.as_deref())))
+        }
+        Command::ConfirmOrder { order } => confirm_order::run(entry, caller, *order),
+        Command::JoinWaitingList { category, quantity } => join_waiting_list::run(entry, caller, *category, *quantity),
+        Command::LeaveWaitingList { category } => leave_waiting_list::run(entry, caller, *category),
+        Command::BeginGuest { agent } => begin_guest::run(entry, agent),
+        Command::SetGuestEmail { email } => set_guest_email::run(entry, caller, email),
+        Command::ResumeGuest { user, email, agent } => resume_guest::run(entry, *user, email, agent),
+        Command::ClaimGuest { password_hash } => claim_guest::run(entry, caller, password_hash.as_deref()),
+        Command::SetShowPolicy(policy) => set_show_policy::run(entry, caller, *policy),
+        Command::SetOrganiser { user, approved, shows_max } => {
+            set_organiser::run(entry, caller, *user, *approved, *shows_max)
+        }
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
+    }
+}
+
+/// Returns the user of a command that a guest cannot use, because it needs a password or a proven address.
+fn account_needed(caller: &Caller, command: &Command) -> Option<UserId> {
+    match command {
+        Command::SignIn { user, .. } | Command::RequestReset { user } => Some(*user),
+        Command::SetRoles { user, .. } if caller.operator().is_ok() => Some(*user),
+        Command::ChangeEmail { .. }
+        | Command::ChangePassword { .. }
+        | Command::RequestVerification
+        | Command::ClaimOperator { .. }
+        | Command::CreateApiKey { .. }
+        | Command::JoinLine { .. }
+        | Command::WatchTicket { .. }
+        | Command::JoinWaitingList { .. } => caller.user().ok(),
+        _ => None,
     }
 }

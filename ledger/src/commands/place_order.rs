@@ -1,4 +1,4 @@
-//! `PlaceOrder`: locks tickets of one currency for a buyer, all or none.
+//! `PlaceOrder` and `PlaceSeatOrder`: lock tickets of one currency for a buyer, all or none.
 //!
 //! - A ticket can be locked if it is on sale, and free or offered to the buyer. Its seller must be in good standing,
 //!   and must not be the buyer.
@@ -6,44 +6,86 @@
 //!   price.
 //! - The policy limits tickets per order and live locks per user. It applies a cool-down after expired locks, and
 //!   refuses new locks while the outbox is full.
+//! - A seat of an organised show takes its category's price, standard or named. The show must be on sale, and its
+//!   limit for each buyer applies. Standing tickets cannot be named.
 //!
 //! Stories: "two buyers one ticket", "price raised between page and purchase", "multi ticket order all or none",
 //! "seller cannot buy own ticket", "cool down after expiries", "the next in line is offered the ticket".
 
 use crate::command::{Seen, Wanted};
-use crate::entities::{Fence, Holding, Order, OrderLine, OrderStatus, PlaceStatus, Ticket};
+use crate::entities::{Holding, Ticket};
+use crate::entry::locks::{Pick, count_by_show};
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{OrderId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
-use crate::outcome::{Field, Refusal, Reply};
+use crate::outcome::{Field, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
+use crate::validate::check_loose;
 
-pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, wanted: &[Wanted]) -> Decided {
+/// `wanted` has the name of each ticket's price, or `None` for the standard one.
+pub(super) fn run<'a, S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    wanted: impl Iterator<Item = (&'a Wanted, Option<&'a str>)>,
+) -> Decided {
     let user = caller.user()?;
-    check_list(wanted)?;
-    let mut tickets = Vec::with_capacity(wanted.len());
+    let wanted: Vec<_> = wanted.collect();
+    check_list(&wanted)?;
+    let mut picks = Vec::with_capacity(wanted.len());
     let mut seller_checked = None;
-    for wanted in wanted {
+    for (wanted, price_name) in wanted {
         let id = wanted.ticket;
         let ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
+        if ticket.is_standing() {
+            check_loose(id, &ticket)?;
+        }
         check_lockable(entry, user, id, &ticket, &mut seller_checked)?;
-        check_seen(wanted, &ticket)?;
-        tickets.push((id, ticket));
+        let ticket = checked_in_show(entry, user, wanted, ticket)?;
+        let pick = entry.pick(id, ticket, price_name)?;
+        check_seen(wanted, &pick)?;
+        picks.push(pick);
     }
-    if tickets.iter().any(|(_, ticket)| ticket.currency != tickets[0].1.currency) {
+    if picks.iter().any(|pick| pick.ticket.currency != picks[0].ticket.currency) {
         return Err(Refusal::CurrenciesDiffer.into());
     }
-    check_limits(entry, user, tickets.len() as u32)?;
-    lock(entry, user, tickets)
+    for (show, quantity) in count_by_show(picks.iter().map(|pick| &pick.ticket)) {
+        entry.check_buyer(show, user, quantity)?;
+    }
+    entry.check_limits(user, picks.len() as u32)?;
+    let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
+    Ok(entry.lock(user, picks, ttl_ms)?)
 }
 
-fn check_list(wanted: &[Wanted]) -> Result<(), Refusal> {
+/// Checks that the show of a category's seat sells it now.
+///
+/// A category's new price raises no version of its tickets. So for a buyer who names a version, the ticket first takes
+/// that price in a change of its own, which the check of the version then finds.
+fn checked_in_show<S: Write>(
+    entry: &mut Entry<S>,
+    user: UserId,
+    wanted: &Wanted,
+    mut ticket: Ticket,
+) -> Result<Ticket, Stop> {
+    let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok(ticket) };
+    entry.check_on_sale(show, user)?;
+    let category = entry.category_required(allocation.category)?;
+    let price_minor = category.price_minor;
+    if category.is_promised() {
+        return Err(Refusal::AllHeld { largest: 0 }.into());
+    }
+    if matches!(wanted.seen, Seen::Version(_)) && ticket.price_minor != price_minor {
+        entry.update_ticket(wanted.ticket, &mut ticket, None, |ticket| ticket.set_price(price_minor))?;
+    }
+    Ok(ticket)
+}
+
+fn check_list(wanted: &[(&Wanted, Option<&str>)]) -> Result<(), Refusal> {
     if wanted.len() > ORDER_TICKETS_MAX {
         return Err(Refusal::TooManyTickets { max: ORDER_TICKETS_MAX as u32 });
     }
-    let twice = |(at, one): (usize, &Wanted)| wanted[..at].iter().any(|other| other.ticket == one.ticket);
-    if wanted.is_empty() || wanted.iter().enumerate().any(twice) {
+    let twice = |at: usize| wanted[..at].iter().any(|(other, _)| other.ticket == wanted[at].0.ticket);
+    if wanted.is_empty() || (0..wanted.len()).any(twice) {
         return Err(Refusal::Invalid { field: Field::Tickets });
     }
     Ok(())
@@ -93,7 +135,8 @@ fn reserved<S: Write>(entry: &Entry<S>, user: UserId, ticket: TicketId, id: Orde
 }
 
 /// Checks the ticket's price against the price or version that the buyer saw, if they named one.
-fn check_seen(wanted: &Wanted, ticket: &Ticket) -> Result<(), Refusal> {
+fn check_seen(wanted: &Wanted, pick: &Pick) -> Result<(), Refusal> {
+    let ticket = &pick.ticket;
     let in_minor = |price: crate::money::Decimal| {
         price.to_minor(ticket.currency).map_err(|_| Refusal::Invalid { field: Field::Price })
     };
@@ -101,11 +144,11 @@ fn check_seen(wanted: &Wanted, ticket: &Ticket) -> Result<(), Refusal> {
         Seen::Nothing => (None, true),
         Seen::Price(price) => {
             let seen_minor = in_minor(price)?;
-            (Some(seen_minor), ticket.price_minor == seen_minor)
+            (Some(seen_minor), pick.price_minor == seen_minor)
         }
         Seen::PriceMax(price) => {
             let seen_minor = in_minor(price)?;
-            (Some(seen_minor), ticket.price_minor <= seen_minor)
+            (Some(seen_minor), pick.price_minor <= seen_minor)
         }
         Seen::Version(version) => (None, ticket.price_version <= version),
     };
@@ -115,60 +158,8 @@ fn check_seen(wanted: &Wanted, ticket: &Ticket) -> Result<(), Refusal> {
     Err(Refusal::PriceChanged {
         ticket: wanted.ticket,
         seen_minor,
-        price_minor: ticket.price_minor,
+        price_minor: pick.price_minor,
         currency: ticket.currency,
         version: ticket.version,
     })
-}
-
-fn check_limits<S: Write>(entry: &mut Entry<S>, id: UserId, tickets: u32) -> Result<(), Stop> {
-    let user = entry.user_required(id)?;
-    let policy = &entry.state.meta.policy;
-    if user.locks_live + tickets > policy.locks_per_user_max {
-        return Err(Refusal::TooManyLocks { max: policy.locks_per_user_max }.into());
-    }
-    if tickets > policy.tickets_per_order_max {
-        return Err(Refusal::TooManyTickets { max: policy.tickets_per_order_max }.into());
-    }
-    entry.check_cooldown(id)?;
-    if entry.state.outbox_waiting() >= entry.state.meta.policy.outbox_events_hard_max {
-        return Err(Refusal::OutboxFull.into());
-    }
-    Ok(())
-}
-
-fn lock<S: Write>(entry: &mut Entry<S>, user: UserId, tickets: Vec<(TicketId, Ticket)>) -> Decided {
-    let fence = Fence { index: entry.state.meta.index, ordinal: entry.next_ordinal() };
-    let id = OrderId(entry.mint());
-    let currency = tickets[0].1.currency;
-    let lines = tickets.iter().map(|(ticket, row)| OrderLine {
-        ticket: *ticket,
-        title: row.title.clone(),
-        price_minor: row.price_minor,
-        ticket_version: row.version + 1,
-    });
-    let order = Order {
-        version: 0,
-        user,
-        status: OrderStatus::Created,
-        lines: lines.collect(),
-        currency,
-        deadline_ms: entry.now_ms() + entry.state.meta.policy.lock_ttl_ms,
-        fence,
-        created_ms: entry.now_ms(),
-        extensions: 0,
-        grace_given: false,
-        payments: Vec::new(),
-        refunded_minor: 0,
-        last_changes: Vec::new(),
-    };
-    entry.create_order(id, order)?;
-    for (ticket, mut row) in tickets {
-        if let Holding::Offered { place, .. } = row.holding {
-            entry.end_place(place, &mut row, PlaceStatus::Taken { order: id })?;
-        }
-        row.count_lock(entry.state.meta.version);
-        entry.update_ticket(ticket, &mut row, Some(id), |row| row.holding = Holding::Locked { order: id })?;
-    }
-    Ok(Reply::Order { order: id, version: 0 })
 }

@@ -2,14 +2,14 @@
 //! which has checked that every member knows the version.
 //!
 //! With version 2 a buyer may try several cards, unless an operator has already set rules. The words of the search lose
-//! accents and widths.
+//! accents and widths. With version 6 the sweep brings tickets into shows: see `entry/migration.rs`.
 //!
 //! Stories: "the version is raised once and audited", "a ticket is found without its accents".
 
 use crate::entities::{Policy, Quotas};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
-use crate::meta::{Meta, WordIndex};
+use crate::meta::{Meta, Migration, WordIndex};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -23,6 +23,10 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     }
     if !Feature::FoldedSearchWords.enabled(meta.version) {
         begin_second(meta);
+    }
+    if Feature::Shows.enabled(to) && !Feature::Shows.enabled(meta.version) {
+        meta.shows.migration =
+            if meta.tickets == 0 { Migration::Done } else { Migration::Tickets { upto: TicketId::default() } };
     }
     let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
     meta.version = to;

@@ -2,7 +2,9 @@
 //!
 //! - If the order still waits for this payment, it is complete: the tickets are sold, and a capture is requested.
 //! - If the order has expired, it is reinstated at the locked price. For this, every ticket must still be free, on sale
-//!   and at that price, and buyer and seller must be in good standing.
+//!   and at that price, and buyer and seller must be in good standing. An organised show's capacity, waiting list and
+//!   limit for each buyer apply.
+//! - Neither happens if the show, date or seat of a ticket has changed since the payment began.
 //! - Otherwise another buyer was faster, or something has changed, and a void is requested.
 //! - The result of an older grant of the lock is refused, and a void is requested. This is the only refusal that writes
 //!   something, because the provider must release the money.
@@ -12,10 +14,11 @@
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "lock runs out while
 //! the bank is slow and the seat is sold to another", "late authorisation is voided".
 
-use crate::entities::{CancelReason, Fence, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep};
-use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::entities::{CancelReason, Fence, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket};
+use crate::entry::locks::count_by_show;
+use crate::entry::{Caller, Decided, Entry, settle, unchanged};
 use crate::event::EventType;
-use crate::id::PaymentId;
+use crate::id::{PaymentId, UserId};
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
@@ -39,7 +42,8 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         entry.cancel_order(order_id, &mut order, CancelReason::Withdrawn)?;
     }
     let stale_is_fine = at_work(Bug::AcceptStaleFence) && order.status != OrderStatus::Complete;
-    if stale_is_fine || awaits(&order, id) || may_be_reinstated(entry, &order, id, &payment)? {
+    let holds = stale_is_fine || awaits(&order, id) || may_be_reinstated(entry, &order, id, &payment)?;
+    if holds && entry.is_as_seen(order_id, &order)? {
         entry.complete_order(order_id, &mut order)?;
         authorized(entry, id, &mut payment, PaymentStep::Capture)?;
     } else {
@@ -68,12 +72,39 @@ pub(super) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
     if !expired || !entry.user_required(order.user)?.in_good_standing() {
         return Ok(false);
     }
+    let mut tickets = Vec::with_capacity(order.lines.len());
     for line in &order.lines {
         let ticket = entry.ticket_seen(line.ticket)?.filter(|ticket| {
-            ticket.holding == Holding::Free && !ticket.withdrawn && ticket.price_minor == line.price_minor
+            ticket.holding == Holding::Free && !ticket.withdrawn && ticket.identity_version <= line.ticket_version
         });
         let Some(ticket) = ticket else { return Ok(false) };
-        if !entry.user_required(ticket.seller)?.in_good_standing() {
+        if !has_price(entry, &ticket, line.price_minor)? || !entry.user_required(ticket.seller)?.in_good_standing() {
+            return Ok(false);
+        }
+        tickets.push(ticket);
+    }
+    shows_allow(entry, order.user, &tickets)
+}
+
+/// Returns whether a free ticket is still offered at this price.
+fn has_price<S: Write>(entry: &mut Entry<S>, ticket: &Ticket, price_minor: u64) -> Result<bool, StoreError> {
+    let Some(allocation) = ticket.allocation else { return Ok(ticket.price_minor == price_minor) };
+    let category = entry.category_required(allocation.category)?;
+    Ok(category.price_minor == price_minor || category.prices.iter().any(|price| price.price_minor == price_minor))
+}
+
+/// Returns whether the capacities, waiting lists and limits of organised shows allow the sale of these free tickets.
+fn shows_allow<S: Write>(entry: &mut Entry<S>, buyer: UserId, tickets: &[Ticket]) -> Result<bool, StoreError> {
+    let categories: Vec<_> = tickets.iter().filter_map(|ticket| Some(ticket.allocation?.category)).collect();
+    for id in &categories {
+        let category = entry.category_required(*id)?;
+        let wanted = categories.iter().filter(|other| *other == id).count() as u32;
+        if category.is_promised() || (category.stock.free < wanted && !at_work(Bug::ReinstateBeyondCapacity)) {
+            return Ok(false);
+        }
+    }
+    for (show, quantity) in count_by_show(tickets.iter()) {
+        if settle(entry.check_buyer(show, buyer, quantity))?.is_err() {
             return Ok(false);
         }
     }

@@ -53,7 +53,10 @@ pub(super) fn run<S: Write>(
                 return Ok(Reply::Payment { payment, order: id });
             }
             let has_room = order.payments.len() < ORDER_PAYMENTS_MAX;
-            if has_room && (order.status.holds_tickets() || record_authorized::is_reinstatable(entry, &order)?) {
+            if has_room
+                && entry.is_as_seen(id, &order)?
+                && (order.status.holds_tickets() || record_authorized::is_reinstatable(entry, &order)?)
+            {
                 return adopt(entry, caller, intent_id, id, order);
             }
         }

@@ -1,6 +1,6 @@
 //! `RelistTicket`: puts a refunded or withdrawn ticket on sale again. By its seller. Since version 2 of the cluster.
 //!
-//! The seller may change the price at the same time.
+//! The seller may change the price of a loose ticket at the same time. Since version 6, its seat must still be free.
 //!
 //! Story: "a refunded seat is sold again".
 
@@ -9,7 +9,7 @@ use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
-use crate::validate::price_minor;
+use crate::validate::{check_loose, price_minor};
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId, price: Option<Decimal>) -> Decided {
     let seller = caller.seller()?;
@@ -22,6 +22,12 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     }
     if ticket.closing {
         return Err(Refusal::LineClosed { ticket: id }.into());
+    }
+    if price.is_some() {
+        check_loose(id, &ticket)?;
+    }
+    if ticket.allocation.is_none() {
+        entry.check_seat(seller, &ticket.details)?;
     }
     let price = price.map(|price| price_minor(price, ticket.currency)).transpose()?;
     entry.change_ticket(id, &mut ticket, None, |ticket| {

@@ -2,6 +2,7 @@
 //! until the money has arrived.
 //!
 //! A failed refund may be requested again. If the buyer has asked for the money, this grants their request.
+//! An order that cost nothing ends at once.
 //!
 //! Since version 4, no money is requested for a payment whose dispute was lost, because the bank has returned it. If
 //! the order is older than that version, it ends now.
@@ -10,7 +11,6 @@
 
 use crate::entities::{Dispute, OrderStatus, PaymentStatus, PaymentStep};
 use crate::entry::{Caller, Decided, Entry, unchanged};
-use crate::event::EventType;
 use crate::id::OrderId;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
@@ -19,6 +19,10 @@ use crate::version::Feature;
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
     caller.operator()?;
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
+    if order.status == OrderStatus::Complete && order.total_minor() == 0 {
+        entry.return_free_order(id, &mut order)?;
+        return Ok(Reply::Order { order: id, version: order.version });
+    }
     let refused = Refusal::NotRefundable { order: id };
     let paid_by = match order.status {
         // The order may be refunded already, if the money did not arrive.
@@ -35,12 +39,6 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
         (PaymentStatus::Captured, Some(PaymentStep::Refund)) | (PaymentStatus::Refunded, _) => return unchanged(),
         _ => return Err(refused.into()),
     }
-    entry.update_payment(paid_by, &mut payment, EventType::PaymentUpdated, |payment| {
-        payment.next = Some(PaymentStep::Refund);
-        if payment.refund.take().is_some() {
-            payment.tries = payment.tries.saturating_add(1);
-        }
-    })?;
-    entry.grant_refund_request(id, &mut order)?;
+    entry.begin_refund(paid_by, &mut payment, &mut order)?;
     Ok(Reply::Payment { payment: paid_by, order: id })
 }

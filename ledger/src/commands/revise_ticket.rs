@@ -2,6 +2,8 @@
 //!
 //! - Title, date, venue and seat may be corrected while a buyer has the ticket. The event then reports the correction,
 //!   and the buyer gets a message.
+//! - Since version 6, the new seat must be free, and nobody pays before they have seen the change: see
+//!   `entry/ticket_changes.rs`.
 //! - The price changes only while the ticket is free, and the currency never.
 //! - The command is refused if `version` is given and the ticket has another one.
 //!
@@ -13,7 +15,7 @@ use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
-use crate::validate::{check_details, check_timing, check_title, price_minor};
+use crate::validate::{check_details, check_loose, check_timing, check_title, price_minor};
 
 /// The new values. `None` leaves a field unchanged.
 pub(super) struct Revision<'a> {
@@ -30,6 +32,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if ticket.seller != user {
         return Err(Refusal::NotOwner.into());
     }
+    check_loose(id, &ticket)?;
     if ticket.withdrawn {
         return Err(Refusal::TicketWithdrawn { ticket: id }.into());
     }
@@ -42,11 +45,12 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
         return Err(Refusal::TicketNotEditable { ticket: id }.into());
     }
     check_texts(revision, entry.state.meta.version)?;
+    let details = revision.details.map(|details| entry.checked_details(&ticket, details)).transpose()?;
     entry.update_listing(id, &mut ticket, |ticket| {
         ticket.set_price(price);
         let before = (ticket.title.clone(), ticket.details.clone(), ticket.timing.clone());
         ticket.title = revision.title.map_or_else(|| before.0.clone(), String::from);
-        ticket.details = revision.details.unwrap_or(&before.1).clone();
+        ticket.details = details.unwrap_or_else(|| before.1.clone());
         ticket.timing = revision.timing.unwrap_or(&before.2).clone();
         let is_same = ticket.title == before.0 && ticket.details == before.1 && ticket.timing == before.2;
         if ticket.holding != Holding::Free && !is_same {

@@ -12,7 +12,7 @@ use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
-use crate::validate::price_minor;
+use crate::validate::{check_loose, price_minor};
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId, price: Option<Decimal>) -> Decided {
     let user = caller.user()?;
@@ -20,6 +20,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if ticket.seller != user {
         return Err(Refusal::NotOwner.into());
     }
+    check_loose(id, &ticket)?;
     if matches!(ticket.holding, Holding::Sold { .. }) {
         return Err(Refusal::TicketNotEditable { ticket: id }.into());
     }

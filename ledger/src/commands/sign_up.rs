@@ -33,7 +33,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, email: &str, password_hash: &s
     Ok(Reply::SignedIn { user: id, session, epoch: user.epoch })
 }
 
-fn new_user(created_ms: u64) -> User {
+pub(super) fn new_user(created_ms: u64) -> User {
     User {
         version: 0,
         roles: Roles::default(),
@@ -53,5 +53,6 @@ fn new_user(created_ms: u64) -> User {
         locks: Vec::new(),
         unpaid: Default::default(),
         tickets_listed: 0,
+        guest: None,
     }
 }

@@ -12,10 +12,12 @@ use crate::outcome::{Bound, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::validate::check_loose;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {
     let user_id = caller.user()?;
     let mut ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
+    check_loose(id, &ticket)?;
     if entry.state.store.get(Table::WatchesByUser, &keys::pair(user_id.0, id.0))?.is_some() {
         return unchanged();
     }

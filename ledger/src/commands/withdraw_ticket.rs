@@ -1,7 +1,7 @@
 //! `WithdrawTicket`: takes a ticket off sale. By its seller.
 //!
 //! A free ticket is withdrawn at once. A locked or offered one is withdrawn at its release, unless its buyer completes
-//! the purchase first. A sold one cannot be withdrawn.
+//! the purchase first. A sold one cannot be withdrawn, nor a standing one: its category has a capacity.
 //!
 //! Story: "withdraw while locked".
 
@@ -10,12 +10,16 @@ use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::TicketId;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
+use crate::validate::check_loose;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId) -> Decided {
     let user = caller.user()?;
     let mut ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
     if ticket.seller != user {
         return Err(Refusal::NotOwner.into());
+    }
+    if ticket.is_standing() {
+        check_loose(id, &ticket)?;
     }
     match ticket.holding {
         Holding::Sold { .. } => return Err(Refusal::TicketSold { ticket: id }.into()),

@@ -60,6 +60,9 @@ pub struct User {
     /// The number of tickets that this user has listed since version 6 of the cluster.
     #[serde(skip)]
     pub tickets_listed: u64,
+    /// Present while the user has no password. Since version 6 of the cluster.
+    #[serde(skip)]
+    pub guest: Option<Guest>,
 }
 
 /// The locks and offers of a user that ended without a payment since their last paid order.
@@ -69,6 +72,18 @@ pub struct UnpaidHolds {
     pub held_ms: u64,
     /// The end of the last one.
     pub ended_ms: u64,
+}
+
+/// A user without a password. Their [`Personal`] row has an empty hash, and an empty address until they give one. The
+/// address is a contact only: it neither signs in nor reveals an account.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Guest {
+    /// The time from which the sweep deletes the guest. `None` once they have ordered.
+    pub expires_ms: Option<u64>,
+    /// The number of the guest's orders.
+    pub orders: u32,
+    /// The session that the emailed link last opened. Only it has proved the address.
+    pub proven: Option<SessionId>,
 }
 
 impl User {

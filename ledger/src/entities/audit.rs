@@ -70,6 +70,8 @@ pub enum AuditAction {
     AdmitTicket,
     SetDeployment,
     SettleLostCharge,
+    SetShowPolicy,
+    SetOrganiser,
 }
 
 impl Operation {
@@ -126,6 +128,8 @@ impl AuditAction {
             AuditAction::AdmitTicket => "admit_ticket",
             AuditAction::SetDeployment => "set_deployment",
             AuditAction::SettleLostCharge => "settle_lost_charge",
+            AuditAction::SetShowPolicy => "set_show_policy",
+            AuditAction::SetOrganiser => "set_organiser",
         }
     }
 }

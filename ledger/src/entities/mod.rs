@@ -12,6 +12,7 @@ use crate::outcome::Settled;
 mod accounts;
 mod admission;
 mod audit;
+mod category;
 mod deployment;
 mod keys;
 mod money_back;
@@ -20,22 +21,29 @@ mod payment;
 mod place;
 mod policy;
 mod quotas;
+mod sale;
+mod show;
 mod ticket;
 
-pub use accounts::{Bootstrap, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
+pub use accounts::{Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
 pub use admission::Admission;
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
+pub use category::{
+    Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
+};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
-pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
+pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus, TicketChange};
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use quotas::Quotas;
+pub use sale::{RefundCause, Sale, SaleRefund};
+pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;
-pub use ticket::{Holding, Ticket, TicketDetails, Timing};
+pub use ticket::{Holding, Listing, Ticket, TicketDetails, Timing};
 
 /// The result of the first command with an idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Change;
-use crate::id::{OrderId, PaymentId, TicketId, UserId};
+use super::{Change, Listing};
+use crate::id::{Id, OrderId, PaymentId, ShowId, TicketId, UserId};
 use crate::money::Currency;
 use crate::outcome::Refusal;
 
@@ -92,6 +92,24 @@ pub struct Order {
     /// The last changes, the oldest first. Since version 5 of the cluster; see `history.rs`.
     #[serde(skip)]
     pub last_changes: Vec<Change>,
+    /// The organised shows of the order's tickets. Since version 6 of the cluster, like the fields below.
+    #[serde(skip)]
+    pub shows: Vec<ShowId>,
+    /// Edits of locked tickets that the buyer has not been shown. [`query::unseen_changes`](crate::query::unseen_changes)
+    /// adds the moves of shows.
+    #[serde(skip)]
+    pub unseen: Vec<TicketChange>,
+    /// The id of the last [move](super::Move) of a show that the buyer has been shown.
+    #[serde(skip)]
+    pub move_seen: Option<Id>,
+}
+
+/// A ticket as its buyer saw it, and as it is now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TicketChange {
+    pub ticket: TicketId,
+    pub before: Listing,
+    pub after: Listing,
 }
 
 impl Order {

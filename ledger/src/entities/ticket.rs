@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Change;
-use crate::id::{OrderId, PlaceId, UserId};
+use super::{Allocation, Change, StockClass};
+use crate::id::{OrderId, PlaceId, ShowId, UserId};
 use crate::money::Currency;
 use crate::version::{Feature, Version};
 
@@ -48,7 +48,18 @@ pub struct Timing {
     pub sells_after_start: bool,
 }
 
+/// What a buyer reads about a ticket, apart from its price.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listing {
+    pub title: String,
+    pub details: TicketDetails,
+    pub zone: Option<String>,
+}
+
 /// A ticket, the unit of sale.
+///
+/// A ticket of an organised show takes its event name, venue and times from the show, and while it is free its title
+/// and price from its category. Queries fill these in; the stored row has the values of its last change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ticket {
     pub version: u64,
@@ -85,6 +96,18 @@ pub struct Ticket {
     /// The last changes, the oldest first. Since version 5 of the cluster; see `history.rs`.
     #[serde(skip)]
     pub last_changes: Vec<Change>,
+    /// `None` if the ticket has no event name or no start. Since version 6 of the cluster, like the fields below.
+    #[serde(skip)]
+    pub show: Option<ShowId>,
+    /// Present for the tickets of organised shows. All others are *loose*.
+    #[serde(skip)]
+    pub allocation: Option<Allocation>,
+    /// The ticket's version at the last edit of its show, date or seat. 0 if there was none.
+    #[serde(skip)]
+    pub identity_version: u64,
+    /// Whether its show, date or seat has changed since it was sold, which entitles the buyer to a refund.
+    #[serde(skip)]
+    pub changed_after_sale: bool,
     /// The additional fields of the tests' next version, which are not part of the first form.
     #[cfg(feature = "next-version")]
     #[serde(skip)]
@@ -100,11 +123,69 @@ pub struct TicketNext {
 }
 
 impl Ticket {
+    /// Returns a free ticket at version 0, without details.
+    pub(crate) fn new(seller: UserId, title: String, price_minor: u64, currency: Currency, created_ms: u64) -> Ticket {
+        Ticket {
+            version: 0,
+            seller,
+            title,
+            price_minor,
+            currency,
+            price_version: 0,
+            price_next_minor: None,
+            holding: Holding::Free,
+            withdrawn: false,
+            withdraw_at_release: false,
+            external_id: None,
+            details: TicketDetails::default(),
+            created_ms,
+            waiting: 0,
+            watchers: 0,
+            closing: false,
+            timing: Timing::default(),
+            details_version: 0,
+            refunded: None,
+            last_changes: Vec::new(),
+            show: None,
+            allocation: None,
+            identity_version: 0,
+            changed_after_sale: false,
+            #[cfg(feature = "next-version")]
+            next: TicketNext::default(),
+        }
+    }
+
+    pub fn listing(&self) -> Listing {
+        Listing { title: self.title.clone(), details: self.details.clone(), zone: self.timing.zone.clone() }
+    }
+
+    pub fn stock_class(&self) -> StockClass {
+        match self.holding {
+            Holding::Free if self.withdrawn => StockClass::Withdrawn,
+            Holding::Free => StockClass::Free,
+            Holding::Locked { .. } | Holding::Offered { .. } => StockClass::Locked,
+            Holding::Sold { .. } => StockClass::Sold,
+        }
+    }
+
+    /// Returns whether the ticket belongs to a standing category.
+    pub fn is_standing(&self) -> bool {
+        self.allocation.is_some_and(|allocation| allocation.seat.is_none())
+    }
+
     /// Returns the time from which no new lock is granted, in a cluster at `version`. The seller's own end of the sale
     /// has priority. Since version 2, the sale otherwise ends when the event begins, unless the seller continues it.
     pub fn sale_ends_ms(&self, version: Version) -> Option<u64> {
         let at_start = Feature::TicketTiming.enabled(version) && !self.timing.sells_after_start;
         self.details.sale_ends_ms.or(self.details.starts_ms.filter(|_| at_start))
+    }
+
+    /// Sets the buyer, title and price of a category's ticket, within a change. A loose ticket has its own.
+    pub(crate) fn allocate(&mut self, buyer: Option<UserId>, title: &str, price_minor: u64) {
+        let Some(allocation) = &mut self.allocation else { return };
+        allocation.buyer = buyer;
+        title.clone_into(&mut self.title);
+        self.set_price(price_minor);
     }
 
     /// Sets another price, within a change that has already raised the version. The same price changes nothing.

@@ -118,6 +118,8 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         Command::EnableWebhook { webhook } => (AuditAction::EnableWebhook, AuditSubject::Webhook(*webhook)),
         Command::RefuseRefund { order, .. } => (AuditAction::RefuseRefund, AuditSubject::Order(*order)),
         Command::AdmitTicket { order, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(*order)),
+        Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
+        Command::SetOrganiser { user, .. } => (AuditAction::SetOrganiser, AuditSubject::User(*user)),
         Command::SignUp { .. }
         | Command::SignIn { .. }
         | Command::SignOut { .. }
@@ -166,7 +168,22 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::RecordFault { .. }
         | Command::CreateApiKey { .. }
         | Command::RevokeApiKey { .. }
-        | Command::AskRefund { .. } => return None,
+        | Command::AskRefund { .. }
+        | Command::CreateShow { .. }
+        | Command::AddSeats { .. }
+        | Command::PutPicture { .. }
+        | Command::PlaceBestOrder { .. }
+        | Command::PlaceSeatOrder { .. }
+        | Command::JoinWaitingList { .. }
+        | Command::BeginGuest { .. }
+        | Command::ReviseShow { .. }
+        | Command::PublishShow { .. }
+        | Command::PutCategory { .. }
+        | Command::ConfirmOrder { .. }
+        | Command::LeaveWaitingList { .. }
+        | Command::SetGuestEmail { .. }
+        | Command::ResumeGuest { .. }
+        | Command::ClaimGuest { .. } => return None,
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { .. } => return None,
     })

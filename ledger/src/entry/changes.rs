@@ -10,8 +10,11 @@ use crate::entities::{
 };
 use crate::entry::Entry;
 use crate::entry::emit::{Emitted, order_event, payment_event, place_event, ticket_event, user_event};
+use crate::entry::open_shows::indexed_seat;
+use crate::entry::stock::Footprint;
 use crate::event::{EventBody, EventType, More};
 use crate::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
+use crate::identity;
 use crate::planted::{Bug, at_work};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
@@ -23,12 +26,12 @@ const LOCKS_IN_ROW_MAX: usize = 4;
 
 impl<S: Write> Entry<'_, S> {
     pub fn ticket(&self, id: TicketId) -> Result<Option<Ticket>, StoreError> {
-        self.state.row(Table::Tickets, id.as_bytes())
+        self.state.row(Table::Tickets, id.as_bytes())?.map(|ticket| self.described(ticket)).transpose()
     }
 
     /// Returns a ticket that another row refers to.
     pub fn ticket_required(&self, id: TicketId) -> Result<Ticket, StoreError> {
-        self.state.row_required(Table::Tickets, id.as_bytes())
+        self.described(self.state.row_required(Table::Tickets, id.as_bytes())?)
     }
 
     pub fn order(&self, id: OrderId) -> Result<Option<Order>, StoreError> {
@@ -47,7 +50,12 @@ impl<S: Write> Entry<'_, S> {
     /// Writes a new ticket.
     pub fn create_ticket(&mut self, id: TicketId, mut ticket: Ticket) -> Result<(), StoreError> {
         self.state.mark(Table::TicketsBySeller, &keys::pair(ticket.seller.0, id.0))?;
-        self.state.mark(Table::TicketsAvailable, id.as_bytes())?;
+        if ticket.allocation.is_none() {
+            self.state.mark(Table::TicketsAvailable, id.as_bytes())?;
+            ticket.show = self.open_show_of(&ticket)?;
+        }
+        self.follow(None, Footprint::of(id, &ticket))?;
+        self.follow_seat(id, None, indexed_seat(&ticket))?;
         if let Some(external_id) = &ticket.external_id {
             self.state.insert(Table::TicketsByExternalId, &keys::text(ticket.seller.0, external_id), &id)?;
         }
@@ -91,8 +99,14 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<(), StoreError> {
         let (was_available, was_listed, was_sold) = (is_available(ticket), is_listed(ticket), is_sold(ticket));
         let was_withdrawn = ticket.withdrawn;
+        let footprint = Footprint::of(id, ticket);
         ticket.version += 1;
         change(ticket);
+        self.follow(footprint, Footprint::of(id, ticket))?;
+        if was_withdrawn != ticket.withdrawn && ticket.show.is_some() {
+            let seat = indexed_seat(&Ticket { withdrawn: was_withdrawn, ..ticket.clone() });
+            self.follow_seat(id, seat, indexed_seat(ticket))?;
+        }
         match (was_available, is_available(ticket)) {
             (true, false) => self.state.unmark(Table::TicketsAvailable, id.as_bytes())?,
             (false, true) => self.state.mark(Table::TicketsAvailable, id.as_bytes())?,
@@ -116,23 +130,37 @@ impl<S: Write> Entry<'_, S> {
         self.state.put(Table::Tickets, id.as_bytes(), ticket)
     }
 
-    /// Changes title, price or description of a ticket. The price changes only while the ticket is free and on sale.
+    /// Changes title, price or description of a loose ticket; `change` sees its new version. The price changes only
+    /// while the ticket is free and on sale. The ticket follows its details into another show.
     pub fn update_listing(
         &mut self,
         id: TicketId,
         ticket: &mut Ticket,
         change: impl FnOnce(&mut Ticket),
     ) -> Result<(), StoreError> {
-        let (may_cost_more, was_minor) = (is_available(ticket) || at_work(Bug::PriceNotFrozen), ticket.price_minor);
-        let words_before = self.state.ticket_words(id, ticket);
-        self.update_ticket(id, ticket, None, |ticket| {
-            change(ticket);
-            assert!(may_cost_more || ticket.price_minor == was_minor, "only a free ticket gets another price");
-        })?;
+        let before = ticket.clone();
+        let mut after = Ticket { version: before.version + 1, ..before.clone() };
+        change(&mut after);
+        let may_cost_more = is_available(&before) || at_work(Bug::PriceNotFrozen);
+        assert!(may_cost_more || after.price_minor == before.price_minor, "only a free ticket gets another price");
+        after.show = self.open_show_of(&after)?;
+        let is_other = self.has_shows() && identity::is_other_ticket(&before.listing(), &after.listing());
+        if is_other {
+            after.identity_version = after.version;
+            after.changed_after_sale |= is_sold(&after) && identity::is_other_place(&before.details, &after.details);
+        }
+        self.update_ticket(id, ticket, None, |ticket| *ticket = after)?;
+        self.follow_seat(id, indexed_seat(&before), indexed_seat(ticket))?;
+        if let Some(left) = before.show.filter(|_| ticket.show.is_some() && ticket.show != before.show) {
+            self.show_counters(left)?.successor = ticket.show;
+        }
+        if let (true, Holding::Locked { order }) = (is_other, ticket.holding) {
+            self.note_edit(order, id, before.listing(), ticket.listing())?;
+        }
         if !is_listed(ticket) {
             return Ok(());
         }
-        let words = self.state.ticket_words(id, ticket);
+        let (words_before, words) = (self.state.ticket_words(id, &before), self.state.ticket_words(id, ticket));
         self.change_words(id, &words_before, &words)
     }
 
@@ -155,6 +183,10 @@ impl<S: Write> Entry<'_, S> {
         self.meta().locks_live += tickets as u64;
         let mut buyer = self.user_required(order.user)?;
         buyer.locks_live += tickets as u32;
+        if let Some(guest) = &mut buyer.guest {
+            guest.orders += 1;
+            self.set_guest_end(order.user, guest, None)?;
+        }
         match Feature::InlineIndexes.enabled(self.state.meta.version) && buyer.locks.len() < LOCKS_IN_ROW_MAX {
             true => buyer.locks.push(id),
             false => self.state.mark(Table::LocksByUser, &keys::pair(order.user.0, id.0))?,
@@ -382,9 +414,9 @@ impl<S: Write> Entry<'_, S> {
     }
 }
 
-/// Returns whether the ticket can be bought now.
+/// Returns whether a loose ticket can be bought now.
 pub(crate) fn is_available(ticket: &Ticket) -> bool {
-    ticket.holding == Holding::Free && !ticket.withdrawn
+    ticket.holding == Holding::Free && !ticket.withdrawn && ticket.allocation.is_none()
 }
 
 /// Returns whether a search finds the ticket by its words.

@@ -2,10 +2,11 @@
 //!
 //! `changes.rs` makes the changes, `outbox.rs` stores the events, and `history.rs` the changes behind them.
 
-use crate::entities::{Change, Order, OrderStatus, Payment, Place, Ticket, User};
+use crate::entities::{Category, Change, Order, OrderStatus, Payment, Place, Show, Ticket, User};
 use crate::entry::Entry;
 use crate::event::{EventBody, EventType, More};
-use crate::id::{OrderId, PaymentId, PlaceId, TicketId, UserId};
+use crate::id::{CategoryId, OrderId, PaymentId, PlaceId, ShowId, TicketId, UserId};
+use crate::money::Currency;
 pub(crate) use crate::storage::event_row::Emitted;
 use crate::storage::store::{StoreError, Write};
 
@@ -47,11 +48,12 @@ pub(crate) fn ticket_event(event_type: EventType, id: TicketId, ticket: &Ticket)
         holding: ticket.holding,
         withdrawn: ticket.withdrawn,
     };
-    let more = More::Ticket {
-        starts_ms: ticket.details.starts_ms,
-        timing: ticket.timing.clone(),
-        details_version: ticket.details_version,
-        refunded: ticket.refunded.is_some(),
+    let (starts_ms, timing) = (ticket.details.starts_ms, ticket.timing.clone());
+    let (details_version, refunded) = (ticket.details_version, ticket.refunded.is_some());
+    let category = ticket.allocation.map(|allocation| allocation.category);
+    let more = match ticket.show {
+        Some(show) => More::ShowTicket { starts_ms, timing, details_version, refunded, show, category },
+        None => More::Ticket { starts_ms, timing, details_version, refunded },
     };
     Emitted { event_type, entity: id.0, version: ticket.version, body, more }
 }
@@ -105,4 +107,37 @@ pub(crate) fn user_event(event_type: EventType, id: UserId, user: &User) -> Emit
     let User { banned, erased, verified, epoch, .. } = *user;
     let body = EventBody::User { user: id, banned, erased, verified, epoch };
     Emitted { event_type, entity: id.0, version: user.version, body, more: More::Nothing }
+}
+
+/// Returns `None` for an open show, which emits no events.
+pub(crate) fn show_event(event_type: EventType, id: ShowId, show: &Show) -> Option<Emitted> {
+    let body = EventBody::Show {
+        organiser: show.organiser?,
+        status: show.status,
+        name: show.details.name.clone(),
+        venue: show.details.venue.clone(),
+        zone: show.details.zone.clone(),
+        starts_ms: show.details.starts_ms,
+        sale_starts_ms: show.details.sale_starts_ms,
+        sale_ends_ms: show.sale_ends_ms(),
+        currency: show.currency,
+    };
+    Some(Emitted { event_type, entity: id.0, version: show.version, body, more: More::Nothing })
+}
+
+pub(crate) fn category_event(
+    event_type: EventType,
+    id: CategoryId,
+    category: &Category,
+    currency: Currency,
+) -> Emitted {
+    let body = EventBody::Category {
+        show: category.show,
+        name: category.name.clone(),
+        price_minor: category.price_minor,
+        prices: category.prices.clone(),
+        currency,
+        capacity: category.capacity(),
+    };
+    Emitted { event_type, entity: id.0, version: category.version, body, more: More::Nothing }
 }

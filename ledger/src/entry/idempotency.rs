@@ -167,8 +167,15 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::CoolingDown { .. }
         | Refusal::OutboxFull
         | Refusal::VersionTooLow { .. }
-        | Refusal::EntryTooLarge => true,
-        _ => false,
+        | Refusal::EntryTooLarge
+        | Refusal::NotOnSale { .. }
+        | Refusal::BuyerLimit { .. }
+        | Refusal::OrganiserNotApproved
+        | Refusal::VerifiedAccountRequired
+        | Refusal::EmailRequired
+        | Refusal::EmailNotProven
+        | Refusal::GuestHasOrder { .. } => true,
+        refusal => crate::best_available::is_shortage(refusal),
     }
 }
 

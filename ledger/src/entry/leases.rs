@@ -77,10 +77,11 @@ impl<S: Write> Entry<'_, S> {
                 ticket.holding = Holding::Sold { order: id };
                 ticket.price_next_minor = None;
                 ticket.withdraw_at_release = false;
+                ticket.allocate(Some(order.user), &line.title, line.price_minor);
             })?;
             self.close_line_if_gone(line.ticket, &mut ticket)?;
         }
-        Ok(())
+        self.record_sales(id, order, self.now_ms())
     }
 
     /// Handles an order whose payment failed: back to `created` if another attempt is allowed, else cancelled. Does
@@ -154,7 +155,8 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    fn locks_of(&mut self, user: UserId) -> Result<Vec<OrderId>, StoreError> {
+    /// Returns the user's orders with live locks, oldest first.
+    pub fn locks_of(&mut self, user: UserId) -> Result<Vec<OrderId>, StoreError> {
         let Some(User { locks_live: 1.., locks, .. }) = self.user(user)? else { return Ok(Vec::new()) };
         let keys = self.state.keys(Table::LocksByUser, user.as_bytes(), LOCKS_PER_USER_MAX as usize)?;
         let listed = keys.iter().map(|key| order_at(Table::LocksByUser, key, ID_BYTES));

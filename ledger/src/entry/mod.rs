@@ -9,16 +9,26 @@ pub(crate) mod changes;
 mod closing_sellers;
 mod cooldown;
 pub(crate) mod emit;
+pub(crate) mod guests;
 pub(crate) mod history;
 pub(crate) mod idempotency;
 pub(crate) mod leases;
+pub(crate) mod locks;
+pub(crate) mod migration;
+pub(crate) mod open_shows;
 pub(crate) mod outbox;
 mod quotas;
 pub(crate) mod refund_requests;
 pub(crate) mod refunds;
 pub(crate) mod requests;
+pub(crate) mod runs;
+pub(crate) mod sales;
 pub(crate) mod search_words;
 pub(crate) mod sessions;
+pub(crate) mod shows;
+pub(crate) mod stock;
+pub(crate) mod ticket_changes;
+pub(crate) mod waiting_lists;
 pub(crate) mod waitlist;
 pub(crate) mod watches;
 
@@ -156,19 +166,28 @@ pub(crate) struct Entry<'a, S> {
     /// The users that this entry has read, and whether their rows have changed. Each row is written once, because
     /// commands change a user several times, and an entry often has many commands about one seller.
     users: BTreeMap<UserId, (User, bool)>,
+    pub cached: shows::ShowRows,
 }
 
 impl<'a, S: Write> Entry<'a, S> {
     pub fn new(state: &'a mut State<S>) -> Entry<'a, S> {
         let event_seq_before = state.meta.event_seq;
-        Entry { state, event_seq_before, ids_minted: 0, events: None, users: BTreeMap::new() }
+        Entry {
+            state,
+            event_seq_before,
+            ids_minted: 0,
+            events: None,
+            users: BTreeMap::new(),
+            cached: shows::ShowRows::new(),
+        }
     }
 
-    /// Ends the entry: sweeps, and writes the last events, the changed users and the meta row. Returns the number of
+    /// Ends the entry: sweeps, and writes the last events, the changed shows and users, and the meta row. Returns the number of
     /// events.
     pub fn finish(mut self) -> Result<u32, StoreError> {
         self.sweep()?;
         self.write_events()?;
+        self.write_shows()?;
         for (id, (user, changed)) in &self.users {
             if *changed {
                 self.state.put(Table::Users, id.as_bytes(), user)?;

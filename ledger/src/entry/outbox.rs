@@ -49,6 +49,7 @@ impl<S: Write> Entry<'_, S> {
     /// Adds an event to the outbox, under the next number.
     pub fn add_event(&mut self, emitted: Emitted) -> Result<(), StoreError> {
         let meta = &mut self.state.meta;
+        assert!(emitted.event_type.since() <= meta.version, "every node can decode {:?}", emitted.event_type);
         meta.event_seq += 1;
         let (first_seq, time_ms) = (meta.event_seq, meta.now_ms);
         let (lineage, index, version) = (meta.lineage, meta.index, meta.version);

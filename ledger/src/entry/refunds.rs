@@ -5,10 +5,12 @@
 //!
 //! Since version 4, a lost dispute ends the order like a full refund, because the bank has returned the money.
 
-use crate::entities::{CancelReason, Dispute, Holding, Order, OrderStatus, Payment, PaymentStatus};
+use crate::entities::{
+    CancelReason, Dispute, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, RefundCause,
+};
 use crate::entry::Entry;
 use crate::event::EventType;
-use crate::id::OrderId;
+use crate::id::{OrderId, PaymentId};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -29,6 +31,9 @@ impl<S: Write> Entry<'_, S> {
         if !ends && order.refunded_minor == refunded_minor {
             return Ok(());
         }
+        self.migrate_order(id, &order)?;
+        let cause = if is_lost { RefundCause::Chargeback } else { RefundCause::Refund };
+        self.record_refund(id, &order, (refunded_minor, cause), self.now_ms())?;
         if ends && is_lost {
             // Nobody has granted the request, and there is no money left to ask for.
             self.drop_refund_request(id, &order)?;
@@ -46,10 +51,29 @@ impl<S: Write> Entry<'_, S> {
         if ends { self.take_tickets_back(id, &order) } else { Ok(()) }
     }
 
+    /// Requests the refund of a captured payment, which grants the buyer's request if there is one.
+    pub fn begin_refund(&mut self, id: PaymentId, payment: &mut Payment, order: &mut Order) -> Result<(), StoreError> {
+        self.update_payment(id, payment, EventType::PaymentUpdated, |payment| {
+            payment.next = Some(PaymentStep::Refund);
+            if payment.refund.take().is_some() {
+                payment.tries = payment.tries.saturating_add(1);
+            }
+        })?;
+        self.grant_refund_request(payment.order, order)
+    }
+
+    /// Takes back the tickets of a complete order that cost nothing.
+    pub fn return_free_order(&mut self, id: OrderId, order: &mut Order) -> Result<(), StoreError> {
+        self.update_order(id, order, EventType::OrderRefunded, |order| order.status = OrderStatus::Refunded)?;
+        self.take_tickets_back(id, order)
+    }
+
     /// Cancels a complete order whose money was never captured.
     pub fn cancel_unpaid(&mut self, id: OrderId) -> Result<(), StoreError> {
         let mut order = self.order_required(id)?;
         assert!(order.status == OrderStatus::Complete, "only a complete order has lost its authorisation");
+        self.migrate_order(id, &order)?;
+        self.record_refund(id, &order, (order.total_minor(), RefundCause::NotCaptured), self.now_ms())?;
         self.update_order(id, &mut order, EventType::OrderCancelled, |order| {
             order.status = OrderStatus::Cancelled(CancelReason::PaymentFailed);
         })?;
@@ -57,15 +81,18 @@ impl<S: Write> Entry<'_, S> {
         self.take_tickets_back(id, &order)
     }
 
-    /// Takes an order's tickets from their buyer, with their admissions. They stay off sale.
+    /// Takes an order's tickets from their buyer, with their admissions. They stay off sale, except for standing
+    /// tickets, which are no particular seat.
     fn take_tickets_back(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
         for line in &order.lines {
             let mut ticket = self.ticket_required(line.ticket)?;
             assert_eq!(ticket.holding, Holding::Sold { order: id }, "a complete order has its tickets");
             self.change_ticket(line.ticket, &mut ticket, Some(id), |ticket| {
                 ticket.holding = Holding::Free;
-                ticket.withdrawn = true;
-                ticket.refunded = Some(id);
+                ticket.withdrawn = !ticket.is_standing();
+                ticket.refunded = ticket.withdrawn.then_some(id);
+                ticket.changed_after_sale = false;
+                ticket.allocate(None, &line.title, line.price_minor);
             })?;
             if self.state.store.get(Table::Admissions, line.ticket.as_bytes())?.is_some() {
                 self.state.remove(Table::Admissions, line.ticket.as_bytes())?;

@@ -13,7 +13,7 @@
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-use crate::entities::{Holding, Ticket, TicketDetails};
+use crate::entities::{Holding, ShowDetails, Ticket, TicketDetails};
 use crate::entry::Entry;
 use crate::entry::changes::is_listed;
 use crate::id::TicketId;
@@ -28,8 +28,11 @@ use crate::storage::store::{Order, StoreError, Write};
 use crate::storage::tables::Table;
 
 impl<S> State<S> {
-    /// Returns the words under which a ticket is indexed now.
+    /// Returns the words under which a ticket is indexed now. A ticket of an organised show has none.
     pub(crate) fn ticket_words(&self, id: TicketId, ticket: &Ticket) -> Vec<String> {
+        if ticket.allocation.is_some() {
+            return Vec::new();
+        }
         let is_folded = match self.meta.words {
             WordIndex::Plain => false,
             WordIndex::Folding { upto } => id <= upto,
@@ -59,7 +62,7 @@ impl<S: Write> Entry<'_, S> {
         for (key, row) in &rows {
             let id = TicketId(keys::id_at(key, 0).ok_or_else(|| damaged(Table::Tickets, key, "short key"))?);
             let ticket: Ticket = decode(Table::Tickets, key, row)?;
-            if is_listed(&ticket) {
+            if is_listed(&ticket) && ticket.allocation.is_none() {
                 let before = ticket_words(&ticket.title, &ticket.details);
                 self.change_words(id, &before, &folded_ticket_words(&ticket.title, &ticket.details))?;
             }
@@ -161,7 +164,7 @@ fn is_unspaced(c: char) -> bool {
 }
 
 /// Returns the first folded words of a text, each once, at most `max`.
-fn folded_words(text: &str, max: usize) -> Vec<String> {
+pub(crate) fn folded_words(text: &str, max: usize) -> Vec<String> {
     let mut words = Vec::new();
     for part in folded(text).split(|c| !is_of_word(c)).filter(|part| !part.is_empty()) {
         if words.len() >= max {
@@ -184,6 +187,14 @@ fn folded_ticket_words(title: &str, details: &TicketDetails) -> Vec<String> {
         }
     }
     words
+}
+
+/// Returns the words under which a show is indexed: those of its name and venue.
+pub(crate) fn show_index_words(details: &ShowDetails) -> Vec<String> {
+    folded_ticket_words(
+        &details.name,
+        &TicketDetails { venue: Some(details.venue.clone()), ..TicketDetails::default() },
+    )
 }
 
 /// Adds the words of a text without blanks: its parts, and all parts as one word. If the script of a part has no

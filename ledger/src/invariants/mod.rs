@@ -4,7 +4,8 @@
 //! contain exactly the rows that follow from its entities.
 //!
 //! This file checks users and their records, and `trade.rs` tickets, orders and payments. `after_sale.rs` checks
-//! requests for a refund and admissions, and `record.rs` events and histories.
+//! requests for a refund and admissions, and `record.rs` events and histories. `shows.rs` checks shows and their stock,
+//! and `sales.rs` the sellers' records.
 //!
 //! The scan reads every row, in pages, and never runs while a request waits for it.
 
@@ -28,6 +29,8 @@ use crate::storage::tables::Table;
 
 mod after_sale;
 mod record;
+mod sales;
+mod shows;
 mod trade;
 mod waitlist;
 
@@ -48,6 +51,7 @@ pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
         last: BTreeMap::new(),
         events: 0,
         chain: (0, [0; 32]),
+        recount: shows::Recount::default(),
     };
     if let Err(error) = scan.run() {
         scan.violation(error.to_string());
@@ -67,6 +71,7 @@ struct Scan<'a, S> {
     events: u64,
     /// The number and hash of the last checked row of the audit.
     chain: (u64, [u8; 32]),
+    recount: shows::Recount,
 }
 
 /// The counters of the meta row, recounted.
@@ -131,6 +136,26 @@ const INDEXES: &[Table] = &[
     Table::LineByTicket,
     Table::PlacesByUser,
     Table::LinesClosing,
+    Table::ShowsByKey,
+    Table::ShowsByStart,
+    Table::ShowsByWord,
+    Table::ShowsSellingLate,
+    Table::ShowsBySeller,
+    Table::Pictures,
+    Table::TicketsByShow,
+    Table::Lots,
+    Table::TicketsBySeat,
+    Table::DuplicateSeats,
+    Table::Categories,
+    Table::Segments,
+    Table::Seats,
+    Table::FreeRuns,
+    Table::FreeStanding,
+    Table::Buyers,
+    Table::WaitingLists,
+    Table::GuestsByEnd,
+    Table::Sales,
+    Table::SaleRefunds,
 ];
 
 impl<S: Read> Scan<'_, S> {
@@ -155,6 +180,7 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::RefundRequests, Scan::check_refund_request)?;
         self.each(Table::LostCharges, Scan::check_lost_charge)?;
         self.each(Table::Admissions, Scan::check_admission)?;
+        self.check_shows()?;
         let (counted, said) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == said, || format!("counters: the meta row has {said:?}, a scan {counted:?}"));
         for &table in INDEXES {
@@ -254,6 +280,7 @@ impl<S: Read> Scan<'_, S> {
             (Table::Deadlines, self.state.fronts.deadline_ms),
             (Table::RequestsByEnd, self.state.fronts.request_ms),
             (Table::IdempotencyByAge, self.state.fronts.idempotency_ms),
+            (Table::GuestsByEnd, self.state.fronts.guest_ms),
         ] {
             let first = self.state.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key));
             let in_time = first.is_none_or(|first_ms| front.is_some_and(|front_ms| front_ms <= first_ms));
@@ -300,6 +327,7 @@ impl<S: Read> Scan<'_, S> {
         self.holds(!user.erased || requests + watches == 0, || {
             format!("user {id} is erased and has {requests} requests and {watches} watches")
         });
+        self.check_guest(id, user)?;
         if user.erased {
             let personal: Option<Personal> = self.state.row(Table::Personal, key)?;
             self.holds(personal.is_none(), || format!("user {id} is erased and has personal data"));
@@ -307,7 +335,23 @@ impl<S: Read> Scan<'_, S> {
         }
         let personal: Personal = self.state.row_required(Table::Personal, key)?;
         self.index(Table::Personal, key, &personal)?;
+        self.holds(personal.password_hash.is_empty() == user.guest.is_some(), || {
+            format!("user {id} is a guest with a password, or an account without one")
+        });
+        if user.guest.is_some() {
+            return Ok(());
+        }
         self.index(Table::UsersByEmail, email::folded(&personal.email).as_bytes(), &id)
+    }
+
+    /// Checks that a guest has at most one live order, and waits for the sweep exactly if they have never ordered.
+    fn check_guest(&mut self, id: UserId, user: &User) -> Result<(), StoreError> {
+        let Some(guest) = user.guest else { return Ok(()) };
+        let orders = self.count(Table::OrdersByUser, id.as_bytes())?;
+        let counted = orders == u64::from(guest.orders) || user.erased;
+        let fits = counted && guest.expires_ms.is_some() == (guest.orders == 0) && user.locks.len() <= 1;
+        self.holds(fits && !user.roles.seller, || format!("guest {id} has {orders} orders: {user:?}"));
+        guest.expires_ms.map_or(Ok(()), |end_ms| self.index(Table::GuestsByEnd, &keys::deadline(end_ms, id.0), &()))
     }
 
     fn check_session(&mut self, key: &[u8], session: &Session) -> Result<(), StoreError> {

@@ -17,11 +17,14 @@ impl<S: Read> Scan<'_, S> {
         self.check_versions(id.0, ticket.version, &ticket.last_changes)?;
         self.check_holding(id, ticket)?;
         self.check_line(id, ticket)?;
+        self.check_ticket_in_show(id, ticket)?;
         let watchers = self.count(Table::Watchers, key)?;
         self.holds(u64::from(ticket.watchers) == watchers, || {
             format!("ticket {id} has {} watchers, a scan {watchers}", ticket.watchers)
         });
-        let price_ok = (1..=PRICE_MINOR_MAX).contains(&ticket.price_minor) && ticket.price_version <= ticket.version;
+        let lowest = u64::from(ticket.allocation.is_none());
+        let price_ok =
+            (lowest..=PRICE_MINOR_MAX).contains(&ticket.price_minor) && ticket.price_version <= ticket.version;
         self.holds(price_ok, || {
             format!("ticket {id} costs {} since version {}", ticket.price_minor, ticket.price_version)
         });
@@ -81,6 +84,7 @@ impl<S: Read> Scan<'_, S> {
             self.index(Table::Deadlines, &keys::deadline(order.deadline_ms, id.0), &())?;
         }
         self.check_lines(id, order)?;
+        self.check_sales(id, order)?;
         self.check_attempts(id, order)
     }
 
@@ -129,7 +133,7 @@ impl<S: Read> Scan<'_, S> {
         }
         let paid_for =
             !matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded | OrderStatus::AwaitingPayment);
-        self.holds(paid_for || !order.payments.is_empty(), || {
+        self.holds(paid_for || order.payments.is_empty() == (order.total_minor() == 0), || {
             format!("order {id} is {:?} without a payment", order.status)
         });
         Ok(())

@@ -6,7 +6,8 @@
 use super::accounts::is_remembered;
 use super::orders::order;
 use super::tickets::ticket;
-use crate::command::Wanted;
+use crate::best_available;
+use crate::command::{Party, Wanted};
 use crate::entities::{Holding, Session, SignedIn};
 use crate::outcome::Refusal;
 use crate::planted::{Bug, at_work};
@@ -25,7 +26,7 @@ pub fn refusal_of_order<S: Read>(
     now_ms: u64,
 ) -> Result<Option<Refusal>, StoreError> {
     let id = wanted.ticket;
-    let Some(row) = ticket(state, id)?.filter(|row| !row.withdrawn) else { return Ok(None) };
+    let Some(row) = ticket(state, id)?.filter(|row| !row.withdrawn && !row.is_standing()) else { return Ok(None) };
     let refusal = match row.holding {
         Holding::Locked { order: holder } => match order(state, holder)?.filter(|held| held.deadline_ms > now_ms) {
             Some(held) if held.user != buyer.user => {
@@ -46,6 +47,31 @@ pub fn refusal_of_order<S: Read>(
     let is_repeat = key.map_or(Ok(false), |key| is_remembered(state, buyer.user, key))?;
     let is_certain = !is_repeat && is_signed_in(state, buyer, now_ms)? && !at_work(Bug::CheckApartFromLock);
     Ok(is_certain.then_some(refusal))
+}
+
+/// Returns the refusal of a request for the best available, if the stock cannot seat the party at `now_ms`: `AllHeld`,
+/// `NoAdjacentSeats`, `SoldOut` or `AboveMaxPrice`. `None` means that the order has to be placed to know its outcome.
+pub fn refusal_of_party<S: Read>(
+    state: &State<S>,
+    buyer: &SignedIn,
+    key: Option<&str>,
+    party: &Party,
+    now_ms: u64,
+) -> Result<Option<Refusal>, StoreError> {
+    let Some(show) = super::show(state, party.show)?.filter(|show| show.organiser.is_some()) else { return Ok(None) };
+    // The command first reclaims the buyer's due locks, which may free stock.
+    let lock_is_due = state.next_deadline_ms().is_some_and(|deadline_ms| deadline_ms <= now_ms);
+    if lock_is_due || show.organiser == Some(buyer.user) || super::closed(state, &show, now_ms)?.is_some() {
+        return Ok(None);
+    }
+    let categories = super::categories(state, &show)?;
+    let categories: Vec<_> = categories.iter().map(|(id, category)| (*id, category)).collect();
+    let refusal = match best_available::choose_category(party, show.currency, &categories) {
+        Err(refusal) if best_available::is_shortage(&refusal) => refusal,
+        _ => return Ok(None),
+    };
+    let is_repeat = key.map_or(Ok(false), |key| is_remembered(state, buyer.user, key))?;
+    Ok((!is_repeat && is_signed_in(state, buyer, now_ms)?).then_some(refusal))
 }
 
 /// Returns whether the ledger would accept a command of this session.

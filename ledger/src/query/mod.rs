@@ -9,13 +9,17 @@
 
 mod accounts;
 mod after_sale;
+mod availability;
 mod contested;
 mod lost_charges;
 mod operators;
 mod orders;
 mod pages;
 mod record;
+mod sales;
+mod seating;
 mod services;
+mod shows;
 mod tickets;
 mod waitlist;
 
@@ -24,15 +28,26 @@ pub use accounts::{
     user_by_email,
 };
 pub use after_sale::{admission, refund_request, refund_requests_open};
-pub use contested::refusal_of_order;
+pub use availability::{
+    Availability, DuplicateSeat, availability, duplicate_seats, stock_of_seller, ticket_at_seat, tickets_of_show,
+};
+pub use contested::{refusal_of_order, refusal_of_party};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     audit, locks_live, orders, payments, payments_stuck, payments_troubled, sales_of_seller, users_by_email,
 };
-pub use orders::{order, orders_of_user, payment, payments_open};
+pub use orders::{HeldTickets, order, orders_of_user, payment, payments_open, tickets_held, unseen_changes};
 pub use pages::{Cursor, CursorError, Page};
 pub use record::{Events, change, events, history};
+pub use sales::{SaleRecord, sale_records, sales_are_recorded};
+pub use seating::{
+    SegmentView, categories, category, segment, segments, tickets_of_buyer, waiting_lists_of_user, waiting_party,
+};
 pub use services::{node_key, node_keys, service_key, service_keys, webhooks};
+pub use shows::{
+    ShowFilter, closed, organiser, picture, show, show_words, shows, shows_are_ready, shows_named, shows_of_seller,
+    shows_running,
+};
 pub use tickets::{
     SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, ticket, ticket_by_external_id, tickets_available,
     tickets_of_seller, watchers, watches_of_user,

@@ -25,6 +25,10 @@ impl Cursor {
         Cursor(Bytes::copy_from_slice(key))
     }
 
+    pub(super) fn key(&self) -> &[u8] {
+        &self.0
+    }
+
     /// Returns whether the page contains the row at `key` or one before it.
     pub(super) fn is_before(&self, key: &[u8]) -> bool {
         self.0[..] < *key
@@ -82,6 +86,18 @@ pub(super) fn page<S: Read, T>(
     list: &List,
     after: Option<&Cursor>,
     limit: usize,
+    row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
+) -> Result<Page<T>, StoreError> {
+    page_between(state, list, (list.prefix, prefix_end(list.prefix).as_deref()), after, limit, row)
+}
+
+/// Returns a page like [`page`], of the keys with `from <= key < to`.
+pub(super) fn page_between<S: Read, T>(
+    state: &State<S>,
+    list: &List,
+    bounds: (&[u8], Option<&[u8]>),
+    after: Option<&Cursor>,
+    limit: usize,
     mut row: impl FnMut(&[u8]) -> Result<Option<T>, StoreError>,
 ) -> Result<Page<T>, StoreError> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
@@ -90,7 +106,7 @@ pub(super) fn page<S: Read, T>(
     loop {
         // One more key than requested shows whether there is a next page.
         let chunk = (limit + 1 - rows.len()).max(SCAN_CHUNK_MIN).min(PAGE_SCAN_MAX - scanned);
-        let keys = keys_beyond(state, list, last.as_deref(), chunk)?;
+        let keys = keys_beyond(state, list, bounds, last.as_deref(), chunk)?;
         let is_end = keys.len() < chunk;
         scanned += keys.len();
         for key in keys {
@@ -113,10 +129,11 @@ pub(super) fn page<S: Read, T>(
 fn keys_beyond<S: Read>(
     state: &State<S>,
     list: &List,
+    (from, to): (&[u8], Option<&[u8]>),
     last: Option<&[u8]>,
     limit: usize,
 ) -> Result<Vec<Bytes>, StoreError> {
-    let (mut from, mut to) = (list.prefix.to_vec(), prefix_end(list.prefix));
+    let (mut from, mut to) = (from.to_vec(), to.map(<[u8]>::to_vec));
     match (last, list.order) {
         (None, _) => {}
         // This is the smallest key above.

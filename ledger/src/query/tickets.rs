@@ -2,9 +2,10 @@
 
 use super::orders::order;
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use crate::entities::{Holding, Ticket, User};
+use crate::entities::{Category, Holding, Show, Ticket, User};
 use crate::entry::changes::{is_available, is_listed};
 use crate::entry::search_words::folded;
+use crate::entry::shows::{describe, title};
 use crate::id::{TicketId, UserId};
 use crate::money::{Currency, Decimal};
 use crate::state::State;
@@ -33,7 +34,24 @@ pub struct TicketFilter {
 pub const SEARCH_WORDS_MAX: usize = 5;
 
 pub fn ticket<S: Read>(state: &State<S>, id: TicketId) -> Result<Option<Ticket>, StoreError> {
-    state.row(Table::Tickets, id.as_bytes())
+    state.row(Table::Tickets, id.as_bytes())?.map(|ticket| current(state, ticket)).transpose()
+}
+
+/// Returns a ticket that another row refers to.
+pub(super) fn ticket_required<S: Read>(state: &State<S>, id: TicketId) -> Result<Ticket, StoreError> {
+    current(state, state.row_required(Table::Tickets, id.as_bytes())?)
+}
+
+/// Fills in what a ticket of an organised show takes from its show and its category.
+fn current<S: Read>(state: &State<S>, mut ticket: Ticket) -> Result<Ticket, StoreError> {
+    let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok(ticket) };
+    let show: Show = state.row_required(Table::Shows, show.as_bytes())?;
+    describe(&mut ticket, &show);
+    if ticket.holding == Holding::Free {
+        let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
+        (ticket.title, ticket.price_minor) = (title(&show, &category, None), category.price_minor);
+    }
+    Ok(ticket)
 }
 
 /// Returns the ledger time at which the lock or offer on a ticket ends, or `None` for a free or sold ticket.
@@ -58,7 +76,8 @@ pub fn ticket_by_external_id<S: Read>(
 
 /// Returns the tickets that can be bought now, oldest first. With `search` they are ordered by word first.
 ///
-/// Tickets whose sale has ended, and those of banned or erased sellers, are left out.
+/// Tickets whose sale has ended, and those of banned or erased sellers, are left out. So are the tickets of
+/// organised shows, because a search finds the show.
 pub fn tickets_available<S: Read>(
     state: &State<S>,
     filter: &TicketFilter,
@@ -100,6 +119,7 @@ fn is_wanted<S: Read>(
     ticket: &Ticket,
 ) -> Result<bool, StoreError> {
     let fits = is_listed(ticket)
+        && ticket.allocation.is_none()
         && is_available(ticket) != filter.held
         && ticket.sale_ends_ms(state.meta().version).is_none_or(|ends_ms| state.meta().now_ms < ends_ms)
         && filter.seller.is_none_or(|seller| seller == ticket.seller)
@@ -144,7 +164,7 @@ pub(super) fn tickets_of_seller_where<S: Read>(
     let list = List { table: Table::TicketsBySeller, prefix: seller.as_bytes(), order: Direction::Ascending };
     page(state, &list, after, limit, |key| {
         let id = TicketId(id_at_end(list.table, key)?);
-        let ticket: Ticket = state.row_required(Table::Tickets, id.as_bytes())?;
+        let ticket = ticket_required(state, id)?;
         Ok(is_wanted(id, &ticket)?.then_some((id, ticket)))
     })
 }

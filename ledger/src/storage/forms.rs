@@ -5,8 +5,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::entities::{
-    Admission, ApiKey, AuditRow, Bootstrap, Change, Deployment, IdempotencyRecord, LostCharge, NodeKey, Order, Payment,
-    Personal, Place, Quotas, RefundRequest, Request, ServiceKey, Session, Ticket, User, Webhook,
+    Admission, ApiKey, AuditRow, Bootstrap, Category, Change, Deployment, IdempotencyRecord, LostCharge, NodeKey,
+    Order, Organiser, Payment, Personal, Picture, Place, Quotas, RefundRequest, Request, Sale, SaleRefund, Segment,
+    SegmentSeats, ServiceKey, Session, Show, Stock, Ticket, User, WaitingParty, Webhook,
 };
 use crate::event::Event;
 use crate::id::{PlaceId, TicketId, UserId};
@@ -17,7 +18,7 @@ use crate::version::{Feature, Version};
 /// The first bytes of rows in the formats of these features.
 const EXTENDED: Version = Feature::ExtendedRows.since();
 const INLINE: Version = Feature::InlineIndexes.since();
-const RIGHTS: Version = Feature::RightsEnd.since();
+const SHOWS: Version = Feature::Shows.since();
 
 /// A value whose form may depend on the version.
 pub trait Versioned: Serialize + DeserializeOwned {
@@ -39,58 +40,27 @@ macro_rules! of_one_form {
     };
 }
 
-/// Implements the forms of rows to which one version has added fields. Their second form is the first, followed by these
-/// fields.
-macro_rules! of_two_forms {
-    ($added:ident: $($row:ident { $($field:ident),+ $(,)? }),+ $(,)?) => {$(
+/// Implements the forms of rows to which later versions have added fields. Each form is the first one, followed by the
+/// listed fields. The newest form comes first.
+macro_rules! of_several_forms {
+    ($($row:ident { $($form:ident: $($field:ident),+;)+ })+) => {$(
         impl $row {
             /// Appends the row in the form that a shipped build writes at `version`.
             pub(crate) fn write_shipped(&self, version: Version, bytes: &mut Vec<u8>) {
-                match version < $added {
-                    true => codec::encode_into(bytes, self),
-                    false => codec::encode_as(bytes, $added, &(self, $(&self.$field),+)),
-                }
-            }
-
-            /// Reads a row in either form.
-            pub(crate) fn read_shipped(bytes: &[u8]) -> Result<$row, CodecError> {
-                if codec::form(bytes)? < $added {
-                    return codec::decode(bytes);
-                }
-                let (row, $($field),+) = codec::decode_as(bytes, $added)?;
-                Ok($row { $($field,)+ ..row })
-            }
-        }
-    )+};
-}
-
-/// Implements the forms of rows to which two versions have added fields. Each form is the one
-/// before, followed by the new fields.
-macro_rules! of_three_forms {
-    ($middle:ident, $last:ident: $($row:ident { $($second:ident),+; $($third:ident),+ }),+ $(,)?) => {$(
-        impl $row {
-            /// Appends the row in the form that a shipped build writes at `version`.
-            pub(crate) fn write_shipped(&self, version: Version, bytes: &mut Vec<u8>) {
-                match version {
-                    ..$middle => codec::encode_into(bytes, self),
-                    $middle..$last => codec::encode_as(bytes, $middle, &(self, $(&self.$second),+)),
-                    _ => codec::encode_as(bytes, $last, &(self, $(&self.$second,)+ $(&self.$third),+)),
-                }
+                $(if version >= $form {
+                    return codec::encode_as(bytes, $form, &(self, $(&self.$field),+));
+                })+
+                codec::encode_into(bytes, self)
             }
 
             /// Reads a row in any of its forms.
             pub(crate) fn read_shipped(bytes: &[u8]) -> Result<$row, CodecError> {
-                match codec::form(bytes)? {
-                    ..$middle => codec::decode(bytes),
-                    $middle..$last => {
-                        let (row, $($second),+) = codec::decode_as(bytes, $middle)?;
-                        Ok($row { $($second,)+ ..row })
-                    }
-                    _ => {
-                        let (row, $($second,)+ $($third),+) = codec::decode_as(bytes, $last)?;
-                        Ok($row { $($second,)+ $($third,)+ ..row })
-                    }
-                }
+                let form = codec::form(bytes)?;
+                $(if form >= $form {
+                    let (row, $($field),+) = codec::decode_as(bytes, $form)?;
+                    return Ok($row { $($field,)+ ..row });
+                })+
+                codec::decode(bytes)
             }
         }
     )+};
@@ -119,13 +89,13 @@ of_one_form!(
     Bootstrap,
     Change,
     Deployment,
-    IdempotencyRecord,
     LostCharge,
+    Quotas,
+    IdempotencyRecord,
     NodeKey,
     Personal,
     Place,
     PlaceId,
-    Quotas,
     RefundRequest,
     Request,
     ServiceKey,
@@ -133,21 +103,37 @@ of_one_form!(
     TicketId,
     UserId,
 );
-of_two_forms! {
-    EXTENDED:
-    Event { more },
-    Meta { words, payments_troubled },
-    Webhook { disabled, previous },
-}
-of_three_forms! {
-    INLINE, RIGHTS:
-    User { locks; unpaid, tickets_listed },
-}
-of_three_forms! {
-    EXTENDED, INLINE:
-    Order { refunded_minor; last_changes },
-    Payment { refunded_minor, refund, dispute, fault, tries, troubled; last_changes },
-    Ticket { timing, details_version, refunded; last_changes },
+of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSeats, Show, Stock, WaitingParty);
+of_one_form!(u32, Vec<u8>);
+of_several_forms! {
+    Event {
+        EXTENDED: more;
+    }
+    Meta {
+        SHOWS: words, payments_troubled, shows;
+        EXTENDED: words, payments_troubled;
+    }
+    Order {
+        SHOWS: refunded_minor, last_changes, shows, unseen, move_seen;
+        INLINE: refunded_minor, last_changes;
+        EXTENDED: refunded_minor;
+    }
+    Payment {
+        INLINE: refunded_minor, refund, dispute, fault, tries, troubled, last_changes;
+        EXTENDED: refunded_minor, refund, dispute, fault, tries, troubled;
+    }
+    Ticket {
+        SHOWS: timing, details_version, refunded, last_changes, show, allocation, identity_version, changed_after_sale;
+        INLINE: timing, details_version, refunded, last_changes;
+        EXTENDED: timing, details_version, refunded;
+    }
+    User {
+        SHOWS: locks, unpaid, tickets_listed, guest;
+        INLINE: locks;
+    }
+    Webhook {
+        EXTENDED: disabled, previous;
+    }
 }
 as_shipped!(Event, Meta, Order, Payment, User, Webhook);
 #[cfg(not(feature = "next-version"))]

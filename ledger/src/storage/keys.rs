@@ -1,6 +1,9 @@
 //! The keys of the tables: fixed-width big-endian parts, so that byte order is the order of pages and sweeps.
 
-use crate::id::{ID_BYTES, Id};
+use crate::entities::{PictureSize, StockClass};
+use crate::id::{CategoryId, ID_BYTES, Id, OrderId, PlaceId, ShowId, TicketId, UserId};
+use crate::identity::Digest;
+use crate::money::Currency;
 
 /// Returns the key of two ids, one after the other.
 pub(crate) fn pair(first: Id, second: Id) -> [u8; 2 * ID_BYTES] {
@@ -59,4 +62,130 @@ pub(crate) fn time_ms(key: &[u8]) -> Option<u64> {
 /// Returns the id at `at` in a key, or `None` if the key is too short.
 pub(crate) fn id_at(key: &[u8], at: usize) -> Option<Id> {
     key.get(at..)?.first_chunk().map(|bytes| Id::from_bytes(*bytes))
+}
+
+/// Returns the key of a show among those of a seller.
+pub(crate) fn show_of_seller(seller: UserId, starts_ms: u64, show: ShowId) -> Vec<u8> {
+    [&seller.as_bytes()[..], &deadline(starts_ms, show.0)].concat()
+}
+
+pub(crate) fn picture(show: ShowId, size: PictureSize) -> [u8; ID_BYTES + 1] {
+    joined(&[show.as_bytes(), &[size as u8]])
+}
+
+pub(crate) type SegmentKey = [u8; ID_BYTES + 4];
+
+pub(crate) fn segment(show: ShowId, number: u32) -> SegmentKey {
+    joined(&[show.as_bytes(), &number.to_be_bytes()])
+}
+
+/// Returns the key of a free run. `class` counts from 0, and `place` is the rank and number of the run's segment.
+pub(crate) fn run(category: CategoryId, class: usize, place: (u32, u32), start: u8) -> [u8; ID_BYTES + 10] {
+    joined(&[category.as_bytes(), &[class as u8], &place.0.to_be_bytes(), &place.1.to_be_bytes(), &[start]])
+}
+
+/// The rank and segment of a free run, and its first position. The lowest is the best.
+pub(crate) type RunPlace = ((u32, u32), u8);
+
+pub(crate) fn run_parts(key: &[u8]) -> Option<RunPlace> {
+    let (rank, rest) = key.get(ID_BYTES + 1..)?.split_first_chunk()?;
+    let (segment, start) = rest.split_first_chunk()?;
+    Some(((u32::from_be_bytes(*rank), u32::from_be_bytes(*segment)), *start.first()?))
+}
+
+pub(crate) type LotKey = [u8; 2 * ID_BYTES + 8];
+
+pub(crate) fn lot(show: ShowId, seller: UserId, sale_ends_ms: u64) -> LotKey {
+    joined(&[show.as_bytes(), seller.as_bytes(), &sale_ends_ms.to_be_bytes()])
+}
+
+/// Returns the seller and the end of the sale in the key of a lot.
+pub(crate) fn lot_parts(key: &[u8]) -> Option<(UserId, u64)> {
+    Some((UserId(id_at(key, ID_BYTES)?), time_ms(key.get(2 * ID_BYTES..)?)?))
+}
+
+/// Returns the key of a seat in a show. The keys of its tickets begin with it.
+pub(crate) fn seat(show: ShowId, seat: &Digest) -> Vec<u8> {
+    [&show.as_bytes()[..], seat].concat()
+}
+
+pub(crate) fn seat_ticket(show: ShowId, digest: &Digest, ticket: TicketId) -> Vec<u8> {
+    [&seat(show, digest)[..], ticket.as_bytes()].concat()
+}
+
+/// Returns the key of a party on a waiting list.
+pub(crate) fn waiting(category: CategoryId, quantity: u32, place: PlaceId) -> [u8; 2 * ID_BYTES + 1] {
+    joined(&[category.as_bytes(), &[quantity as u8], place.as_bytes()])
+}
+
+pub(crate) fn sale(seller: UserId, order: OrderId, ticket: TicketId) -> [u8; 3 * ID_BYTES] {
+    joined(&[seller.as_bytes(), order.as_bytes(), ticket.as_bytes()])
+}
+
+pub(crate) fn sale_refund(sale: &[u8], number: u32) -> Vec<u8> {
+    [sale, &number.to_be_bytes()].concat()
+}
+
+/// Returns the beginning of the keys of a show's tickets in one class.
+pub(crate) fn show_tickets(show: ShowId, class: StockClass) -> [u8; ID_BYTES + 1] {
+    joined(&[show.as_bytes(), &[class as u8]])
+}
+
+/// A key of `TicketsByShow`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct ShowTicketKey {
+    pub show: ShowId,
+    pub class: StockClass,
+    pub currency: Currency,
+    pub price_minor: u64,
+    pub seller: UserId,
+    pub sale_ends_ms: u64,
+    pub ticket: TicketId,
+}
+
+impl ShowTicketKey {
+    pub fn bytes(&self) -> [u8; 3 * ID_BYTES + 20] {
+        joined(&[
+            &show_tickets(self.show, self.class),
+            self.currency.code().as_bytes(),
+            &self.price_minor.to_be_bytes(),
+            self.seller.as_bytes(),
+            &self.sale_ends_ms.to_be_bytes(),
+            self.ticket.as_bytes(),
+        ])
+    }
+
+    pub fn parse(key: &[u8]) -> Option<ShowTicketKey> {
+        let (show, key) = key.split_first_chunk()?;
+        let (class, key) = key.split_first()?;
+        let (currency, key) = key.split_first_chunk::<3>()?;
+        let (price, key) = key.split_first_chunk()?;
+        let (seller, key) = key.split_first_chunk()?;
+        let classes = [StockClass::Free, StockClass::Locked, StockClass::Sold, StockClass::Withdrawn];
+        Some(ShowTicketKey {
+            show: ShowId(Id::from_bytes(*show)),
+            class: *classes.get(usize::from(*class))?,
+            currency: std::str::from_utf8(currency).ok()?.parse().ok()?,
+            price_minor: u64::from_be_bytes(*price),
+            seller: UserId(Id::from_bytes(*seller)),
+            sale_ends_ms: time_ms(key)?,
+            ticket: TicketId(id_at(key, 8)?),
+        })
+    }
+
+    /// Returns the highest key that differs from this one only in the ticket.
+    pub fn last_of_lot(&self) -> Vec<u8> {
+        ShowTicketKey { ticket: TicketId(Id::from_bytes([u8::MAX; ID_BYTES])), ..*self }.bytes().to_vec()
+    }
+}
+
+/// Concatenates parts whose lengths add up to `N`.
+fn joined<const N: usize>(parts: &[&[u8]]) -> [u8; N] {
+    let (mut key, mut at) = ([0; N], 0);
+    for part in parts {
+        key[at..at + part.len()].copy_from_slice(part);
+        at += part.len();
+    }
+    assert_eq!(at, N, "a key has a fixed width");
+    key
 }

@@ -7,5 +7,6 @@ pub mod tables;
 
 pub(crate) mod event_row;
 pub(crate) mod keys;
+pub(crate) mod row_cache;
 pub(crate) mod row_chunks;
 pub(crate) mod rows;

@@ -8,6 +8,7 @@
 use bytes::Bytes;
 use xxhash_rust::xxh3::xxh3_128;
 
+use crate::id::Id;
 use crate::meta::Meta;
 use crate::state::State;
 use crate::storage::codec;
@@ -73,6 +74,14 @@ impl<S: Read> State<S> {
         let rows = self.store.range(table, prefix, to.as_deref(), Order::Ascending, limit)?;
         Ok(rows.into_iter().map(|(key, _)| key).collect())
     }
+
+    /// Returns the ids at the ends of the keys that [`State::keys`] returns.
+    pub(crate) fn ids_under(&self, table: Table, prefix: &[u8], limit: usize) -> Result<Vec<Id>, StoreError> {
+        let id = |key: &Bytes| {
+            key.last_chunk().map(|id| Id::from_bytes(*id)).ok_or_else(|| damaged(table, key, "short key"))
+        };
+        self.keys(table, prefix, limit)?.iter().map(id).collect()
+    }
 }
 
 impl<S: Write> State<S> {
@@ -115,6 +124,17 @@ impl<S: Write> State<S> {
         codec::encode_into(&mut self.scratch, &());
         self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(xxh3_128(&self.scratch));
         self.store.delete(table, key)
+    }
+
+    /// Writes or deletes an index row that may or may not exist. Returns whether it did.
+    pub(crate) fn set_mark(&mut self, table: Table, key: &[u8], marked: bool) -> Result<bool, StoreError> {
+        let was = self.store.get(table, key)?.is_some();
+        match (was, marked) {
+            (false, true) => self.mark(table, key)?,
+            (true, false) => self.unmark(table, key)?,
+            _ => {}
+        }
+        Ok(was)
     }
 
     /// Writes the meta row. It contains the sum of the other rows' hashes, and is not part of it.

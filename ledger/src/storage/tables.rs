@@ -103,6 +103,58 @@ tables! {
     RefundRequestsOpen = 37,
     /// ticket → [`Admission`](crate::entities::Admission), for tickets whose holders were let in.
     Admissions = 38,
+    /// show → [`Show`](crate::entities::Show).
+    Shows = 39,
+    /// digest of the name, start minute, digest of the venue, show → `()`, for published shows.
+    ShowsByKey = 40,
+    /// start, show → `()`, for listed shows.
+    ShowsByStart = 41,
+    /// word, 0, start, show → `()`, for listed shows.
+    ShowsByWord = 42,
+    /// end of the sale, show → `()`, for listed shows whose sale ends after their start.
+    ShowsSellingLate = 43,
+    /// seller, start, show → `()`, for organisers, and for sellers with tickets in an open show.
+    ShowsBySeller = 44,
+    /// show, size → [`Picture`](crate::entities::Picture).
+    Pictures = 45,
+    /// user → [`Organiser`](crate::entities::Organiser).
+    Organisers = 46,
+    /// show, stock class, currency, price, seller, end of the sale, ticket → `()`. Tickets of organised shows have 0 as
+    /// price and end, and free standing ones are left out.
+    TicketsByShow = 47,
+    /// show, seller, end of the sale → [`Stock`](crate::entities::Stock): the tickets of an open show that go off sale
+    /// together.
+    Lots = 48,
+    /// show, digest of the seat, ticket → `()`. Withdrawn loose tickets are left out.
+    TicketsBySeat = 49,
+    /// show, digest of the seat → `()`, for seats with several tickets from before version 6.
+    DuplicateSeats = 50,
+    /// category → [`Category`](crate::entities::Category).
+    Categories = 51,
+    /// show, segment → [`Segment`](crate::entities::Segment).
+    Segments = 52,
+    /// show, segment → [`SegmentSeats`](crate::entities::SegmentSeats).
+    Seats = 53,
+    /// category, length class, rank, segment, first position → `()`: the maximal runs of free seats.
+    FreeRuns = 54,
+    /// category, ticket → `()`, for standing tickets that were minted and released.
+    FreeStanding = 55,
+    /// show, user → the number of tickets of an organised show that the user has locked or bought.
+    Buyers = 56,
+    /// show → the last key of `TicketsByShow` whose buyer was told of the show's move, while others remain.
+    MoveNotices = 57,
+    /// user, category → [`WaitingParty`](crate::entities::WaitingParty).
+    WaitingByUser = 58,
+    /// category, quantity, place → user: the waiting list.
+    WaitingLists = 59,
+    /// category → `()`, while its free stock fits a waiting party.
+    WaitingDue = 60,
+    /// end, user → `()`, for guests who have not ordered.
+    GuestsByEnd = 61,
+    /// seller, order, ticket → [`Sale`](crate::entities::Sale).
+    Sales = 62,
+    /// seller, order, ticket, number → [`SaleRefund`](crate::entities::SaleRefund).
+    SaleRefunds = 63,
     /// `()` → [`Deployment`](crate::entities::Deployment). At most one row.
     Deployment = 70,
     /// provider's id → [`LostCharge`](crate::entities::LostCharge).

@@ -15,6 +15,7 @@ impl<S: Read> State<S> {
         self.read_sellers_front()?;
         self.read_request_front()?;
         self.read_idempotency_front()?;
+        self.read_guest_front()?;
         self.read_outbox_front()
     }
 
@@ -38,14 +39,18 @@ impl<S: Read> State<S> {
         Ok(())
     }
 
+    pub(crate) fn read_guest_front(&mut self) -> Result<(), StoreError> {
+        self.fronts.guest_ms = self.first_time_ms(Table::GuestsByEnd)?;
+        Ok(())
+    }
+
     fn first_time_ms(&self, table: Table) -> Result<Option<u64>, StoreError> {
         Ok(self.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key)))
     }
 }
 
 impl<S: Write> Entry<'_, S> {
-    /// Sweeps at most `sweep_entries_max` each of locks and offers, places, requests, idempotency records, words and
-    /// events.
+    /// Sweeps at most `sweep_entries_max` rows of each kind.
     pub fn sweep(&mut self) -> Result<(), StoreError> {
         let max = self.state.meta.policy.sweep_entries_max as usize;
         self.sweep_locks(max)?;
@@ -54,6 +59,10 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_requests(max)?;
         self.sweep_idempotency(max)?;
         self.sweep_words(max)?;
+        self.sweep_guests(max)?;
+        self.sweep_migration(max)?;
+        self.sweep_move_notices(max)?;
+        self.sweep_waiting_lists(max)?;
         self.sweep_outbox(max)
     }
 }

@@ -101,7 +101,8 @@ fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
         }
         EventBody::User { user, banned, .. } => (user.to_string(), if banned { "banned" } else { "" }),
         EventBody::UserRequest { user, .. } | EventBody::Place { user, .. } => (user.to_string(), ""),
-        EventBody::Expiration { .. } => (String::new(), ""),
+        EventBody::Show { organiser, .. } => (organiser.to_string(), ""),
+        EventBody::Expiration { .. } | EventBody::Category { .. } => (String::new(), ""),
     };
     Row {
         seq: event.seq,

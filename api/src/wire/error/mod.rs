@@ -13,6 +13,7 @@ use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
 mod refusals;
+mod show_refusals;
 
 pub use refusals::{complaint, payment_refused, refused};
 use utoipa::ToSchema;

@@ -2,10 +2,10 @@
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::outcome::{Bound, Field, Refusal};
+use holdfast_ledger::outcome::{Bound, Closed, Field, Refusal};
 use http::StatusCode;
 
-use super::{ApiError, Complaint, NOT_AUTHORIZED, NOT_FOUND};
+use super::{ApiError, Complaint, NOT_AUTHORIZED, NOT_FOUND, show_refusals as shows};
 
 /// Returns the status and message of a refusal. Routes of the original application keep its statuses. These are 400 for
 /// its conflicts, 404, and 401 both for a caller who is not signed in and for another user.
@@ -60,6 +60,37 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         RefundNotAsked => (StatusCode::CONFLICT, "The buyer does not wait for an answer about their money"),
         AlreadyAdmitted { .. } => (StatusCode::CONFLICT, "The holder of this ticket was let in before"),
 
+        ShowNotFound | CategoryNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
+        SeatTaken { .. } => (StatusCode::CONFLICT, "This seat of the show already has a ticket"),
+        ShowIsOrganised { .. } => {
+            (StatusCode::CONFLICT, "This show has an organiser, and only the organiser can list its tickets")
+        }
+        ShowExists { .. } => (StatusCode::CONFLICT, "Another show with this name, venue and start is already listed"),
+        CategoryExists { .. } => (StatusCode::CONFLICT, "The show already has a category of this name"),
+        OrganiserNotApproved => (StatusCode::FORBIDDEN, "An operator has to approve you before you can create shows"),
+        CapacityTooLow { .. } => (StatusCode::CONFLICT, "The capacity is below the number of locked and sold tickets"),
+        InvalidSegment { fault, .. } => shows::segment_words(fault),
+        ManagedByShow { .. } => (StatusCode::CONFLICT, "This ticket is managed through its show and category"),
+        NotOnSale { reason, .. } => (StatusCode::CONFLICT, shows::closed_words(*reason)),
+        OwnShow => (StatusCode::BAD_REQUEST, "You cannot buy tickets for your own show"),
+        AllHeld { .. } => (StatusCode::CONFLICT, "Other buyers hold the remaining tickets; some may be released soon"),
+        SoldOut { largest: 0 } => (StatusCode::CONFLICT, "Sold out"),
+        SoldOut { .. } => (StatusCode::CONFLICT, "Fewer tickets are left than you asked for"),
+        NoAdjacentSeats { .. } => (StatusCode::CONFLICT, "That many seats are not free side by side"),
+        AboveMaxPrice { .. } => (StatusCode::CONFLICT, "The remaining tickets cost more than your highest price"),
+        BuyerLimit { .. } => (StatusCode::CONFLICT, "This would exceed the show's limit of tickets per buyer"),
+        StockAvailable => (StatusCode::CONFLICT, "These tickets are available; you can buy them now"),
+        TicketChanged { .. } => {
+            (StatusCode::CONFLICT, "The show, date or seat has changed; check it, and pay again if you still want it")
+        }
+        NothingToPay { .. } => (StatusCode::CONFLICT, "The order is free of charge; confirm it without a payment"),
+        PaymentRequired { .. } => (StatusCode::CONFLICT, "The order is not free of charge; pay for it"),
+        AccountRequired => (StatusCode::FORBIDDEN, "Guests cannot do this; create an account first"),
+        VerifiedAccountRequired => (StatusCode::FORBIDDEN, "This needs an account with a confirmed email address"),
+        EmailRequired => (StatusCode::BAD_REQUEST, "Give an email address for your tickets"),
+        EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
+        GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
+
         IdempotencyKeyReused => (StatusCode::UNPROCESSABLE_ENTITY, "This Idempotency-Key was used for another request"),
         TooManyIdempotencyKeys { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many live idempotency keys"),
         OutboxFull => (StatusCode::SERVICE_UNAVAILABLE, "No new orders are taken at the moment"),
@@ -83,6 +114,10 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
             StatusCode::CONFLICT,
             "You have listed as many tickets as one seller may; an operator can raise tickets_per_seller_max",
         ),
+        Bound::Shows => (StatusCode::CONFLICT, "You have reached your limit of shows; an operator can raise it"),
+        Bound::Categories => (StatusCode::CONFLICT, "The show has too many categories"),
+        Bound::Seats => (StatusCode::CONFLICT, "The show has too many seats"),
+        Bound::GuestOrders => (StatusCode::CONFLICT, "You have placed too many orders as a guest; create an account"),
         Bound::Places => (StatusCode::CONFLICT, "You are in too many lines; leave one first"),
     }
 }
@@ -114,6 +149,20 @@ fn field_name(field: Field) -> &'static str {
         Field::EventTypes => "eventTypes",
         Field::TimeZone => "timeZone",
         Field::Name => "name",
+        Field::Venue => "venue",
+        Field::Starts => "startsAt",
+        Field::Doors => "doorsAt",
+        Field::SaleStarts => "saleStartsAt",
+        Field::Description => "description",
+        Field::RefundRule => "refundRule",
+        Field::TicketsPerBuyer => "ticketsPerBuyerMax",
+        Field::Picture => "picture",
+        Field::Prices => "prices",
+        Field::PriceName => "priceNames",
+        Field::Capacity => "capacity",
+        Field::Segments => "segments",
+        Field::Quantity => "quantity",
+        Field::Categories => "categoryId",
     }
 }
 
@@ -121,9 +170,15 @@ fn field_name(field: Field) -> &'static str {
 pub fn complaint(refusal: &Refusal) -> Complaint {
     let field = match refusal {
         Refusal::Invalid { field } => Some(field_name(*field).into()),
+        Refusal::InvalidSegment { at, fault } => Some(shows::segment_field(*at, fault).into()),
+        Refusal::CapacityTooLow { .. } => Some("capacity".into()),
+        Refusal::CategoryExists { .. } => Some("name".into()),
+        Refusal::SeatTaken { .. } => Some("seat".into()),
+        Refusal::EmailRequired => Some("email".into()),
         _ => None,
     };
-    Complaint { message: words(refusal).1.into(), field, code: refusal.code() }
+    let message = shows::message(refusal).unwrap_or_else(|| words(refusal).1.into());
+    Complaint { message: message.into(), field, code: refusal.code() }
 }
 
 /// Converts a refusal to an error, with the values that the caller needs next: the time to try again, the order, both
@@ -177,7 +232,10 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         | Refusal::NotRefundable { order } => error.member("orderId", order),
         Refusal::PaymentInProgress { order } => error.member("orderId", order).retry_after(2),
         Refusal::OutboxFull => error.retry_after(30),
-        _ => error,
+        Refusal::NotOnSale { reason: Closed::NotStarted { sale_starts_ms }, show } => {
+            until(error.member("showId", show), "saleStartsAt", *sale_starts_ms)
+        }
+        _ => shows::with_members(error, refusal),
     }
 }
 

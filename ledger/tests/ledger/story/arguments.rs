@@ -33,7 +33,8 @@ pub fn details(arguments: &mut Arguments) -> Fallible<Option<TicketDetails>> {
     let venue = arguments.take_key("venue").map(String::from);
     let starts = arguments.take_key("starts").map(clock).transpose()?;
     let (sale_ends_ms, starts_ms) = (sale_ends.map(|ms| DAY_MS + ms), starts.map(|ms| DAY_MS + ms));
-    let details = TicketDetails { seat, venue, sale_ends_ms, starts_ms, ..TicketDetails::default() };
+    let [event_name, row] = ["event", "row"].map(|key| arguments.take_key(key).map(String::from));
+    let details = TicketDetails { event_name, row, seat, venue, sale_ends_ms, starts_ms, ..TicketDetails::default() };
     Ok((details != TicketDetails::default()).then_some(details))
 }
 

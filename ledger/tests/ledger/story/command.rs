@@ -31,6 +31,7 @@
 //! | `disable_webhook w1 [reason=…]`, `enable_webhook w1` | stop and continue the events to an address |
 //! | `tick`, `ack 5`, `lineage 2`, `node_key k1`, `policy lock_ttl=10m locks_per_user=2 …` | commands of the cluster |
 //!
+//! [`super::shows`] has the commands about shows and guests.
 //! Every line may have an idempotency key: `key=… [request=N]`. Another `request` stands for another body.
 
 use holdfast_ledger::command::{Command, NewTicket, Seen, Service, Wanted};
@@ -46,7 +47,7 @@ use super::arguments::{Arguments, certificate, currency, details, duration, numb
 use super::{Fallible, Story};
 
 /// The stored password hash, where the story does not need a specific one.
-const PASSWORD_HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c2FsdA$aGFzaA";
+pub const PASSWORD_HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c2FsdA$aGFzaA";
 
 /// One line of a story with a command to the ledger.
 pub struct Line {
@@ -96,7 +97,10 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
             ],
         },
         "policy" => Command::SetPolicy(policy(story.state().meta().policy.clone(), &mut arguments)?),
-        _ => payment(line, &mut arguments, story)?,
+        name => match super::shows::command(name, &mut arguments, story)? {
+            Some(command) => command,
+            None => payment(line, &mut arguments, story)?,
+        },
     };
     arguments.reject_next()?;
     Ok(Line { name: line.to_string(), command, key })

@@ -30,12 +30,12 @@ pub fn time(ms: u64) -> String {
 }
 
 /// Formats an amount with all decimals of the currency: `20.00 USD`.
-fn money(minor: u64, currency: Currency) -> String {
+pub fn money(minor: u64, currency: Currency) -> String {
     format!("{} {currency}", currency.display(minor))
 }
 
 /// Converts a name of the code to the story's notation: `CaptureFailed` → `capture_failed`.
-fn words(name: impl std::fmt::Debug) -> String {
+pub fn words(name: impl std::fmt::Debug) -> String {
     let mut words = String::new();
     for letter in format!("{name:?}").chars() {
         if letter.is_ascii_uppercase() && words.ends_with(|last: char| last.is_ascii_lowercase()) {
@@ -83,7 +83,7 @@ fn timing(timing: &Timing) -> String {
 }
 
 /// Formats ` label value`, or `, label value` for a label that begins so. Empty without a value.
-fn optional(label: &str, value: Option<impl std::fmt::Display>) -> String {
+pub fn optional(label: &str, value: Option<impl std::fmt::Display>) -> String {
     let space = if label.starts_with(',') { "" } else { " " };
     value.map_or_else(String::new, |value| format!("{space}{label} {value}"))
 }
@@ -114,6 +114,9 @@ impl Names {
                 format!(" {} for {} v{version}", self.of(place.0), self.of(ticket.0))
             }
             Reply::ApiKey { key } => format!(" {}", self.of(key.0)),
+            Reply::Show { show, version } => format!(" {} v{version}", self.of(show.0)),
+            Reply::Category { category, version } => format!(" {} v{version}", self.of(category.0)),
+            Reply::Seats { added, existing } => format!(" {added} added, {existing} existing"),
             Reply::Tickets(tickets) => tickets.iter().fold(String::new(), |told, ticket| match ticket {
                 Ok((ticket, true)) => told + &format!(" {}", self.of(ticket.0)),
                 Ok((ticket, false)) => told + &format!(" {} (there already)", self.of(ticket.0)),
@@ -155,6 +158,7 @@ impl Names {
             AlreadyAdmitted { ticket: t, admitted_ms, gate } => {
                 format!("{} at {}, gate {gate:?}", ticket(t), time(*admitted_ms))
             }
+            about_shows => self.show_refusal(about_shows),
         };
         format!("{} {details}", refusal.code()).trim_end().into()
     }
@@ -189,6 +193,18 @@ impl Names {
             EventBody::UserRequest { request, expires_ms, .. } => {
                 format!("v{} {} until {}", event.version, self.of(request.0), time(*expires_ms))
             }
+            EventBody::Show { status, name, starts_ms, sale_ends_ms, .. } => {
+                let (starts, ends) = (time(*starts_ms), time(*sale_ends_ms));
+                format!("v{} {name:?} {}, starts {starts}, sale ends {ends}", event.version, words(status))
+            }
+            EventBody::Category { name, price_minor, currency, capacity, .. } => {
+                format!(
+                    "v{} {name:?} {}{}",
+                    event.version,
+                    money(*price_minor, *currency),
+                    optional(", capacity", *capacity)
+                )
+            }
             EventBody::Place { ticket, user, status, .. } => {
                 format!(
                     "v{} {} for {}, {}",
@@ -200,7 +216,11 @@ impl Names {
             }
         };
         let more = match (&event.more, &event.body) {
-            (More::Ticket { details_version, refunded, timing: rules, .. }, _) => {
+            (
+                More::Ticket { details_version, refunded, timing: rules, .. }
+                | More::ShowTicket { details_version, refunded, timing: rules, .. },
+                _,
+            ) => {
                 let corrected = if *details_version == event.version && event.version > 0 { ", corrected" } else { "" };
                 let refunded = if *refunded { ", refunded" } else { "" };
                 format!("{}{corrected}{refunded}", timing(rules))
@@ -310,6 +330,7 @@ impl Names {
         told += if ticket.closing { ", line closing" } else { "" };
         told += if ticket.withdraw_at_release { ", to be withdrawn at release" } else { "" };
         told += &optional(", seat", ticket.details.seat.as_ref());
+        told += &optional(", show", ticket.show.map(|show| self.of(show.0)));
         told += &optional(", venue", ticket.details.venue.as_ref());
         told += &optional(", starts", ticket.details.starts_ms.map(time));
         told += &timing(&ticket.timing);

@@ -16,7 +16,8 @@
 //! The name of a signed-up user is the prefix with which they signed up. `payments:` and `notifications:` are the
 //! services, and `nobody:` is a caller who is not signed in. Without a prefix the cluster itself is the caller.
 //! Tickets, orders and payments are called `t1`, `o1`, `p1` … in the order of their creation. Places in line are called
-//! `l1`, requests for mails `r1`, and webhooks `w1`. `missing` is an id that does not exist. [`command`] is the manual
+//! `l1`, requests for mails `r1`, webhooks `w1`, shows `s1` and categories `c1`.
+//! `missing` is an id that does not exist. [`command`] is the manual
 //! of the commands.
 //!
 //! Time: `at "12:00:00"` sets the leader's clock, forwards or back, and `advance 15m` moves it. Each entry has its
@@ -33,6 +34,8 @@ mod command;
 mod deployment;
 mod describe;
 mod names;
+mod show_views;
+mod shows;
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -40,8 +43,8 @@ use std::path::{Path, PathBuf};
 
 use holdfast_ledger::command::{Actor, Batch, Command, IdempotencyKey, Service, Submitted};
 use holdfast_ledger::entities::{KeyHolder, SignedIn, User};
-use holdfast_ledger::event::Event;
-use holdfast_ledger::id::UserId;
+use holdfast_ledger::event::{Event, EventType};
+use holdfast_ledger::id::{Id, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::outcome::{Outcome, Reply};
@@ -49,7 +52,7 @@ use holdfast_ledger::query::{self, TicketFilter};
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::forms::Versioned;
-use holdfast_ledger::storage::store::{Read, StoreError, Write};
+use holdfast_ledger::storage::store::{Order, Read, StoreError, Write};
 use holdfast_ledger::storage::tables::Table;
 
 use arguments::{Arguments, clock, duration};
@@ -136,7 +139,10 @@ impl<S: Write> Story<S> {
         let mut commands = Vec::with_capacity(lines.len());
         for (line, who) in &lines {
             let actor = match line.command {
-                Command::SignUp { .. } | Command::SignIn { .. } => Actor::Anonymous,
+                Command::SignUp { .. }
+                | Command::SignIn { .. }
+                | Command::BeginGuest { .. }
+                | Command::ResumeGuest { .. } => Actor::Anonymous,
                 _ => self.actor(who.as_deref())?,
             };
             let idempotency = line.key.as_ref().map(|(key, request)| IdempotencyKey {
@@ -152,6 +158,7 @@ impl<S: Write> Story<S> {
         for ((line, who), outcome) in lines.iter().zip(&applied.outcomes) {
             self.name(line, who.as_deref(), outcome)?;
         }
+        self.name_by_events(seq)?;
         let mut told = String::new();
         for ((line, _), outcome) in lines.iter().zip(&applied.outcomes) {
             let many = if lines.len() > 1 { format!("{}: ", line.name) } else { String::new() };
@@ -170,7 +177,11 @@ impl<S: Write> Story<S> {
             Ok(Reply::SignedIn { user, session, epoch }) => {
                 let who = who.ok_or("who signs in? prefix the line with a name")?;
                 let signed_in = SignedIn { user: *user, session: *session, epoch: *epoch };
-                self.names.sign_in(who, signed_in, matches!(line.command, Command::SignUp { .. }));
+                self.names.sign_in(
+                    who,
+                    signed_in,
+                    matches!(line.command, Command::SignUp { .. } | Command::BeginGuest { .. }),
+                );
             }
             Ok(Reply::Ticket { ticket, .. }) => self.names.number("t", ticket.0),
             Ok(Reply::Tickets(tickets)) => {
@@ -186,7 +197,24 @@ impl<S: Write> Story<S> {
             }
             Ok(Reply::Webhook { webhook }) => self.names.number("w", webhook.0),
             Ok(Reply::Place { place, .. }) => self.names.number("l", place.0),
+            Ok(Reply::Show { show, .. }) => self.names.number("s", show.0),
+            Ok(Reply::Category { category, .. }) => self.names.number("c", category.0),
             _ => (),
+        }
+        Ok(())
+    }
+
+    /// Names the tickets, orders and open shows that the ledger has created without naming them in a reply.
+    fn name_by_events(&mut self, seq: u64) -> Fallible<()> {
+        for event in events_after(self.state(), seq)? {
+            match event.event_type {
+                EventType::TicketCreated => self.names.number("t", event.entity),
+                EventType::OrderCreated => self.names.number("o", event.entity),
+                _ => {}
+            }
+        }
+        for (key, _) in self.state().store().range(Table::Shows, &[], None, Order::Ascending, usize::MAX)? {
+            self.names.number("s", Id::from_bytes(key[..].try_into()?));
         }
         Ok(())
     }
@@ -241,7 +269,7 @@ impl<S: Write> Story<S> {
             "open_payments" => self.names.open_payments(self.state().store())?,
             "audit" => self.names.audit(self.state().store())?,
             "now" => describe::time(self.state().meta().now_ms),
-            _ => return Ok(None),
+            _ => return self.printed_about_shows(name, arguments),
         }))
     }
 

@@ -1,0 +1,70 @@
+//! The bodies of the events about organised shows and their categories.
+
+use holdfast_ledger::id::{CategoryId, ShowId, UserId};
+use holdfast_ledger::money::Currency;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::values::{CurrencyCode, IdText, Price, Time};
+
+/// The status of a show.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ShowStatus {
+    Draft,
+    Published,
+}
+
+/// `show:*`: an organised show after the change.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Show {
+    #[schemars(with = "IdText")]
+    pub id: ShowId,
+    /// Rises by one with every change. 0 when created.
+    pub version: u64,
+    /// The organiser.
+    #[schemars(with = "IdText")]
+    pub user_id: UserId,
+    pub status: ShowStatus,
+    pub name: String,
+    pub venue: String,
+    /// The IANA name of the venue's time zone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
+    pub starts_at: Time,
+    /// Absent if the sale starts when the show is published.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sale_starts_at: Option<Time>,
+    pub sale_ends_at: Time,
+    #[schemars(with = "CurrencyCode")]
+    pub currency: Currency,
+}
+
+/// A price other than a category's standard one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct NamedPrice {
+    pub name: String,
+    pub price: Price,
+}
+
+/// `category:*`: a category of a show after the change. Locks and sales do not change it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Category {
+    #[schemars(with = "IdText")]
+    pub id: CategoryId,
+    /// Rises by one with every change. 0 when created.
+    pub version: u64,
+    #[schemars(with = "IdText")]
+    pub show_id: ShowId,
+    pub name: String,
+    /// The standard price, which each ticket takes when it is locked.
+    pub price: Price,
+    pub prices: Vec<NamedPrice>,
+    #[schemars(with = "CurrencyCode")]
+    pub currency: Currency,
+    /// Present for a standing category.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub capacity: Option<u32>,
+}

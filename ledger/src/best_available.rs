@@ -1,0 +1,152 @@
+//! The choice of the best available tickets, as functions of counters and bitmaps. `entry/runs.rs` keeps the index.
+//!
+//! A *run* is a maximal stretch of free seats in a segment. A party of N takes the best-ranked run of exactly N seats,
+//! or of N + 2 and more. Only if there is none does it take a run of N + 1, which leaves a single seat.
+
+use std::cmp::Reverse;
+
+use crate::command::{Party, Preference};
+use crate::entities::{Category, CategoryKind};
+use crate::id::CategoryId;
+use crate::limits::{PARTY_MAX, PREFERRED_CATEGORIES_MAX, RUN_CLASSES};
+use crate::money::Currency;
+use crate::outcome::{Field, Refusal};
+
+/// A stretch of free seats.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Run {
+    pub start: u8,
+    pub length: u8,
+}
+
+impl Run {
+    /// Returns the run's length class, counted from 0.
+    pub fn class(&self) -> usize {
+        usize::from(self.length).min(RUN_CLASSES) - 1
+    }
+
+    /// Returns the first position of the `quantity` seats that are nearest to `best`. They leave no single seat on
+    /// either side, if the run allows that.
+    pub fn window(&self, quantity: u8, best: u8) -> u8 {
+        let spare = self.length - quantity;
+        let offsets = (0..=spare).filter(|left| spare == 1 || (*left != 1 && spare - left != 1));
+        let distance = |first: &u8| (2 * u32::from(*first) + u32::from(quantity) - 1).abs_diff(2 * u32::from(best));
+        offsets.map(|left| self.start + left).min_by_key(distance).expect("a party can sit at the end of its run")
+    }
+}
+
+/// Returns the runs of a segment's bitmap, in the order of their positions.
+pub(crate) fn runs(mut free: u128) -> impl Iterator<Item = Run> {
+    std::iter::from_fn(move || {
+        let start = free.trailing_zeros();
+        let length = free.checked_shr(start)?.trailing_ones();
+        free &= u128::MAX.checked_shl(start + length).unwrap_or(0);
+        Some(Run { start: start as u8, length: length as u8 })
+    })
+}
+
+/// Returns whether a refusal is about the stock, and so may not hold for a retry.
+pub(crate) fn is_shortage(refusal: &Refusal) -> bool {
+    use Refusal::{AboveMaxPrice, AllHeld, NoAdjacentSeats, SoldOut};
+    matches!(refusal, AllHeld { .. } | SoldOut { .. } | NoAdjacentSeats { .. } | AboveMaxPrice { .. })
+}
+
+pub(crate) fn check_quantity(quantity: u32) -> Result<(), Refusal> {
+    (1..=PARTY_MAX as u32).contains(&quantity).then_some(()).ok_or(Refusal::Invalid { field: Field::Quantity })
+}
+
+/// Returns the first preferred category, among all of the show, that seats the party within its price.
+pub(crate) fn choose_category(
+    party: &Party,
+    currency: Currency,
+    categories: &[(CategoryId, &Category)],
+) -> Result<CategoryId, Refusal> {
+    check_quantity(party.quantity)?;
+    let preferred = preferred(&party.preference, categories)?;
+    let priced: Vec<_> =
+        preferred.iter().filter_map(|(id, category)| Some((*id, *category, highest_price(party, category)?))).collect();
+    if party.price_names.len() > party.quantity as usize || (priced.is_empty() && !preferred.is_empty()) {
+        return Err(Refusal::Invalid { field: Field::PriceName });
+    }
+    let is_within = |price_minor| party.price_max.is_none_or(|max| max.compared_with(price_minor, currency).is_ge());
+    let (within, above): (Vec<_>, Vec<_>) = priced.into_iter().partition(|(.., price_minor)| is_within(*price_minor));
+    if let Some((id, ..)) = within.iter().find(|(_, category, _)| offered(category) >= party.quantity) {
+        return Ok(*id);
+    }
+    let dearer = above.iter().filter(|(_, category, _)| offered(category) >= party.quantity);
+    let shortage = shortage(party.quantity, within.iter().map(|(_, category, _)| *category));
+    Err(match (shortage, dearer.map(|(.., price_minor)| *price_minor).min()) {
+        (Refusal::SoldOut { .. }, Some(price_minor)) => Refusal::AboveMaxPrice { price_minor, currency },
+        (shortage, _) => shortage,
+    })
+}
+
+/// Returns the largest party that a category offers to buyers who are not on its waiting list.
+fn offered(category: &Category) -> u32 {
+    if category.is_promised() { 0 } else { category.largest_party() }
+}
+
+/// Returns why none of these categories seats a party.
+fn shortage<'a>(quantity: u32, mut categories: impl Iterator<Item = &'a Category> + Clone) -> Refusal {
+    let largest = categories.clone().map(offered).max().unwrap_or(0);
+    if categories.clone().any(|category| category.stock.free >= quantity && !category.is_promised()) {
+        Refusal::NoAdjacentSeats { largest }
+    } else if categories.any(|category| category.stock.free + category.stock.locked >= quantity) {
+        Refusal::AllHeld { largest }
+    } else {
+        Refusal::SoldOut { largest }
+    }
+}
+
+/// Returns the name of the price of each of a party's tickets.
+pub(crate) fn price_names(party: &Party) -> impl Iterator<Item = Option<&str>> {
+    (0..party.quantity as usize).map(|at| party.price_names.get(at).map(String::as_str))
+}
+
+/// Returns the highest price of the party's tickets, or `None` if the category lacks one of the named prices.
+fn highest_price(party: &Party, category: &Category) -> Option<u64> {
+    price_names(party).try_fold(0, |highest, name| Some(category.price_of(name)?.max(highest)))
+}
+
+fn preferred<'a>(
+    preference: &Preference,
+    categories: &[(CategoryId, &'a Category)],
+) -> Result<Vec<(CategoryId, &'a Category)>, Refusal> {
+    let mut open: Vec<_> = categories.iter().copied().filter(|(_, category)| !category.by_name_only).collect();
+    let rank = |category: &Category| match category.kind {
+        CategoryKind::Seated { best_rank, .. } => u64::from(best_rank),
+        CategoryKind::Standing { .. } => u64::MAX,
+    };
+    match preference {
+        Preference::Best => open.sort_by_key(|(_, category)| (rank(category), Reverse(category.price_minor))),
+        Preference::Cheapest => open.sort_by_key(|(_, category)| (category.price_minor, rank(category))),
+        Preference::Categories(named) if (1..=PREFERRED_CATEGORIES_MAX).contains(&named.len()) => {
+            let find = |id: &CategoryId| categories.iter().copied().find(|(other, _)| other == id);
+            return named.iter().map(|id| find(id).ok_or(Refusal::CategoryNotFound)).collect();
+        }
+        Preference::Categories(_) => return Err(Refusal::Invalid { field: Field::Categories }),
+    }
+    Ok(open)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn runs_reach_both_ends_of_a_bitmap() {
+        let found = |free| runs(free).map(|run| (run.start, run.length)).collect::<Vec<_>>();
+        assert_eq!(found(0), []);
+        assert_eq!(found(u128::MAX), [(0, 128)]);
+        assert_eq!(found(0b1101 | 1 << 127), [(0, 1), (2, 2), (127, 1)]);
+    }
+
+    #[test]
+    fn a_window_leaves_no_single_seat_if_it_can() {
+        let window = |length, best| Run { start: 10, length }.window(2, best);
+        assert_eq!(window(6, 12), 12, "two seats on each side");
+        assert_eq!(window(5, 12), 10, "the middle would leave one");
+        assert_eq!(window(5, 13), 13);
+        assert_eq!((window(3, 0), window(3, 100)), (10, 11), "one seat is left either way");
+    }
+}

@@ -1,0 +1,131 @@
+//! The stock of organised shows: categories, and the segments of their seating plans. Since version 6 of the cluster.
+
+use serde::{Deserialize, Serialize};
+
+use super::Stock;
+use crate::id::{CategoryId, PlaceId, ShowId, TicketId, UserId};
+use crate::limits::{PARTY_MAX, RUN_CLASSES};
+
+/// A price other than a category's standard one, such as "Reduced". It may be 0.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NamedPrice {
+    pub name: String,
+    pub price_minor: u64,
+}
+
+/// The free runs of one length class in a category. A run is a maximal stretch of free seats in a segment.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunClass {
+    pub count: u32,
+    /// No run of the class has a lower rank and segment. A search starts here, so it passes no deleted keys.
+    pub from: (u32, u32),
+}
+
+/// The kind of a category's stock.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CategoryKind {
+    /// Tickets without a seat. Their rows are minted by the locks that need them.
+    Standing { capacity: u32, minted: u32 },
+    Seated {
+        /// The runs of length 1, 2 … and, in the last class, all longer ones.
+        runs: Box<[RunClass; RUN_CLASSES]>,
+        /// The lowest rank of the category's segments, or `u32::MAX` if it has none.
+        best_rank: u32,
+    },
+}
+
+/// One stock of an organised show, with its prices. Counters raise no version.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Category {
+    pub version: u64,
+    pub show: ShowId,
+    pub name: String,
+    /// The standard price, in the show's currency. It may be 0.
+    pub price_minor: u64,
+    pub prices: Vec<NamedPrice>,
+    /// Whether only buyers who name the category get its tickets, as for wheelchair spaces.
+    pub by_name_only: bool,
+    pub kind: CategoryKind,
+    /// In a standing category, `free` is the capacity less the locked and sold tickets.
+    pub stock: Stock,
+    /// The number of parties of 1, 2 … on the waiting list.
+    pub waiting: [u32; PARTY_MAX],
+}
+
+impl Category {
+    /// Returns the capacity of a standing category, or `None` for a seated one.
+    pub fn capacity(&self) -> Option<u32> {
+        match self.kind {
+            CategoryKind::Standing { capacity, .. } => Some(capacity),
+            CategoryKind::Seated { .. } => None,
+        }
+    }
+
+    /// Returns the size of the largest party that the free stock seats together, at most [`PARTY_MAX`].
+    pub fn largest_party(&self) -> u32 {
+        let largest = match &self.kind {
+            CategoryKind::Standing { .. } => self.stock.free,
+            CategoryKind::Seated { runs, .. } => {
+                runs.iter().rposition(|class| class.count > 0).map_or(0, |class| class as u32 + 1)
+            }
+        };
+        largest.min(PARTY_MAX as u32)
+    }
+
+    /// Returns whether free stock fits a party on the waiting list. Nobody else can buy until that party is served.
+    pub fn is_promised(&self) -> bool {
+        self.waiting[..self.largest_party() as usize].iter().any(|parties| *parties > 0)
+    }
+
+    /// Returns the price of this name, or the standard price for `None`.
+    pub fn price_of(&self, name: Option<&str>) -> Option<u64> {
+        let Some(name) = name else { return Some(self.price_minor) };
+        self.prices.iter().find(|price| price.name == name).map(|price| price.price_minor)
+    }
+}
+
+/// Physically adjacent seats of one row and category: the part that changes with every lock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Segment {
+    pub category: CategoryId,
+    /// The lowest rank is the best.
+    pub rank: u32,
+    /// The position of the best seat.
+    pub best: u8,
+    /// Bit `n` is set if the seat at position `n` is free.
+    pub free: u128,
+}
+
+/// The part of a segment that never changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SegmentSeats {
+    pub section: String,
+    pub row: String,
+    /// The label and the ticket of each position.
+    pub seats: Vec<(String, TicketId)>,
+}
+
+/// A seat in a show's plan.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SeatPosition {
+    pub segment: u32,
+    pub position: u8,
+}
+
+/// The place of a ticket in the stock of an organised show.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Allocation {
+    pub category: CategoryId,
+    /// `None` for a standing ticket.
+    pub seat: Option<SeatPosition>,
+    /// The user against whose limit the locked or sold ticket counts.
+    pub buyer: Option<UserId>,
+}
+
+/// A party on the waiting list of a category. Places are ordered by their ids.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WaitingParty {
+    pub place: PlaceId,
+    pub quantity: u32,
+    pub joined_ms: u64,
+}

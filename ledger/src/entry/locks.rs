@@ -1,0 +1,136 @@
+//! Grants locks: the limits that every way to a lock checks, and the new order.
+
+use std::collections::BTreeMap;
+
+use crate::entities::{Fence, Holding, Order, OrderLine, OrderStatus, PlaceStatus, Ticket};
+use crate::entry::shows::why_closed;
+use crate::entry::{Decided, Entry, Stop};
+use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
+use crate::outcome::{Field, Refusal, Reply};
+use crate::planted::{Bug, at_work};
+use crate::storage::keys;
+use crate::storage::store::{StoreError, Write};
+
+/// A ticket that is about to be locked, with the title and price of its order line.
+pub(crate) struct Pick {
+    pub id: TicketId,
+    pub ticket: Ticket,
+    pub title: String,
+    pub price_minor: u64,
+}
+
+/// Returns how many of these tickets belong to each organised show.
+pub(crate) fn count_by_show<'a>(tickets: impl Iterator<Item = &'a Ticket>) -> BTreeMap<ShowId, u32> {
+    let mut counts = BTreeMap::new();
+    for show in tickets.filter_map(|ticket| ticket.show.filter(|_| ticket.allocation.is_some())) {
+        *counts.entry(show).or_default() += 1;
+    }
+    counts
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Returns a ticket with its price: its own, or the named one of its category.
+    pub fn pick(&mut self, id: TicketId, ticket: Ticket, price_name: Option<&str>) -> Result<Pick, Stop> {
+        let terms = match ticket.allocation {
+            Some(allocation) => self.terms(allocation.category, price_name)?,
+            None => price_name.is_none().then(|| (ticket.title.clone(), ticket.price_minor)),
+        };
+        let (title, price_minor) = terms.ok_or(Refusal::Invalid { field: Field::PriceName })?;
+        Ok(Pick { id, ticket, title, price_minor })
+    }
+
+    /// Checks that an organised show is on sale, and that the user is not its organiser.
+    pub fn check_on_sale(&mut self, id: ShowId, user: UserId) -> Result<(), Stop> {
+        let organiser = self.show(id)?.and_then(|show| show.organiser).ok_or(Refusal::ShowNotFound)?;
+        let (stands, now_ms) = (self.user_required(organiser)?.in_good_standing(), self.now_ms());
+        if let Some(reason) = why_closed(self.show_required(id)?, stands, now_ms) {
+            return Err(Refusal::NotOnSale { show: id, reason }.into());
+        }
+        if organiser == user { Err(Refusal::OwnShow.into()) } else { Ok(()) }
+    }
+
+    /// Checks that an organised show allows the user `quantity` more tickets.
+    pub fn check_buyer(&mut self, id: ShowId, user: UserId, quantity: u32) -> Result<(), Stop> {
+        let show = self.show_required(id)?;
+        let (max, verified_only) = (show.tickets_per_buyer_max(), show.details.verified_only);
+        let account = self.user_required(user)?;
+        if verified_only && (account.guest.is_some() || !account.verified) {
+            return Err(Refusal::VerifiedAccountRequired.into());
+        }
+        let mut held = self.cached.buyers.get(self.state, keys::pair(id.0, user.0))?.copied().unwrap_or(0);
+        if at_work(Bug::LimitIgnoresLocks) {
+            held = held.saturating_sub(account.locks_live);
+        }
+        if held + quantity > max { Err(Refusal::BuyerLimit { max, held }.into()) } else { Ok(()) }
+    }
+
+    /// Checks the policy's limits for a new lock of `tickets`, and those of a guest.
+    pub fn check_limits(&mut self, id: UserId, tickets: u32) -> Result<(), Stop> {
+        let user = self.user_required(id)?;
+        self.check_guest_order(id, &user)?;
+        let policy = &self.state.meta.policy;
+        if user.locks_live + tickets > policy.locks_per_user_max {
+            return Err(Refusal::TooManyLocks { max: policy.locks_per_user_max }.into());
+        }
+        if tickets > policy.tickets_per_order_max {
+            return Err(Refusal::TooManyTickets { max: policy.tickets_per_order_max }.into());
+        }
+        self.check_cooldown(id)?;
+        if self.state.outbox_waiting() >= self.state.meta.policy.outbox_events_hard_max {
+            return Err(Refusal::OutboxFull.into());
+        }
+        Ok(())
+    }
+
+    /// Locks the best tickets of a category that can seat the party: one for each of its price names.
+    pub fn lock_party(&mut self, user: UserId, category: CategoryId, prices: &[Option<&str>], ttl_ms: u64) -> Decided {
+        let (show, quantity) = (self.category_required(category)?.show, prices.len() as u32);
+        self.check_buyer(show, user, quantity)?;
+        self.check_limits(user, quantity)?;
+        let tickets = self.tickets_for(category, quantity)?.into_iter().zip(prices);
+        let picks = tickets.map(|((id, ticket), name)| self.pick(id, ticket, *name)).collect::<Result<_, _>>()?;
+        Ok(self.lock(user, picks, ttl_ms)?)
+    }
+
+    /// Creates an order that holds these tickets for `ttl_ms`. The caller has made all checks.
+    pub fn lock(&mut self, user: UserId, picks: Vec<Pick>, ttl_ms: u64) -> Result<Reply, StoreError> {
+        let fence = Fence { index: self.state.meta.index, ordinal: self.next_ordinal() };
+        let id = OrderId(self.mint());
+        let lines = picks.iter().map(|pick| OrderLine {
+            ticket: pick.id,
+            title: pick.title.clone(),
+            price_minor: pick.price_minor,
+            ticket_version: pick.ticket.version + 1,
+        });
+        let order = Order {
+            version: 0,
+            user,
+            status: OrderStatus::Created,
+            lines: lines.collect(),
+            currency: picks[0].ticket.currency,
+            deadline_ms: self.now_ms() + ttl_ms,
+            fence,
+            created_ms: self.now_ms(),
+            extensions: 0,
+            grace_given: false,
+            payments: Vec::new(),
+            refunded_minor: 0,
+            last_changes: Vec::new(),
+            shows: count_by_show(picks.iter().map(|pick| &pick.ticket)).into_keys().collect(),
+            unseen: Vec::new(),
+            move_seen: None,
+        };
+        self.create_order(id, order)?;
+        for Pick { id: ticket, ticket: mut row, title, price_minor } in picks {
+            if let Holding::Offered { place, .. } = row.holding {
+                self.end_place(place, &mut row, PlaceStatus::Taken { order: id })?;
+            }
+            row.count_lock(self.state.meta.version);
+            self.update_ticket(ticket, &mut row, Some(id), |row| {
+                row.holding = Holding::Locked { order: id };
+                row.allocate(Some(user), &title, price_minor);
+            })?;
+        }
+        Ok(Reply::Order { order: id, version: 0 })
+    }
+}

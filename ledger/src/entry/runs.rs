@@ -1,0 +1,137 @@
+//! The index of free runs, and the seats and standing tickets that a party gets from it.
+//!
+//! A change of a seat only sets its bit. The index follows before it is next read, so an order of ten seats deletes
+//! one key and adds at most two.
+
+use crate::best_available::{Run, runs};
+use crate::entities::{Allocation, CategoryKind, RunClass, SeatPosition, Segment, SegmentSeats, Ticket};
+use crate::entry::Entry;
+use crate::entry::shows::{describe, title};
+use crate::id::{CategoryId, ID_BYTES, ShowId, TicketId};
+use crate::limits::RUN_CLASSES;
+use crate::planted::{Bug, at_work};
+use crate::storage::keys::{self, RunPlace};
+use crate::storage::rows::damaged;
+use crate::storage::store::{Order as Direction, StoreError, Write, prefix_end};
+use crate::storage::tables::Table;
+
+impl<S: Write> Entry<'_, S> {
+    /// Marks a seat as free or taken.
+    pub fn set_seat(&mut self, show: ShowId, seat: SeatPosition, is_free: bool) -> Result<(), StoreError> {
+        let segment = self.cached.segments.change(self.state, keys::segment(show, seat.segment), None)?;
+        self.cached.unindexed.entry((show, seat.segment)).or_insert(segment.free);
+        segment.free = segment.free & !(1 << seat.position) | u128::from(is_free) << seat.position;
+        Ok(())
+    }
+
+    /// Brings `FreeRuns` and the categories' counts of runs up to date with the bitmaps.
+    pub fn index_runs(&mut self) -> Result<(), StoreError> {
+        while let Some(((show, number), indexed)) = self.cached.unindexed.pop_first() {
+            let Segment { category, rank, free, .. } =
+                *self.cached.segments.required(self.state, keys::segment(show, number))?;
+            let before: Vec<Run> = runs(indexed).collect();
+            let after: Vec<Run> = match at_work(Bug::RunsNotMerged) {
+                true => runs(free & indexed).chain(runs(free & !indexed)).collect(),
+                false => runs(free).collect(),
+            };
+            let place = (rank, number);
+            for run in before.iter().filter(|run| !after.contains(run)) {
+                self.state.unmark(Table::FreeRuns, &keys::run(category, run.class(), place, run.start))?;
+                let class = &mut self.run_classes(category)?[run.class()];
+                class.count = class.count.saturating_sub(1);
+            }
+            for run in after.iter().filter(|run| !before.contains(run)) {
+                self.state.mark(Table::FreeRuns, &keys::run(category, run.class(), place, run.start))?;
+                let class = &mut self.run_classes(category)?[run.class()];
+                class.from = if class.count == 0 { place } else { class.from.min(place) };
+                class.count += 1;
+            }
+        }
+        Ok(())
+    }
+
+    fn run_classes(&mut self, id: CategoryId) -> Result<&mut [RunClass; RUN_CLASSES], StoreError> {
+        match &mut self.category_counters(id)?.kind {
+            CategoryKind::Seated { runs, .. } => Ok(runs),
+            CategoryKind::Standing { .. } => Err(damaged(Table::Categories, id.as_bytes(), "standing, with seats")),
+        }
+    }
+
+    /// Returns free tickets for a party that the category can seat. The caller locks them.
+    pub fn tickets_for(&mut self, id: CategoryId, quantity: u32) -> Result<Vec<(TicketId, Ticket)>, StoreError> {
+        let category = self.category_required(id)?;
+        assert!(category.largest_party() >= quantity, "the caller has checked the stock");
+        let show = category.show;
+        let tickets = match category.kind {
+            CategoryKind::Standing { capacity, minted } => {
+                self.standing(id, quantity, capacity.saturating_sub(minted))?
+            }
+            CategoryKind::Seated { .. } => self.best_seats(show, id, quantity as usize)?,
+        };
+        tickets.into_iter().map(|ticket| Ok((ticket, self.ticket_required(ticket)?))).collect()
+    }
+
+    /// Mints standing tickets while fewer than the capacity exist, and then reuses released ones. So a late payment
+    /// usually finds its own tickets still free.
+    fn standing(&mut self, id: CategoryId, quantity: u32, unminted: u32) -> Result<Vec<TicketId>, StoreError> {
+        let reused = quantity.saturating_sub(unminted) as usize;
+        let released =
+            if reused > 0 { self.state.ids_under(Table::FreeStanding, id.as_bytes(), reused)? } else { vec![] };
+        let mut tickets: Vec<TicketId> = released.into_iter().map(TicketId).collect();
+        while tickets.len() < quantity as usize {
+            let (ticket_id, ticket) = (TicketId(self.mint()), self.new_ticket_of(id, None)?);
+            self.create_ticket(ticket_id, ticket)?;
+            if let CategoryKind::Standing { minted, .. } = &mut self.category_counters(id)?.kind {
+                *minted += 1;
+            }
+            tickets.push(ticket_id);
+        }
+        Ok(tickets)
+    }
+
+    /// Returns a new ticket of a category, at its standard price.
+    pub fn new_ticket_of(&mut self, id: CategoryId, seat: Option<SeatPosition>) -> Result<Ticket, StoreError> {
+        let now_ms = self.now_ms();
+        let category = self.cached.categories.required(self.state, *id.as_bytes())?;
+        let show = self.cached.shows.required(self.state, *category.show.as_bytes())?;
+        let seller = show.organiser.ok_or_else(|| damaged(Table::Categories, id.as_bytes(), "of an open show"))?;
+        let mut ticket = Ticket::new(seller, title(show, category, None), category.price_minor, show.currency, now_ms);
+        describe(&mut ticket, show);
+        ticket.show = Some(category.show);
+        ticket.allocation = Some(Allocation { category: id, seat, buyer: None });
+        Ok(ticket)
+    }
+
+    /// Returns the best adjacent seats, with at most one seek for each length class.
+    fn best_seats(&mut self, show: ShowId, id: CategoryId, quantity: usize) -> Result<Vec<TicketId>, StoreError> {
+        let mut firsts = Vec::new();
+        for length in std::iter::once(quantity).chain(quantity + 2..=RUN_CLASSES) {
+            firsts.extend(self.first_run(id, length - 1)?);
+        }
+        let best = match firsts.into_iter().min() {
+            Some(best) => Some(best),
+            None => self.first_run(id, quantity)?,
+        };
+        let missing = || damaged(Table::FreeRuns, id.as_bytes(), "the counted run is missing");
+        let ((_, number), start) = best.ok_or_else(missing)?;
+        let key = keys::segment(show, number);
+        let segment = *self.cached.segments.required(self.state, key)?;
+        let run = runs(segment.free).find(|run| run.start == start && usize::from(run.length) >= quantity);
+        let first = run.ok_or_else(missing)?.window(quantity as u8, segment.best);
+        let seats: SegmentSeats = self.state.row_required(Table::Seats, &key)?;
+        Ok(seats.seats.iter().skip(first.into()).take(quantity).map(|(_, ticket)| *ticket).collect())
+    }
+
+    /// Returns the rank, segment and first position of the best run in a length class.
+    fn first_run(&mut self, id: CategoryId, class: usize) -> Result<Option<RunPlace>, StoreError> {
+        let RunClass { count: 1.., from } = self.run_classes(id)?[class] else { return Ok(None) };
+        let from = keys::run(id, class, from, 0);
+        let to = prefix_end(&from[..=ID_BYTES]);
+        let rows = self.state.store.range(Table::FreeRuns, &from, to.as_deref(), Direction::Ascending, 1)?;
+        let first = rows.first().and_then(|(key, _)| keys::run_parts(key));
+        if let Some((place, _)) = first {
+            self.run_classes(id)?[class].from = place;
+        }
+        Ok(first)
+    }
+}

@@ -1,0 +1,225 @@
+//! Changes of shows and categories, with their indexes and events. `stock.rs` keeps their counters.
+//!
+//! Their rows are cached for the entry, as users are, because every lock of an on-sale changes the same few.
+
+use std::collections::BTreeMap;
+
+use crate::entities::{Category, Segment, Show, ShowStatus, Stock, Ticket};
+use crate::entry::Entry;
+use crate::entry::emit::{category_event, show_event};
+use crate::entry::search_words::show_index_words;
+use crate::event::EventType;
+use crate::id::{CategoryId, ID_BYTES, ShowId};
+use crate::identity::{self, ShowKey};
+use crate::outcome::Closed;
+use crate::state::State;
+use crate::storage::keys::{self, LotKey, SegmentKey};
+use crate::storage::row_cache::RowCache;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Read, StoreError, Write};
+use crate::storage::tables::Table;
+
+/// A key belongs to at most one open show and one published organised show.
+const SHOWS_PER_KEY_MAX: usize = 2;
+
+/// The rows about shows that an entry has read.
+pub(crate) struct ShowRows {
+    pub shows: RowCache<[u8; ID_BYTES], Show>,
+    pub categories: RowCache<[u8; ID_BYTES], Category>,
+    pub segments: RowCache<SegmentKey, Segment>,
+    pub lots: RowCache<LotKey, Stock>,
+    pub buyers: RowCache<[u8; 2 * ID_BYTES], u32>,
+    /// The segments whose runs are out of date, each with the bitmap that the index still has.
+    pub unindexed: BTreeMap<(ShowId, u32), u128>,
+}
+
+impl ShowRows {
+    pub fn new() -> ShowRows {
+        ShowRows {
+            shows: RowCache::new(Table::Shows),
+            categories: RowCache::new(Table::Categories),
+            segments: RowCache::new(Table::Segments),
+            lots: RowCache::new(Table::Lots),
+            buyers: RowCache::new(Table::Buyers),
+            unindexed: BTreeMap::new(),
+        }
+    }
+}
+
+impl<S: Read> State<S> {
+    /// Returns the published shows with this name, start and venue.
+    pub(crate) fn shows_with_key(&self, key: &ShowKey) -> Result<Vec<ShowId>, StoreError> {
+        Ok(self.ids_under(Table::ShowsByKey, key, SHOWS_PER_KEY_MAX)?.into_iter().map(ShowId).collect())
+    }
+}
+
+impl<S: Write> Entry<'_, S> {
+    pub fn show(&mut self, id: ShowId) -> Result<Option<&Show>, StoreError> {
+        self.cached.shows.get(self.state, *id.as_bytes())
+    }
+
+    /// Returns a show that another row refers to.
+    pub fn show_required(&mut self, id: ShowId) -> Result<&Show, StoreError> {
+        self.cached.shows.required(self.state, *id.as_bytes())
+    }
+
+    /// Returns a show, to change fields that have neither an index nor a version.
+    pub fn show_counters(&mut self, id: ShowId) -> Result<&mut Show, StoreError> {
+        self.cached.shows.change(self.state, *id.as_bytes(), None)
+    }
+
+    /// Returns a category, with its runs up to date.
+    pub fn category(&mut self, id: CategoryId) -> Result<Option<&Category>, StoreError> {
+        self.index_runs()?;
+        self.cached.categories.get(self.state, *id.as_bytes())
+    }
+
+    /// Returns a category that another row refers to.
+    pub fn category_required(&mut self, id: CategoryId) -> Result<&Category, StoreError> {
+        self.category(id)?.ok_or_else(|| damaged(Table::Categories, id.as_bytes(), "missing"))
+    }
+
+    /// Returns a category, to change its counters.
+    pub fn category_counters(&mut self, id: CategoryId) -> Result<&mut Category, StoreError> {
+        self.cached.categories.change(self.state, *id.as_bytes(), None)
+    }
+
+    /// Fills in what a ticket of an organised show takes from the show.
+    pub fn described(&self, mut ticket: Ticket) -> Result<Ticket, StoreError> {
+        let Some(id) = ticket.show.filter(|_| ticket.allocation.is_some()) else { return Ok(ticket) };
+        match self.cached.shows.peek(*id.as_bytes()) {
+            Some(show) => describe(&mut ticket, show),
+            None => describe(&mut ticket, &self.state.row_required(Table::Shows, id.as_bytes())?),
+        }
+        Ok(ticket)
+    }
+
+    /// Returns the title and price of a category's ticket, or `None` if the category has no price of this name.
+    pub fn terms(&mut self, id: CategoryId, price_name: Option<&str>) -> Result<Option<(String, u64)>, StoreError> {
+        let category = self.cached.categories.required(self.state, *id.as_bytes())?;
+        let show = self.cached.shows.required(self.state, *category.show.as_bytes())?;
+        Ok(category.price_of(price_name).map(|price_minor| (title(show, category, price_name), price_minor)))
+    }
+
+    pub fn create_show(&mut self, id: ShowId, show: Show) -> Result<(), StoreError> {
+        self.reindex_show(&[], &index_keys(id, &show))?;
+        self.meta().shows.count += 1;
+        if let Some(created) = show_event(EventType::ShowCreated, id, &show) {
+            self.emit(created)?;
+        }
+        self.cached.shows.insert(*id.as_bytes(), show);
+        Ok(())
+    }
+
+    /// Changes an organised show; `change` sees its new version, which is returned.
+    pub fn update_show(
+        &mut self,
+        id: ShowId,
+        event_type: EventType,
+        change: impl FnOnce(&mut Show),
+    ) -> Result<u64, StoreError> {
+        let show = self.show_counters(id)?;
+        let before = index_keys(id, show);
+        show.version += 1;
+        change(show);
+        let (after, version) = (index_keys(id, show), show.version);
+        let updated = show_event(event_type, id, show).expect("only organised shows have versions");
+        self.reindex_show(&before, &after)?;
+        self.emit(updated)?;
+        Ok(version)
+    }
+
+    pub fn reindex_show(&mut self, before: &[(Table, Vec<u8>)], after: &[(Table, Vec<u8>)]) -> Result<(), StoreError> {
+        for (table, key) in before.iter().filter(|row| !after.contains(row)) {
+            self.state.unmark(*table, key)?;
+        }
+        for (table, key) in after.iter().filter(|row| !before.contains(row)) {
+            self.state.mark(*table, key)?;
+        }
+        Ok(())
+    }
+
+    /// Writes a new category, or a changed one whose version the caller has raised.
+    pub fn put_category(&mut self, id: CategoryId, category: Category) -> Result<(), StoreError> {
+        let currency = self.show_required(category.show)?.currency;
+        if category.version > 0 {
+            self.emit(category_event(EventType::CategoryUpdated, id, &category, currency))?;
+            *self.category_counters(id)? = category;
+            return Ok(());
+        }
+        self.emit(category_event(EventType::CategoryCreated, id, &category, currency))?;
+        self.show_counters(category.show)?.categories.push(id);
+        self.cached.categories.insert(*id.as_bytes(), category);
+        Ok(())
+    }
+
+    /// Writes the changed rows at the end of the entry.
+    pub fn write_shows(&mut self) -> Result<(), StoreError> {
+        self.index_runs()?;
+        for lot in self.cached.lots.flush(self.state, |lot| *lot == Stock::default())? {
+            self.list_seller(&lot)?;
+        }
+        self.cached.buyers.flush(self.state, |tickets| *tickets == 0)?;
+        self.cached.segments.flush(self.state, |_| false)?;
+        self.cached.categories.flush(self.state, |_| false)?;
+        self.cached.shows.flush(self.state, |_| false).map(drop)
+    }
+
+    /// Lists an open show for the seller of a new or deleted lot, as long as they have any lot in it.
+    fn list_seller(&mut self, lot: &LotKey) -> Result<(), StoreError> {
+        let (show, (seller, _)) = keys::id_at(lot, 0).zip(keys::lot_parts(lot)).expect("the key of a lot");
+        let key = keys::show_of_seller(seller, self.show_required(ShowId(show))?.details.starts_ms, ShowId(show));
+        let sells = !self.state.keys(Table::Lots, &keys::pair(show, seller.0), 1)?.is_empty();
+        self.state.set_mark(Table::ShowsBySeller, &key, sells).map(drop)
+    }
+}
+
+/// Returns the index rows that follow from a show's own row.
+pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
+    let starts_ms = show.details.starts_ms;
+    let mut rows = Vec::new();
+    rows.extend(show.organiser.map(|user| (Table::ShowsBySeller, keys::show_of_seller(user, starts_ms, id))));
+    if show.status == ShowStatus::Published {
+        rows.push((Table::ShowsByKey, [&identity::key_of_show(&show.details)[..], id.as_bytes()].concat()));
+    }
+    if !show.is_listed() {
+        return rows;
+    }
+    let start = keys::deadline(starts_ms, id.0);
+    rows.push((Table::ShowsByStart, start.to_vec()));
+    for word in show_index_words(&show.details) {
+        rows.push((Table::ShowsByWord, [word.as_bytes(), &[0], &start].concat()));
+    }
+    if show.sale_ends_ms() > starts_ms {
+        rows.push((Table::ShowsSellingLate, keys::deadline(show.sale_ends_ms(), id.0).to_vec()));
+    }
+    rows
+}
+
+/// Returns why a show sells nothing at `now_ms`.
+pub(crate) fn why_closed(show: &Show, organiser_stands: bool, now_ms: u64) -> Option<Closed> {
+    match show.details.sale_starts_ms {
+        _ if show.status == ShowStatus::Draft => Some(Closed::Draft),
+        _ if now_ms >= show.sale_ends_ms() => Some(Closed::Ended),
+        _ if !organiser_stands => Some(Closed::Organiser),
+        Some(sale_starts_ms) if now_ms < sale_starts_ms => Some(Closed::NotStarted { sale_starts_ms }),
+        _ => None,
+    }
+}
+
+/// Copies a show's name, venue and times into one of its tickets.
+pub(crate) fn describe(ticket: &mut Ticket, show: &Show) {
+    ticket.details.event_name = Some(show.details.name.clone());
+    ticket.details.venue = Some(show.details.venue.clone());
+    ticket.details.starts_ms = Some(show.details.starts_ms);
+    ticket.details.sale_ends_ms = show.details.sale_ends_ms;
+    ticket.timing.zone.clone_from(&show.details.zone);
+}
+
+/// Returns the title of a category's tickets: `Winter Gala, Stalls (Reduced)`.
+pub(crate) fn title(show: &Show, category: &Category, price_name: Option<&str>) -> String {
+    match price_name {
+        Some(price_name) => format!("{}, {} ({price_name})", show.details.name, category.name),
+        None => format!("{}, {}", show.details.name, category.name),
+    }
+}

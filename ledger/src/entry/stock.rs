@@ -1,0 +1,129 @@
+//! The counters and indexes of a show that follow from its tickets. Only `changes.rs` and the migration call this.
+
+use crate::entities::{Allocation, CategoryKind, Show, Stock, StockClass, Ticket};
+use crate::entry::Entry;
+use crate::entry::shows::index_keys;
+use crate::id::{ShowId, TicketId};
+use crate::limits::TIME_MS_MAX;
+use crate::planted::{Bug, at_work};
+use crate::storage::keys::{self, ShowTicketKey};
+use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+use crate::version::Feature;
+
+/// Everything about a ticket that its show counts or indexes, apart from the seat of a loose ticket.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Footprint {
+    pub key: ShowTicketKey,
+    pub allocation: Option<Allocation>,
+}
+
+impl Footprint {
+    /// Returns `None` for a ticket without a show, and for a standing ticket between its minting and its first lock.
+    pub fn of(id: TicketId, ticket: &Ticket) -> Option<Footprint> {
+        let show = ticket.show.filter(|_| ticket.version > 0 || !ticket.is_standing())?;
+        let (price_minor, sale_ends_ms) = match ticket.allocation {
+            Some(_) => (0, 0),
+            None => (ticket.price_minor, ticket.sale_ends_ms(Feature::Shows.since()).unwrap_or(TIME_MS_MAX)),
+        };
+        let (class, currency, seller) = (ticket.stock_class(), ticket.currency, ticket.seller);
+        let key = ShowTicketKey { show, class, currency, price_minor, seller, sale_ends_ms, ticket: id };
+        Some(Footprint { key, allocation: ticket.allocation })
+    }
+
+    /// Returns the ticket's index row.
+    pub fn index_row(&self) -> (Table, Vec<u8>) {
+        match self.allocation {
+            Some(Allocation { category, seat: None, .. }) if self.key.class == StockClass::Free => {
+                (Table::FreeStanding, keys::pair(category.0, self.key.ticket.0).to_vec())
+            }
+            _ => (Table::TicketsByShow, self.key.bytes().to_vec()),
+        }
+    }
+}
+
+/// Whether a ticket enters or leaves a counter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Step {
+    Enter,
+    Leave,
+}
+
+impl Step {
+    fn count(self, counter: &mut u32) {
+        *counter = if self == Step::Enter { *counter + 1 } else { *counter - 1 };
+    }
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Moves a ticket in the counters and indexes of its show.
+    pub fn follow(&mut self, before: Option<Footprint>, after: Option<Footprint>) -> Result<(), StoreError> {
+        if before == after {
+            return Ok(());
+        }
+        // Entering first keeps an open show listed while its only ticket changes class.
+        for (footprint, step) in [(after, Step::Enter), (before, Step::Leave)] {
+            let Some(footprint) = footprint else { continue };
+            let (table, key) = footprint.index_row();
+            match step {
+                Step::Enter => self.state.mark(table, &key)?,
+                Step::Leave => self.state.unmark(table, &key)?,
+            }
+            match footprint.allocation {
+                Some(allocation) => self.count_in_category(&footprint.key, &allocation, step)?,
+                None => self.count_in_open_show(&footprint.key, step)?,
+            }
+        }
+        let Some(Footprint { key, allocation: Some(allocation) }) = after else { return Ok(()) };
+        if at_work(Bug::ReleaseCountsTwice) && key.class == StockClass::Free && allocation.seat.is_none() {
+            let stock = &mut self.category_counters(allocation.category)?.stock;
+            stock.free += 1;
+        }
+        allocation.seat.map_or(Ok(()), |seat| self.set_seat(key.show, seat, key.class == StockClass::Free))
+    }
+
+    fn count_in_category(
+        &mut self,
+        key: &ShowTicketKey,
+        allocation: &Allocation,
+        step: Step,
+    ) -> Result<(), StoreError> {
+        if let Some(buyer) = allocation.buyer {
+            step.count(self.cached.buyers.change(self.state, keys::pair(key.show.0, buyer.0), Some(0))?);
+        }
+        let category = self.category_counters(allocation.category)?;
+        let CategoryKind::Standing { capacity, .. } = category.kind else {
+            step.count(category.stock.of(key.class));
+            return Ok(());
+        };
+        if key.class != StockClass::Free {
+            let stock = &mut category.stock;
+            step.count(stock.of(key.class));
+            stock.free = capacity.saturating_sub(stock.locked + stock.sold);
+        }
+        Ok(())
+    }
+
+    fn count_in_open_show(&mut self, key: &ShowTicketKey, step: Step) -> Result<(), StoreError> {
+        let lot = keys::lot(key.show, key.seller, key.sale_ends_ms);
+        step.count(self.cached.lots.change(self.state, lot, Some(Stock::default()))?.of(key.class));
+        let show = self.show_counters(key.show)?;
+        let (was, was_listed, was_end_ms) = (show.stock, show.is_listed(), show.details.sale_ends_ms);
+        step.count(show.stock.of(key.class));
+        show.details.sale_ends_ms = was_end_ms.max(Some(key.sale_ends_ms));
+        if (was_listed, was_end_ms) == (show.is_listed(), show.details.sale_ends_ms) {
+            return Ok(());
+        }
+        let (before, after) = listed_before_and_after(key.show, show, was, was_end_ms);
+        self.reindex_show(&before, &after)
+    }
+}
+
+type IndexRows = Vec<(Table, Vec<u8>)>;
+
+/// Returns the index rows of an open show with its earlier stock and end of sale, and with its current ones.
+fn listed_before_and_after(id: ShowId, show: &Show, stock: Stock, sale_ends_ms: Option<u64>) -> (IndexRows, IndexRows) {
+    let mut before = Show { stock, ..show.clone() };
+    before.details.sale_ends_ms = sale_ends_ms;
+    (index_keys(id, &before), index_keys(id, show))
+}

@@ -1,0 +1,99 @@
+//! The waiting lists of categories. Since version 6 of the cluster.
+//!
+//! Freed stock goes to the oldest party that it fits, as an order whose lock lasts `offer_ttl_ms`. The sweep serves a
+//! bounded number of parties in each entry, and nobody else can buy in the category while one fits. A party whose
+//! order would be refused loses its place.
+
+use crate::entities::WaitingParty;
+use crate::entry::{Entry, settle};
+use crate::id::{CategoryId, ID_BYTES, Id, PlaceId, UserId};
+use crate::limits::{PARTIES_PER_SWEEP_MAX, WAITING_LISTS_PER_USER_MAX};
+use crate::state::State;
+use crate::storage::keys;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Read, StoreError, Write};
+use crate::storage::tables::Table;
+
+impl<S: Read> State<S> {
+    /// Returns the categories on whose waiting lists a user is.
+    pub(crate) fn categories_awaited(&self, user: UserId) -> Result<Vec<CategoryId>, StoreError> {
+        let ids = self.ids_under(Table::WaitingByUser, user.as_bytes(), WAITING_LISTS_PER_USER_MAX)?;
+        Ok(ids.into_iter().map(CategoryId).collect())
+    }
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Adds a party to the end of a waiting list that its user is not on.
+    pub fn add_party(&mut self, user: UserId, category: CategoryId, quantity: u32) -> Result<(), StoreError> {
+        let party = WaitingParty { place: PlaceId(self.mint()), quantity, joined_ms: self.now_ms() };
+        self.state.insert(Table::WaitingByUser, &keys::pair(user.0, category.0), &party)?;
+        self.state.insert(Table::WaitingLists, &keys::waiting(category, quantity, party.place), &user)?;
+        self.category_counters(category)?.waiting[quantity as usize - 1] += 1;
+        Ok(())
+    }
+
+    /// Takes a user off a waiting list that they are on, and returns the size of their party.
+    pub fn remove_party(&mut self, user: UserId, category: CategoryId) -> Result<u32, StoreError> {
+        let key = keys::pair(user.0, category.0);
+        let WaitingParty { place, quantity, .. } = self.state.row_required(Table::WaitingByUser, &key)?;
+        self.state.remove(Table::WaitingByUser, &key)?;
+        self.state.remove(Table::WaitingLists, &keys::waiting(category, quantity, place))?;
+        self.category_counters(category)?.waiting[quantity as usize - 1] -= 1;
+        Ok(quantity)
+    }
+
+    pub fn leave_waiting_lists(&mut self, user: UserId) -> Result<(), StoreError> {
+        self.state.categories_awaited(user)?.into_iter().try_for_each(|id| self.remove_party(user, id).map(drop))
+    }
+
+    /// Serves waiting parties that the free stock fits, at most `max`.
+    pub fn sweep_waiting_lists(&mut self, max: usize) -> Result<(), StoreError> {
+        self.list_promised()?;
+        for _ in 0..max.min(PARTIES_PER_SWEEP_MAX) {
+            if self.state.meta.shows.waiting_due == 0 {
+                break;
+            }
+            let id = self.state.ids_under(Table::WaitingDue, &[], 1)?.pop();
+            let id = CategoryId(id.ok_or_else(|| damaged(Table::WaitingDue, &[], "no category is due"))?);
+            if let Some(user) = self.oldest_fitting(id)? {
+                self.serve(user, id)?;
+            }
+            if !self.category_required(id)?.is_promised() {
+                self.state.unmark(Table::WaitingDue, id.as_bytes())?;
+                self.meta().shows.waiting_due -= 1;
+            }
+            self.list_promised()?;
+        }
+        Ok(())
+    }
+
+    /// Lists the categories that this entry has changed so that a waiting party fits.
+    fn list_promised(&mut self) -> Result<(), StoreError> {
+        self.index_runs()?;
+        for (key, _) in self.cached.categories.changed().filter(|(_, category)| category.is_promised()) {
+            if !self.state.set_mark(Table::WaitingDue, &key, true)? {
+                self.state.meta.shows.waiting_due += 1;
+            }
+        }
+        Ok(())
+    }
+
+    fn oldest_fitting(&mut self, id: CategoryId) -> Result<Option<UserId>, StoreError> {
+        let category = self.category_required(id)?;
+        let (largest, waiting) = (category.largest_party(), category.waiting);
+        let mut firsts: Vec<(Id, u32)> = Vec::new();
+        for quantity in (1..=largest).filter(|quantity| waiting[*quantity as usize - 1] > 0) {
+            let prefix = &keys::waiting(id, quantity, PlaceId::default())[..=ID_BYTES];
+            firsts.extend(self.state.ids_under(Table::WaitingLists, prefix, 1)?.pop().map(|place| (place, quantity)));
+        }
+        let Some((place, quantity)) = firsts.into_iter().min() else { return Ok(None) };
+        self.state.row_required(Table::WaitingLists, &keys::waiting(id, quantity, PlaceId(place))).map(Some)
+    }
+
+    fn serve(&mut self, user: UserId, id: CategoryId) -> Result<(), StoreError> {
+        self.reclaim_user(user)?;
+        let prices = vec![None; self.remove_party(user, id)? as usize];
+        let (show, ttl_ms) = (self.category_required(id)?.show, self.state.meta.policy.offer_ttl_ms);
+        settle(self.check_on_sale(show, user).and_then(|()| self.lock_party(user, id, &prices, ttl_ms))).map(drop)
+    }
+}

@@ -1,0 +1,134 @@
+//! When two tickets are for the same show, or for the same seat. Case, accents, spacing and leading zeros do not count.
+//!
+//! Keys contain digests of the texts, so that they have a fixed width.
+
+use sha2::{Digest as _, Sha256};
+
+use crate::entities::{Listing, ShowDetails, TicketDetails};
+use crate::entry::search_words::folded;
+
+const DIGEST_BYTES: usize = 16;
+const MINUTE_MS: u64 = 60_000;
+
+/// The first half of the SHA-256 of normalised texts.
+pub type Digest = [u8; DIGEST_BYTES];
+
+/// The name, the start minute and the venue of a show.
+pub type ShowKey = [u8; 2 * DIGEST_BYTES + 8];
+
+/// Returns the form in which names and labels are compared.
+pub fn normalised(text: &str) -> String {
+    let text = folded(text).split_whitespace().collect::<Vec<_>>().join(" ");
+    if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
+        return text;
+    }
+    text[text.bytes().position(|byte| byte != b'0').unwrap_or(text.len() - 1)..].to_string()
+}
+
+pub(crate) fn digest(texts: &[&str]) -> Digest {
+    let mut hash = Sha256::new();
+    for text in texts.iter().map(|text| normalised(text)) {
+        hash.update((text.len() as u64).to_be_bytes());
+        hash.update(text);
+    }
+    *hash.finalize().first_chunk().expect("SHA-256 has 32 bytes")
+}
+
+/// Returns the beginning of the keys of all shows with this name and start.
+pub(crate) fn name_and_start(name: &str, starts_ms: u64) -> Vec<u8> {
+    [&digest(&[name])[..], &(starts_ms / MINUTE_MS).to_be_bytes()].concat()
+}
+
+fn key(name: &str, venue: &str, starts_ms: u64) -> ShowKey {
+    let key = [&name_and_start(name, starts_ms)[..], &digest(&[venue])].concat();
+    key.try_into().expect("two digests and a minute")
+}
+
+pub(crate) fn key_of_show(details: &ShowDetails) -> ShowKey {
+    key(&details.name, &details.venue, details.starts_ms)
+}
+
+/// Returns the key of a loose ticket's show, or `None` if the ticket has no event name or no start.
+pub fn show_key(details: &TicketDetails) -> Option<ShowKey> {
+    let name = details.event_name.as_deref().filter(|name| !name.trim().is_empty())?;
+    Some(key(name, text(&details.venue), details.starts_ms?))
+}
+
+/// Returns the seat that a loose ticket names. A label without a digit, `0`, or a label with neither section nor row
+/// names none.
+pub fn seat_key(details: &TicketDetails) -> Option<Digest> {
+    let [section, row, seat] = labels(details);
+    let label = normalised(seat);
+    let is_seat = label.chars().any(char::is_numeric) && label != "0";
+    let is_located = !section.trim().is_empty() || !row.trim().is_empty();
+    (is_seat && is_located).then(|| digest(&[section, row, seat]))
+}
+
+pub(crate) fn labels(details: &TicketDetails) -> [&str; 3] {
+    [&details.section, &details.row, &details.seat].map(text)
+}
+
+fn text(text: &Option<String>) -> &str {
+    text.as_deref().unwrap_or_default()
+}
+
+/// Returns whether the show, the date or the seat differs.
+pub(crate) fn is_other_place(before: &TicketDetails, after: &TicketDetails) -> bool {
+    let place = |details: &TicketDetails| {
+        let [section, row, seat] = labels(details);
+        let texts = digest(&[text(&details.event_name), text(&details.venue), section, row, seat]);
+        (texts, details.starts_ms.map(|starts_ms| starts_ms / MINUTE_MS))
+    };
+    place(before) != place(after)
+}
+
+/// Returns whether a buyer would get something other than what they saw. Without a seat, the title says what a ticket
+/// is for.
+pub(crate) fn is_other_ticket(before: &Listing, after: &Listing) -> bool {
+    is_other_place(&before.details, &after.details)
+        || (seat_key(&after.details).is_none() && normalised(&before.title) != normalised(&after.title))
+}
+
+/// Returns the end of a sale after its start has moved from `was_ms` to `starts_ms`. An end that was not after the
+/// start stays so, by the same margin, unless the seller has changed it too.
+pub(crate) fn sale_end_after_move(ends_ms: [Option<u64>; 2], was_ms: u64, starts_ms: u64) -> Option<u64> {
+    match ends_ms {
+        [Some(before), Some(after)] if before == after && before <= was_ms && after > starts_ms => {
+            Some(starts_ms.saturating_sub(was_ms - before))
+        }
+        [_, after] => after,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn seat(section: &str, row: &str, seat: &str) -> Option<Digest> {
+        let [section, row, seat] = [section, row, seat].map(|text| Some(text.to_string()));
+        seat_key(&TicketDetails { section, row, seat, ..TicketDetails::default() })
+    }
+
+    #[test]
+    fn spellings_of_one_seat_have_one_key() {
+        assert!(seat("Stalls", "4", "7").is_some());
+        assert_eq!(seat("Stalls", "4", "7"), seat(" STÀLLS ", "04", "００７"));
+        assert_ne!(seat("A", "11", "1"), seat("A", "1", "11"));
+        assert_ne!(seat("A", "", "1"), seat("", "A", "1"));
+    }
+
+    #[test]
+    fn some_labels_name_no_seat() {
+        for (section, row, label) in [("Floor", "", "GA"), ("Floor", "1", "00"), ("", " ", "7"), ("Floor", "1", "")] {
+            assert_eq!(seat(section, row, label), None, "{label}");
+        }
+    }
+
+    #[test]
+    fn a_sale_that_ended_before_the_start_still_does() {
+        assert_eq!(sale_end_after_move([Some(90), Some(90)], 100, 50), Some(40));
+        assert_eq!(sale_end_after_move([Some(90), Some(90)], 100, 200), Some(90), "postponed");
+        assert_eq!(sale_end_after_move([Some(90), Some(80)], 100, 50), Some(80), "chosen by the seller");
+        assert_eq!(sale_end_after_move([Some(120), Some(120)], 100, 50), Some(120), "it was after the start");
+    }
+}

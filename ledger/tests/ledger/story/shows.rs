@@ -1,0 +1,147 @@
+//! The commands about shows and guests in stories.
+//!
+//! | line | meaning |
+//! |---|---|
+//! | `ann: create_show "Gala" [venue=…] [starts="20:00:00"] [sale_starts=…] [sale_ends=…] [limit=N] [verified=true]` | a draft |
+//! | `ann: revise_show s1 [name=…] [version=N] …`, `ann: publish s1`, `ann: picture s1 [bytes=N]` | changes of a show |
+//! | `ann: category s1 "Stalls" price=20 [id=c1] [capacity=N] [named=Child:5] [by_name=true]` | a new or changed category |
+//! | `ann: seats s1 c1 "A:1 2 3" "A:4 5" [rank=N] [best=N]` | segments, each with its row and labels |
+//! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 [named=Child]` | locks |
+//! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
+//! | `gus: guest`, `gus: guest_email g@example.com`, `phone: resume gus g@example.com`, `phone: claim_guest [password=true]` | guests |
+//! | `show_policy [approval=true] [shows=N]`, `organiser ann [approved=true] [shows=N]` | who may organise |
+
+use holdfast_ledger::command::{
+    Command, NewCategory, NewPicture, NewSegment, Party, Preference, Seen, Wanted, WantedSeat,
+};
+use holdfast_ledger::entities::{Picture, ShowDetails, ShowPolicy};
+use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::Write;
+
+use super::arguments::{Arguments, clock, currency, number, subject};
+use super::command::PASSWORD_HASH;
+use super::{DAY_MS, Fallible, Story};
+
+/// Reads a command about shows or guests; `None` for any other.
+pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Option<Command>> {
+    let show = |arguments: &mut Arguments| subject(arguments, story).map(ShowId);
+    let category = |arguments: &mut Arguments| subject(arguments, story).map(CategoryId);
+    Ok(Some(match name {
+        "create_show" => {
+            let (name, starts_ms) = (text(arguments)?, DAY_MS + clock("20:00:00")?);
+            let draft = ShowDetails { name, venue: "Hall".into(), starts_ms, ..ShowDetails::default() };
+            Command::CreateShow { details: details(draft, arguments)?, currency: currency(arguments)? }
+        }
+        "revise_show" => {
+            let show = show(arguments)?;
+            let before = query::show(story.state(), show)?.map(|show| show.details).unwrap_or_default();
+            Command::ReviseShow { show, details: details(before, arguments)?, version: number(arguments, "version")? }
+        }
+        "publish" => Command::PublishShow { show: show(arguments)? },
+        "picture" => {
+            let picture = number(arguments, "bytes")?.map(|bytes| Picture(vec![7; bytes as usize]));
+            let picture = picture.map(|picture| NewPicture { large: picture.clone(), small: picture });
+            Command::PutPicture { show: show(arguments)?, picture }
+        }
+        "category" => {
+            let category = arguments.take_key("id").map(|name| story.names.id(name)).transpose()?.map(CategoryId);
+            Command::PutCategory { show: show(arguments)?, category, new: new_category(arguments)? }
+        }
+        "seats" => Command::AddSeats { show: show(arguments)?, segments: segments(category(arguments)?, arguments)? },
+        "best" => Command::PlaceBestOrder(party(arguments, story)?),
+        "seat" => {
+            let wanted = Wanted { ticket: TicketId(subject(arguments, story)?), seen: Seen::Nothing };
+            let price_name = arguments.take_key("named").map(String::from);
+            Command::PlaceSeatOrder { seats: vec![WantedSeat { wanted, price_name }] }
+        }
+        "confirm" => Command::ConfirmOrder { order: OrderId(subject(arguments, story)?) },
+        "wait" => Command::JoinWaitingList { category: category(arguments)?, quantity: text(arguments)?.parse()? },
+        "unwait" => Command::LeaveWaitingList { category: category(arguments)? },
+        _ => return about_users(name, arguments, story),
+    }))
+}
+
+fn about_users<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Option<Command>> {
+    let user = |arguments: &mut Arguments| subject(arguments, story).map(UserId);
+    Ok(Some(match name {
+        "guest" => Command::BeginGuest { agent: String::new() },
+        "guest_email" => Command::SetGuestEmail { email: text(arguments)? },
+        "resume" => Command::ResumeGuest { user: user(arguments)?, email: text(arguments)?, agent: String::new() },
+        "claim_guest" => {
+            Command::ClaimGuest { password_hash: flag(arguments, "password").then(|| PASSWORD_HASH.into()) }
+        }
+        "show_policy" => Command::SetShowPolicy(ShowPolicy {
+            approval_required: flag(arguments, "approval"),
+            shows_per_organiser_max: count(arguments, "shows")?.unwrap_or(10),
+        }),
+        "organiser" => Command::SetOrganiser {
+            user: user(arguments)?,
+            approved: flag(arguments, "approved"),
+            shows_max: count(arguments, "shows")?,
+        },
+        _ => return Ok(None),
+    }))
+}
+
+pub fn text(arguments: &mut Arguments) -> Fallible<String> {
+    Ok(arguments.next_pos().ok_or("an argument is missing")?.to_string())
+}
+
+fn flag(arguments: &mut Arguments, key: &str) -> bool {
+    arguments.take_key(key) == Some("true")
+}
+
+fn count(arguments: &mut Arguments, key: &str) -> Fallible<Option<u32>> {
+    Ok(arguments.take_key(key).map(str::parse).transpose()?)
+}
+
+/// Returns a show's details with the changes of the line.
+fn details(mut show: ShowDetails, arguments: &mut Arguments) -> Fallible<Box<ShowDetails>> {
+    let mut time = |key| Fallible::Ok(arguments.take_key(key).map(clock).transpose()?.map(|ms| DAY_MS + ms));
+    show.starts_ms = time("starts")?.unwrap_or(show.starts_ms);
+    show.sale_starts_ms = time("sale_starts")?.or(show.sale_starts_ms);
+    show.sale_ends_ms = time("sale_ends")?.or(show.sale_ends_ms);
+    show.name = arguments.take_key("name").map_or(show.name, String::from);
+    show.venue = arguments.take_key("venue").map_or(show.venue, String::from);
+    show.tickets_per_buyer_max = count(arguments, "limit")?.or(show.tickets_per_buyer_max);
+    show.verified_only |= flag(arguments, "verified");
+    Ok(Box::new(show))
+}
+
+fn new_category(arguments: &mut Arguments) -> Fallible<NewCategory> {
+    let named = arguments.take_key("named").and_then(|named| named.split_once(':'));
+    let prices = named.map(|(name, price)| price.parse().map(|price| (name.to_string(), price))).transpose()?;
+    Ok(NewCategory {
+        name: text(arguments)?,
+        price: arguments.take_key("price").ok_or("at which price?")?.parse()?,
+        prices: prices.into_iter().collect(),
+        capacity: count(arguments, "capacity")?,
+        by_name_only: flag(arguments, "by_name"),
+    })
+}
+
+fn segments(category: CategoryId, arguments: &mut Arguments) -> Fallible<Vec<NewSegment>> {
+    let (rank, best) = (count(arguments, "rank")?, count(arguments, "best")?);
+    let segment = |segment: &str| {
+        let (row, seats) = segment.split_once(':').ok_or("a segment is ROW:SEATS")?;
+        let seats = seats.split_whitespace().map(String::from).collect();
+        Ok(NewSegment { category, section: String::new(), row: row.into(), seats, rank, best })
+    };
+    std::iter::from_fn(|| arguments.next_pos()).map(segment).collect()
+}
+
+fn party<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Party> {
+    let preference = match arguments.take_key("in") {
+        Some(name) => Preference::Categories(vec![CategoryId(story.names.id(name)?)]),
+        None if flag(arguments, "cheapest") => Preference::Cheapest,
+        None => Preference::Best,
+    };
+    Ok(Party {
+        show: ShowId(subject(arguments, story)?),
+        quantity: text(arguments)?.parse()?,
+        preference,
+        price_max: arguments.take_key("max").map(str::parse).transpose()?,
+        price_names: arguments.take_key("named").map(String::from).into_iter().collect(),
+    })
+}
