@@ -42,6 +42,8 @@ run: tools-run build
 	"$(PROGRAM)" demo
 
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
+# Our own crates are not optimised here, because compiling takes longer than these tests.
+check: export CARGO_PROFILE_QUICK_OPT_LEVEL := 0
 check: tools-check
 	@$(STAGE) format cargo fmt --all --check
 	@$(STAGE) build $(THIS) unit-build
