@@ -20,12 +20,11 @@ use crate::extract::session::{self, Caller, Identity};
 use crate::routes::health;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, Asked};
-use crate::wire::headers::{LOG_INDEX, REQUEST_ID};
+use crate::wire::headers::{LOG_INDEX, REQUEST_ID, RESOURCE_POLICY};
 
 /// The longest request id of a client's own that is taken over, in bytes.
 const REQUEST_ID_BYTES_MAX: usize = 64;
 const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
-const RESOURCE_POLICY: HeaderName = HeaderName::from_static("cross-origin-resource-policy");
 /// The route of refused newcomers in metrics, so that they are counted together.
 const OVERLOADED: &str = "overloaded";
 
@@ -325,9 +324,12 @@ fn is_old(app: &App, caller: &Caller) -> bool {
     app.now_s().saturating_sub(caller.issued_s) > app.settings.token_ttl_s / 2
 }
 
-/// Returns whether a path checks a password or sends a mail.
+/// Returns whether a path checks a password, sends an email or creates a user.
 fn takes_credentials(path: &str) -> bool {
-    matches!(path, "/api/users/signup" | "/api/users/signin" | "/api/users/reset" | "/api/users/reset/confirm")
+    matches!(
+        path.strip_prefix("/api/users/"),
+        Some("signup" | "signin" | "reset" | "reset/confirm" | "guest" | "guest/link" | "guest/claim")
+    )
 }
 
 /// Returns the client's request id if it is harmless, else a new one.

@@ -11,7 +11,7 @@ use crate::app::App;
 use crate::app::request_metrics::RequestMetrics;
 use crate::extract::no_body::{self, Bodiless};
 use crate::routes::{
-    admission, cluster, events, health, history, live, orders, payments, refund_requests, sales, signed_ticket,
+    admission, cluster, events, health, history, live, orders, payments, refund_requests, sales, shows, signed_ticket,
     tickets, users, waitlist, watch,
 };
 use crate::wire::error::ApiError;
@@ -22,6 +22,7 @@ fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .merge(users::routes())
         .merge(tickets::routes())
+        .merge(shows::routes())
         .merge(orders::routes())
         .merge(refund_requests::routes())
         .merge(history::routes())

@@ -48,7 +48,7 @@ const RETURN_S_MAX: f64 = 20.0;
 pub enum Arrival {
     /// A live stream of tickets.
     Stream,
-    /// A page of tickets, or a list of them.
+    /// A page of a show or a ticket, or a list of them.
     Look,
     /// An order, a place in a line, an account, or a ticket for sale.
     Begin,
@@ -71,6 +71,8 @@ impl Arrival {
             ["api", "tickets", "events", "", ..] | ["api", "tickets", _, "events", ""] => Some(Arrival::Stream),
             ["", ..]
             | ["api", "tickets", _, "", ..]
+            | ["api", "shows", _, "" | "seats" | "tickets", ""]
+            | ["shows", _, "" | "seats", "", ..]
             | ["auth", "signup", "", ..]
             | ["events", _, _, "", ..]
             | ["tickets", _, "", ..] => Some(Arrival::Look),
@@ -96,7 +98,10 @@ fn begins(steps: [&str; 5]) -> bool {
         ["api", "orders", "", ..]
             | ["api", "tickets", "" | "bulk", "", ..]
             | ["api", "tickets", _, "line" | "watch", ""]
-            | ["api", "users", "signup", "", ..]
+            | ["api", "users", "signup" | "guest", "", ..]
+            | ["api", "shows", "", ..]
+            | ["api", "shows", _, "orders" | "waiting-list" | "seats" | "plan", ""]
+            | ["shows", _, "hold" | "best" | "seats" | "wait", "", ..]
             | ["auth", "signup", "", ..]
             | ["events", _, _, "hold", ""]
             | ["tickets", "new", "", ..]
@@ -323,6 +328,13 @@ mod tests {
         {
             assert_eq!(post(new), Some(Arrival::Begin), "{new}");
         }
+        for page in ["/shows/5f", "/shows/5f/seats", "/api/shows", "/api/shows/5f", "/api/shows/5f/seats"] {
+            assert_eq!(get(page), Some(Arrival::Look), "{page}");
+        }
+        for new in ["/api/shows", "/api/shows/5f/orders", "/api/users/guest", "/shows/5f/best"] {
+            assert_eq!(post(new), Some(Arrival::Begin), "{new}");
+        }
+        assert_eq!((post("/api/users/guest/link"), post("/api/shows/5f/publish")), (None, None));
         for kept in
             ["/livez", "/readyz", "/orders", "/orders/5f", "/api/orders/5f", "/api/orders/5f/events", "/auth/signin"]
         {

@@ -1,6 +1,7 @@
 //! The state that all handlers share: the node, the settings, and the methods that read the ledger and propose
 //! commands.
 
+pub mod address_locks;
 pub mod arrivals;
 pub mod bounded_cache;
 pub mod card_form;
@@ -12,6 +13,7 @@ pub mod once_a_minute;
 pub mod password;
 pub mod request_metrics;
 pub mod scans;
+pub mod sections;
 pub mod service_token;
 pub mod signing_key;
 pub mod stream_slots;
@@ -40,6 +42,7 @@ use http::HeaderValue;
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 
+use self::address_locks::AddressLocks;
 use self::arrivals::Arrivals;
 use self::card_form::CardForm;
 use self::clock::{LedgerClock, WallClock};
@@ -49,6 +52,7 @@ use self::once_a_minute::EachOnceAMinute;
 use self::password::{PasswordCost, Passwords};
 use self::request_metrics::RequestMetrics;
 use self::scans::Checks;
+use self::sections::SectionCache;
 use self::service_token::ServiceTokens;
 use self::signing_key::SigningKey;
 use self::stream_slots::Slots;
@@ -135,6 +139,8 @@ pub struct Shared {
     /// Parses files and decodes pictures.
     pub file_workers: WorkerPool,
     pub limiter: Limiter,
+    pub address_locks: AddressLocks,
+    pub sections: SectionCache,
     pub ledger_clock: LedgerClock,
     pub streams: Slots,
     pub arrivals: Arrivals,
@@ -222,6 +228,8 @@ impl App {
             passwords: Passwords::new(settings.password_cost),
             file_workers: WorkerPool::new(PoolLimits::FILES),
             limiter: Limiter::new(settings.rate_limits.clone()),
+            address_locks: AddressLocks::default(),
+            sections: SectionCache::default(),
             ledger_clock: LedgerClock::default(),
             streams: Slots::default(),
             arrivals: Arrivals::default(),

@@ -38,6 +38,8 @@ pub enum Purpose {
     Ticket,
     /// Is in a lasting cookie, and proves that a user has signed in with this browser before.
     Browser,
+    /// Is in an emailed link that opens a guest's orders.
+    Guest,
 }
 
 impl Purpose {
@@ -49,6 +51,7 @@ impl Purpose {
             Purpose::Verification => format!("{issuer}/verification"),
             Purpose::Ticket => format!("{issuer}/ticket"),
             Purpose::Browser => format!("{issuer}/browser"),
+            Purpose::Guest => format!("{issuer}/guest"),
         }
     }
 }
@@ -239,8 +242,15 @@ mod tests {
         let ours = Tokens::new(SigningKey::from_seed(&[1; 32]), "holdfast");
         let public_key = &ours.key().public_key;
         let said = json!({"sub": "000000000000000100000000", "sid": "000000000000000100000001", "epoch": 0});
-        let purposes =
-            [Purpose::Session, Purpose::Form, Purpose::Reset, Purpose::Verification, Purpose::Ticket, Purpose::Browser];
+        let purposes = [
+            Purpose::Session,
+            Purpose::Form,
+            Purpose::Reset,
+            Purpose::Verification,
+            Purpose::Ticket,
+            Purpose::Browser,
+            Purpose::Guest,
+        ];
         for signed_for in purposes {
             let token = ours.sign(signed_for, &said, 1_000, Some(2_000));
             for read_for in purposes {

@@ -1,7 +1,6 @@
 //! Request bodies: read whole, with limits on size and time, and only as JSON objects.
 
 use std::borrow::Cow;
-use std::fmt;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -10,13 +9,12 @@ use axum::extract::{FromRequest, Request};
 use bytes::Bytes;
 use http::header;
 use http_body_util::BodyExt;
-use serde::de::{IgnoredAny, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use crate::app::App;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Members};
+use crate::wire::fields::{self, BoundedArray, Members};
 
 /// Size limit of bodies except bulk imports, in bytes.
 pub const BODY_BYTES_MAX: usize = 64 << 10;
@@ -42,9 +40,8 @@ impl<const MAX: usize> JsonBody<MAX> {
         JsonBody(if bytes.starts_with(MARK) { bytes.slice(MARK.len()..) } else { bytes })
     }
 
-    /// Returns the size of the body, in bytes.
-    pub fn size(&self) -> usize {
-        self.0.len()
+    pub fn bytes(&self) -> &[u8] {
+        &self.0
     }
 
     /// Parses the body as an object whose members `T` borrows.
@@ -83,31 +80,6 @@ impl<const MAX: usize> JsonBody<MAX> {
             Ok(_) => ApiError::malformed_json(reason),
             Err(_) => ApiError::malformed_json("the body must be encoded in UTF-8"),
         }
-    }
-}
-
-/// Reads an array without keeping more than `rows_max` elements: `[0,0,…]` would take eight times its size.
-struct BoundedArray {
-    rows_max: usize,
-}
-
-impl<'de> Visitor<'de> for BoundedArray {
-    type Value = Option<Vec<&'de RawValue>>;
-
-    fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
-        formatter.write_str("an array")
-    }
-
-    fn visit_seq<A: SeqAccess<'de>>(self, mut elements: A) -> Result<Self::Value, A::Error> {
-        let mut rows = Vec::new();
-        while let Some(row) = elements.next_element()? {
-            if rows.len() == self.rows_max {
-                while elements.next_element::<IgnoredAny>()?.is_some() {}
-                return Ok(None);
-            }
-            rows.push(row);
-        }
-        Ok(Some(rows))
     }
 }
 

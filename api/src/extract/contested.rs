@@ -1,4 +1,4 @@
-//! Orders for a ticket that somebody has already. They are refused without a log entry.
+//! Orders for a ticket that somebody has already, or for a party that a show cannot seat. They are refused without a log entry.
 //!
 //! When everybody wants the same ticket, all but one lose. A linearizable read answers them, so that they do not delay
 //! those who buy other tickets.
@@ -10,23 +10,27 @@ use holdfast_raft::node::Consistency;
 use super::session::Caller;
 use crate::app::{App, Ledger, RefusedCommand};
 
-/// Returns the refusal of an order for one ticket, if somebody certainly has it.
+/// Returns the refusal of an order for one ticket or for a party, if it is certain.
 pub async fn refusal(
     app: &App,
     caller: &Caller,
     key: Option<&IdempotencyKey>,
     command: &Command,
 ) -> Option<RefusedCommand> {
-    let Command::PlaceOrder { tickets } = command else { return None };
-    let [wanted] = tickets.as_slice() else { return None };
-    if caller.is_program() {
+    if caller.is_program() || !matches!(command, Command::PlaceOrder { .. } | Command::PlaceBestOrder(_)) {
         return None;
     }
     let key = key.map(|key| key.key.as_str());
     let look = |now_ms: u64| {
         move |state: &Ledger| {
             let now_ms = now_ms.max(state.meta().now_ms);
-            query::refusal_of_order(state, &caller.signed_in, key, wanted, now_ms)
+            match command {
+                Command::PlaceOrder { tickets } if tickets.len() == 1 => {
+                    query::refusal_of_order(state, &caller.signed_in, key, &tickets[0], now_ms)
+                }
+                Command::PlaceBestOrder(party) => query::refusal_of_party(state, &caller.signed_in, key, party, now_ms),
+                _ => Ok(None),
+            }
         }
     };
     // This node's own state costs nothing to read, and usually shows that the ticket is free.

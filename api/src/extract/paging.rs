@@ -67,14 +67,37 @@ impl Listing {
         app.read(self.freshness, |state| find(state, self.after.as_ref(), self.limit)).await
     }
 
-    /// Reads a page, and continues until it is full. Without `limit` and `cursor`, reads all rows in the order of
-    /// creation, as clients of the original application expect. If there are more than [`WHOLE_ROWS_MAX`] rows, the
-    /// answer has the address of the next page.
+    /// Reads something that the list depends on, with the requested freshness. This node's state only moves forward, so
+    /// the pages are then read without asking the leader again.
+    pub async fn read_first<T: Send>(
+        &mut self,
+        app: &App,
+        find: impl Fn(&Ledger) -> Result<T, StoreError> + Send + Sync,
+    ) -> Result<Reading<T>, ApiError> {
+        app.read(std::mem::replace(&mut self.freshness, Consistency::Stale), find).await
+    }
+
+    /// Reads like [`Listing::read_long`]. Without `limit` and `cursor` the rows are in the order of creation, as
+    /// clients of the original application expect.
     pub async fn read_whole<I: Ord + Send, T: Send>(
         &self,
         app: &App,
         find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<(I, T)>, StoreError> + Send + Sync,
     ) -> Result<Reading<Page<(I, T)>>, ApiError> {
+        let mut seen = self.read_long(app, find).await?;
+        if self.is_whole {
+            // Ids are ordered by creation.
+            seen.value.rows.sort_by(|(one, _), (other, _)| one.cmp(other));
+        }
+        Ok(seen)
+    }
+
+    /// Reads a page, and continues until it is full. Without `limit` and `cursor` it has up to [`WHOLE_ROWS_MAX`] rows.
+    pub async fn read_long<T: Send>(
+        &self,
+        app: &App,
+        find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
+    ) -> Result<Reading<Page<T>>, ApiError> {
         let rows_max = if self.is_whole { WHOLE_ROWS_MAX } else { self.limit };
         let limit = rows_max.min(PAGE_ROWS_MAX);
         let mut seen = app.read(self.freshness, |state| find(state, self.after.as_ref(), limit)).await?;
@@ -85,13 +108,10 @@ impl Listing {
                 break;
             }
             let Some(next) = seen.value.next.take() else { break };
+            tokio::task::yield_now().await;
             let more = app.read(Consistency::Stale, |state| find(state, Some(&next), left)).await?.value;
             seen.value.rows.extend(more.rows);
             seen.value.next = more.next;
-        }
-        if self.is_whole {
-            // Ids are ordered by creation.
-            seen.value.rows.sort_by(|(one, _), (other, _)| one.cmp(other));
         }
         Ok(seen)
     }

@@ -30,10 +30,10 @@ use crate::wire::shapes::Problem;
 
 const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
 /// Schemas of entities that are answered with an entity tag.
-const TAGGED: [&str; 7] =
-    ["/Ticket", "/Order", "/Payment", "/OpenPayment", "/ServicePayment", "/OwnAccount", "/AccountReport"];
+const TAGGED: [&str; 8] =
+    ["/Show", "/Ticket", "/Order", "/Payment", "/OpenPayment", "/ServicePayment", "/OwnAccount", "/AccountReport"];
 /// The parts of paths that are entity ids. Others are texts.
-const ID_PARTS: [&str; 1] = ["id"];
+const ID_PARTS: [&str; 2] = ["id", "categoryId"];
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(show)).routes(routes!(docs::page)).routes(routes!(docs::file))
@@ -186,7 +186,11 @@ fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static
         (is_secured, "401", "The caller is not signed in, or the entity belongs to another user"),
         (is_secured || changes, "403", "The caller's role does not allow it, or the request came from another site"),
         (path.contains('{'), "404", "It does not exist"),
-        (is_secured && changes, "409", "The present state does not allow it: see `code`"),
+        (
+            is_secured && changes || path.starts_with("/api/shows"),
+            "409",
+            "The present state does not allow it: see `code`",
+        ),
         (takes_header(operation, "If-Match"), "412", "It has changed since the version in If-Match"),
         (changes, "408", "The body did not arrive"),
         (changes, "413", "The body is too large"),

@@ -14,6 +14,7 @@ mod lost_charges;
 mod orders;
 mod outbox;
 mod payments;
+mod shows;
 mod users;
 mod webhooks;
 
@@ -46,6 +47,9 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(lost_charges::refund))
         .routes(routes!(lost_charges::keep))
         .routes(routes!(deployment::show, deployment::change))
+        .routes(routes!(shows::duplicate_seats))
+        .routes(routes!(shows::policy, shows::set_policy))
+        .routes(routes!(shows::organiser, shows::set_organiser))
         .routes(routes!(outbox::show))
         .routes(routes!(events::show))
         .routes(routes!(audit::list))

@@ -22,7 +22,7 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
-use crate::routes::payments::is_charged_back;
+use crate::routes::charge_back::is_charged_back;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
 use crate::wire::headers::{json, marked};

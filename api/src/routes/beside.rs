@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::{Admission, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket};
+use holdfast_ledger::entities::{Admission, Holding, Listing, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
@@ -16,7 +16,7 @@ use utoipa::ToSchema;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Ledger};
-use crate::routes::payments::is_charged_back;
+use crate::routes::charge_back::is_charged_back;
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::Time;
 
@@ -54,6 +54,8 @@ impl<'a> RefundRequestView<'a> {
 #[derive(Default)]
 pub struct Beside {
     tickets: BTreeMap<TicketId, Ticket>,
+    /// Locked tickets as their buyers last saw them, if they have changed since.
+    unseen: BTreeMap<(OrderId, TicketId), Listing>,
     admissions: BTreeMap<TicketId, Admission>,
     requests: BTreeMap<OrderId, RefundRequest>,
     charged_back: BTreeSet<OrderId>,
@@ -67,6 +69,7 @@ impl Beside {
         for page in orders.chunks(PAGE_ROWS_MAX) {
             let read = app.node.read(Consistency::Stale, |state| Beside::read(state, page)).await.unwrap_or_default();
             beside.tickets.extend(read.tickets);
+            beside.unseen.extend(read.unseen);
             beside.admissions.extend(read.admissions);
             beside.requests.extend(read.requests);
             beside.charged_back.extend(read.charged_back);
@@ -84,6 +87,8 @@ impl Beside {
             }
             // An order that still holds its tickets by a lock is not paid, so it has no request.
             if order.status.holds_tickets() {
+                let changes = query::unseen_changes(state, *id, order)?.into_iter();
+                beside.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
                 continue;
             }
             // A refund removes the admissions.
@@ -106,6 +111,16 @@ impl Beside {
     /// Returns the seat of a ticket; an empty one if the ticket is not known here.
     pub fn seat(&self, ticket: TicketId) -> SeatView<'_> {
         self.tickets.get(&ticket).map(SeatView::new).unwrap_or_default()
+    }
+
+    /// Returns a locked ticket as its buyer last saw it, if it has changed since.
+    pub fn unseen(&self, order: OrderId, ticket: TicketId) -> Option<&Listing> {
+        self.unseen.get(&(order, ticket))
+    }
+
+    /// Returns whether the show, date or seat of a ticket has changed since this order bought it.
+    pub fn is_changed_after_sale(&self, order: OrderId, ticket: TicketId) -> bool {
+        self.tickets.get(&ticket).is_some_and(|it| it.changed_after_sale && it.holding == Holding::Sold { order })
     }
 
     /// Returns the admission with a ticket of this order, if its holder was admitted.
@@ -136,6 +151,9 @@ impl Beside {
         }
         for order in &self.charged_back {
             shown.extend_from_slice(order.as_bytes());
+        }
+        for (_, ticket) in self.unseen.keys() {
+            shown.extend_from_slice(ticket.as_bytes());
         }
         xxh3_64(&shown)
     }

@@ -2,6 +2,7 @@
 
 pub mod admission;
 pub mod beside;
+mod charge_back;
 pub mod cluster;
 pub mod events;
 pub mod health;
@@ -11,6 +12,7 @@ pub mod orders;
 pub mod payments;
 pub mod refund_requests;
 pub mod sales;
+pub mod shows;
 pub mod signed_ticket;
 pub mod tickets;
 pub mod users;

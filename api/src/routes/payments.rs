@@ -28,11 +28,13 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::{App, Done, Ledger};
+use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
+use crate::routes::orders::{self, OrderView};
+use crate::routes::users;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, payment_refused};
 use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
@@ -50,16 +52,21 @@ const BAD_VALUE: &str = "Invalid value";
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewPayment, example = json!({"orderId": "000000000000000100000000", "token": "tok_visa"}))]
 struct PayBody<'a> {
+    /// The provider's token of a card. An order whose total is 0 needs none.
     #[serde(borrow)]
-    #[schema(value_type = String)]
+    #[schema(value_type = Option<String>)]
     token: Raw<'a>,
+    /// The address to which a guest's tickets are sent. A guest must give it with their first payment.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    email: Raw<'a>,
     #[serde(borrow, rename = "orderId")]
     #[schema(value_type = EntityId)]
     order_id: Raw<'a>,
 }
 
 impl Members for PayBody<'_> {
-    const KNOWN: &'static [&'static str] = &["token", "orderId"];
+    const KNOWN: &'static [&'static str] = &["token", "orderId", "email"];
 }
 
 /// A payment on the wire. The token is never shown.
@@ -158,16 +165,6 @@ pub fn refund_status(refund: Option<&Refund>) -> (Option<types::RefundStatus>, O
     }
 }
 
-/// Returns whether the buyer's bank has returned the money of an order after a dispute. Only the last payment of an
-/// order has taken money.
-pub fn is_charged_back(state: &Ledger, order: &Order) -> Result<bool, StoreError> {
-    let payment = match order.payments.last() {
-        Some(last) if !order.status.holds_tickets() => query::payment(state, *last)?,
-        _ => None,
-    };
-    Ok(payment.is_some_and(|payment| payment.dispute == Some(Dispute::Lost)))
-}
-
 pub fn dispute_status(dispute: Dispute) -> types::DisputeStatus {
     match dispute {
         Dispute::Opened => types::DisputeStatus::Opened,
@@ -213,11 +210,13 @@ pub fn routes() -> OpenApiRouter<App> {
 
 /// `POST /api/payments` `{token, orderId}`: pays for an order. 201 when the order is complete, 402 when declined. 202
 /// when it takes longer, or the bank wants to ask the buyer at `nextAction`. After a 402 the buyer may try another card
-/// while `attemptsLeft` is above 0: the tickets stay theirs until the order's time is over.
+/// while `attemptsLeft` is above 0: the tickets stay theirs until the order's time is over. An order whose total is 0
+/// completes without a payment, and the response is 200 with the order.
 #[utoipa::path(
     post, path = "/api/payments", tag = "payments", security(("session" = [])), params(IdempotencyParam),
     request_body = PayBody,
     responses(
+        (status = 200, description = "The order is complete, and nothing was charged", body = OrderView),
         (
             status = 201, description = "The order is complete", body = PaymentView,
             headers(("Location" = String, description = "The payment")),
@@ -237,14 +236,23 @@ pub async fn pay(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (order, token) = {
-        let body: PayBody = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let token = token(body.token, &mut complaints);
-        let order = complaints.require(fields::id::<OrderId>(body.order_id), "orderId", BAD_VALUE);
-        complaints.settle(order.zip(token))?
+    let (body, mut complaints) = (body.parse_known::<PayBody>()?, Complaints::default());
+    let order = fields::id::<OrderId>(body.order_id);
+    let free = match order {
+        Some(order) => free_order(&app, &caller, order).await?,
+        None => None,
     };
-    let command = Command::BeginPayment { order, token };
+    let token = if free.is_some() { None } else { token(body.token, &mut complaints) };
+    let order = complaints.require(order, "orderId", BAD_VALUE);
+    let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut complaints));
+    let order = complaints.settle(order)?;
+    if let Some(email) = email {
+        users::set_contact(&app, &caller, email).await?;
+    }
+    if let Some(seen) = free.filter(|seen| seen.value.as_ref().is_some_and(|it| it.status == OrderStatus::Complete)) {
+        return orders::respond(&app, StatusCode::OK, order, seen, None).await;
+    }
+    let command = token.map_or(Command::ConfirmOrder { order }, |token| Command::BeginPayment { order, token });
     let done = match idempotency::once(&app, &caller, &headers, command).await? {
         Ok(done) => done,
         Err(refused) => {
@@ -252,8 +260,21 @@ pub async fn pay(
             return Err(error.replayed(refused.replayed));
         }
     };
-    let Reply::Payment { payment: id, .. } = done.reply else { unreachable!("a payment begun is answered with it") };
-    Ok(marked(wait_for_decision(&app, id, &done).await?, done.replayed))
+    match done.reply {
+        Reply::Payment { payment: id, .. } => Ok(marked(wait_for_decision(&app, id, &done).await?, done.replayed)),
+        _ => orders::answer(&app, StatusCode::OK, &done).await,
+    }
+}
+
+/// Returns the caller's order if its total is 0.
+async fn free_order(app: &App, caller: &Caller, id: OrderId) -> Result<Option<Reading<Option<Order>>>, ApiError> {
+    let mut seen = app.read(Consistency::Stale, |state| query::order(state, id)).await?;
+    // The order may have been placed through another node a moment ago. Its id has the log index that created it.
+    if seen.value.is_none() && seen.index < id.0.log_index() {
+        seen = app.read(Consistency::Linearizable, |state| query::order(state, id)).await?;
+    }
+    let is_free = |order: &Order| order.user == caller.signed_in.user && order.total_minor() == 0;
+    Ok(seen.value.as_ref().is_some_and(is_free).then_some(seen))
 }
 
 /// Reads a provider's token. A card number is refused before anything can store it.

@@ -1,15 +1,18 @@
-//! A seller's sales. A refunded sale stays in the list until the seller puts its ticket on sale again.
+//! A seller's statement: each sale as it was made, with its refunds.
+//!
+//! Until a cluster has reached version 6 and recorded its old sales, the statement is derived from the tickets as they
+//! are now. There a refunded sale leaves it when its ticket is put on sale again.
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_events::wire::{Price, convert};
-use holdfast_ledger::entities::{Change, Holding, Order, Ticket};
+use holdfast_ledger::entities::{Change, Holding, Order, RefundCause, Sale, SaleRefund, Ticket};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_ledger::query::{self, Cursor, Page, SaleRecord};
 use holdfast_ledger::storage::store::StoreError;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -20,7 +23,7 @@ use crate::app::{App, Ledger};
 use crate::extract::PageQuery;
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
-use crate::routes::payments::is_charged_back;
+use crate::routes::charge_back::is_charged_back;
 use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
@@ -55,6 +58,13 @@ struct SaleView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     refunded: Option<Price>,
+    /// This ticket's share of the money that went back. Missing if there is none, and below version 6 of the cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    ticket_refunded: Option<Price>,
+    /// The parts of `ticketRefunded`, oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    refunds: Vec<RefundView>,
     /// Present and true if the buyer's bank has returned the money after a dispute. The ticket is not valid.
     #[serde(skip_serializing_if = "Option::is_none")]
     charged_back: Option<bool>,
@@ -66,62 +76,125 @@ struct SaleView<'a> {
     seat: SeatView<'a>,
 }
 
-/// A sold ticket, with its order.
-struct Sale {
-    id: TicketId,
-    ticket: Ticket,
-    order_id: OrderId,
-    order: Order,
-    is_charged_back: bool,
-    sold: Option<Change>,
+/// Money of one sale that went back.
+#[derive(Serialize, ToSchema)]
+#[schema(as = SaleRefund)]
+#[serde(rename_all = "camelCase")]
+struct RefundView {
+    /// With the cause `reversal`, the seller has this amount again.
+    #[schema(value_type = Amount)]
+    amount: Price,
+    cause: CauseView,
+    #[schema(value_type = Time)]
+    refunded_at: Rfc3339,
 }
 
-impl Sale {
+/// `not_captured`: the money never arrived. `reversal`: a refund failed, or a lost dispute was won after all.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RefundCause)]
+#[serde(rename_all = "snake_case")]
+enum CauseView {
+    Refund,
+    Chargeback,
+    NotCaptured,
+    Reversal,
+}
+
+impl RefundView {
+    fn new(refund: &SaleRefund, currency: Currency) -> RefundView {
+        let cause = match refund.cause {
+            RefundCause::Refund => CauseView::Refund,
+            RefundCause::Chargeback => CauseView::Chargeback,
+            RefundCause::NotCaptured => CauseView::NotCaptured,
+            RefundCause::Reversal => CauseView::Reversal,
+        };
+        let amount = Price::new(refund.amount_minor.unsigned_abs(), currency);
+        RefundView { amount, cause, refunded_at: rfc3339(refund.refunded_ms) }
+    }
+}
+
+/// A sale, with the state of its order.
+struct StatementLine {
+    record: SaleRecord,
+    order: Order,
+    is_charged_back: bool,
+}
+
+impl StatementLine {
     fn view(&self) -> SaleView<'_> {
-        let order = &self.order;
-        let line = order.lines.iter().find(|line| line.ticket == self.id);
-        let price_minor = line.map_or(self.ticket.price_minor, |line| line.price_minor);
+        let (SaleRecord { sale, refunds, .. }, order) = (&self.record, &self.order);
+        let amount = |minor: u64| (minor > 0).then(|| Price::new(minor, sale.currency));
         SaleView {
-            ticket_id: self.id,
-            order_id: self.order_id,
+            ticket_id: self.record.ticket,
+            order_id: self.record.order,
             order_status: convert::order_status(order.status),
-            title: &self.ticket.title,
-            price: Price::new(price_minor, order.currency),
-            currency: order.currency,
-            refunded: (order.refunded_minor > 0).then(|| Price::new(order.refunded_minor, order.currency)),
+            title: &sale.title,
+            price: Price::new(sale.price_minor, sale.currency),
+            currency: sale.currency,
+            refunded: amount(order.refunded_minor),
+            ticket_refunded: amount(sale.refunded_minor),
+            refunds: refunds.iter().map(|refund| RefundView::new(refund, sale.currency)).collect(),
             charged_back: self.is_charged_back.then_some(true),
-            sold_at: self.sold.as_ref().map(|change| rfc3339(change.time_ms)),
-            seat: SeatView::new(&self.ticket),
+            sold_at: (sale.sold_ms > 0).then(|| rfc3339(sale.sold_ms)),
+            seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
         }
     }
 }
 
-/// `GET /api/sales`: the caller's sold tickets, oldest first.
+/// `GET /api/sales`: the caller's sales, oldest first. Neither an edit nor a second sale of the seat changes one.
 #[utoipa::path(
     get, path = "/api/sales", tag = "tickets", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "A page of them", body = Vec<SaleView>))
 )]
 async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
     let seller = caller.signed_in.user;
-    let seen = listing.read(&app, |state, after, limit| sales(state, seller, after, limit)).await?;
-    Ok(listing.answer(&seen, Sale::view))
+    let seen = listing.read(&app, |state, after, limit| statement(state, seller, after, limit)).await?;
+    Ok(listing.answer(&seen, StatementLine::view))
 }
 
-fn sales(state: &Ledger, seller: UserId, after: Option<&Cursor>, limit: usize) -> Result<Page<Sale>, StoreError> {
-    let page = query::sales_of_seller(state, seller, after, limit)?;
+fn statement(
+    state: &Ledger,
+    seller: UserId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<StatementLine>, StoreError> {
+    let page = match query::sales_are_recorded(state) {
+        true => query::sale_records(state, seller, after, limit)?,
+        false => {
+            let Page { rows, next } = query::sales_of_seller(state, seller, after, limit)?;
+            let records = rows.into_iter().filter_map(|(id, ticket)| derived(state, id, ticket).transpose());
+            Page { rows: records.collect::<Result<_, _>>()?, next }
+        }
+    };
     let mut rows = Vec::with_capacity(page.rows.len());
-    for (id, ticket) in page.rows {
-        let order_id = match ticket.holding {
-            Holding::Sold { order } => Some(order),
-            _ => ticket.refunded,
-        };
-        let Some(order_id) = order_id else { continue };
-        let Some(order) = query::order(state, order_id)? else { continue };
-        let sold = completion(state, order_id, &order)?;
-        let is_charged_back = is_charged_back(state, &order)?;
-        rows.push(Sale { id, ticket, order_id, order, is_charged_back, sold });
+    for record in page.rows {
+        let Some(order) = query::order(state, record.order)? else { continue };
+        rows.push(StatementLine { record, is_charged_back: is_charged_back(state, &order)?, order });
     }
     Ok(Page { rows, next: page.next })
+}
+
+/// Returns the sale that a ticket shows, in a cluster that has no records. Its time is 0 if it is not known.
+fn derived(state: &Ledger, id: TicketId, ticket: Ticket) -> Result<Option<SaleRecord>, StoreError> {
+    let order_id = match ticket.holding {
+        Holding::Sold { order } => Some(order),
+        _ => ticket.refunded,
+    };
+    let Some(order_id) = order_id else { return Ok(None) };
+    let Some(order) = query::order(state, order_id)? else { return Ok(None) };
+    let line = order.lines.iter().find(|line| line.ticket == id);
+    let sale = Sale {
+        price_minor: line.map_or(ticket.price_minor, |line| line.price_minor),
+        title: ticket.title,
+        details: ticket.details,
+        zone: ticket.timing.zone,
+        show: ticket.show,
+        currency: order.currency,
+        sold_ms: completion(state, order_id, &order)?.map_or(0, |change| change.time_ms),
+        refunded_minor: 0,
+        refunds: 0,
+    };
+    Ok(Some(SaleRecord { order: order_id, ticket: id, sale, refunds: Vec::new() }))
 }
 
 /// Returns the change that completed an order, if it is still kept.

@@ -18,7 +18,7 @@ use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery, precondition};
 use crate::routes::beside::Beside;
 use crate::routes::orders::OrderView;
-use crate::routes::users::mailed_link;
+use crate::routes::users::{guest_link, mailed_link};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Raw, path_id};
 use crate::wire::headers::{json, no_content};
@@ -55,6 +55,9 @@ struct ContactView {
     verified: bool,
     banned: bool,
     erased: bool,
+    /// The URL that opens a guest's orders. Present for a guest who has given an address.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guest_link: Option<String>,
 }
 
 /// `GET /api/services/users/:id/contact`: an account's address, and whether it may get mail.
@@ -75,7 +78,9 @@ pub async fn contact(
     let (user, personal) = seen.value;
     let user = user.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index))?;
     let email = personal.map(|personal| personal.email);
-    let view = ContactView { id, email, verified: user.verified, banned: user.banned, erased: user.erased };
+    let contact = email.as_deref().filter(|email| user.guest.is_some() && !email.is_empty());
+    let guest_link = contact.map(|email| guest_link(&app, id, email));
+    let view = ContactView { id, email, verified: user.verified, banned: user.banned, erased: user.erased, guest_link };
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 

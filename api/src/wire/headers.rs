@@ -19,6 +19,7 @@ pub const NEXT_CURSOR: HeaderName = HeaderName::from_static("x-next-cursor");
 pub const IDEMPOTENCY_REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 pub const RATE_LIMIT: HeaderName = HeaderName::from_static("ratelimit");
 pub const RATE_LIMIT_POLICY: HeaderName = HeaderName::from_static("ratelimit-policy");
+pub const RESOURCE_POLICY: HeaderName = HeaderName::from_static("cross-origin-resource-policy");
 
 /// A size that most answers fit in, in bytes.
 const JSON_BYTES_USUAL: usize = 1_024;

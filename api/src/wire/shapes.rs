@@ -66,6 +66,18 @@ impl PartialSchema for CurrencyCode {
 
 impl ToSchema for CurrencyCode {}
 
+/// The bytes of a file.
+pub struct File;
+
+impl PartialSchema for File {
+    fn schema() -> RefOr<Schema> {
+        let binary = SchemaFormat::KnownFormat(KnownFormat::Binary);
+        ObjectBuilder::new().schema_type(Type::String).format(Some(binary)).into()
+    }
+}
+
+impl ToSchema for File {}
+
 /// Why a request was not carried out (RFC 9457). Further members have values that the caller needs next:
 /// `reservedUntil`, `orderId`, `price` and `seenPrice`, and so on.
 #[derive(ToSchema)]

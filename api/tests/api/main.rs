@@ -34,6 +34,7 @@ mod sale_ends;
 mod scanned;
 mod search;
 mod server;
+mod shows;
 mod signed_tickets;
 mod tickets;
 mod tokens;

@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 use crate::client::{Client, NO_SUCH_ID, PASSWORD, new_email};
 use crate::described::check_status;
 use crate::server::World;
+use crate::shows::{self, Show};
 
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/api/matrix.txt");
 const HEAD: &str = "\
@@ -125,6 +126,8 @@ struct Things {
     payment: Option<String>,
     /// A ticket that anybody may buy.
     free_ticket: Option<String>,
+    /// A published show, with a standing category and a seated one.
+    show: Option<[String; 3]>,
     /// An account that operators may do something to.
     victim: Option<Person>,
 }
@@ -134,7 +137,16 @@ impl Things {
     async fn for_route(route: &Route, owner: &mut Client, cast: &Cast) -> Things {
         let path = route.path.as_str();
         let is_about = |part: &str| path.contains(part);
-        let mut things = Things { ticket: None, order: None, payment: None, free_ticket: None, victim: None };
+        let mut things =
+            Things { ticket: None, order: None, payment: None, free_ticket: None, show: None, victim: None };
+        if is_about("/shows/{id}") {
+            let mut show = Show::draft(owner, json!({})).await;
+            let standing = show.category(json!({"name": "Standing", "price": 20, "capacity": 5})).await;
+            let seated = show.category(json!({"name": "Stalls", "price": 30})).await;
+            show.publish().await;
+            things.show = Some([show.id, standing, seated]);
+            return things;
+        }
         if is_about("/tickets/{id}") {
             things.ticket = Some(owner.ticket("20").await);
         }
@@ -157,6 +169,7 @@ impl Things {
     /// Returns the route's path with the ids of these entities.
     fn path(&self, path: &str) -> String {
         let id = [
+            ("/shows/{id}", &self.show.as_ref().map(|[id, ..]| id.clone())),
             ("/tickets/{id}", &self.ticket),
             ("/orders/{id}", &self.order),
             ("/payments/{id}", &self.payment),
@@ -168,6 +181,8 @@ impl Things {
         let file = format!("{}.svg", self.free_ticket.as_deref().unwrap_or(NO_SUCH_ID));
         let query = if path == "/api/tickets/verify" { "?token=x" } else { "" };
         let path = path.replace("{id}", &id).replace("{file}", &file);
+        let category = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
+        let path = path.replace("{categoryId}", category).replace("{size}", "small");
         path.replace("{key}", "no-such-key").replace("{step}", "captured") + query
     }
 
@@ -176,12 +191,25 @@ impl Things {
         let ticket = json!({"title": "concert", "price": 20});
         let password = json!({ "password": PASSWORD });
         let victim = self.victim.as_ref().map_or("", |victim| victim.email.as_str());
+        let seated = self.show.as_ref().map_or(NO_SUCH_ID, |[.., seated]| seated);
         let body = match (route.method.as_str(), route.path.as_str()) {
             ("GET", _) => return None,
             ("POST", "/api/tickets") | ("PUT", "/api/tickets/{id}") => ticket,
+            ("POST", "/api/shows") => shows::details(),
+            (_, "/api/shows/{id}/categories" | "/api/shows/{id}/categories/{categoryId}") => {
+                json!({"name": "Floor", "price": 20, "capacity": 9})
+            }
+            ("POST", "/api/shows/{id}/seats") => json!({"segments": [shows::segment(seated, "Stalls", "A", 2)]}),
+            ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
+            ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
+            ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
+            ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
             ("POST", "/api/tickets/bulk") => json!([ticket]),
             ("PUT", "/api/tickets/{id}/next-price") => json!({"price": 30}),
-            ("POST", "/api/tickets/verify" | "/api/users/verify" | "/api/users/claim-operator") => {
+            (
+                "POST",
+                "/api/tickets/verify" | "/api/users/verify" | "/api/users/claim-operator" | "/api/users/guest/link",
+            ) => {
                 json!({"token": "x"})
             }
             ("POST", "/api/tickets/{id}/admit") => json!({ "orderId": NO_SUCH_ID }),

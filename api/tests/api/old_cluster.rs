@@ -18,9 +18,9 @@ use tokio::net::TcpListener;
 use crate::client::Client;
 use crate::server::{SEED, carry_payments, service_key, settings};
 
-/// Starts a single node whose build knows only version 1, and returns it with the address of its server.
-async fn at_version_1() -> (Node, String) {
-    let versions = Versions { min: 1, max: 1 };
+/// Starts a single node whose build knows the versions up to `max`, and returns it with the address of its server.
+pub async fn at_version(max: u8) -> (Node, String) {
+    let versions = Versions { min: 1, max };
     let options = Options {
         disk: Arc::new(SimDisk::new(1)),
         transport: Arc::new(MemoryNetwork::default()),
@@ -36,6 +36,9 @@ async fn at_version_1() -> (Node, String) {
         start: Start::Bootstrap,
     };
     let node = Node::start(options).await.expect("the node starts");
+    while node.cluster_version() < max {
+        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
+    }
     for command in [SigningKey::from_seed(&SEED).register(), service_key().register()] {
         let register = Submitted { actor: Actor::System, idempotency: None, command };
         node.propose(register).await.expect("a lone node leads");
@@ -50,7 +53,7 @@ async fn at_version_1() -> (Node, String) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn tickets_are_listed_and_edited_without_zones() {
-    let (node, url) = at_version_1().await;
+    let (node, url) = at_version(1).await;
     let mut seller = Client::signed_up(&url).await;
     let body =
         json!({"title": "Old", "price": 20, "externalId": "a1", "startsAt": "2020-01-01T20:00", "timeZone": "Berlin"});
@@ -77,7 +80,7 @@ async fn tickets_are_listed_and_edited_without_zones() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn money_is_asked_back_by_mail_and_tickets_are_checked_alone() {
-    let (node, url) = at_version_1().await;
+    let (node, url) = at_version(1).await;
     let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);
     let ticket = seller.ticket("20").await;
     let order = buyer.order(&ticket).await;
@@ -97,5 +100,26 @@ async fn money_is_asked_back_by_mail_and_tickets_are_checked_alone() {
     let page = buyer.clone().get(&format!("/orders/{order}")).await.is(200);
     assert!(page.text.contains("and name the order <strong>"), "{}", page.text);
     assert!(!page.text.contains("refund-request"), "{}", page.text);
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shows_and_guests_wait_for_version_6_and_sales_are_listed_without_records() {
+    let (node, url) = at_version(5).await;
+    let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);
+    for answer in [
+        seller.get("/api/shows").await,
+        seller.get(&format!("/api/shows/{}", crate::client::NO_SUCH_ID)).await,
+        seller.post("/api/shows", crate::shows::details()).await,
+        seller.post("/api/users/guest", json!({})).await,
+    ] {
+        assert_eq!(answer.is(409).code(), "version_too_low");
+    }
+    let ticket = seller.ticket("20").await;
+    let order = buyer.order(&ticket).await;
+    buyer.pay(&order, "tok_visa").await.is(201);
+    let sale = seller.get("/api/sales").await.is(200).body[0].clone();
+    assert!(sale["price"] == 20 && sale["soldAt"].is_string(), "{sale}");
+    assert_eq!(buyer.get("/api/users/me/tickets").await.is(200).body[0]["ticketId"], json!(ticket));
     node.shutdown().await;
 }

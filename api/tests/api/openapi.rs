@@ -271,7 +271,8 @@ async fn no_changing_operation_ignores_an_unknown_member() {
     let (mut operator, mut checked) = (Client::operator().await, 0);
     for (method, path, operation) in operations(&document) {
         let body = &operation["requestBody"];
-        let takes_object = body.is_null() || body["content"]["application/json"]["schema"]["$ref"].is_string();
+        let schema = &body["content"]["application/json"]["schema"];
+        let takes_object = body.is_null() || schema.is_object() && schema["type"] != "array";
         // Services are upgraded apart from the nodes, and may send newer members. A check changes nothing.
         if method == "get" || !takes_object || path.starts_with("/api/services/") || path == "/api/tickets/verify" {
             continue;

@@ -53,11 +53,13 @@ impl Need {
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         match (is_safe, parts.as_slice()) {
             (true, ["api", "users", "currentuser"]) => Need::Nothing,
-            (true, ["api", "orders", _, "tickets", ..]) => Need::DoorCodes,
+            (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets"]) => Need::DoorCodes,
+            (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
             (false, ["api", "tickets", "verify"]) => Need::Read,
             (false, ["api", "tickets", _, "line" | "watch"] | ["api", "orders" | "payments", ..]) => Need::Buy,
-            (false, ["api", "tickets", ..]) => Need::Sell,
+            (false, ["api", "shows", _, "orders" | "waiting-list"]) => Need::Buy,
+            (false, ["api", "tickets" | "shows", ..]) => Need::Sell,
             _ => Need::SignIn,
         }
     }
@@ -150,6 +152,11 @@ mod tests {
             (true, "/api/orders", Need::Read),
             (true, "/api/tickets/7/events", Need::Read),
             (true, "/api/orders/7/tickets/8.svg", Need::DoorCodes),
+            (true, "/api/users/me/tickets", Need::DoorCodes),
+            (true, "/api/shows/7", Need::Read),
+            (false, "/api/shows/7/seats", Need::Sell),
+            (false, "/api/shows/7/orders", Need::Buy),
+            (false, "/api/users/guest/claim", Need::SignIn),
             (false, "/api/tickets", Need::Sell),
             (false, "/api/tickets/7/next-price", Need::Sell),
             (false, "/api/tickets/7/admit", Need::Sell),

@@ -181,13 +181,16 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
     };
     let find = |state: &Ledger| {
         let admission = query::admission(state, signed.ticket)?;
-        Ok((query::order(state, signed.order)?, found(state, signed.order)?, admission))
+        // A guest who joins an account is erased, and the account has their orders.
+        let signed_for = signed.rest.map(|(buyer, _)| query::user(state, buyer)).transpose()?.flatten();
+        let has_moved = signed_for.is_some_and(|buyer| buyer.erased);
+        let is_buyers = |order: &Order| has_moved || signed.rest.is_none_or(|(buyer, _)| buyer == order.user);
+        Ok((query::order(state, signed.order)?.filter(is_buyers), found(state, signed.order)?, admission))
     };
     let seen = app.read(Consistency::Linearizable, find).await?;
     let (order, found, admission) = seen.value;
-    let is_buyers = |order: &Order| signed.rest.is_none_or(|(buyer, _)| buyer == order.user);
     // The order may be missing from a restored ledger.
-    let Some(order) = order.filter(is_buyers) else {
+    let Some(order) = order else {
         return Ok(not_good(seen.index, Rejection::UnknownOrder, Some(&signed)));
     };
     let Some(FoundOrder { bought, is_refunded }) = found else {

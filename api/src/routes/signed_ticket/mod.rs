@@ -24,7 +24,7 @@ use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
@@ -39,8 +39,9 @@ use utoipa_axum::routes;
 use crate::app::ticket_code;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
+use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PathText, PathTexts, ReadQuery};
+use crate::extract::{Fresh, PageQuery, PathText, PathTexts, ReadQuery};
 use crate::routes::orders::owned;
 use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
@@ -54,6 +55,7 @@ const QR_PIXELS_MIN: u32 = 320;
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(of_order))
+        .routes(routes!(held))
         .routes(routes!(file))
         .routes(routes!(check::verify, check::verify_sent))
 }
@@ -78,6 +80,24 @@ struct Bought {
 }
 
 impl Bought {
+    fn views<'a>(&'a self, app: &'a App, id: OrderId) -> impl Iterator<Item = BoughtView<'a>> {
+        self.order.lines.iter().filter_map(move |line| {
+            let ticket = self.tickets.get(&line.ticket)?;
+            Some(BoughtView {
+                ticket_id: line.ticket,
+                order_id: id,
+                title: &ticket.title,
+                price: Price::new(line.price_minor, self.order.currency),
+                currency: self.order.currency,
+                seat: SeatView::new(ticket),
+                token: self.token(app, id, line.ticket),
+                code: code(app, id, line.ticket),
+                qr: format!("/api/orders/{id}/tickets/{}.svg", line.ticket),
+                file: format!("/api/orders/{id}/tickets/{}.jws", line.ticket),
+            })
+        })
+    }
+
     fn token(&self, app: &App, id: OrderId, ticket: TicketId) -> String {
         let claims = Claims { order: id, ticket, sub: self.order.user, index: self.completed_index };
         app.tokens.sign(Purpose::Ticket, claims, self.completed_ms / 1_000, None)
@@ -135,23 +155,26 @@ async fn of_order(
 ) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
     let (bought, index) = bought(&app, &caller, id, freshness).await?;
-    let view = |line: &'_ holdfast_ledger::entities::OrderLine| {
-        let ticket = bought.tickets.get(&line.ticket)?;
-        Some(BoughtView {
-            ticket_id: line.ticket,
-            order_id: id,
-            title: &ticket.title,
-            price: Price::new(line.price_minor, bought.order.currency),
-            currency: bought.order.currency,
-            seat: SeatView::new(ticket),
-            token: bought.token(&app, id, line.ticket),
-            code: code(&app, id, line.ticket),
-            qr: format!("/api/orders/{id}/tickets/{}.svg", line.ticket),
-            file: format!("/api/orders/{id}/tickets/{}.jws", line.ticket),
-        })
+    Ok(json(StatusCode::OK, &bought.views(&app, id).collect::<Vec<_>>(), index))
+}
+
+/// `GET /api/users/me/tickets`: the signed tickets that the caller holds, the newest order first. `limit` counts orders.
+#[utoipa::path(
+    get, path = "/api/users/me/tickets", tag = "orders", security(("session" = [])), params(PageQuery),
+    responses((status = 200, description = "The tickets of a page of orders", body = Vec<BoughtView>))
+)]
+async fn held(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let (page, mut rows) = (query::tickets_held(state, caller.signed_in.user, after, limit)?, Vec::new());
+        for held in page.rows {
+            let valid = found(state, held.order)?.filter(|found| !found.is_refunded);
+            rows.extend(valid.map(|found| (held.order, found.bought)));
+        }
+        Ok(Page { rows, next: page.next })
     };
-    let views: Vec<_> = bought.order.lines.iter().filter_map(view).collect();
-    Ok(json(StatusCode::OK, &views, index))
+    let seen = listing.read(&app, find).await?;
+    let rows = seen.value.rows.iter().flat_map(|(id, bought)| bought.views(&app, *id)).collect();
+    Ok(listing.answer_page(&Page { rows, next: seen.value.next.clone() }, seen.index, |view| view))
 }
 
 /// Returns the order, if it is the caller's and complete, and the log index that was read.

@@ -10,7 +10,7 @@ use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE};
 use super::timing::{AskedTiming, TimeMembers};
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, Complaints, Members, Raw, filled};
 use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
 const BAD_TITLE: &str = "Title is required";
@@ -102,6 +102,9 @@ impl Members for TicketBody<'_> {
         "nextPrice",
         "saleEnded",
         "refunded",
+        "showId",
+        "categoryId",
+        "sellerGone",
         "createdAt",
     ];
 }
@@ -172,11 +175,6 @@ impl TicketBody<'_> {
             _ => Err(complaints),
         }
     }
-}
-
-/// Returns the member unless it is `null`.
-fn filled(raw: Raw<'_>) -> Raw<'_> {
-    raw.filter(|raw| raw.get() != "null")
 }
 
 const BAD_TEXT: &str = "Must be a text, neither empty nor too long";

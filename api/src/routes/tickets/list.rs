@@ -2,12 +2,14 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_intake::{price, yes_no};
-use holdfast_ledger::money::Currency;
-use holdfast_ledger::query::{self, Cursor, TicketFilter};
+use holdfast_intake::yes_no;
+use holdfast_ledger::entities::Ticket;
+use holdfast_ledger::id::TicketId;
+use holdfast_ledger::query::{self, Cursor, Page, TicketFilter};
 use serde::Deserialize;
 use utoipa::IntoParams;
 
+use super::price::PriceRange;
 use super::view::{TicketView, Views};
 use crate::app::{App, Ledger};
 use crate::extract::paging::Listing;
@@ -35,26 +37,16 @@ pub struct ListQuery {
     currency: Option<String>,
     /// `true`: the tickets that buyers hold now, instead of those that can be bought. With `q` or `event` alone.
     held: Option<String>,
+    /// `none`: only tickets that belong to no show. A page may then be short, and still have a next one.
+    show: Option<String>,
 }
 
 impl ListQuery {
     fn filter(&self) -> Result<TicketFilter, ApiError> {
         let given = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
         let seller = given(&self.seller).map(|id| path_id(&id, "seller")).transpose()?;
-        let currency: Option<Currency> = given(&self.currency)
-            .map(|code| code.parse())
-            .transpose()
-            .map_err(|_| ApiError::bad_field("currency", "invalid", "Currency must be an ISO 4217 code such as USD"))?;
-        let (min, max) = (given(&self.min_price), given(&self.max_price));
-        let amount = |text: Option<String>, field: &'static str| {
-            let read = |text: String| match currency {
-                Some(currency) => {
-                    price::read(&text, price::Expected::chosen(currency)).map(|price| currency.display(price.minor))
-                }
-                None => price::amount(&text),
-            };
-            text.map(read).transpose().map_err(|unread| ApiError::bad_field(field, "invalid", unread.message))
-        };
+        let (min, max, currency) = (given(&self.min_price), given(&self.max_price), given(&self.currency));
+        let PriceRange { min, max, currency } = PriceRange::read(min.as_deref(), max.as_deref(), currency.as_deref())?;
         let held = given(&self.held).map(|word| yes_no::read(&word)).transpose();
         let held = held.map_err(|unread| ApiError::bad_field("held", "invalid", unread.message))?;
         Ok(TicketFilter {
@@ -62,15 +54,15 @@ impl ListQuery {
             // An event's words lead to its tickets without a look at all the others.
             search: given(&self.q).or_else(|| given(&self.event)),
             event_name: given(&self.event),
-            price_min: amount(min, "minPrice")?,
-            price_max: amount(max, "maxPrice")?,
+            price_min: min,
+            price_max: max,
             currency,
             held: held.unwrap_or_default(),
         })
     }
 }
 
-/// `GET /api/tickets`: the tickets that can be bought now. `seller=me` lists the caller's own, whatever their status.
+/// `GET /api/tickets`: the tickets that can be bought now, except those of organised shows. `seller=me` lists the caller's own, whatever their status.
 /// With `limit` or `cursor` the answer is one page. Without both it has up to 1,000 tickets, in the order of creation.
 #[utoipa::path(
     get, path = "/api/tickets", tag = "tickets", security((), ("session" = [])), params(ListQuery, PageQuery),
@@ -87,13 +79,25 @@ pub async fn list(
     listing: Listing,
 ) -> Result<Response, ApiError> {
     let reader = caller.as_ref().ok().copied();
+    let is_showless = match query.show.as_deref() {
+        None | Some("") => false,
+        Some("none") => true,
+        Some(_) => return Err(ApiError::bad_field("show", "invalid", "show is none; a show lists its own tickets")),
+    };
+    let narrowed = |mut page: Page<(TicketId, Ticket)>| {
+        page.rows.retain(|(_, ticket)| !is_showless || ticket.show.is_none());
+        page
+    };
     let seen = if query.seller.as_deref() == Some("me") {
         let seller = caller?.signed_in.user;
-        listing.read_whole(&app, |state, after, limit| query::tickets_of_seller(state, seller, after, limit)).await?
+        listing
+            .read_whole(&app, |state, after, limit| query::tickets_of_seller(state, seller, after, limit).map(narrowed))
+            .await?
     } else {
         let filter = query.filter()?;
-        let find =
-            |state: &Ledger, after: Option<&Cursor>, limit| app.ended_sales.available(state, &filter, after, limit);
+        let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+            app.ended_sales.available(state, &filter, after, limit).map(narrowed)
+        };
         listing.read_whole(&app, find).await?
     };
     let views = Views::new(seen.version, seen.now_ms).read_by(reader.as_ref());

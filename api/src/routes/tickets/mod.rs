@@ -22,6 +22,7 @@ use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
+use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::{FIRST, Feature};
 use holdfast_raft::node::Consistency;
@@ -30,10 +31,12 @@ use http::{HeaderMap, StatusCode, header};
 use serde::de::IgnoredAny;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
+use xxhash_rust::xxh3::xxh3_64;
 
 use self::body::{NewListing, TicketBody};
 use self::edit::Edit;
 use self::price::{BAD_PRICE, BAD_PRICE_EDIT, RelistBody};
+pub use self::price::{PriceRange, price_or_free};
 pub use self::seat::SeatView;
 use self::timing::AskedTiming;
 use self::versioned::Versioned;
@@ -229,19 +232,22 @@ async fn ticket_answer(
     let views = Views::new(seen.version, seen.now_ms).read_by(Some(caller));
     let view = views.of(id, &ticket).held_until(held_until_ms, seen.now_ms);
     let mut response = json(status, &view, seen.index);
-    response.headers_mut().insert(header::ETAG, tag(&ticket, held_until_ms, views.has_ended(&ticket)).value());
+    response.headers_mut().insert(header::ETAG, tag(&ticket, held_until_ms, views.has_ended(&ticket), false).value());
     Ok(marked(response, done.replayed))
 }
 
 /// Returns the entity tag of a ticket. The line, the deadline of a lock and the end of the sale change without a new
 /// version.
-fn tag(ticket: &Ticket, held_until_ms: Option<u64>, has_ended: bool) -> Tag {
+fn tag(ticket: &Ticket, held_until_ms: Option<u64>, has_ended: bool, is_seller_gone: bool) -> Tag {
     let mut rest: Vec<u64> = held_until_ms.into_iter().collect();
     if held_until_ms.is_some() || ticket.waiting > 0 {
         rest.push(ticket.waiting.into());
     }
     // No line is that long.
     rest.extend(has_ended.then_some(u64::MAX));
+    rest.extend(is_seller_gone.then_some(u64::MAX - 1));
+    // So do the details and the price that a ticket takes from its organised show.
+    rest.extend(ticket.allocation.map(|_| xxh3_64(&codec::encode(&(ticket.listing(), ticket.price_minor)))));
     let tag = Tag::of(ticket.version);
     let tag = if rest.is_empty() { tag } else { tag.with(&rest) };
     if held_until_ms.is_some() { tag.weak() } else { tag }
@@ -268,15 +274,21 @@ pub async fn show(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
-    let seen = app.read(freshness, |state| ticket_held(state, id)).await?;
+    let find = |state: &Ledger| {
+        let Some((ticket, held_until_ms)) = ticket_held(state, id)? else { return Ok(None) };
+        let is_gone = query::user(state, ticket.seller)?.is_none_or(|seller| !seller.in_good_standing());
+        Ok(Some((ticket, held_until_ms, is_gone)))
+    };
+    let seen = app.read(freshness, find).await?;
     let found = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index));
-    let (ticket, held_until_ms) = found?;
+    let (ticket, held_until_ms, is_gone) = found?;
     let views = Views::new(seen.version, seen.now_ms).read_by(identity.caller());
-    let tag = tag(&ticket, held_until_ms, views.has_ended(&ticket));
+    let tag = tag(&ticket, held_until_ms, views.has_ended(&ticket), is_gone);
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let view = views.of(id, &ticket).held_until(held_until_ms, seen.now_ms);
+    let mut view = views.of(id, &ticket).held_until(held_until_ms, seen.now_ms);
+    view.seller_gone = is_gone.then_some(true);
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)

@@ -5,6 +5,8 @@ use holdfast_ledger::money::{Currency, Decimal, MoneyError, PRICE_MINOR_MAX};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
+use super::chargeable;
+use crate::app::App;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Members, Raw};
 use crate::wire::shapes::Amount;
@@ -15,6 +17,26 @@ pub const BAD_PRICE_EDIT: &str = "Price must be provided and must be greater tha
 
 /// Reads a price above zero. If the currency is known here, the price must fit it.
 pub fn read(
+    raw: Raw<'_>,
+    currency: Option<Currency>,
+    words: &'static str,
+    complaints: &mut Complaints,
+) -> Option<Decimal> {
+    let price = amount(raw, currency, words, complaints)?;
+    complaints.require(Some(price).filter(|price| price.digits > 0), "price", words)
+}
+
+/// Reads the price of a show's category. It is 0, or cards can be charged with it.
+pub fn price_or_free(app: &App, raw: Raw<'_>, currency: Currency, complaints: &mut Complaints) -> Option<Decimal> {
+    let price = amount(raw, Some(currency), "Price must be 0 or more", complaints)?;
+    if let Some(complaint) = chargeable::complaint(app, price, currency).filter(|_| price.digits > 0) {
+        complaints.add("price", complaint.code, complaint.message);
+    }
+    Some(price)
+}
+
+/// Reads a price that may be 0.
+fn amount(
     raw: Raw<'_>,
     currency: Option<Currency>,
     words: &'static str,
@@ -37,7 +59,7 @@ pub fn read(
             return None;
         }
     };
-    let price = complaints.require(price.filter(|price| price.digits > 0), "price", words)?;
+    let price = complaints.require(price, "price", words)?;
     match currency.map_or(Ok(0), |currency| price.to_minor(currency)) {
         Ok(minor) if minor <= PRICE_MINOR_MAX => Some(price),
         minor => {
@@ -65,6 +87,34 @@ fn written_in(text: &str, currency: Option<Currency>) -> Result<Decimal, ParseEr
             Ok(price.plain().parse().expect("a plain price is a decimal number"))
         }
         None => price::amount(text),
+    }
+}
+
+/// The bounds on prices in the query of a list.
+#[derive(Default, PartialEq, Eq)]
+pub struct PriceRange {
+    pub min: Option<Decimal>,
+    pub max: Option<Decimal>,
+    pub currency: Option<Currency>,
+}
+
+impl PriceRange {
+    pub fn read(min: Option<&str>, max: Option<&str>, currency: Option<&str>) -> Result<PriceRange, ApiError> {
+        let unknown = |_| ApiError::bad_field("currency", "invalid", "Currency must be an ISO 4217 code such as USD");
+        let currency: Option<Currency> = currency.map(str::parse).transpose().map_err(unknown)?;
+        let bound = |text: Option<&str>, field: &'static str| {
+            let bound = text.map(|text| written_in(text, currency)).transpose();
+            bound.map_err(|error| ApiError::bad_field(field, "invalid", error.message))
+        };
+        Ok(PriceRange { min: bound(min, "minPrice")?, max: bound(max, "maxPrice")?, currency })
+    }
+
+    /// Returns whether a price in minor units is within the bounds. No price is, unless there are no bounds.
+    pub fn has(&self, price: Option<(u64, Currency)>) -> bool {
+        let Some((minor, currency)) = price else { return *self == PriceRange::default() };
+        self.currency.is_none_or(|wanted| wanted == currency)
+            && self.min.is_none_or(|min| min.compared_with(minor, currency).is_le())
+            && self.max.is_none_or(|max| max.compared_with(minor, currency).is_ge())
     }
 }
 

@@ -4,7 +4,6 @@
 use holdfast_intake::moment::{self, Zone};
 use holdfast_intake::{ParseError, yes_no};
 use holdfast_ledger::entities::{TicketDetails, Timing};
-use holdfast_ledger::limits::TIME_MS_MAX;
 use holdfast_ledger::storage::codec;
 use serde::Serialize;
 
@@ -23,19 +22,12 @@ pub struct TimeMembers<'a> {
 impl TimeMembers<'_> {
     /// Reads a time: RFC 3339, or as people write it, by the clocks of the venue.
     pub fn time_ms(&self, raw: Raw<'_>, field: &'static str, complaints: &mut Complaints) -> Option<u64> {
-        raw?;
-        if let Some(ms) = fields::time_ms(raw) {
+        // Looking up the zone costs more than all the rest of a ticket.
+        if let Some(ms) = fields::time_ms(Some(raw?)) {
             return Some(ms);
         }
         let named = fields::text(self.time_zone).and_then(|name| Zone::read(&name).ok());
-        let zone = named.or_else(|| self.zone_of_venue());
-        let expected = moment::Expected { zone: zone.as_ref(), order: None };
-        match fields::text(raw).map(|text| moment::read(&text, expected)) {
-            Some(Ok(ms)) if ms <= TIME_MS_MAX => return Some(ms),
-            Some(Err(unread)) => complaints.add(field, unread.code, unread.message),
-            _ => complaints.add(field, "invalid", "Must be a time such as 2027-07-25T19:10:00-07:00"),
-        }
-        None
+        complaints.time_ms(raw, field, named.or_else(|| self.zone_of_venue()).as_ref())
     }
 
     pub fn timing(&self, complaints: &mut Complaints) -> AskedTiming {

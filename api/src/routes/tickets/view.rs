@@ -4,7 +4,7 @@ use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_events::wire::types::TicketStatus;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
-use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::{FIRST, Feature, Version};
 use holdfast_raft::node::Consistency;
@@ -55,6 +55,17 @@ pub struct TicketView<'a> {
     /// The seller's own id of the ticket. Only the seller reads it.
     #[serde(skip_serializing_if = "Option::is_none")]
     external_id: Option<&'a str>,
+    /// Missing if the ticket has no event name or no start.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    show_id: Option<ShowId>,
+    /// Present for the tickets of organised shows.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    category_id: Option<CategoryId>,
+    /// `true`: nobody can buy the ticket, because its seller is banned or erased. Only `GET` of one ticket has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub seller_gone: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     event_name: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -169,6 +180,9 @@ impl<'a> TicketView<'a> {
             details_version: ticket.details_version,
             next_price: ticket.price_next_minor.map(|minor| Price::new(minor, ticket.currency)),
             external_id: None,
+            show_id: ticket.show,
+            category_id: ticket.allocation.map(|allocation| allocation.category),
+            seller_gone: None,
             event_name: details.event_name.as_deref(),
             venue: details.venue.as_deref(),
             section: details.section.as_deref(),

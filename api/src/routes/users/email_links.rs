@@ -176,14 +176,14 @@ pub async fn verify(State(app): State<App>, headers: HeaderMap, body: JsonBody) 
     used(app.propose(Actor::Anonymous, None, Command::VerifyEmail { user, request }).await?)
 }
 
-const BAD_LINK: &str = "This link does not work any more; ask for a new one";
+pub(super) const BAD_LINK: &str = "This link does not work any more; ask for a new one";
 
-fn bad_link() -> ApiError {
+pub(super) fn bad_link() -> ApiError {
     ApiError::bad_field("token", "link_invalid", BAD_LINK)
 }
 
 /// Returns the text if it may be a token.
-fn token(raw: Raw<'_>) -> Option<String> {
+pub(super) fn token(raw: Raw<'_>) -> Option<String> {
     fields::text(raw).map(|text| text.trim().to_string()).filter(|text| !text.is_empty())
 }
 

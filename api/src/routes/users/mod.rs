@@ -1,4 +1,4 @@
-//! Accounts: signing up and in, the account itself, its sessions and API keys, links in mails, and the first operator.
+//! Accounts: signing up and in, guests, the account itself, its sessions and API keys, links in mails, and the first operator.
 //!
 //! A password is hashed and checked here, outside of the ledger, which only ever sees hashes. Answers do not reveal
 //! whether an address has an account, except for the sign-up, whose words are those of the original application.
@@ -9,6 +9,7 @@ mod agent;
 mod claim;
 mod email_links;
 mod guesses;
+mod guests;
 mod keys;
 mod public_keys;
 mod sessions;
@@ -16,6 +17,7 @@ mod sign_in;
 
 pub use claim::new_operator_token;
 pub use email_links::mailed_link;
+pub use guests::{guest_link, set_contact};
 
 use axum::response::Response;
 use holdfast_intake as intake;
@@ -53,6 +55,9 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(sign_in::sign_out))
         .routes(routes!(sign_in::refresh))
         .routes(routes!(sign_in::current_user))
+        .routes(routes!(guests::begin))
+        .routes(routes!(guests::resume))
+        .routes(routes!(guests::claim))
         .routes(routes!(account::show, account::erase))
         .routes(routes!(account::change_email))
         .routes(routes!(account::change_password))

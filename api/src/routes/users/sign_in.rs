@@ -71,7 +71,10 @@ pub(super) fn signed_in(
         return response;
     }
     let mut response = with_session(app, response, session);
-    if let Some(cookie) = known_browser_cookie(app, headers, session.user) {
+    // A new guest must not replace the cookie of the browser's account.
+    if !email.is_empty()
+        && let Some(cookie) = known_browser_cookie(app, headers, session.user)
+    {
         response.headers_mut().append(header::SET_COOKIE, cookie);
     }
     response
@@ -196,6 +199,9 @@ struct Current<'a> {
     roles: Vec<&'static str>,
     /// The user has confirmed the address.
     verified: bool,
+    /// Present and true for a guest, whose `email` is empty until they pay.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guest: Option<bool>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -228,6 +234,7 @@ pub async fn current_user(State(app): State<App>, identity: Identity) -> Result<
         iat: caller.issued_s,
         roles: role_names(user),
         verified: user.verified,
+        guest: user.guest.map(|_| true),
     });
     Ok(json(StatusCode::OK, &Body { current_user }, seen.index))
 }

@@ -3,6 +3,8 @@
 //! Members are borrowed as raw JSON text. So numbers never pass through a float, and a value of the wrong kind is a
 //! complaint about that member, not about the whole body.
 
+mod complaints;
+
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -10,10 +12,11 @@ use std::str::FromStr;
 
 use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_ledger::money::{Decimal, MoneyError};
-use serde::de::{IgnoredAny, MapAccess, Visitor};
+use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
+pub use self::complaints::Complaints;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, Complaint};
 
@@ -23,6 +26,41 @@ pub type Raw<'a> = Option<&'a RawValue>;
 /// Reads a member for which `null` has another meaning than its absence.
 pub fn given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Raw<'de>, D::Error> {
     <&'de RawValue>::deserialize(deserializer).map(Some)
+}
+
+/// Returns the member unless it is `null`.
+pub fn filled(raw: Raw<'_>) -> Raw<'_> {
+    raw.filter(|raw| raw.get() != "null")
+}
+
+/// Returns the elements of an array member; `None` if it is missing, no array, or longer than `rows_max`.
+pub fn array(raw: Raw<'_>, rows_max: usize) -> Option<Vec<&RawValue>> {
+    serde_json::Deserializer::from_str(raw?.get()).deserialize_seq(BoundedArray { rows_max }).ok()?
+}
+
+/// Reads an array without keeping more than `rows_max` elements: `[0,0,…]` would take eight times its size.
+pub struct BoundedArray {
+    pub rows_max: usize,
+}
+
+impl<'de> Visitor<'de> for BoundedArray {
+    type Value = Option<Vec<&'de RawValue>>;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        formatter.write_str("an array")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut elements: A) -> Result<Self::Value, A::Error> {
+        let mut rows = Vec::new();
+        while let Some(row) = elements.next_element()? {
+            if rows.len() == self.rows_max {
+                while elements.next_element::<IgnoredAny>()?.is_some() {}
+                return Ok(None);
+            }
+            rows.push(row);
+        }
+        Ok(Some(rows))
+    }
 }
 
 /// Returns the text of a string member; `None` if it is missing or not a string.
@@ -57,7 +95,7 @@ pub fn unsigned(raw: Raw<'_>) -> Option<u64> {
 }
 
 /// Returns the text of a number or string.
-fn scalar(raw: Raw<'_>) -> Option<Cow<'_, str>> {
+pub fn scalar(raw: Raw<'_>) -> Option<Cow<'_, str>> {
     match raw?.get().as_bytes().first()? {
         b'"' => text(raw),
         b'0'..=b'9' => without_exponent(raw?.get()),
@@ -145,61 +183,6 @@ impl<'de> Visitor<'de> for UnknownNames {
             }
         }
         Ok(unknown)
-    }
-}
-
-/// All complaints about one request.
-#[derive(Default)]
-pub struct Complaints(Vec<Complaint>);
-
-impl Complaints {
-    /// Returns `value`, and adds a complaint about `field` if there is none.
-    pub fn require<T>(&mut self, value: Option<T>, field: &'static str, message: &'static str) -> Option<T> {
-        if value.is_none() {
-            self.add(field, "invalid", message);
-        }
-        value
-    }
-
-    pub fn add(&mut self, field: &'static str, code: &'static str, message: impl Into<Cow<'static, str>>) {
-        self.0.push(Complaint::on(field, code, message));
-    }
-
-    /// Reads a member that may be missing, but not malformed.
-    pub fn optional<'a, T>(
-        &mut self,
-        raw: Raw<'a>,
-        read: impl FnOnce(Raw<'a>) -> Option<T>,
-        field: &'static str,
-        message: &'static str,
-    ) -> Option<T> {
-        raw?;
-        self.require(read(raw), field, message)
-    }
-
-    pub fn one(complaint: Complaint) -> Complaints {
-        Complaints(vec![complaint])
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    pub fn into_vec(self) -> Vec<Complaint> {
-        self.0
-    }
-
-    /// Returns the 400 with all complaints. There must be at least one.
-    pub fn into_error(self) -> ApiError {
-        ApiError::new(http::StatusCode::BAD_REQUEST, self.0)
-    }
-
-    /// Returns `value` if there are no complaints. Then every required member exists.
-    pub fn settle<T>(self, value: Option<T>) -> Result<T, ApiError> {
-        if !self.is_empty() {
-            return Err(self.into_error());
-        }
-        Ok(value.expect("a missing member is complained about"))
     }
 }
 

@@ -1,0 +1,154 @@
+//! Shows for operators: who may organise them, and the seats that were listed twice before the ledger knew seats.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{Organiser, ShowPolicy};
+use holdfast_ledger::id::{ShowId, UserId};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::app::{App, Ledger, Reading};
+use crate::extract::body::JsonBody;
+use crate::extract::paging::Listing;
+use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::{PageQuery, PathText, idempotency};
+use crate::routes::tickets::{TicketView, Views};
+use crate::wire::error::ApiError;
+use crate::wire::fields::{Members, path_id};
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::{EntityId, IdempotencyParam};
+
+/// A seat that has several tickets on sale, locked or sold.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct DuplicateSeat<'a> {
+    #[schema(value_type = EntityId)]
+    show_id: ShowId,
+    /// The oldest tickets of the seat, at most 10.
+    tickets: Vec<TicketView<'a>>,
+}
+
+/// `GET /api/operator/duplicate-seats`: the seats that were listed more than once before version 6 of the cluster. Their
+/// tickets stay valid. A seat leaves the list when all but one are withdrawn, refunded or corrected.
+#[utoipa::path(
+    get, path = "/api/operator/duplicate-seats", tag = "operators", security(("session" = ["operator-read"])),
+    params(PageQuery), responses((status = 200, description = "A page of them", body = Vec<DuplicateSeat>))
+)]
+pub async fn duplicate_seats(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
+    let seen = listing.read(&app, query::duplicate_seats).await?;
+    let views = Views::new(seen.version, seen.now_ms);
+    Ok(listing.answer(&seen, |seat| DuplicateSeat {
+        show_id: seat.show,
+        tickets: seat.tickets.iter().map(|(id, ticket)| views.of(*id, ticket)).collect(),
+    }))
+}
+
+/// The rules for organisers.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ShowPolicy)]
+#[serde(rename_all = "camelCase")]
+pub struct PolicyView {
+    /// Whether only accounts that an operator has approved may create shows.
+    approval_required: bool,
+    /// The number of shows that one account may create, unless it has its own limit.
+    shows_per_organiser_max: u32,
+}
+
+impl Members for PolicyView {
+    const KNOWN: &'static [&'static str] = &["approvalRequired", "showsPerOrganiserMax"];
+}
+
+fn policy_response(seen: Reading<ShowPolicy>) -> Response {
+    let ShowPolicy { approval_required, shows_per_organiser_max } = seen.value;
+    json(StatusCode::OK, &PolicyView { approval_required, shows_per_organiser_max }, seen.index)
+}
+
+/// `GET /api/operator/show-policy`: the rules for organisers.
+#[utoipa::path(
+    get, path = "/api/operator/show-policy", tag = "operators", security(("session" = ["operator-read"])),
+    responses((status = 200, description = "The rules", body = PolicyView))
+)]
+pub async fn policy(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+    app.read(Consistency::Linearizable, |state| Ok(state.meta().shows.policy)).await.map(policy_response)
+}
+
+/// `PUT /api/operator/show-policy`: sets the rules for organisers. Existing shows stay.
+#[utoipa::path(
+    put, path = "/api/operator/show-policy", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = PolicyView,
+    responses((status = 200, description = "The rules", body = PolicyView))
+)]
+pub async fn set_policy(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let PolicyView { approval_required, shows_per_organiser_max } = body.parse_known()?;
+    let command = Command::SetShowPolicy(ShowPolicy { approval_required, shows_per_organiser_max });
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(policy_response(app.read_own(done.index, |state| Ok(state.meta().shows.policy)).await?), done.replayed))
+}
+
+/// An account as an organiser.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Organiser)]
+#[serde(rename_all = "camelCase")]
+pub struct OrganiserView {
+    approved: bool,
+    /// Replaces the policy's limit on shows for this account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    shows_max: Option<u32>,
+    /// The number of shows that the account has created. It cannot be set.
+    #[serde(default)]
+    #[schema(read_only)]
+    shows: u32,
+}
+
+impl Members for OrganiserView {
+    const KNOWN: &'static [&'static str] = &["approved", "showsMax", "shows"];
+}
+
+fn organiser_of(state: &Ledger, user: UserId) -> Result<Option<Organiser>, StoreError> {
+    query::user(state, user)?.map(|_| query::organiser(state, user)).transpose()
+}
+
+fn organiser_response(seen: Reading<Option<Organiser>>) -> Result<Response, ApiError> {
+    let found = seen.value.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index));
+    let Organiser { approved, shows_max, shows } = found?;
+    Ok(json(StatusCode::OK, &OrganiserView { approved, shows_max, shows }, seen.index))
+}
+
+/// `GET /api/operator/users/:id/organiser`: whether an account is approved as an organiser, and its limit on shows.
+#[utoipa::path(
+    get, path = "/api/operator/users/{id}/organiser", tag = "operators", security(("session" = ["operator-read"])),
+    responses((status = 200, description = "The account as an organiser", body = OrganiserView))
+)]
+pub async fn organiser(State(app): State<App>, _: Onlooker, PathText(id): PathText) -> Result<Response, ApiError> {
+    let user = path_id(&id, "id")?;
+    organiser_response(app.read(Consistency::Linearizable, |state| organiser_of(state, user)).await?)
+}
+
+/// `PUT /api/operator/users/:id/organiser`: approves an organiser or ends the approval, and sets their limit on shows.
+#[utoipa::path(
+    put, path = "/api/operator/users/{id}/organiser", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = OrganiserView,
+    responses((status = 200, description = "The account as an organiser", body = OrganiserView))
+)]
+pub async fn set_organiser(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (user, OrganiserView { approved, shows_max, .. }) = (path_id(&id, "id")?, body.parse_known()?);
+    let done =
+        idempotency::once(&app, &caller, &headers, Command::SetOrganiser { user, approved, shows_max }).await??;
+    Ok(marked(organiser_response(app.read_own(done.index, |state| organiser_of(state, user)).await?)?, done.replayed))
+}

@@ -1,0 +1,17 @@
+//! Orders whose money the buyer's bank has taken back.
+
+use holdfast_ledger::entities::{Dispute, Order};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+
+use crate::app::Ledger;
+
+/// Returns whether the buyer's bank has returned the money of an order after a dispute. Only the last payment of an
+/// order has taken money.
+pub fn is_charged_back(state: &Ledger, order: &Order) -> Result<bool, StoreError> {
+    let payment = match order.payments.last() {
+        Some(last) if !order.status.holds_tickets() => query::payment(state, *last)?,
+        _ => None,
+    };
+    Ok(payment.is_some_and(|payment| payment.dispute == Some(Dispute::Lost)))
+}

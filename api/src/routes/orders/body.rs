@@ -1,0 +1,150 @@
+//! The tickets that a buyer orders by their ids.
+
+use holdfast_intake::price;
+use holdfast_ledger::command::{Command, Seen, Wanted, WantedSeat};
+use holdfast_ledger::limits::ORDER_TICKETS_MAX;
+use holdfast_ledger::money::Decimal;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use utoipa::ToSchema;
+
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::shapes::{Amount, EntityId};
+
+/// The original's words.
+const BAD_TICKET_ID: &str = "TicketId must be provided";
+
+/// The wanted tickets: `ticketId` with the price or version that the buyer saw, or `tickets`, a list of the same.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewOrder, example = json!({"ticketId": "000000000000000100000000", "max_price": 20}))]
+pub struct PlaceBody<'a> {
+    #[serde(borrow, rename = "ticketId")]
+    #[schema(value_type = Option<EntityId>)]
+    ticket_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<Amount>)]
+    price: Raw<'a>,
+    #[serde(borrow, alias = "maxPrice")]
+    #[schema(value_type = Option<Amount>)]
+    max_price: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<u64>)]
+    version: Raw<'a>,
+    /// One of the named prices of the seat's category, in an organised show.
+    #[serde(borrow, rename = "priceName")]
+    #[schema(value_type = Option<String>)]
+    price_name: Raw<'a>,
+    #[serde(borrow, default)]
+    #[schema(value_type = Option<Vec<PlaceLine>>)]
+    tickets: Option<Vec<&'a RawValue>>,
+}
+
+impl Members for PlaceBody<'_> {
+    const KNOWN: &'static [&'static str] =
+        &["ticketId", "price", "max_price", "maxPrice", "version", "priceName", "tickets"];
+}
+
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewOrderLine)]
+struct PlaceLine<'a> {
+    #[serde(borrow, rename = "ticketId")]
+    #[schema(value_type = EntityId)]
+    ticket_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<Amount>)]
+    price: Raw<'a>,
+    #[serde(borrow, alias = "maxPrice")]
+    #[schema(value_type = Option<Amount>)]
+    max_price: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<u64>)]
+    version: Raw<'a>,
+    /// One of the named prices of the seat's category, in an organised show.
+    #[serde(borrow, rename = "priceName")]
+    #[schema(value_type = Option<String>)]
+    price_name: Raw<'a>,
+}
+
+impl Members for PlaceLine<'_> {
+    const KNOWN: &'static [&'static str] = &["ticketId", "price", "max_price", "maxPrice", "version", "priceName"];
+}
+
+impl PlaceLine<'_> {
+    /// Reads one of several tickets.
+    fn read(line: &RawValue) -> Result<PlaceLine<'_>, ApiError> {
+        let unknown = fields::unknown_members::<PlaceLine>(line.get().as_bytes());
+        if !unknown.is_empty() {
+            return Err(unknown.into_error());
+        }
+        let malformed = |_| ApiError::bad_field("tickets", "invalid", "Each ticket must be an object with a ticketId");
+        serde_json::from_str(line.get()).map_err(malformed)
+    }
+
+    fn wanted(&self, complaints: &mut Complaints) -> Option<WantedSeat> {
+        let ticket = complaints.require(fields::id(self.ticket_id), "ticketId", BAD_TICKET_ID);
+        let seen = self.seen(complaints);
+        let price_name = complaints.optional(self.price_name, fields::text, "priceName", "Must be a text");
+        Some(WantedSeat { wanted: Wanted { ticket: ticket?, seen: seen? }, price_name: price_name.map(String::from) })
+    }
+
+    fn seen(&self, complaints: &mut Complaints) -> Option<Seen> {
+        match (self.price, self.max_price, self.version) {
+            (None, None, None) => Some(Seen::Nothing),
+            (Some(_), None, None) => seen_price(self.price, "price", complaints).map(Seen::Price),
+            (None, Some(_), None) => seen_price(self.max_price, "max_price", complaints).map(Seen::PriceMax),
+            (None, None, Some(_)) => {
+                let version = fields::unsigned(self.version);
+                complaints.require(version, "version", "Must be a ticket's version").map(Seen::Version)
+            }
+            _ => {
+                complaints.add("price", "ambiguous", "Give one of price, max_price and version");
+                None
+            }
+        }
+    }
+}
+
+/// Reads the price that a buyer saw: a number, or a text as people write prices, such as `45,50`.
+pub fn seen_price(raw: Raw, field: &'static str, complaints: &mut Complaints) -> Option<Decimal> {
+    if let Some(price) = fields::decimal(raw) {
+        return Some(price);
+    }
+    match fields::text(raw).map(|text| price::amount(&text)) {
+        Some(Ok(price)) => return Some(price),
+        Some(Err(unread)) if unread.code != "invalid" => complaints.add(field, unread.code, unread.message),
+        _ => complaints.add(field, "invalid", "Must be an amount such as 20.00"),
+    }
+    None
+}
+
+impl<'a> PlaceBody<'a> {
+    /// Returns the command and its number of tickets. Only named prices need a command that older clusters lack.
+    pub fn command(self) -> Result<(Command, u32), ApiError> {
+        let seats = self.wanted()?;
+        let count = seats.len() as u32;
+        Ok(match seats.iter().any(|seat| seat.price_name.is_some()) {
+            true => (Command::PlaceSeatOrder { seats }, count),
+            false => (Command::PlaceOrder { tickets: seats.into_iter().map(|seat| seat.wanted).collect() }, count),
+        })
+    }
+
+    fn wanted(self) -> Result<Vec<WantedSeat>, ApiError> {
+        let mut complaints = Complaints::default();
+        let PlaceBody { ticket_id, price, max_price, version, price_name, tickets } = self;
+        let Some(lines) = tickets else {
+            let line = PlaceLine { ticket_id, price, max_price, version, price_name };
+            let wanted = line.wanted(&mut complaints);
+            return complaints.settle(wanted.map(|wanted| vec![wanted]));
+        };
+        if [ticket_id, price, max_price, version, price_name].iter().any(Option::is_some) {
+            complaints.add("tickets", "ambiguous", "Give either ticketId or tickets");
+        }
+        if !(1..=ORDER_TICKETS_MAX).contains(&lines.len()) {
+            complaints.add("tickets", "invalid", format!("Give 1 to {ORDER_TICKETS_MAX} tickets"));
+        }
+        let lines = lines.into_iter().take(ORDER_TICKETS_MAX).map(PlaceLine::read).collect::<Result<Vec<_>, _>>()?;
+        let wanted: Option<Vec<WantedSeat>> = lines.iter().map(|line| line.wanted(&mut complaints)).collect();
+        complaints.settle(wanted)
+    }
+}

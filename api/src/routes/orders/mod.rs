@@ -1,0 +1,254 @@
+//! Orders: locking tickets, reading orders, extending and cancelling them.
+
+mod body;
+mod view;
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{Order, OrderStatus};
+use holdfast_ledger::id::OrderId;
+use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::query::{self, Page};
+use holdfast_raft::node::Consistency;
+use holdfast_raft::shown::Subject;
+use http::{HeaderMap, StatusCode, header};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use self::body::PlaceBody;
+pub use self::body::seen_price;
+pub use self::view::OrderView;
+use crate::app::address_locks::Reservation;
+use crate::app::{App, Done, Ledger, Reading};
+use crate::extract::body::JsonBody;
+use crate::extract::idempotency;
+use crate::extract::paging::Listing;
+use crate::extract::precondition::if_match;
+use crate::extract::session::Caller;
+use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery};
+use crate::routes::beside::Beside;
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::{Tag, json, located, marked, no_content};
+use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Problem};
+
+/// The tickets that guests may hold from one address while the cluster has no limit of its own.
+const GUEST_LOCKS_PER_ADDRESS_MAX: u32 = 200;
+
+pub fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(list, place)).routes(routes!(show, cancel)).routes(routes!(extend))
+}
+
+/// `POST /api/orders`: locks all wanted tickets, or none. An account's order whose total is 0 is complete at once.
+#[utoipa::path(
+    post, path = "/api/orders", tag = "orders", security(("session" = [])), params(IdempotencyParam),
+    request_body = PlaceBody,
+    responses(
+        (
+            status = 201, description = "The tickets are locked", body = OrderView,
+            headers(("Location" = String, description = "The order")),
+        ),
+        (status = 404, description = "There is no such ticket", body = Problem),
+        (status = 409, description = "The price has changed, or another rule of the sale", body = Problem),
+        (status = 410, description = "Taken off sale", body = Problem),
+    )
+)]
+pub async fn place(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (command, tickets) = body.parse_known::<PlaceBody>()?.command()?;
+    lock(&app, &caller, limited, &headers, command, tickets).await
+}
+
+/// Proposes a command that locks this number of tickets, and responds with the new order.
+pub async fn lock(
+    app: &App,
+    caller: &Caller,
+    limited: Limited,
+    headers: &HeaderMap,
+    command: Command,
+    tickets: u32,
+) -> Result<Response, ApiError> {
+    let reservation = reserve(app, caller, limited, headers, tickets).await?;
+    let done = idempotency::once(app, caller, headers, command).await??;
+    drop(reservation);
+    let (id, mut seen) = result_of(app, &done).await?;
+    let is_free =
+        seen.value.as_ref().is_some_and(|order| order.status == OrderStatus::Created && order.total_minor() == 0);
+    // If this fails, as for a guest without an address, the order stays locked and `POST /api/payments` completes it.
+    if is_free && let Ok(Ok(confirmed)) = app.propose(caller.actor(), None, Command::ConfirmOrder { order: id }).await {
+        (_, seen) = result_of(app, &confirmed).await?;
+    }
+    let response = marked(respond(app, StatusCode::CREATED, id, seen, None).await?, done.replayed);
+    Ok(located(response, &format!("/api/orders/{id}")))
+}
+
+/// Counts the tickets of a guest or an unverified account against their address. Returns 429 beyond its limit.
+async fn reserve<'a>(
+    app: &'a App,
+    caller: &Caller,
+    Limited(peer): Limited,
+    headers: &HeaderMap,
+    tickets: u32,
+) -> Result<Option<Reservation<'a>>, ApiError> {
+    let (Some(peer), user) = (peer, caller.signed_in.user) else { return Ok(None) };
+    let limit = |state: &Ledger| {
+        let Some(user) = query::user(state, user)?.filter(|user| !user.verified) else { return Ok(None) };
+        Ok(state.quotas()?.locks_per_address_max.or(user.guest.map(|_| GUEST_LOCKS_PER_ADDRESS_MAX)))
+    };
+    let Some(max) = app.read(Consistency::Stale, limit).await?.value else { return Ok(None) };
+    let reservation = app.address_locks.reserve(&app.node, (peer, user), tickets, max).await?;
+    if reservation.is_some() {
+        return Ok(reservation);
+    }
+    // A retry locks nothing new, and must get its first response.
+    if let Some(key) = idempotency::key(headers, &[])?
+        && app.read(Consistency::Linearizable, |state| query::is_remembered(state, user, &key.key)).await?.value
+    {
+        return Ok(None);
+    }
+    let message = format!(
+        "Guests and unverified accounts may hold {max} unpaid tickets from one network address. \
+         Try again soon, or sign in with a verified email address"
+    );
+    Err(ApiError::over_limit("too_many_locks_from_address", message, 10).member("max", &max))
+}
+
+/// `POST /api/orders/:orderId/extend`: extends a live lock, as often as the policy allows.
+#[utoipa::path(
+    post, path = "/api/orders/{id}/extend", tag = "orders", security(("session" = [])), params(IdempotencyParam),
+    responses(
+        (status = 200, description = "Done", body = OrderView),
+        (status = 409, description = "Conflict", body = Problem),
+    )
+)]
+pub async fn extend(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let command = Command::ExtendLock { order: path_id(&id, "orderId")? };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    answer(&app, StatusCode::OK, &done).await
+}
+
+/// `DELETE /api/orders/:orderId`: cancels the order and releases its tickets. A cancelled order is answered with 204 as
+/// well.
+#[utoipa::path(
+    delete, path = "/api/orders/{id}", tag = "orders", security(("session" = [])),
+    params(IdempotencyParam, IfMatchParam),
+    responses(
+        (status = 204, description = "The lock is given up"),
+        (status = 409, description = "The bank is being asked, or the order is complete", body = Problem),
+        (status = 412, description = "Changed meanwhile", body = Problem),
+    )
+)]
+pub async fn cancel(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let command = Command::CancelOrder { order: path_id(&id, "orderId")?, version: if_match(&headers)? };
+    let (decided_at, replayed) = match idempotency::once(&app, &caller, &headers, command).await? {
+        Ok(done) => (done.decided_at, done.replayed),
+        Err(refused) => match refused.refusal {
+            Refusal::OrderCancelled { .. } | Refusal::OrderExpired { .. } => (refused.decided_at, refused.replayed),
+            _ => return Err(refused.into()),
+        },
+    };
+    Ok(marked(no_content(decided_at), replayed))
+}
+
+/// Returns the entity tag of an order with its seats. Neither a corrected seat nor another policy gives the order a new
+/// version. The tag is weak, because the answer counts seconds down.
+fn tag(order: &Order, beside: &Beside, extensions_max: u32) -> Tag {
+    Tag::of(order.version).with(&[order.deadline_ms, beside.digest(), extensions_max.into()]).weak()
+}
+
+/// Answers with an order. `read`: the headers of a request that only reads, and may know this answer.
+pub async fn respond(
+    app: &App,
+    status: StatusCode,
+    id: OrderId,
+    seen: Reading<Option<Order>>,
+    read: Option<&HeaderMap>,
+) -> Result<Response, ApiError> {
+    let order = seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
+    let beside = Beside::of(app, &[(id, &order)]).await;
+    let tag = tag(&order, &beside, seen.extensions_max);
+    if let Some(response) = read.and_then(|headers| tag.not_modified(headers, seen.index)) {
+        return Ok(response);
+    }
+    let view = OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&beside);
+    let mut response = json(status, &view, seen.index);
+    response.headers_mut().insert(header::ETAG, tag.value());
+    Ok(response)
+}
+
+/// Answers with a page of orders.
+pub async fn respond_page(app: &App, listing: &Listing, seen: &Reading<Page<(OrderId, Order)>>) -> Response {
+    let orders: Vec<(OrderId, &Order)> = seen.value.rows.iter().map(|(id, order)| (*id, order)).collect();
+    let beside = Beside::of(app, &orders).await;
+    listing.answer(seen, |(id, order)| OrderView::new(*id, order, seen.now_ms, seen.extensions_max).with(&beside))
+}
+
+/// Answers with the order that a command has created or changed, in its present state.
+pub async fn answer(app: &App, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
+    let (id, seen) = result_of(app, done).await?;
+    Ok(marked(respond(app, status, id, seen, None).await?, done.replayed))
+}
+
+async fn result_of(app: &App, done: &Done) -> Result<(OrderId, Reading<Option<Order>>), ApiError> {
+    let Reply::Order { order: id, .. } = done.reply else { unreachable!("a change of an order is answered with it") };
+    let take = |subject| match subject {
+        Subject::Order(order) => Some(order),
+        _ => None,
+    };
+    Ok((id, app.result_of(done, take, |state| query::order(state, id)).await?))
+}
+
+/// `GET /api/orders/:orderId`: one of the caller's orders.
+#[utoipa::path(
+    get, path = "/api/orders/{id}", tag = "orders", security(("session" = [])), params(ReadQuery, IfNoneMatchParam),
+    responses((status = 200, description = "Done", body = OrderView), (status = 304, description = "Not changed"))
+)]
+pub async fn show(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "orderId")?;
+    let seen = app.read(freshness, |state| query::order(state, id)).await?;
+    let order = owned(seen.value, &caller, seen.index)?;
+    respond(&app, StatusCode::OK, id, Reading { value: Some(order), ..seen }, Some(&headers)).await
+}
+
+/// Returns the order, if there is one and it is the caller's.
+pub fn owned(order: Option<Order>, caller: &Caller, log_index: u64) -> Result<Order, ApiError> {
+    let order = order.ok_or_else(|| ApiError::not_found("order_not_found").log_index(log_index))?;
+    if order.user != caller.signed_in.user {
+        return Err(ApiError::not_owner().log_index(log_index));
+    }
+    Ok(order)
+}
+
+/// `GET /api/orders`: the caller's orders of every status. With `limit` or `cursor` the answer is one page, newest
+/// first. Without both it has up to 1,000 orders, in the order of creation.
+#[utoipa::path(
+    get, path = "/api/orders", tag = "orders", security(("session" = [])), params(PageQuery),
+    responses((status = 200, description = "Done", body = Vec<OrderView>))
+)]
+pub async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+    let user = caller.signed_in.user;
+    let seen = listing.read_whole(&app, |state, after, limit| query::orders_of_user(state, user, after, limit)).await?;
+    Ok(respond_page(&app, &listing, &seen).await)
+}

@@ -1,0 +1,163 @@
+//! An order as clients see it.
+
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::{Price, convert, types};
+use holdfast_ledger::entities::{Order, OrderStatus};
+use holdfast_ledger::id::{OrderId, PaymentId, TicketId, UserId};
+use holdfast_ledger::money::Currency;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use crate::routes::admission;
+use crate::routes::beside::{Beside, RefundRequestView};
+use crate::routes::tickets::SeatView;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::statuses;
+
+/// A ticket as its buyer saw it.
+#[derive(Clone, Serialize, ToSchema)]
+struct SeenTicket<'a> {
+    title: &'a str,
+    #[serde(flatten)]
+    seat: SeatView<'a>,
+}
+
+/// One ticket of an order on the wire, as it was locked. Its seat and event are shown as they are now, because a seller
+/// can correct them.
+#[derive(Clone, Serialize, ToSchema)]
+#[schema(as = OrderLine)]
+struct LineView<'a> {
+    #[schema(value_type = EntityId)]
+    id: TicketId,
+    title: &'a str,
+    #[schema(value_type = Amount)]
+    price: Price,
+    version: u64,
+    #[serde(flatten)]
+    seat: SeatView<'a>,
+    /// The ticket as its buyer saw it, if its show, date or seat has changed during the lock. The next payment is then
+    /// rejected once with `ticket_changed`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    was: Option<SeenTicket<'a>>,
+    /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund.
+    #[serde(rename = "changedAfterSale", skip_serializing_if = "Option::is_none")]
+    changed_after_sale: Option<bool>,
+    /// When its holder was let in.
+    #[serde(rename = "admittedAt", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    admitted_at: Option<Rfc3339>,
+    /// The gate at which they were let in, if it has a name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gate: Option<&'a str>,
+}
+
+/// An order on the wire.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Order)]
+#[serde(rename_all = "camelCase")]
+pub struct OrderView<'a> {
+    #[schema(value_type = EntityId)]
+    id: OrderId,
+    #[schema(value_type = statuses::OrderStatus)]
+    status: types::OrderStatus,
+    #[schema(value_type = EntityId)]
+    user_id: UserId,
+    #[schema(value_type = Time)]
+    expires_at: Rfc3339,
+    version: u64,
+    /// The first of the tickets, for clients that know orders of one ticket only.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket: Option<LineView<'a>>,
+    tickets: Vec<LineView<'a>>,
+    #[schema(value_type = Amount)]
+    total: Price,
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    /// The amount refunded so far. In a complete order it is a part of the total.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    refunded: Option<Price>,
+    /// Present and true if the buyer's bank has returned the money after a dispute. The tickets are not valid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    charged_back: Option<bool>,
+    /// The buyer's request for the money, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    refund_request: Option<RefundRequestView<'a>>,
+    /// By ledger time; 0 once the lock is over.
+    expires_in_seconds: u64,
+    /// How often the buyer can still extend the lock.
+    extensions_left: u32,
+    #[schema(value_type = Time)]
+    server_time: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<statuses::CancelReason>)]
+    reason: Option<types::CancelReason>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    payment_id: Option<PaymentId>,
+    #[schema(value_type = Time)]
+    created_at: Rfc3339,
+}
+
+impl<'a> OrderView<'a> {
+    pub fn new(id: OrderId, order: &'a Order, now_ms: u64, extensions_max: u32) -> OrderView<'a> {
+        let line = |line: &'a holdfast_ledger::entities::OrderLine| LineView {
+            id: line.ticket,
+            title: &line.title,
+            price: Price::new(line.price_minor, order.currency),
+            version: line.ticket_version,
+            seat: SeatView::default(),
+            was: None,
+            changed_after_sale: None,
+            admitted_at: None,
+            gate: None,
+        };
+        let tickets: Vec<_> = order.lines.iter().map(line).collect();
+        let left_ms = if order.status.holds_tickets() { order.deadline_ms.saturating_sub(now_ms) } else { 0 };
+        OrderView {
+            id,
+            status: convert::order_status(order.status),
+            user_id: order.user,
+            expires_at: rfc3339(order.deadline_ms),
+            version: order.version,
+            ticket: tickets.first().cloned(),
+            tickets,
+            total: Price::new(order.total_minor(), order.currency),
+            currency: order.currency,
+            refunded: (order.refunded_minor > 0).then(|| Price::new(order.refunded_minor, order.currency)),
+            charged_back: None,
+            refund_request: None,
+            expires_in_seconds: left_ms.div_ceil(1_000),
+            extensions_left: match order.status {
+                OrderStatus::Created if left_ms > 0 => extensions_max.saturating_sub(order.extensions),
+                _ => 0,
+            },
+            server_time: rfc3339(now_ms),
+            reason: match order.status {
+                OrderStatus::Cancelled(reason) => Some(convert::cancel_reason(reason)),
+                _ => None,
+            },
+            payment_id: order.payments.last().copied(),
+            created_at: rfc3339(order.created_ms),
+        }
+    }
+
+    /// Adds the seat, the event and the admission of each ticket, the request for the money, and the bank's return of
+    /// it.
+    pub fn with(mut self, beside: &'a Beside) -> OrderView<'a> {
+        for line in self.tickets.iter_mut().chain(&mut self.ticket) {
+            line.seat = beside.seat(line.id);
+            line.was = beside.unseen(self.id, line.id).map(|seen| SeenTicket {
+                title: &seen.title,
+                seat: SeatView::of(None, &seen.details, seen.zone.as_deref()),
+            });
+            line.changed_after_sale = beside.is_changed_after_sale(self.id, line.id).then_some(true);
+            let admission = beside.admission(self.id, line.id);
+            line.admitted_at = admission.map(|admission| rfc3339(admission.admitted_ms));
+            line.gate = admission.and_then(admission::gate);
+        }
+        self.refund_request = beside.refund_request(self.id);
+        self.charged_back = beside.is_charged_back(self.id).then_some(true);
+        self
+    }
+}

@@ -1,0 +1,166 @@
+//! The details of a show as its organiser sends them. Members that are left out stay, and `null` removes one.
+
+use holdfast_intake::moment::Zone;
+use holdfast_intake::text::tidy;
+use holdfast_ledger::entities::ShowDetails;
+use holdfast_ledger::limits::{DESCRIPTION_LETTERS_MAX, REFUND_RULE_LETTERS_MAX, TEXT_LETTERS_MAX};
+use holdfast_ledger::money::Currency;
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw, filled};
+use crate::wire::shapes::{CurrencyCode, Time};
+
+/// The highest limit for one buyer.
+const TICKETS_PER_BUYER_MAX: u32 = 10_000;
+
+/// The details of a show. A new show needs `name`, `venue`, `timeZone`, `startsAt` and `currency`.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ShowDetails, example = json!({
+    "name": "Hamlet", "venue": "Old Vic, London", "timeZone": "Europe/London", "startsAt": "2031-04-10T19:30",
+    "currency": "GBP",
+}))]
+#[serde(rename_all = "camelCase")]
+pub struct ShowBody<'a> {
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    name: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    venue: Raw<'a>,
+    /// The time zone of the venue, such as `Europe/London`. Times without an offset are by its clocks.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    time_zone: Raw<'a>,
+    /// A new start shifts `doorsAt` and `saleEndsAt` by as much, unless they are sent too.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Time>)]
+    starts_at: Raw<'a>,
+    /// It cannot be changed.
+    #[serde(borrow)]
+    #[schema(value_type = Option<CurrencyCode>)]
+    currency: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Time>)]
+    doors_at: Raw<'a>,
+    /// Without it, the sale starts when the show is published.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Time>)]
+    sale_starts_at: Raw<'a>,
+    /// Without it, the sale ends when the show starts.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Time>)]
+    sale_ends_at: Raw<'a>,
+    /// Up to 4,000 characters, in several lines.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    description: Raw<'a>,
+    /// Up to 1,000 characters, which buyers read before they pay.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    refund_rule: Raw<'a>,
+    /// The most tickets that one buyer may have locked or bought; 8 by default. Each new guest is a new buyer, so set
+    /// `requiresVerifiedAccount` where this limit matters.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<u32>, minimum = 1, maximum = 10_000)]
+    tickets_per_buyer_max: Raw<'a>,
+    /// `true`: only accounts with a verified email address may buy.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<bool>)]
+    requires_verified_account: Raw<'a>,
+}
+
+impl Members for ShowBody<'_> {
+    const KNOWN: &'static [&'static str] = &[
+        "name",
+        "venue",
+        "timeZone",
+        "startsAt",
+        "currency",
+        "doorsAt",
+        "saleStartsAt",
+        "saleEndsAt",
+        "description",
+        "refundRule",
+        "ticketsPerBuyerMax",
+        "requiresVerifiedAccount",
+    ];
+}
+
+impl ShowBody<'_> {
+    /// Returns the details and the currency of a new show.
+    pub fn new_show(&self) -> Result<(ShowDetails, Currency), ApiError> {
+        let mut complaints = Complaints::default();
+        let required =
+            [(self.name, "name"), (self.venue, "venue"), (self.time_zone, "timeZone"), (self.starts_at, "startsAt")];
+        for (raw, field) in required {
+            complaints.require(raw, field, "A new show needs this field");
+        }
+        let currency = complaints.require(self.currency(), "currency", "Currency must be an ISO 4217 code such as USD");
+        let details = self.applied(ShowDetails::default(), &mut complaints);
+        complaints.settle(currency.map(|currency| (details, currency)))
+    }
+
+    /// Returns the details of a show after this change.
+    pub fn revised(&self, details: ShowDetails, currency: Currency) -> Result<ShowDetails, ApiError> {
+        let mut complaints = Complaints::default();
+        if self.currency.is_some() && self.currency() != Some(currency) {
+            complaints.add("currency", "currency_differs", "A show keeps its currency");
+        }
+        let details = self.applied(details, &mut complaints);
+        complaints.settle(Some(details))
+    }
+
+    fn currency(&self) -> Option<Currency> {
+        fields::text(self.currency)?.parse().ok()
+    }
+
+    fn applied(&self, mut details: ShowDetails, complaints: &mut Complaints) -> ShowDetails {
+        for (raw, field, text) in [(self.name, "name", &mut details.name), (self.venue, "venue", &mut details.venue)] {
+            if raw.is_some() {
+                *text = complaints.line(raw, field, TEXT_LETTERS_MAX).unwrap_or_default();
+            }
+        }
+        let long_texts = [
+            (self.description, "description", DESCRIPTION_LETTERS_MAX, &mut details.description),
+            (self.refund_rule, "refundRule", REFUND_RULE_LETTERS_MAX, &mut details.refund_rule),
+        ];
+        for (raw, field, characters_max, text) in long_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
+            let sent = complaints.optional(filled(raw), fields::text, field, "Must be a text").unwrap_or_default();
+            *text = sent.lines().map(tidy).collect::<Vec<_>>().join("\n").trim().to_string();
+            complaints.check_length(text, field, characters_max);
+        }
+        if self.tickets_per_buyer_max.is_some() {
+            let (raw, bounds) = (filled(self.tickets_per_buyer_max), 1..=TICKETS_PER_BUYER_MAX);
+            details.tickets_per_buyer_max = raw.and_then(|_| complaints.number(raw, "ticketsPerBuyerMax", bounds));
+        }
+        if self.requires_verified_account.is_some() {
+            details.verified_only = complaints.flag(filled(self.requires_verified_account), "requiresVerifiedAccount");
+        }
+        self.apply_times(&mut details, complaints);
+        details
+    }
+
+    fn apply_times(&self, details: &mut ShowDetails, complaints: &mut Complaints) {
+        let zone = match self.time_zone {
+            None => details.zone.as_deref().and_then(|name| Zone::read(name).ok()),
+            raw => {
+                let zone = Zone::read(&fields::text(raw).unwrap_or_default());
+                zone.map_err(|error| complaints.add("timeZone", error.code, error.message)).ok()
+            }
+        };
+        details.zone = zone.as_ref().map(|zone| zone.name().to_string());
+        let old_start_ms = details.starts_ms;
+        details.starts_ms = complaints.time_ms(self.starts_at, "startsAt", zone.as_ref()).unwrap_or(old_start_ms);
+        let start_ms = details.starts_ms;
+        let shifted = |ms: Option<u64>| ms.map(|ms| (ms + start_ms).saturating_sub(old_start_ms));
+        let mut time = |raw: Raw<'_>, field, kept| match raw {
+            None => kept,
+            Some(_) => complaints.time_ms(filled(raw), field, zone.as_ref()),
+        };
+        details.doors_ms = time(self.doors_at, "doorsAt", shifted(details.doors_ms));
+        details.sale_ends_ms = time(self.sale_ends_at, "saleEndsAt", shifted(details.sale_ends_ms));
+        details.sale_starts_ms = time(self.sale_starts_at, "saleStartsAt", details.sale_starts_ms);
+    }
+}

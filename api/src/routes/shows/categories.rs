@@ -1,0 +1,150 @@
+//! The categories of an organised show: one stock each, with a standard price and named ones.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::{Command, NewCategory};
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::limits::{CAPACITY_MAX, CATEGORY_NAME_LETTERS_MAX, NAMED_PRICES_MAX, PRICE_NAME_LETTERS_MAX};
+use holdfast_ledger::money::{Currency, Decimal};
+use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::query;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use utoipa::ToSchema;
+
+use super::view::CategoryView;
+use super::visibility::own_show;
+use crate::app::App;
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{PathText, PathTexts, idempotency};
+use crate::routes::tickets::price_or_free;
+use crate::wire::error::ApiError;
+use crate::wire::fields::{Complaints, Members, Raw, path_id};
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::{Amount, IdempotencyParam};
+
+/// The values of a category.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewCategory, example = json!({"name": "Standing", "price": 32.5, "capacity": 2000}))]
+#[serde(rename_all = "camelCase")]
+pub struct CategoryBody<'a> {
+    /// Unique in the show; up to 60 characters.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    name: Raw<'a>,
+    /// The standard price. It may be 0.
+    #[serde(borrow)]
+    #[schema(value_type = Amount)]
+    price: Raw<'a>,
+    /// With a capacity the category is standing, without one it is seated. It keeps its kind.
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>, maximum = 1_000_000)]
+    capacity: Raw<'a>,
+    /// Up to 8 further prices, which share the category's stock.
+    #[serde(borrow, default)]
+    #[schema(value_type = Option<Vec<NamedPriceBody>>)]
+    prices: Option<Vec<&'a RawValue>>,
+    /// `true`: only buyers who name the category get its tickets, as for wheelchair spaces.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    by_name_only: Raw<'a>,
+}
+
+impl Members for CategoryBody<'_> {
+    const KNOWN: &'static [&'static str] = &["name", "price", "capacity", "prices", "byNameOnly"];
+}
+
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewNamedPrice)]
+struct NamedPriceBody<'a> {
+    /// Such as "Reduced"; up to 30 characters.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    name: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Amount)]
+    price: Raw<'a>,
+}
+
+impl Members for NamedPriceBody<'_> {
+    const KNOWN: &'static [&'static str] = &["name", "price"];
+}
+
+impl CategoryBody<'_> {
+    fn read(&self, app: &App, currency: Currency) -> Result<NewCategory, ApiError> {
+        let mut complaints = Complaints::default();
+        let name = complaints.line(self.name, "name", CATEGORY_NAME_LETTERS_MAX);
+        let price = price_or_free(app, self.price, currency, &mut complaints);
+        let capacity = self.capacity.and_then(|_| complaints.number(self.capacity, "capacity", 0..=CAPACITY_MAX));
+        let by_name_only = complaints.flag(self.by_name_only, "byNameOnly");
+        let sent = self.prices.as_deref().unwrap_or_default();
+        if sent.len() > NAMED_PRICES_MAX {
+            complaints.add("prices", "invalid", format!("A category has at most {NAMED_PRICES_MAX} named prices"));
+        }
+        let named = |price: NamedPriceBody, complaints: &mut Complaints| -> Option<(String, Decimal)> {
+            let name = complaints.line(price.name, "name", PRICE_NAME_LETTERS_MAX);
+            name.zip(price_or_free(app, price.price, currency, complaints))
+        };
+        let prices = sent.iter().take(NAMED_PRICES_MAX).enumerate();
+        let prices = prices.filter_map(|(at, price)| complaints.element("prices", at, price, named)).collect();
+        complaints.settle(name.zip(price).map(|(name, price)| NewCategory {
+            name,
+            price,
+            prices,
+            capacity,
+            by_name_only,
+        }))
+    }
+}
+
+/// `POST /api/shows/:id/categories`: adds a category. With `capacity` it is standing; else add its seats next.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/categories", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    request_body = CategoryBody, responses((status = 201, description = "The category", body = CategoryView))
+)]
+pub async fn create(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    put(&app, &caller, &headers, (path_id(&id, "id")?, None), body.parse_known()?).await
+}
+
+/// `PUT /api/shows/:id/categories/:categoryId`: replaces the name, the prices and the capacity of a category. Locked
+/// and sold tickets keep their price.
+#[utoipa::path(
+    put, path = "/api/shows/{id}/categories/{categoryId}", tag = "shows", security(("session" = [])),
+    params(IdempotencyParam), request_body = CategoryBody,
+    responses((status = 200, description = "The changed category", body = CategoryView))
+)]
+pub async fn change(
+    State(app): State<App>,
+    caller: Caller,
+    PathTexts(id, category): PathTexts,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let ids = (path_id(&id, "id")?, Some(path_id(&category, "categoryId")?));
+    put(&app, &caller, &headers, ids, body.parse_known()?).await
+}
+
+async fn put(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    (show, category): (ShowId, Option<CategoryId>),
+    body: CategoryBody<'_>,
+) -> Result<Response, ApiError> {
+    let currency = own_show(app, caller, show).await?.currency;
+    let command = Command::PutCategory { show, category, new: body.read(app, currency)? };
+    let done = idempotency::once(app, caller, headers, command).await??;
+    let Reply::Category { category: id, .. } = done.reply else { unreachable!("a category is answered with its id") };
+    let seen = app.read_own(done.index, |state| query::category(state, id)).await?;
+    let row = seen.value.ok_or_else(|| ApiError::not_found("category_not_found"))?;
+    let status = if category.is_some() { StatusCode::OK } else { StatusCode::CREATED };
+    Ok(marked(json(status, &CategoryView::new(id, &row, currency), seen.index), done.replayed))
+}

@@ -1,0 +1,165 @@
+//! One show: reading, creating, revising and publishing it.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::Category;
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::codec;
+use holdfast_ledger::storage::store::StoreError;
+use http::{HeaderMap, StatusCode, header};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::body::ShowBody;
+use super::view::{CategoryView, ShowView, StockedShow};
+use super::visibility::{found, own_show, visible};
+use crate::app::{App, Done, Ledger, RefusedCommand};
+use crate::extract::body::JsonBody;
+use crate::extract::precondition::if_match;
+use crate::extract::session::{Caller, Identity};
+use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::{Tag, json, located, marked};
+use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
+
+/// A show with its categories.
+struct Detailed {
+    stocked: StockedShow,
+    categories: Vec<(CategoryId, Category)>,
+}
+
+impl Detailed {
+    fn read(app: &App, state: &Ledger, id: ShowId, reader: Option<&Caller>) -> Result<Option<Detailed>, StoreError> {
+        let Some(show) = visible(state, id, reader)? else { return Ok(None) };
+        let categories = query::categories(state, &show)?;
+        Ok(Some(Detailed { stocked: StockedShow::read(app, state, id, show)?, categories }))
+    }
+
+    fn view(&self) -> ShowView<'_> {
+        let currency = self.stocked.show.currency;
+        let mut view = ShowView::new(&self.stocked);
+        view.categories = Some(self.categories.iter().map(|(id, row)| CategoryView::new(*id, row, currency)).collect());
+        view
+    }
+
+    /// Returns the entity tag of a view. The stock changes without a new version.
+    fn tag(&self, view: &ShowView) -> Tag {
+        let shown = serde_json::to_vec(view).expect("our views have a JSON form");
+        Tag::of(self.stocked.show.version).with(&[xxh3_64(&shown)])
+    }
+}
+
+/// `GET /api/shows/:id`: one show, with its categories and exact numbers of tickets.
+#[utoipa::path(
+    get, path = "/api/shows/{id}", tag = "shows", security((), ("session" = [])), params(ReadQuery, IfNoneMatchParam),
+    responses((status = 200, description = "The show", body = ShowView), (status = 304, description = "Not changed"))
+)]
+pub async fn show(
+    State(app): State<App>,
+    identity: Identity,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    let seen = found(app.read(freshness, |state| Detailed::read(&app, state, id, identity.caller())).await?)?;
+    let sections = app.sections.of(&app.node, id, seen.value.stocked.show.segments).await?;
+    let mut view = seen.value.view();
+    view.sections = Some(sections.names());
+    let tag = seen.value.tag(&view);
+    if let Some(response) = tag.not_modified(&headers, seen.index) {
+        return Ok(response);
+    }
+    let mut response = json(StatusCode::OK, &view, seen.index);
+    response.headers_mut().insert(header::ETAG, tag.value());
+    Ok(response)
+}
+
+/// `POST /api/shows`: creates a show as a draft, which only the caller sees. Add categories and seats, then publish it.
+#[utoipa::path(
+    post, path = "/api/shows", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    request_body = ShowBody,
+    responses((
+        status = 201, description = "The draft", body = ShowView,
+        headers(("Location" = String, description = "The show")),
+    ))
+)]
+pub async fn create(
+    State(app): State<App>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (details, currency) = body.parse_known::<ShowBody>()?.new_show()?;
+    let command = Command::CreateShow { details: Box::new(details), currency };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let Reply::Show { show: id, .. } = done.reply else { unreachable!("a new show is answered with its id") };
+    Ok(located(changed(&app, &caller, StatusCode::CREATED, id, &done).await?, &format!("/api/shows/{id}")))
+}
+
+/// `PATCH /api/shows/:id`: changes the members that are sent. A new name, venue or start moves a published show: its
+/// tickets stay valid, and their buyers are told.
+#[utoipa::path(
+    patch, path = "/api/shows/{id}", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    request_body = ShowBody, responses((status = 200, description = "The changed show", body = ShowView))
+)]
+pub async fn revise(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (change, id, expected) = (body.parse_known::<ShowBody>()?, path_id(&id, "id")?, if_match(&headers)?);
+    let show = own_show(&app, &caller, id).await?;
+    let details = Box::new(change.revised(show.details, show.currency)?);
+    // The command depends on the show's state, which a retry finds changed. So the key covers the request instead.
+    let key = idempotency::key(&headers, &codec::encode(&(id, expected, body.bytes())))?;
+    let command = Command::ReviseShow { show: id, details, version: expected.or(Some(show.version)) };
+    match app.propose(caller.actor(), key, command).await? {
+        Ok(done) => changed(&app, &caller, StatusCode::OK, id, &done).await,
+        Err(RefusedCommand { refusal: Refusal::VersionMismatch { .. }, decided_at, .. }) if expected.is_none() => {
+            let message = "Another request changed the show at the same time; send this one again, with a new key";
+            Err(ApiError::conflict("concurrent_change", message).log_index(decided_at))
+        }
+        Err(refused) => Err(refused.into()),
+    }
+}
+
+/// `POST /api/shows/:id/publish`: lists the show and opens its sale, at once or at `saleStartsAt`.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/publish", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    responses(
+        (status = 200, description = "The published show", body = ShowView),
+        (status = 409, description = "Another show has this name, venue and start", body = Problem),
+    )
+)]
+pub async fn publish(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    own_show(&app, &caller, id).await?;
+    let done = idempotency::once(&app, &caller, &headers, Command::PublishShow { show: id }).await??;
+    changed(&app, &caller, StatusCode::OK, id, &done).await
+}
+
+/// Responds with the show that a command has created or changed.
+pub async fn changed(
+    app: &App,
+    caller: &Caller,
+    status: StatusCode,
+    id: ShowId,
+    done: &Done,
+) -> Result<Response, ApiError> {
+    let seen = found(app.read_own(done.index, |state| Detailed::read(app, state, id, Some(caller))).await?)?;
+    let view = seen.value.view();
+    let mut response = json(status, &view, seen.index);
+    response.headers_mut().insert(header::ETAG, seen.value.tag(&view).value());
+    Ok(marked(response, done.replayed))
+}

@@ -1,0 +1,236 @@
+//! The list of shows: searched, filtered and in pages.
+//!
+//! A search with a word that some show has is read from the index of words. Any other, such as one for a date or with
+//! a typo, reads the shows by their start. One request reads a bounded number of them, and returns a cursor behind.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::time::parse_rfc3339;
+use holdfast_intake::moment;
+use holdfast_ledger::entities::Show;
+use holdfast_ledger::id::{ShowId, UserId};
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::query::{self, Cursor, Page, ShowFilter};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use serde::Deserialize;
+use utoipa::IntoParams;
+
+use super::matching::{Search, Zones};
+use super::view::{ShowView, StockedShow};
+use super::visibility::check_version;
+use crate::app::{App, Ledger};
+use crate::extract::paging::Listing;
+use crate::extract::session::Caller;
+use crate::extract::{PageQuery, QueryOf};
+use crate::routes::tickets::PriceRange;
+use crate::wire::error::ApiError;
+use crate::wire::shapes::Problem;
+
+/// Maximum number of pages of an index that one request reads.
+const PAGES_MAX: usize = 120;
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(rename_all = "camelCase")]
+pub struct ShowsQuery {
+    /// Words of the name or the venue, with a typo at most in each; their initials; or parts of the date.
+    q: Option<String>,
+    /// A whole name, in any case: all its dates and venues, past ones too.
+    name: Option<String>,
+    /// With `name`: only shows that start in this minute.
+    starts_at: Option<String>,
+    /// `me`: the shows that the caller organises or has tickets in, drafts and past ones too.
+    seller: Option<String>,
+    /// The earliest start.
+    from: Option<String>,
+    /// The first start that is too late.
+    to: Option<String>,
+    /// The least `lowestPrice`. Without `currency`, it counts in the currency of each show.
+    min_price: Option<String>,
+    /// The highest `lowestPrice`.
+    max_price: Option<String>,
+    /// An ISO 4217 code, such as `USD`.
+    currency: Option<String>,
+}
+
+/// An index of shows.
+enum Source {
+    /// Shows that have started and still sell.
+    Running,
+    Listed(ShowFilter),
+    Named(String, Option<u64>),
+    OfSeller(UserId),
+}
+
+/// The shows that a request wants.
+struct Wanted {
+    search: Option<Search>,
+    from_ms: Option<u64>,
+    to_ms: Option<u64>,
+    prices: PriceRange,
+}
+
+fn given(text: &Option<String>) -> Option<&str> {
+    text.as_deref().map(str::trim).filter(|text| !text.is_empty())
+}
+
+fn time_ms(text: &Option<String>, field: &'static str) -> Result<Option<u64>, ApiError> {
+    let read = |text| parse_rfc3339(text).map_or_else(|| moment::read(text, moment::Expected::default()), Ok);
+    given(text).map(read).transpose().map_err(|error| ApiError::bad_field(field, "invalid", error.message))
+}
+
+impl ShowsQuery {
+    fn wanted(&self) -> Result<Wanted, ApiError> {
+        Ok(Wanted {
+            search: given(&self.q).and_then(Search::new),
+            from_ms: time_ms(&self.from, "from")?,
+            to_ms: time_ms(&self.to, "to")?,
+            prices: PriceRange::read(given(&self.min_price), given(&self.max_price), given(&self.currency))?,
+        })
+    }
+
+    /// Returns the index of a seller's shows or of a name, if the request asks for one.
+    fn source(&self, caller: Result<Caller, ApiError>) -> Result<Option<Source>, ApiError> {
+        match (given(&self.seller), given(&self.name), time_ms(&self.starts_at, "startsAt")?) {
+            (None, None, None) => Ok(None),
+            (Some("me"), None, None) => Ok(Some(Source::OfSeller(caller?.signed_in.user))),
+            (None, Some(name), starts_ms) => Ok(Some(Source::Named(name.to_string(), starts_ms))),
+            (None, None, Some(_)) => Err(ApiError::bad_field("startsAt", "invalid", "startsAt needs name")),
+            (Some(_), ..) => Err(ApiError::bad_field("seller", "invalid", "seller is me, without name and startsAt")),
+        }
+    }
+}
+
+impl Wanted {
+    /// Returns the indexes of the shows that are not over, in the order in which they are read.
+    fn upcoming(&self, state: &Ledger, now_ms: u64) -> Result<Vec<Source>, StoreError> {
+        let (from_ms, running) = (self.from_ms.unwrap_or(now_ms), self.from_ms.is_none());
+        let filter = ShowFilter { search: None, from_ms, to_ms: self.to_ms, running };
+        for word in self.search.iter().flat_map(Search::name_words) {
+            if !query::show_words(state, word, 1)?.is_empty() {
+                return Ok(vec![Source::Listed(ShowFilter { search: Some(word.to_string()), ..filter })]);
+            }
+        }
+        Ok(running.then_some(Source::Running).into_iter().chain([Source::Listed(filter)]).collect())
+    }
+
+    fn has(&self, show: &Show, zones: &mut Zones) -> bool {
+        let starts_ms = show.details.starts_ms;
+        self.from_ms.is_none_or(|from_ms| from_ms <= starts_ms)
+            && self.to_ms.is_none_or(|to_ms| starts_ms < to_ms)
+            && self.search.as_ref().is_none_or(|search| search.finds(&show.details, zones))
+    }
+
+    fn is_filtered(&self) -> bool {
+        self.search.is_some() || self.prices != PriceRange::default()
+    }
+}
+
+/// The position in a list that is read from several indexes. In a cursor, the first byte is the index.
+#[derive(Default)]
+struct Position {
+    source: usize,
+    after: Option<Cursor>,
+}
+
+impl Position {
+    fn of(cursor: &Cursor) -> Position {
+        let digits = cursor.to_string();
+        let (source, after) = digits.split_at(2);
+        Position { source: usize::from_str_radix(source, 16).unwrap_or(usize::MAX), after: after.parse().ok() }
+    }
+
+    fn cursor(&self) -> Option<Cursor> {
+        let after = self.after.as_ref().map(Cursor::to_string).unwrap_or_default();
+        format!("{:02x}{after}", self.source).parse().ok()
+    }
+}
+
+/// Reads the wanted shows page by page.
+struct Scan<'a> {
+    app: &'a App,
+    wanted: &'a Wanted,
+    now_ms: u64,
+    zones: Zones,
+}
+
+impl Scan<'_> {
+    fn rows(&self, state: &Ledger, source: &Source, after: Option<&Cursor>, limit: usize) -> Rows<(ShowId, Show)> {
+        match source {
+            Source::Running => query::shows_running(state, self.now_ms, after, limit),
+            Source::Listed(filter) => query::shows(state, filter, after, limit),
+            Source::Named(name, starts_ms) => query::shows_named(state, name, *starts_ms, after, limit),
+            Source::OfSeller(user) => {
+                query::shows_of_seller(state, *user, self.wanted.from_ms.unwrap_or(0), after, limit)
+            }
+        }
+    }
+
+    /// Returns at most `limit` wanted shows of the next page of an index.
+    fn page(&mut self, state: &Ledger, source: &Source, after: Option<&Cursor>, limit: usize) -> Rows<StockedShow> {
+        let page = self.rows(state, source, after, if self.wanted.is_filtered() { PAGE_ROWS_MAX } else { limit })?;
+        let (mut rows, count) = (Vec::new(), page.rows.len());
+        for (at, (id, show)) in page.rows.into_iter().enumerate() {
+            if !self.wanted.has(&show, &mut self.zones) {
+                continue;
+            }
+            let mut stocked = StockedShow::read(self.app, state, id, show)?;
+            if let (Source::OfSeller(seller), None) = (source, stocked.show.organiser) {
+                stocked.own = Some(query::stock_of_seller(state, id, *seller)?);
+            }
+            if self.wanted.prices.has(stocked.availability.lowest) {
+                rows.push(stocked);
+            }
+            if rows.len() == limit && at + 1 < count {
+                // The cursor behind this show is that of a page which ends with it.
+                return Ok(Page { rows, next: self.rows(state, source, after, at + 1)?.next });
+            }
+        }
+        Ok(Page { rows, next: page.next })
+    }
+}
+
+type Rows<T> = Result<Page<T>, StoreError>;
+
+/// `GET /api/shows`: the published shows that are not over, sold-out ones included, the soonest first. The results of
+/// a search are grouped by the word that it matched. A page may be short, and still have a next one.
+#[utoipa::path(
+    get, path = "/api/shows", tag = "shows", security((), ("session" = [])), params(ShowsQuery, PageQuery),
+    responses(
+        (status = 200, description = "A page of shows", body = Vec<ShowView>),
+        (status = 401, description = "`seller=me`, and nobody is signed in", body = Problem),
+        (status = 403, description = "`seller=me`, and the API key does not have the scope `read`", body = Problem),
+    )
+)]
+pub async fn list(
+    State(app): State<App>,
+    caller: Result<Caller, ApiError>,
+    QueryOf(query): QueryOf<ShowsQuery>,
+    mut listing: Listing,
+) -> Result<Response, ApiError> {
+    let (wanted, named) = (query.wanted()?, query.source(caller)?);
+    let seen = listing.read_first(&app, |state| Ok(query::shows_are_ready(state))).await?;
+    check_version(&seen)?;
+    if !seen.value {
+        let message = "Existing tickets are still being assigned to their shows";
+        return Err(ApiError::conflict("shows_not_ready", message).retry_after(5).log_index(seen.index));
+    }
+    let sources = match named {
+        Some(source) => vec![source],
+        None => app.node.read(Consistency::Stale, |state| wanted.upcoming(state, seen.now_ms)).await?,
+    };
+    let mut scan = Scan { app: &app, wanted: &wanted, now_ms: seen.now_ms, zones: Zones::default() };
+    let (mut rows, mut position) = (Vec::new(), listing.after.as_ref().map(Position::of).unwrap_or_default());
+    // One read for each page, so that no entry waits long to be applied.
+    for _ in 0..PAGES_MAX {
+        let Some(source) = sources.get(position.source).filter(|_| rows.len() < listing.limit) else { break };
+        let (after, left) = (position.after.take(), listing.limit - rows.len());
+        let page = app.node.read(Consistency::Stale, |state| scan.page(state, source, after.as_ref(), left)).await?;
+        rows.extend(page.rows);
+        position = Position { source: position.source + usize::from(page.next.is_none()), after: page.next };
+        tokio::task::yield_now().await;
+    }
+    let next = position.cursor().filter(|_| position.source < sources.len());
+    Ok(listing.answer_page(&Page { rows, next }, seen.index, ShowView::new))
+}

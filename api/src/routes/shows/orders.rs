@@ -1,0 +1,142 @@
+//! Orders for the best available seats, or for standing tickets. The buyer names a quantity and the ledger chooses, so
+//! nobody loses a race while suitable stock is free.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::{Command, Party, Preference};
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::limits::{PARTY_MAX, PREFERRED_CATEGORIES_MAX};
+use http::HeaderMap;
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use crate::app::App;
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{Limited, PathText};
+use crate::routes::orders::{OrderView, lock, seen_price};
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
+
+/// A party that wants to sit or stand together. Give at most one of `categoryId`, `categoryIds` and `prefer`.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewShowOrder, example = json!({"quantity": 2, "maxPrice": 60}))]
+#[serde(rename_all = "camelCase")]
+pub struct PartyBody<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = u32, minimum = 1, maximum = 10)]
+    quantity: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<EntityId>)]
+    category_id: Raw<'a>,
+    /// Up to 8 categories, which are tried in this order.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Vec<EntityId>>)]
+    category_ids: Raw<'a>,
+    /// `best` (default) or `cheapest`.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    prefer: Raw<'a>,
+    /// The highest price of one ticket. Send the price that the buyer saw, so that a new one is not locked unseen.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Amount>)]
+    max_price: Raw<'a>,
+    /// The named price of all tickets.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    price_name: Raw<'a>,
+    /// One name for each ticket that is to have a named price. The others have the standard price.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Vec<String>>)]
+    price_names: Raw<'a>,
+}
+
+impl Members for PartyBody<'_> {
+    const KNOWN: &'static [&'static str] =
+        &["quantity", "categoryId", "categoryIds", "prefer", "maxPrice", "priceName", "priceNames"];
+}
+
+impl PartyBody<'_> {
+    fn read(&self, show: ShowId) -> Result<Party, ApiError> {
+        let mut complaints = Complaints::default();
+        let quantity = complaints.number(self.quantity, "quantity", 1..=PARTY_MAX as u32);
+        let preference = self.preference(&mut complaints);
+        let price_max = self.max_price.and_then(|_| seen_price(self.max_price, "maxPrice", &mut complaints));
+        let price_names = self.price_names(quantity.map_or(PARTY_MAX, |quantity| quantity as usize), &mut complaints);
+        let (quantity, preference) = complaints.settle(quantity.zip(preference))?;
+        Ok(Party { show, quantity, preference, price_max, price_names })
+    }
+
+    fn preference(&self, complaints: &mut Complaints) -> Option<Preference> {
+        match (self.category_id, self.category_ids, self.prefer) {
+            (None, None, None) => Some(Preference::Best),
+            (None, None, prefer) => {
+                let preference = match fields::text(prefer).as_deref() {
+                    Some("best") => Some(Preference::Best),
+                    Some("cheapest") => Some(Preference::Cheapest),
+                    _ => None,
+                };
+                complaints.require(preference, "prefer", "prefer is best or cheapest")
+            }
+            (one, None, None) => {
+                let id = complaints.require(fields::id(one), "categoryId", "Must be the id of a category");
+                id.map(|id| Preference::Categories(vec![id]))
+            }
+            (None, several, None) => {
+                let sent = fields::array(several, PREFERRED_CATEGORIES_MAX).filter(|ids| !ids.is_empty());
+                let ids: Option<Vec<CategoryId>> =
+                    sent.and_then(|ids| ids.into_iter().map(|id| fields::id(Some(id))).collect());
+                complaints.require(ids, "categoryIds", "Must be 1 to 8 ids of categories").map(Preference::Categories)
+            }
+            _ => {
+                complaints.add("categoryId", "ambiguous", "Give one of categoryId, categoryIds and prefer");
+                None
+            }
+        }
+    }
+
+    fn price_names(&self, quantity: usize, complaints: &mut Complaints) -> Vec<String> {
+        let name = |raw: Raw<'_>| fields::text(raw).map(|name| name.into_owned());
+        let names = match (self.price_name, self.price_names) {
+            (None, None) => None,
+            (one, None) => complaints.require(name(one), "priceName", "Must be a text").map(|one| vec![one; quantity]),
+            (None, several) => {
+                let names =
+                    fields::array(several, quantity).and_then(|it| it.into_iter().map(|raw| name(Some(raw))).collect());
+                complaints.require(names, "priceNames", "Must be at most one name for each ticket")
+            }
+            _ => {
+                complaints.add("priceName", "ambiguous", "Give either priceName or priceNames");
+                None
+            }
+        };
+        names.unwrap_or_default()
+    }
+}
+
+/// `POST /api/shows/:id/orders`: locks the best available adjacent seats, or standing tickets. A party is never split.
+/// The result is an ordinary order.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/orders", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    request_body = PartyBody,
+    responses(
+        (
+            status = 201, description = "The tickets are locked", body = OrderView,
+            headers(("Location" = String, description = "The order")),
+        ),
+        (status = 409, description = "The party cannot be seated, or a rule of the sale forbids it", body = Problem),
+    )
+)]
+pub async fn place(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let party = body.parse_known::<PartyBody>()?.read(path_id(&id, "id")?)?;
+    let tickets = party.quantity;
+    lock(&app, &caller, limited, &headers, Command::PlaceBestOrder(party), tickets).await
+}

@@ -1,0 +1,115 @@
+//! The picture of an organised show.
+
+use axum::body::Body;
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{PictureSize, ShowStatus};
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode, header};
+use serde::Deserialize;
+use utoipa::IntoParams;
+
+use super::details::changed;
+use super::transcode::transcode;
+use super::view::ShowView;
+use super::visibility::{found, own_show, visible};
+use crate::app::{App, Ledger};
+use crate::extract::session::{Caller, Identity};
+use crate::extract::{Limited, PathText, PathTexts, QueryOf, body, idempotency};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::RESOURCE_POLICY;
+use crate::wire::shapes::{File, IdempotencyParam};
+
+/// Size limit of an upload, in bytes.
+const UPLOAD_BYTES_MAX: usize = 5 << 20;
+/// A picture counts as this many tickets sent in bulk, which take about as much room in the log.
+const ROWS_PER_PICTURE: usize = 2_000;
+
+/// `PUT /api/shows/:id/picture`: sets the show's picture from a file of up to 5 MiB and 25 megapixels. Its middle is
+/// cropped to 16:9.
+#[utoipa::path(
+    put, path = "/api/shows/{id}/picture", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    request_body(content((File = "image/jpeg"), (File = "image/png"), (File = "image/webp"))),
+    responses((status = 200, description = "The show, with the picture", body = ShowView))
+)]
+pub async fn put(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    upload: Body,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    let upload = body::read(upload, UPLOAD_BYTES_MAX).await?;
+    own_show(&app, &caller, id).await?;
+    limited.bulk_rows(&app, &caller, ROWS_PER_PICTURE)?;
+    let picture = app.file_workers.run(Some(caller.signed_in.user), move || transcode(&upload)).await??;
+    let command = Command::PutPicture { show: id, picture: Some(picture) };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    changed(&app, &caller, StatusCode::OK, id, &done).await
+}
+
+/// `DELETE /api/shows/:id/picture`: removes the show's picture.
+#[utoipa::path(
+    delete, path = "/api/shows/{id}/picture", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    responses((status = 200, description = "The show, without a picture", body = ShowView))
+)]
+pub async fn remove(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    own_show(&app, &caller, id).await?;
+    let done = idempotency::once(&app, &caller, &headers, Command::PutPicture { show: id, picture: None }).await??;
+    changed(&app, &caller, StatusCode::OK, id, &done).await
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct PictureQuery {
+    /// The version in the show's `picture`. With the current one, the response may be cached for a year.
+    v: Option<u64>,
+}
+
+/// `GET /api/shows/:id/picture/:size`: the show's picture, `small` or `large`.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/picture/{size}", tag = "shows", security((), ("session" = [])), params(PictureQuery),
+    responses((status = 200, description = "The picture", body = File, content_type = "image/jpeg"))
+)]
+pub async fn show(
+    State(app): State<App>,
+    identity: Identity,
+    PathTexts(id, size): PathTexts,
+    QueryOf(query): QueryOf<PictureQuery>,
+) -> Result<Response, ApiError> {
+    let (id, missing) = (path_id(&id, "id")?, || ApiError::not_found("file_not_found"));
+    let size = match size.as_str() {
+        "small" => PictureSize::Small,
+        "large" => PictureSize::Large,
+        _ => return Err(missing()),
+    };
+    let read = |state: &Ledger| {
+        let Some(show) = visible(state, id, identity.caller())? else { return Ok(None) };
+        Ok(Some((query::picture(state, id, size)?, show)))
+    };
+    let mut seen = app.read(Consistency::Stale, read).await?;
+    // A picture never changes under its version, so only a node that lacks this version asks the leader.
+    if !seen.value.as_ref().is_some_and(|(_, show)| query.v.is_some() && show.picture_version == query.v) {
+        seen = app.read(Consistency::Linearizable, read).await?;
+    }
+    let (picture, show) = found(seen)?.value;
+    let is_lasting = show.status != ShowStatus::Draft && show.picture_version == query.v;
+    let headers = [
+        (header::CONTENT_TYPE, "image/jpeg"),
+        (header::CACHE_CONTROL, if is_lasting { "public, max-age=31536000, immutable" } else { "private, no-cache" }),
+        // Emails and previews of shared links show it on other sites.
+        (RESOURCE_POLICY, "cross-origin"),
+    ];
+    Ok((headers, picture.ok_or_else(missing)?.0).into_response())
+}

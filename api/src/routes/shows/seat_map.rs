@@ -1,0 +1,116 @@
+//! The seating plan of an organised show, with the seats that are free.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
+use holdfast_ledger::query::{self, Cursor, Page, SegmentView};
+use holdfast_ledger::storage::store::StoreError;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::visibility::{found, visible};
+use crate::app::{App, Ledger};
+use crate::extract::paging::Listing;
+use crate::extract::session::Identity;
+use crate::extract::{PageQuery, PathText, QueryOf};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::shapes::EntityId;
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(rename_all = "camelCase")]
+pub struct SeatsQuery {
+    /// Only this section: one of the show's `sections`.
+    section: Option<String>,
+    /// Only this category.
+    category_id: Option<String>,
+}
+
+/// Physically adjacent seats of one row. An aisle or a gap ends a segment.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct Segment<'a> {
+    /// Counts the show's segments from 0, in the order of the plan.
+    number: u32,
+    section: &'a str,
+    row: &'a str,
+    #[schema(value_type = EntityId)]
+    category_id: CategoryId,
+    /// The lowest rank is the best.
+    rank: u32,
+    /// In physical order.
+    seats: Vec<PlanSeat<'a>>,
+}
+
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct PlanSeat<'a> {
+    label: &'a str,
+    /// `POST /api/orders` locks the seat by it.
+    #[schema(value_type = EntityId)]
+    ticket_id: TicketId,
+    free: bool,
+}
+
+impl<'a> Segment<'a> {
+    fn new(row: &'a SegmentView) -> Segment<'a> {
+        let seats = row.seats.seats.iter().enumerate().map(|(position, (label, ticket))| PlanSeat {
+            label,
+            ticket_id: *ticket,
+            free: row.segment.free >> position & 1 == 1,
+        });
+        Segment {
+            number: row.number,
+            section: &row.seats.section,
+            row: &row.seats.row,
+            category_id: row.segment.category,
+            rank: row.segment.rank,
+            seats: seats.collect(),
+        }
+    }
+}
+
+/// `GET /api/shows/:id/seats`: the segments of the seating plan, in its order and in pages.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/seats", tag = "shows", security((), ("session" = [])), params(SeatsQuery, PageQuery),
+    responses((status = 200, description = "A page of segments", body = Vec<Segment>))
+)]
+pub async fn list(
+    State(app): State<App>,
+    identity: Identity,
+    PathText(id): PathText,
+    QueryOf(query): QueryOf<SeatsQuery>,
+    mut listing: Listing,
+) -> Result<Response, ApiError> {
+    let id: ShowId = path_id(&id, "id")?;
+    let category = query.category_id.map(|id| path_id(&id, "categoryId")).transpose()?;
+    let show = found(listing.read_first(&app, |state| visible(state, id, identity.caller())).await?)?.value;
+    let seen = match query.section {
+        None => listing.read(&app, |state, after, limit| query::segments(state, id, category, after, limit)).await?,
+        Some(section) => {
+            let sections = app.sections.of(&app.node, id, show.segments).await?;
+            let numbers = sections.segments(&section);
+            let mut seen = listing.read(&app, |state, after, limit| page_of(state, id, numbers, after, limit)).await?;
+            seen.value.rows.retain(|row| category.is_none_or(|category| category == row.segment.category));
+            seen
+        }
+    };
+    Ok(listing.answer(&seen, Segment::new))
+}
+
+/// Returns a page of the segments with these numbers. Its cursor is the last number.
+fn page_of(
+    state: &Ledger,
+    show: ShowId,
+    numbers: &[u32],
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<SegmentView>, StoreError> {
+    let after = after.map(|cursor| u32::from_str_radix(&cursor.to_string(), 16).unwrap_or(u32::MAX));
+    let rest = &numbers[numbers.partition_point(|number| Some(*number) <= after)..];
+    let rows = rest.iter().take(limit).filter_map(|number| query::segment(state, show, *number).transpose());
+    let next =
+        (rest.len() > limit).then(|| format!("{:08x}", rest[limit - 1]).parse().expect("a cursor is hex digits"));
+    Ok(Page { rows: rows.collect::<Result<_, _>>()?, next })
+}

@@ -1,0 +1,208 @@
+//! Adds seats to the plan of an organised show.
+//!
+//! A request is checked as a whole, and then proposed in commands of up to 1,000 seats. The ledger skips segments that
+//! the show already has, so a request that broke off is simply sent again.
+
+use std::collections::BTreeSet;
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_intake::text::tidy;
+use holdfast_ledger::command::{Command, NewSegment};
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::identity::normalised;
+use holdfast_ledger::limits::{BULK_TICKETS_MAX, LABEL_LETTERS_MAX, SEATS_PER_SHOW_MAX, SEGMENT_SEATS_MAX};
+use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
+use utoipa::ToSchema;
+
+use super::visibility::own_show;
+use crate::app::App;
+use crate::extract::body::{BODY_BYTES_MAX, BULK_BODY_BYTES_MAX, JsonBody};
+use crate::extract::session::Caller;
+use crate::extract::{Limited, PathText, precondition};
+use crate::wire::error::{ApiError, Complaint};
+use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::headers::json;
+use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
+
+/// Segments of a seating plan.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewSeats)]
+pub struct SeatsBody<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = Vec<SegmentBody>)]
+    segments: Raw<'a>,
+}
+
+impl Members for SeatsBody<'_> {
+    const KNOWN: &'static [&'static str] = &["segments"];
+}
+
+/// Physically adjacent seats of one row. An aisle or a gap ends a segment.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewSegment)]
+#[serde(rename_all = "camelCase")]
+struct SegmentBody<'a> {
+    /// A seated category of the show.
+    #[serde(borrow)]
+    #[schema(value_type = EntityId)]
+    category_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    section: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    row: Raw<'a>,
+    /// 1 to 128 labels, in physical order.
+    #[serde(borrow)]
+    #[schema(value_type = Vec<String>)]
+    seats: Raw<'a>,
+    /// The lowest rank is the best. By default, earlier segments are better.
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>)]
+    rank: Raw<'a>,
+    /// The index in `seats` of the best seat. By default, the middle.
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>)]
+    best: Raw<'a>,
+}
+
+impl Members for SegmentBody<'_> {
+    const KNOWN: &'static [&'static str] = &["categoryId", "section", "row", "seats", "rank", "best"];
+}
+
+impl SegmentBody<'_> {
+    /// `seated`: the categories that a segment may name.
+    fn read(&self, seated: &[CategoryId], complaints: &mut Complaints) -> Option<NewSegment> {
+        let category = fields::id(self.category_id).filter(|id| seated.contains(id));
+        let category = complaints.require(category, "categoryId", "Must be a seated category of this show");
+        let mut label = |raw: Raw<'_>, field| {
+            let label = complaints.optional(raw, fields::scalar, field, "Must be a text").map(|label| tidy(&label));
+            label.inspect(|label| complaints.check_length(label, field, LABEL_LETTERS_MAX)).unwrap_or_default()
+        };
+        let (section, row) = (label(self.section, "section"), label(self.row, "row"));
+        let sent = fields::array(self.seats, SEGMENT_SEATS_MAX).unwrap_or_default();
+        let seats: Vec<String> = sent.into_iter().map(|seat| label(Some(seat), "seats")).collect();
+        if seats.is_empty() || seats.iter().any(String::is_empty) {
+            complaints.add(
+                "seats",
+                "invalid",
+                format!("A segment has 1 to {SEGMENT_SEATS_MAX} seats, each with a label"),
+            );
+        }
+        let rank = self.rank.and_then(|_| complaints.number(self.rank, "rank", 0..=u32::MAX - 1));
+        let last = seats.len().saturating_sub(1) as u32;
+        let best = self.best.and_then(|_| complaints.number(self.best, "best", 0..=last));
+        Some(NewSegment { category: category?, section, row, seats, rank, best })
+    }
+}
+
+/// Reads the segments of a request. The error names the first faulty one.
+fn segments_of(body: &JsonBody<BULK_BODY_BYTES_MAX>, seated: &[CategoryId]) -> Result<Vec<NewSegment>, ApiError> {
+    let too_many =
+        || ApiError::bad_field("segments", "invalid", format!("Send segments with 1 to {SEATS_PER_SHOW_MAX} seats"));
+    let sent = fields::array(body.parse_known::<SeatsBody>()?.segments, SEATS_PER_SHOW_MAX as usize);
+    let (mut segments, mut named) = (Vec::new(), BTreeSet::new());
+    for (at, sent) in
+        sent.filter(|sent: &Vec<&RawValue>| !sent.is_empty()).ok_or_else(too_many)?.into_iter().enumerate()
+    {
+        let mut complaints = Complaints::default();
+        let segment =
+            complaints.element("segments", at, sent, |it: SegmentBody, complaints| it.read(seated, complaints));
+        let segment = complaints.settle(segment)?;
+        let NewSegment { section, row, seats, .. } = &segment;
+        let place = (normalised(section), normalised(row));
+        if let Some(seat) = seats.iter().find(|seat| !named.insert((place.clone(), normalised(seat)))) {
+            let message = format!("The request has section “{section}”, row “{row}”, seat “{seat}” twice").into();
+            let twice = Complaint { message, field: Some(format!("segments[{at}].seats").into()), code: "seat_taken" };
+            return Err(Complaints::one(twice).into_error());
+        }
+        if named.len() > SEATS_PER_SHOW_MAX as usize {
+            return Err(too_many());
+        }
+        segments.push(segment);
+    }
+    Ok(segments)
+}
+
+/// The result of adding seats.
+#[derive(Default, Serialize, ToSchema)]
+#[schema(as = AddedSeats)]
+pub struct Added {
+    pub added: u32,
+    /// Seats of segments that the show already had.
+    pub existing: u32,
+    /// The log index of the last command.
+    #[serde(skip)]
+    pub index: u64,
+}
+
+/// Adds segments in as many commands as they need. An error has the number of seats that were `added` before it.
+pub async fn add_seats(app: &App, caller: &Caller, show: ShowId, segments: Vec<NewSegment>) -> Result<Added, ApiError> {
+    let (mut total, mut sent, mut rest) = (Added::default(), 0, segments.into_iter().peekable());
+    while let Some(first) = rest.next() {
+        let (mut seats, mut segments) = (first.seats.len(), vec![first]);
+        while let Some(next) = rest.next_if(|next| seats + next.seats.len() <= BULK_TICKETS_MAX) {
+            seats += next.seats.len();
+            segments.push(next);
+        }
+        let count = segments.len() as u32;
+        let decided = app.propose(caller.actor(), None, Command::AddSeats { show, segments }).await;
+        let done = decided.and_then(|decided| {
+            decided.map_err(|mut refused| {
+                if let Refusal::InvalidSegment { at, .. } = &mut refused.refusal {
+                    *at += sent;
+                }
+                refused.into()
+            })
+        });
+        let done = done.map_err(|error| error.member("added", &total.added))?;
+        let Reply::Seats { added, existing } = done.reply else { unreachable!("new seats are answered with numbers") };
+        total = Added { added: total.added + added, existing: total.existing + existing, index: done.index };
+        sent += count;
+    }
+    Ok(total)
+}
+
+/// `POST /api/shows/:id/seats`: adds segments to the seating plan. Segments that the show already has are skipped, so
+/// the request can be repeated. Seats are added 1,000 at a time; an error has the number that were `added` before it.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/seats", tag = "shows", security(("session" = [])), params(IfMatchParam),
+    request_body = SeatsBody,
+    responses(
+        (status = 200, description = "The show has the seats", body = Added),
+        (status = 409, description = "The show has one of the seats in another segment", body = Problem),
+    )
+)]
+pub async fn add(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody<BULK_BODY_BYTES_MAX>,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    let is_small = body.bytes().len() <= BODY_BYTES_MAX;
+    if is_small {
+        body.parse_known::<SeatsBody>()?;
+    }
+    let show = own_show(&app, &caller, id).await?;
+    precondition::check_untagged(&headers)?;
+    limited.bulk_rows(&app, &caller, 0)?;
+    let categories = app.read(Consistency::Stale, |state| query::categories(state, &show)).await?.value;
+    let seated = categories.into_iter().filter(|(_, category)| category.capacity().is_none());
+    let seated: Vec<CategoryId> = seated.map(|(id, _)| id).collect();
+    let segments = match is_small {
+        true => segments_of(&body, &seated)?,
+        false => app.file_workers.run(Some(caller.signed_in.user), move || segments_of(&body, &seated)).await??,
+    };
+    limited.bulk_rows(&app, &caller, segments.iter().map(|segment| segment.seats.len()).sum())?;
+    let added = add_seats(&app, &caller, id, segments).await?;
+    Ok(json(StatusCode::OK, &added, added.index))
+}

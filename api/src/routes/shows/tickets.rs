@@ -1,0 +1,71 @@
+//! The tickets of one show.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::entities::StockClass;
+use holdfast_ledger::query::{self, Cursor, Page};
+use serde::Deserialize;
+use utoipa::IntoParams;
+
+use super::visibility::{found, visible};
+use crate::app::{App, Ledger};
+use crate::extract::paging::Listing;
+use crate::extract::session::Caller;
+use crate::extract::{PageQuery, PathText, QueryOf};
+use crate::routes::tickets::{TicketView, Views};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::shapes::Problem;
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct TicketsQuery {
+    /// `available` (default), `locked` (with those offered to the next in line), `sold` or `withdrawn`.
+    status: Option<String>,
+    /// `me`: only the caller's own. A page may then be short, and still have a next one.
+    seller: Option<String>,
+}
+
+/// `GET /api/shows/:id/tickets`: the tickets of a show with one status: in an open show the cheapest first, in an
+/// organised one in the order of the plan. Free standing tickets have no ids, and are not listed. Without `limit` and
+/// `cursor` a page has up to 1,000.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/tickets", tag = "shows", security((), ("session" = [])), params(TicketsQuery, PageQuery),
+    responses(
+        (status = 200, description = "A page of tickets", body = Vec<TicketView>),
+        (status = 401, description = "`seller=me`, and nobody is signed in", body = Problem),
+        (status = 403, description = "`seller=me`, and the API key does not have the scope `read`", body = Problem),
+    )
+)]
+pub async fn list(
+    State(app): State<App>,
+    caller: Result<Caller, ApiError>,
+    PathText(id): PathText,
+    QueryOf(query): QueryOf<TicketsQuery>,
+    mut listing: Listing,
+) -> Result<Response, ApiError> {
+    let (id, reader) = (path_id(&id, "id")?, caller.as_ref().ok().copied());
+    let class = match query.status.as_deref() {
+        None | Some("available") => StockClass::Free,
+        Some("locked") => StockClass::Locked,
+        Some("sold") => StockClass::Sold,
+        Some("withdrawn") => StockClass::Withdrawn,
+        Some(_) => {
+            return Err(ApiError::bad_field("status", "invalid", "status is available, locked, sold or withdrawn"));
+        }
+    };
+    let seller = match query.seller.as_deref() {
+        None => None,
+        Some("me") => Some(caller?.signed_in.user),
+        Some(_) => return Err(ApiError::bad_field("seller", "invalid", "seller is me")),
+    };
+    let now_ms = found(listing.read_first(&app, |state| visible(state, id, reader.as_ref())).await?)?.now_ms;
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let Page { mut rows, next } = query::tickets_of_show(state, id, class, now_ms, after, limit)?;
+        rows.retain(|(_, ticket)| seller.is_none_or(|seller| seller == ticket.seller));
+        Ok(Page { rows, next })
+    };
+    let seen = listing.read_long(&app, find).await?;
+    let views = Views::new(seen.version, seen.now_ms).read_by(reader.as_ref());
+    Ok(listing.answer(&seen, |(id, ticket)| views.of(*id, ticket)))
+}

@@ -1,0 +1,93 @@
+//! Decodes an uploaded picture within limits, and encodes it again in two sizes.
+//!
+//! Only the new bytes are stored, so neither the upload's metadata nor anything hidden in it reaches a browser.
+
+use std::io::Cursor;
+
+use holdfast_ledger::command::NewPicture;
+use holdfast_ledger::entities::Picture;
+use holdfast_ledger::limits::{PICTURE_LARGE_BYTES_MAX, PICTURE_SMALL_BYTES_MAX};
+use image::codecs::jpeg::JpegEncoder;
+use image::metadata::Orientation;
+use image::{DynamicImage, ImageDecoder, ImageError, ImageReader, Limits, Rgb, RgbImage};
+
+use crate::wire::error::ApiError;
+
+/// Maximum number of pixels of an upload. A photo of 24 megapixels fits.
+const PIXELS_MAX: u64 = 25_000_000;
+/// Maximum size of the decoded upload, in bytes.
+const DECODED_BYTES_MAX: u64 = 100_000_000;
+/// The least width and height of an upload, in pixels.
+const SIDE_MIN: u32 = 160;
+const LARGE_WIDTH: u32 = 1_280;
+const SMALL_WIDTH: u32 = 640;
+/// JPEG qualities, which are tried until the result is small enough.
+const QUALITIES: [u8; 5] = [80, 60, 40, 20, 5];
+
+/// Returns the middle of a JPEG, PNG or WebP picture, cropped to 16:9. It takes up to a second of CPU time.
+pub fn transcode(upload: &[u8]) -> Result<NewPicture, ApiError> {
+    let (width, height, picture) = decode(upload).map(|picture| (picture.width(), picture.height(), picture))?;
+    let cropped_width = width.min(height * 16 / 9);
+    let cropped_height = cropped_width * 9 / 16;
+    let cropped =
+        picture.crop_imm((width - cropped_width) / 2, (height - cropped_height) / 2, cropped_width, cropped_height);
+    drop(picture);
+    let large = scaled(&cropped, LARGE_WIDTH);
+    Ok(NewPicture {
+        large: encode(&large, PICTURE_LARGE_BYTES_MAX)?,
+        small: encode(&scaled(&large, SMALL_WIDTH), PICTURE_SMALL_BYTES_MAX)?,
+    })
+}
+
+fn decode(upload: &[u8]) -> Result<DynamicImage, ApiError> {
+    let mut reader = ImageReader::new(Cursor::new(upload)).with_guessed_format().expect("memory can be read");
+    let mut limits = Limits::default();
+    limits.max_alloc = Some(DECODED_BYTES_MAX);
+    reader.limits(limits);
+    let mut decoder = reader.into_decoder().map_err(unreadable)?;
+    let (width, height) = decoder.dimensions();
+    if u64::from(width) * u64::from(height) > PIXELS_MAX || decoder.total_bytes() > DECODED_BYTES_MAX {
+        return Err(too_large());
+    }
+    if width.min(height) < SIDE_MIN {
+        let message = format!("The picture must be at least {SIDE_MIN} pixels wide and high");
+        return Err(ApiError::bad_field("picture", "invalid", message));
+    }
+    let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
+    let mut picture = DynamicImage::from_decoder(decoder).map_err(unreadable)?;
+    picture.apply_orientation(orientation);
+    Ok(picture)
+}
+
+/// Returns the picture at no more than this width. It is never enlarged.
+fn scaled(picture: &DynamicImage, width: u32) -> DynamicImage {
+    if picture.width() <= width { picture.clone() } else { picture.thumbnail_exact(width, width * 9 / 16) }
+}
+
+fn encode(picture: &DynamicImage, bytes_max: usize) -> Result<Picture, ApiError> {
+    // JPEG has no transparency, so the picture is laid on white.
+    let pixels = picture.to_rgba8();
+    let opaque = RgbImage::from_fn(pixels.width(), pixels.height(), |x, y| {
+        let [red, green, blue, alpha] = pixels.get_pixel(x, y).0.map(u16::from);
+        Rgb([red, green, blue].map(|value| (255 - (255 - value) * alpha / 255) as u8))
+    });
+    for quality in QUALITIES {
+        let mut bytes = Vec::new();
+        opaque.write_with_encoder(JpegEncoder::new_with_quality(&mut bytes, quality)).map_err(unreadable)?;
+        if bytes.len() <= bytes_max {
+            return Ok(Picture(bytes));
+        }
+    }
+    Err(ApiError::bad_field("picture", "too_large", "The picture has too much fine detail; choose another"))
+}
+
+fn unreadable(error: ImageError) -> ApiError {
+    match error {
+        ImageError::Limits(_) => too_large(),
+        _ => ApiError::bad_field("picture", "invalid", "The picture must be an intact JPEG, PNG or WebP file"),
+    }
+}
+
+fn too_large() -> ApiError {
+    ApiError::bad_field("picture", "too_large", "The picture may have at most 25 megapixels, at 8 bits for each colour")
+}

@@ -1,0 +1,178 @@
+//! Guests: buyers without a password. Since version 6 of the cluster.
+//!
+//! A guest locks first, and gives an email address when they pay. It is a contact only. The emailed link opens their
+//! orders again and proves the address, and only that session can turn the guest into an account.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use holdfast_ledger::command::{Actor, Command};
+use holdfast_ledger::id::UserId;
+use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode, header};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::account::account_of;
+use super::email_links::{BAD_LINK, bad_link, token};
+use super::sign_in::{UserView, signed_in};
+use super::{agent, check_older_forms, email_refused, new_password};
+use crate::app::App;
+use crate::app::signing_key::base64url_encode;
+use crate::app::token::Purpose;
+use crate::extract::body::JsonBody;
+use crate::extract::precondition;
+use crate::extract::session::{self, Caller};
+use crate::wire::error::{ApiError, refused};
+use crate::wire::fields::{Complaints, Members, Raw};
+use crate::wire::shapes::{IfMatchParam, Problem};
+
+/// The lifetime of an emailed link, in seconds. Tickets go on sale up to two years before their show.
+const LINK_TTL_S: u64 = 2 * 366 * 24 * 3_600;
+
+/// The claims of an emailed link.
+#[derive(Serialize, Deserialize)]
+struct GuestLink {
+    sub: UserId,
+    /// A hash of the address to which it was sent. The link ends when the guest gives another.
+    mailbox: String,
+}
+
+fn mailbox(user: UserId, email: &str) -> String {
+    base64url_encode(&digest(&SHA256, format!("{user} {email}").as_bytes()).as_ref()[..16])
+}
+
+/// Returns the URL that opens a guest's orders, for an email to this address.
+pub fn guest_link(app: &App, user: UserId, email: &str) -> String {
+    let (link, now_s) = (GuestLink { sub: user, mailbox: mailbox(user, email) }, app.now_s());
+    let token = app.tokens.sign(Purpose::Guest, link, now_s, Some(now_s + LINK_TTL_S));
+    format!("{}/auth/guest?token={token}", app.settings.public_url.trim_end_matches('/'))
+}
+
+/// Stores the address that a buyer has sent with a payment. An account's tickets go to the account's own address.
+pub async fn set_contact(app: &App, caller: &Caller, email: String) -> Result<(), ApiError> {
+    let account = app.read(Consistency::Stale, |state| account_of(state, caller.signed_in.user)).await?.value;
+    let (user, personal) = account.ok_or_else(ApiError::not_signed_in)?;
+    if user.guest.is_some() {
+        app.propose(caller.actor(), None, Command::SetGuestEmail { email }).await?.map_err(email_refused)?;
+    } else if !personal.email.eq_ignore_ascii_case(&email) {
+        return Err(ApiError::bad_field("email", "invalid", "Only guests give an address; an account has its own"));
+    }
+    Ok(())
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewGuest {
+    /// `true`: the token is in the response's body, and no cookie is set.
+    #[serde(default, rename = "withToken")]
+    with_token: bool,
+}
+
+impl Members for NewGuest {
+    const KNOWN: &'static [&'static str] = &["withToken"];
+}
+
+/// `POST /api/users/guest`: begins a session without an account. A guest has one live order at a time, and sends `email`
+/// with their first payment.
+#[utoipa::path(
+    post, path = "/api/users/guest", tag = "users", params(IfMatchParam), request_body = Option<NewGuest>,
+    responses(
+        (status = 201, description = "The guest, whose `email` is empty", body = UserView),
+        (status = 409, description = "An operator has to raise the cluster's version first", body = Problem),
+    )
+)]
+pub async fn begin(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
+    precondition::check_untagged(&headers)?;
+    let NewGuest { with_token } = body.parse_known()?;
+    let done = app.propose(Actor::Anonymous, None, Command::BeginGuest { agent: agent::label(&headers) }).await??;
+    Ok(signed_in(&app, &headers, StatusCode::CREATED, "", &done, with_token))
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct OpenedGuestLink<'a> {
+    /// The token of the emailed link.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    token: Raw<'a>,
+    /// `true`: the session's token is in the response's body, and no cookie is set.
+    #[serde(default, rename = "withToken")]
+    with_token: bool,
+}
+
+impl Members for OpenedGuestLink<'_> {
+    const KNOWN: &'static [&'static str] = &["token", "withToken"];
+}
+
+/// `POST /api/users/guest/link`: begins a guest's session with the token of their emailed link. It proves the address.
+#[utoipa::path(
+    post, path = "/api/users/guest/link", tag = "users", params(IfMatchParam), request_body = OpenedGuestLink,
+    responses((status = 200, description = "The guest", body = UserView))
+)]
+pub async fn resume(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
+    precondition::check_untagged(&headers)?;
+    let sent: OpenedGuestLink = body.parse_known()?;
+    let token = token(sent.token).ok_or_else(|| ApiError::bad_field("token", "invalid", BAD_LINK))?;
+    let link: GuestLink = session::read_token(&app, Purpose::Guest, &token).await?.ok_or_else(bad_link)?;
+    let (user, agent) = (link.sub, agent::label(&headers));
+    let personal = app.read(Consistency::Linearizable, |state| query::personal(state, user)).await?.value;
+    let email = personal.map(|personal| personal.email).filter(|email| mailbox(user, email) == link.mailbox);
+    let email = email.ok_or_else(bad_link)?;
+    let command = Command::ResumeGuest { user, email: email.clone(), agent };
+    // The response does not reveal why a link fails: the guest may be banned, or have an account by now.
+    let done = app.propose(Actor::Anonymous, None, command).await?.map_err(|_| bad_link())?;
+    Ok(signed_in(&app, &headers, StatusCode::OK, &email, &done, sent.with_token))
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct GuestClaim<'a> {
+    /// The password of a new account. Without it, the purchases move to the verified account that has the address.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    password: Raw<'a>,
+}
+
+impl Members for GuestClaim<'_> {
+    const KNOWN: &'static [&'static str] = &["password"];
+}
+
+/// `POST /api/users/guest/claim`: makes the guest an account, or moves their purchases to an existing one. Only the
+/// session that the emailed link began may do this.
+#[utoipa::path(
+    post, path = "/api/users/guest/claim", tag = "users", security(("session" = [])), params(IfMatchParam),
+    request_body = GuestClaim,
+    responses(
+        (status = 200, description = "The new account, with a new session", body = UserView),
+        (status = 204, description = "The purchases have moved, and the guest's session has ended"),
+    )
+)]
+pub async fn claim(
+    State(app): State<App>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (sent, mut complaints) = (body.parse_known::<GuestClaim>()?, Complaints::default());
+    let password = sent.password.and_then(|raw| new_password(Some(raw), "password", &mut complaints));
+    let password = complaints.settle(Some(password))?;
+    let seen = app.read(Consistency::Linearizable, |state| account_of(state, caller.signed_in.user)).await?;
+    let (user, personal) = seen.value.ok_or_else(ApiError::not_signed_in)?;
+    let Some(guest) = user.guest else {
+        return Err(ApiError::conflict("not_a_guest", "You have an account already").log_index(seen.index));
+    };
+    // The ledger checks this too. Here it keeps an unproven guest from learning whether the address has an account.
+    if guest.proven != Some(caller.signed_in.session) {
+        return Err(refused(&Refusal::EmailNotProven, seen.now_ms).log_index(seen.index));
+    }
+    let mut password_hash = None;
+    if let Some(password) = password {
+        check_older_forms(&app, &personal.email).await?;
+        password_hash = Some(app.passwords.hash(password).await?);
+    }
+    let done = precondition::propose(&app, &caller, &headers, Command::ClaimGuest { password_hash }).await??;
+    Ok(match done.reply {
+        Reply::SignedIn { .. } => signed_in(&app, &headers, StatusCode::OK, &personal.email, &done, !caller.by_cookie),
+        _ => (StatusCode::NO_CONTENT, [(header::SET_COOKIE, session::cookie_cleared(&app))]).into_response(),
+    })
+}

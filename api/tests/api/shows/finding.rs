@@ -1,0 +1,63 @@
+//! The list of shows is complete and in order, however many there are.
+
+use futures_util::future::join_all;
+use serde_json::{Value, json};
+
+use super::{START, Show, all_pages, each};
+use crate::client::Client;
+use crate::server::World;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_thousand_shows_are_listed_and_searched_whole() {
+    let world = World::fresh();
+    let mut seller = Client::signed_up(&world.url).await;
+    // Each ticket makes an open show. They are created in the reverse order of their starts.
+    let ticket = |number: u32| {
+        let name = if number % 50 == 49 { "Cubs at Dodgers" } else { "Recital" };
+        let starts = format!("2099-06-{:02}T{:02}:{:02}:00Z", 1 + number / 40, number % 40 / 2, number % 2 * 30);
+        json!({"title": "Seat", "price": 1 + number, "eventName": name, "venue": "Los Angeles", "startsAt": starts, "timeZone": "UTC"})
+    };
+    seller.post("/api/tickets/bulk", (0..1_000).rev().map(ticket).collect()).await.is(200);
+    let prices = async |query: &str| {
+        let shows = all_pages(&seller, &format!("/api/shows?{query}")).await;
+        each(&shows, "lowestPrice").into_iter().map(|price| price.as_u64().unwrap()).collect::<Vec<_>>()
+    };
+    assert_eq!(prices("limit=100").await, (1..=1_000).collect::<Vec<_>>());
+    let games: Vec<u64> = (1..=20).map(|game| game * 50).collect();
+    for query in
+        ["q=dodgers&limit=7", "q=dogers&limit=7", "q=Cubs+vs.+Dodgers", "q=LA+cubs", "name=CUBS+AT+DODGERS&limit=3"]
+    {
+        assert_eq!(prices(query).await, games, "{query}");
+    }
+    assert_eq!(prices("q=cubs+june+25").await, [1_000]);
+    assert_eq!(prices("q=6/25&limit=30").await, (961..=1_000).collect::<Vec<_>>());
+    assert_eq!(prices("minPrice=499&maxPrice=501&limit=2").await, [499, 500, 501]);
+    assert_eq!(prices("from=2099-06-02T00:00:00Z&to=2099-06-02T01:00:00Z").await, [41, 42]);
+    assert_eq!(prices("q=mets").await, [0; 0]);
+    assert_eq!(seller.get("/api/shows?q=dogers").await.body.as_array().unwrap().len(), 20, "in one response");
+}
+
+#[tokio::test]
+async fn the_list_has_what_can_still_be_visited() {
+    let world = World::fresh();
+    let (mut seller, mut nobody) = (Client::signed_up(&world.url).await, Client::anonymous(&world.url));
+    let past = |name: &str, sells: bool| json!({"title": "Pass", "price": 5, "eventName": name, "startsAt": "2020-01-01T10:00:00Z", "sellsAfterStart": sells});
+    let tickets = json!([past("Over", false), past("Exhibition", true), {"title": "Voucher", "price": 5}]);
+    seller.post("/api/tickets/bulk", tickets).await.is(200);
+    let drafts = join_all(["Draft", "Sold out"].map(|name| Show::draft(&seller, json!({ "name": name })))).await;
+    let mut sold_out = drafts.into_iter().next_back().unwrap();
+    sold_out.category(json!({"name": "Standing", "price": 0, "capacity": 1})).await;
+    sold_out.publish().await;
+    sold_out.order(&Client::signed_up(&world.url).await, json!({"quantity": 1})).await.is(201);
+
+    let listed = all_pages(&nobody, "/api/shows?limit=1").await;
+    assert_eq!(each(&listed, "name"), ["Exhibition", "Sold out"]);
+    assert_eq!(
+        (&listed[1]["sold"], &listed[1]["lowestPrice"], &listed[1]["startsAt"]),
+        (&json!(1), &Value::Null, &json!(START))
+    );
+    assert_eq!(each(&nobody.get("/api/shows?name=over").await.body, "closed"), ["ended"]);
+    assert_eq!(seller.get("/api/shows?seller=me").await.body.as_array().unwrap().len(), 4);
+    nobody.get("/api/shows?seller=me").await.is(401);
+    assert_eq!(each(&nobody.get("/api/tickets?show=none").await.body, "title"), ["Voucher"]);
+}
