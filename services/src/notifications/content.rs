@@ -115,6 +115,8 @@ pub(super) struct Letter {
     pub(super) reason: &'static str,
     /// The page on which the reader stops letters of this kind.
     pub(super) unsubscribe: Option<String>,
+    /// The buyer's order to which the link leads.
+    order: Option<OrderId>,
     /// It is about an order that costs nothing.
     pub(super) is_free: bool,
 }
@@ -151,6 +153,7 @@ impl Letter {
             link: None,
             reason,
             unsubscribe: None,
+            order: None,
             is_free: false,
         }
     }
@@ -177,7 +180,15 @@ impl Letter {
     /// Ends with the tickets, and leads the buyer to the order.
     fn about_order(self, about: About<'_>, label: &'static str, purchase: Purchase) -> Letter {
         let url = format!("{}/orders/{}", about.site, purchase.order);
-        self.lists(purchase).leads(label, url)
+        Letter { order: Some(purchase.order), ..self }.lists(purchase).leads(label, url)
+    }
+
+    /// Returns the letter for a guest, who cannot sign in: its link to the order goes through `guest_link`.
+    pub(super) fn for_guest(&self, guest_link: &str) -> Letter {
+        let (Some(order), Some(link)) = (self.order, &self.link) else { return self.clone() };
+        self.clone()
+            .says("The link below opens your order without a password. Keep this email, and do not pass it on.")
+            .leads(link.label, format!("{guest_link}&next=%2Forders%2F{order}"))
     }
 
     /// Adds the reader to the letter's name, because its event has several.

@@ -19,7 +19,10 @@ use crate::client::Signed;
 const REFUSED_PAUSE_MIN: Duration = Duration::from_secs(10);
 
 #[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct ContactView {
+    /// The URL that signs a guest in.
+    guest_link: Option<String>,
     email: Option<String>,
     #[serde(default)]
     verified: bool,
@@ -47,6 +50,9 @@ impl Delivery {
         let contact = self.api.get::<ContactView>(&format!("/api/services/users/{reader}/contact")).await;
         let contact = found(contact)?.filter(|contact| !contact.banned && !contact.erased);
         let address = contact.as_ref().and_then(|contact| contact.email.as_deref()).unwrap_or_default();
+        let for_guest =
+            contact.as_ref().and_then(|contact| contact.guest_link.as_ref()).map(|link| letter.for_guest(link));
+        let letter = for_guest.as_ref().unwrap_or(letter);
         // A guest's address is empty until they give one.
         let Some(Ok(mail)) = (!address.is_empty()).then(|| Mail::write(letter, &self.sender, address)) else {
             count(letter, "no_reader");

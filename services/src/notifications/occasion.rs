@@ -1,7 +1,8 @@
 //! The events for which people get a mail.
 
 use holdfast_events::wire::types::{
-    CancelReason, DisputeStatus, OrderStatus, PaymentStatus, PlaceStatus, RefundAnswer, RefundStatus, TicketStatus,
+    self, CancelReason, DisputeStatus, OrderStatus, PaymentStatus, PlaceStatus, RefundAnswer, RefundStatus,
+    TicketStatus,
 };
 use holdfast_events::wire::{Body, Message, Price, Time};
 use holdfast_ledger::event::EventType;
@@ -78,58 +79,83 @@ pub(super) enum Occasion {
 
 /// Returns the occasion that an event is, if it is one.
 pub(super) fn of(message: &Message) -> Option<Occasion> {
-    let version = message.envelope.version;
-    match (message.envelope.event_type, &message.body) {
-        (EventType::OrderCreated, Body::Order(order)) => {
-            Some(Occasion::Locked { order: order.id, until: order.expires_at })
-        }
-        (EventType::OrderCompleted | EventType::OrderReinstated, Body::Order(order)) => {
-            Some(Occasion::Sold { order: order.id })
-        }
-        (EventType::OrderCancelled, Body::Order(order)) => match order.reason? {
-            CancelReason::Expired => Some(Occasion::Expired { order: order.id }),
-            CancelReason::Withdrawn => Some(Occasion::Unavailable { order: order.id }),
+    let (envelope, body) = (&message.envelope, &message.body);
+    let order = OrderId(envelope.entity);
+    match envelope.event_type {
+        EventType::OrderCreated => as_order(body).map(|body| Occasion::Locked { order, until: body.expires_at }),
+        EventType::OrderCompleted | EventType::OrderReinstated => Some(Occasion::Sold { order }),
+        EventType::OrderCancelled => match as_order(body)?.reason? {
+            CancelReason::Expired => Some(Occasion::Expired { order }),
+            CancelReason::Withdrawn => Some(Occasion::Unavailable { order }),
             CancelReason::Buyer | CancelReason::Banned | CancelReason::PaymentFailed | CancelReason::Operator => None,
         },
-        (EventType::OrderRefunded, Body::Order(order)) => match (order.status, order.refunded) {
-            (OrderStatus::Complete, Some(refunded)) => Some(Occasion::PartlyRefunded { order: order.id, refunded }),
-            (OrderStatus::Refunded, _) => Some(Occasion::SaleRefunded { order: order.id }),
+        EventType::OrderRefunded => match as_order(body).map(|body| (body.status, body.refunded))? {
+            (OrderStatus::Complete, Some(refunded)) => Some(Occasion::PartlyRefunded { order, refunded }),
+            (OrderStatus::Refunded, _) => Some(Occasion::SaleRefunded { order }),
             _ => None,
         },
         // Only the event of the answer itself has it.
-        (EventType::OrderUpdated, Body::Order(order)) => {
-            let answer = order.refund_request.as_ref()?.answer;
-            (answer == Some(RefundAnswer::Refused)).then_some(Occasion::RefundRefused { order: order.id })
+        EventType::OrderUpdated => {
+            let answer = as_order(body)?.refund_request.as_ref()?.answer;
+            (answer == Some(RefundAnswer::Refused)).then_some(Occasion::RefundRefused { order })
         }
-        // A dispute changes the payment again after its refund, and the buyer already has a mail about that. Once the
-        // seller has won the dispute, a refund is news.
-        (EventType::PaymentUpdated, Body::Payment(payment)) => {
-            let order = payment.order_id;
-            match (payment.status, payment.refund, payment.dispute) {
-                (PaymentStatus::Refunded, _, None | Some(DisputeStatus::Won)) => Some(Occasion::Refunded { order }),
-                // A part that was refunded before is recorded again after the failure.
-                (_, Some(RefundStatus::Failed), None) if payment.refunded.is_some() => None,
-                (_, Some(RefundStatus::Failed), None) => Some(Occasion::RefundFailed { order }),
-                (PaymentStatus::Captured, _, Some(DisputeStatus::Lost)) => Some(Occasion::ChargedBack { order }),
-                _ => None,
-            }
-        }
-        (EventType::TicketUpdated, Body::Ticket(ticket)) if ticket.details_version == Some(version) => {
-            let order = ticket.order_id.filter(|_| ticket.status == TicketStatus::Sold);
-            order.map(|order| Occasion::Corrected { order, ticket: ticket.id })
-        }
-        // After any later change the price's version is lower than the ticket's.
-        (EventType::TicketUpdated, Body::Ticket(ticket)) if ticket.price_version == version => {
-            Some(Occasion::PriceChanged { ticket: ticket.id, price: ticket.price })
-        }
-        (EventType::LineOffered, Body::Place(place)) if place.status == PlaceStatus::Offered => {
-            let until = place.offered_until?;
+        EventType::PaymentUpdated => of_payment(body),
+        EventType::TicketUpdated => of_ticket(body, envelope.version),
+        EventType::LineOffered => {
+            let Body::Place(place) = body else { return None };
+            let until = place.offered_until.filter(|_| place.status == PlaceStatus::Offered)?;
             Some(Occasion::Offered { ticket: place.ticket_id, user: place.user_id, until })
         }
-        (EventType::UserResetRequested | EventType::UserVerificationRequested, Body::UserRequest(request)) => {
+        EventType::UserResetRequested | EventType::UserVerificationRequested => {
+            let Body::UserRequest(request) = body else { return None };
             Some(Occasion::Link { user: request.id, request: request.request_id })
         }
-        (EventType::UserApiKeyCreated, _) => Some(Occasion::KeyCreated { user: UserId(message.envelope.entity) }),
+        EventType::UserApiKeyCreated => Some(Occasion::KeyCreated { user: UserId(envelope.entity) }),
+        // A move reaches its buyers through the `ticket:updated` of each sold ticket.
+        EventType::ShowMoved => None,
+        EventType::TicketCreated
+        | EventType::ExpirationComplete
+        | EventType::PaymentCreated
+        | EventType::PaymentRequested
+        | EventType::UserCreated
+        | EventType::UserUpdated
+        | EventType::UserBanned
+        | EventType::LineJoined
+        | EventType::LineTaken
+        | EventType::LineLeft
+        | EventType::LinePassed
+        | EventType::ShowCreated
+        | EventType::ShowUpdated
+        | EventType::CategoryCreated
+        | EventType::CategoryUpdated => None,
+    }
+}
+
+fn as_order(body: &Body) -> Option<&types::Order> {
+    if let Body::Order(order) = body { Some(order) } else { None }
+}
+
+/// A dispute changes the payment again after its refund, and the buyer already has an email about that. Once the seller
+/// has won the dispute, a refund is news.
+fn of_payment(body: &Body) -> Option<Occasion> {
+    let Body::Payment(payment) = body else { return None };
+    let order = payment.order_id;
+    match (payment.status, payment.refund, payment.dispute) {
+        (PaymentStatus::Refunded, _, None | Some(DisputeStatus::Won)) => Some(Occasion::Refunded { order }),
+        // A part that was refunded before is recorded again after the failure.
+        (_, Some(RefundStatus::Failed), None) if payment.refunded.is_some() => None,
+        (_, Some(RefundStatus::Failed), None) => Some(Occasion::RefundFailed { order }),
+        (PaymentStatus::Captured, _, Some(DisputeStatus::Lost)) => Some(Occasion::ChargedBack { order }),
         _ => None,
     }
+}
+
+fn of_ticket(body: &Body, version: u64) -> Option<Occasion> {
+    let Body::Ticket(ticket) = body else { return None };
+    if ticket.details_version == Some(version) {
+        let order = ticket.order_id.filter(|_| ticket.status == TicketStatus::Sold);
+        return order.map(|order| Occasion::Corrected { order, ticket: ticket.id });
+    }
+    // After any later change the price's version is lower than the ticket's.
+    (ticket.price_version == version).then_some(Occasion::PriceChanged { ticket: ticket.id, price: ticket.price })
 }

@@ -129,3 +129,21 @@ async fn an_encoded_word_in_a_title_is_shown_as_typed() {
     };
     assert_eq!(subject.split(' ').map(decoded).collect::<String>(), format!("Your tickets: {title}, Sun 25 Jul 2027"));
 }
+
+#[tokio::test]
+async fn a_guest_gets_the_link_that_opens_their_order() {
+    let routes = Routes::with_buyer("Floor");
+    let (post, mut running) = started(&routes).await;
+    let (contact, link) =
+        (format!("GET /api/services/users/{}/contact", buyer()), "https://t.example/auth/guest?token=abc");
+    routes.change(contact.clone(), json!({ "email": "", "verified": false }));
+    running.publish(&locked()).await;
+    running.has_handled_all().await;
+    routes.change(contact, json!({ "email": "guest@example.org", "guestLink": link }));
+    running.publish(&confirmed()).await;
+    running.has_handled_all().await;
+    let texts = post.texts("");
+    assert_eq!(texts.len(), 1, "nothing is sent before the guest has given an address");
+    let wanted = format!("Show your tickets: {link}&next=%2Forders%2F{}", order());
+    assert!(texts[0].replace("=3D", "=").contains(&wanted), "{}", texts[0]);
+}
