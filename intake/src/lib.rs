@@ -1,4 +1,4 @@
-//! Reads what people write: prices, times, addresses, names, passwords and whole files of tickets.
+//! Reads what people write: prices, times, addresses, names, passwords, files of tickets and seating plans.
 //!
 //! Forms, filters, the import page, `holdfast import` and the API share these readers, so one text means one thing
 //! everywhere. A text that can be read two ways is refused with both readings. Nothing is dropped until something fits.
@@ -11,7 +11,9 @@ pub mod email;
 pub mod file;
 pub mod moment;
 pub mod password;
+pub mod plan;
 pub mod price;
+pub mod seats;
 pub mod spelled;
 pub mod text;
 pub mod yes_no;
@@ -28,6 +30,10 @@ pub struct ParseError {
 impl ParseError {
     pub(crate) fn invalid(message: impl Into<String>) -> ParseError {
         ParseError { code: "invalid", message: message.into() }
+    }
+
+    pub(crate) fn too_large(message: impl Into<String>) -> ParseError {
+        ParseError { code: "too_large", message: message.into() }
     }
 
     pub(crate) fn ambiguous(message: impl Into<String>) -> ParseError {

@@ -67,7 +67,7 @@ pub fn read(text: &str, expected: Expected) -> Result<Price, ParseError> {
     let amount = decimal(&text, number, currency.decimals(), (mark, expected.others))?;
     let minor = amount.to_minor(currency).map_err(|error| match error {
         MoneyError::TooManyDecimals => too_many_decimals(&text, currency),
-        _ => too_large(&text),
+        _ => too_large(),
     })?;
     Ok(Price { minor, currency })
 }
@@ -110,7 +110,7 @@ fn decimal(
         MoneyError::TooManyDecimals => {
             ParseError { code: "too_many_decimals", message: format!("“{text}” has too many decimals") }
         }
-        _ => too_large(text),
+        _ => too_large(),
     })
 }
 
@@ -186,6 +186,9 @@ fn currency_of(before: &str, after: &str, expected: Expected) -> Result<Currency
     }
     match named[..] {
         [currency] if !expected.is_chosen => Ok(currency),
+        [first, second, ..] if !expected.is_chosen => Err(Some(ParseError::ambiguous(format!(
+            "The sign of this price can mean {first} or {second}. Choose the currency, or add a column “currency”"
+        )))),
         _ => {
             let (named, currency) = (named[0], expected.currency);
             Err(Some(ParseError::invalid(format!("The price is in {named}, and the currency beside it is {currency}"))))
@@ -284,8 +287,8 @@ fn too_many_decimals(text: &str, currency: Currency) -> ParseError {
     ParseError { code: "too_many_decimals", message: format!("“{text}” has more decimals than {currency}") }
 }
 
-fn too_large(text: &str) -> ParseError {
-    ParseError { code: "too_large", message: format!("“{text}” is too large") }
+pub(crate) fn too_large() -> ParseError {
+    ParseError::too_large("Price is too large")
 }
 
 #[cfg(test)]
@@ -395,7 +398,9 @@ mod tests {
         }
         assert_eq!(read_in("19,9999", "EUR").unwrap_err().code, "too_many_decimals");
         assert_eq!(read_in("0.125", "EUR").unwrap_err().code, "too_many_decimals");
-        assert_eq!(read_in("99999999999999999999", "EUR").unwrap_err().code, "too_large");
+        for digits in [20, 23] {
+            assert_eq!(read_in(&"9".repeat(digits), "EUR"), Err(ParseError::too_large("Price is too large")));
+        }
     }
 
     #[test]

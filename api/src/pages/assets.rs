@@ -17,7 +17,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 /// The parts of the script, in the order in which they run. Together they are one module, so no two may declare the
 /// same name.
-const SCRIPT: [&str; 7] = [
+const SCRIPT: [&str; 8] = [
     include_str!("../../assets/clocks.js"),
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
@@ -25,6 +25,7 @@ const SCRIPT: [&str; 7] = [
     include_str!("../../assets/scan.js"),
     include_str!("../../assets/styles.js"),
     include_str!("../../assets/holdfast.js"),
+    include_str!("../../assets/import.js"),
 ];
 /// The script that is sent in place of another build's, and the placeholder in it for the address of this build's
 /// script.

@@ -130,6 +130,7 @@ fn seller() -> Router<Pages> {
         .route("/sell/import", get(import::ask).post(import::preview))
         .route("/sell/import/confirm", post(import::confirm))
         .route("/sell/import/template.csv", get(import::template))
+        .route("/sell/shows/{id}/plan", get(import::plan::ask).post(import::plan::send))
         .route("/tickets/new", get(selling::new).post(selling::create))
         .route("/tickets/{id}/edit", get(selling::edit).post(selling::save))
         .route("/tickets/{id}/price", post(selling::schedule))

@@ -200,6 +200,9 @@ impl Things {
                 json!({"name": "Floor", "price": 20, "capacity": 9})
             }
             ("POST", "/api/shows/{id}/seats") => json!({"segments": [shows::segment(seated, "Stalls", "A", 2)]}),
+            ("POST", "/api/shows/{id}/plan") => {
+                json!({"text": "row,seats,category,price\nP,1-2,Plan,20", "createCategories": true})
+            }
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),

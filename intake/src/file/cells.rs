@@ -1,12 +1,14 @@
 //! Single cells, with what spreadsheets and programs make of the texts in them.
 
-use holdfast_ledger::money::{Currency, Decimal};
+use holdfast_ledger::money::{Currency, Decimal, MoneyError};
 
-use super::columns::Column;
+use super::columns::{Column, key};
 use super::garbled;
-use super::sheet::Cell;
-use crate::price::Price;
-use crate::text::tidy;
+use super::header::Named;
+use super::line::Fault;
+use super::sheet::{Cell, Formatted, Row};
+use crate::price::{self, DecimalMark, Expected, Price};
+use crate::text::{clipped, tidy, unguard_formula};
 use crate::{ParseError, currency, digits, moment};
 
 /// Texts that spreadsheets show instead of a value that they cannot compute or fit into its column, also in German,
@@ -17,6 +19,37 @@ const SHEET_ERRORS: &str = "#N/A #REF! #VALUE! #DIV/0! #NAME? #NULL! #NUM! ### #
 /// Texts that programs and people write into a cell that has nothing.
 const ABSENT: [&str; 8] = ["n/a", "nan", "null", "none", "nil", "-", "–", "—"];
 
+/// Characters of a cell that is no list of seats. The API has lower limits for each field.
+const TEXT_CHARS_MAX: usize = 1_000;
+
+/// Words of a number format that say nothing about a price's currency, in lower case and without punctuation.
+const FILLERS: [&str; 8] = ["", "each", "ea", "pp", "perticket", "perseat", "proticket", "properson"];
+
+/// Returns the cell of a column, unless it is empty.
+pub(crate) fn of<'r>(row: &'r Row, columns: &[Named], wanted: Column) -> Option<&'r Cell> {
+    let at = columns.iter().position(|(_, column)| *column == Some(wanted))?;
+    Some(row.cell(at)).filter(|cell| !cell.is_empty() && !is_absent(cell, wanted))
+}
+
+/// Returns the text of a column, unless it is empty.
+pub(crate) fn text_of(row: &Row, columns: &[Named], column: Column) -> Result<Option<String>, Fault> {
+    of(row, columns, column).map_or(Ok(None), |cell| text(cell, column)).map_err(|error| Fault::of(column, error))
+}
+
+/// Checks that a row has the columns of its header.
+pub(crate) fn check_fields(row: &Row, width: usize) -> Result<(), Fault> {
+    if let Some(broken) = &row.broken {
+        return Err(Fault { column: None, code: "malformed", message: broken.clone() });
+    }
+    let cells = row.cells.len();
+    if cells < width || row.cells.iter().skip(width).any(|cell| !cell.is_empty()) {
+        let message =
+            format!("{cells} fields where the first line has {width}. Put a text with a comma in quotation marks");
+        return Err(Fault { column: None, code: "fields", message });
+    }
+    Ok(())
+}
+
 /// Returns whether a cell stands for no value, such as `n/a`. Titles, events and ids are always values.
 pub(super) fn is_absent(cell: &Cell, column: Column) -> bool {
     let is_name = matches!(column, Column::Title | Column::EventName | Column::ExternalId);
@@ -25,26 +58,31 @@ pub(super) fn is_absent(cell: &Cell, column: Column) -> bool {
 
 /// Returns whether a text is one that is written where there is no value: `n/a`.
 pub(super) fn is_nothing(text: &str) -> bool {
-    ABSENT.contains(&text.trim().to_lowercase().as_str())
+    ABSENT.iter().any(|absent| absent.eq_ignore_ascii_case(text.trim()))
 }
 
-/// Returns the text of a cell, unless a spreadsheet has turned it into a date or a number.
-pub(super) fn text(cell: &Cell, column: Column) -> Result<Option<String>, ParseError> {
+/// Returns the text of a cell as it is displayed, unless a spreadsheet has turned it into a date or a number.
+pub(crate) fn text(cell: &Cell, column: Column) -> Result<Option<String>, ParseError> {
+    if column != Column::Seat && cell.text().chars().nth(TEXT_CHARS_MAX).is_some() {
+        let message = format!("“{}” is too long", clipped(&tidy(cell.text()), 20));
+        return Err(ParseError { code: "too_long", message });
+    }
     garbled::check(cell.text())?;
-    let is_place = matches!(column, Column::Section | Column::Row | Column::Seat);
+    let is_place = matches!(column, Column::Section | Column::Row | Column::Seat | Column::SeatFrom | Column::SeatThru);
     let text = match column {
-        // An id is compared byte by byte, also with those of earlier imports.
+        // An id is compared byte by byte, also with those of earlier imports. So its number format is ignored.
         Column::ExternalId => cell.text().trim().to_string(),
-        _ if is_place => place(unguarded(cell.text())),
-        _ => tidy(unguarded(cell.text())),
+        Column::Quantity | Column::Rank => place(unguarded(cell.text())),
+        _ if is_place => place(unguarded(displayed(cell)?)),
+        _ => tidy(unguarded(displayed(cell)?)),
     };
     if matches!(cell, Cell::Date(_)) {
         return Err(changed(&text));
     }
-    if text == "#NV" || SHEET_ERRORS.split(' ').any(|error| text.starts_with(error)) {
+    if text.starts_with('#') && (text == "#NV" || SHEET_ERRORS.split(' ').any(|error| text.starts_with(error))) {
         return Err(ParseError::invalid(format!("“{text}” is an error of the spreadsheet, not a value")));
     }
-    if is_place && moment::is_made_of_numbers(day(&text)) {
+    if is_place && !text.chars().all(|character| character.is_ascii_digit()) && moment::is_made_of_numbers(day(&text)) {
         return Err(changed(&text));
     }
     if (is_place || column == Column::ExternalId) && is_shortened(&text) {
@@ -54,10 +92,20 @@ pub(super) fn text(cell: &Cell, column: Column) -> Result<Option<String>, ParseE
     Ok(Some(text).filter(|text| !text.is_empty()))
 }
 
-/// Returns the text in `="5-6"`. Programs write it like this so that a spreadsheet does not change it.
+fn displayed(cell: &Cell) -> Result<&str, ParseError> {
+    let Cell::Formatted(formatted) = cell else { return Ok(cell.text()) };
+    formatted.displayed.as_deref().ok_or_else(|| unsupported_format(formatted))
+}
+
+fn unsupported_format(Formatted { number, unit, .. }: &Formatted) -> ParseError {
+    let manner = if unit.contains('%') { "in %" } else { "as something else" };
+    ParseError::invalid(format!("The cell holds {number}, and its number format shows that {manner}. Type it as text"))
+}
+
+/// Returns the text in `="5-6"` or `'=5`. Programs write it like this so that a spreadsheet does not change it.
 pub(super) fn unguarded(text: &str) -> &str {
     let inner = text.trim().strip_prefix("=\"").and_then(|rest| rest.strip_suffix('"'));
-    inner.filter(|inner| !inner.contains('"')).unwrap_or(text)
+    inner.filter(|inner| !inner.contains('"')).unwrap_or_else(|| unguard_formula(text.trim_start()))
 }
 
 /// Returns the text in `'5-6`, where an apostrophe keeps a spreadsheet from changing a number.
@@ -92,20 +140,85 @@ fn is_shortened(text: &str) -> bool {
     is_number(digits) && is_number(power)
 }
 
+/// Returns what a file as a whole says about its prices. `currency` and `mark` are the person's choices.
+pub(crate) fn expected_prices(
+    columns: &[Named],
+    rows: &[Row],
+    currency: Currency,
+    mark: Option<DecimalMark>,
+) -> Result<Expected, ParseError> {
+    let texts =
+        rows.iter().filter_map(|row| of(row, columns, Column::Price)).filter(|cell| matches!(cell, Cell::Text(_)));
+    let others = agreed(texts.map(|cell| price::mark_of(cell.text())));
+    let header = columns.iter().find(|(_, column)| *column == Some(Column::Price));
+    Ok(match header.and_then(|(name, _)| Column::of_header(name)) {
+        Some((_, Some(unit))) => Expected { currency: currency_named(&unit, currency)?, is_chosen: true, mark, others },
+        _ => Expected { currency, is_chosen: false, mark, others },
+    })
+}
+
+/// Returns the common value of all items that have one, or `None` if they differ.
+pub(super) fn agreed<T: Copy + PartialEq>(decided: impl Iterator<Item = Option<T>>) -> Option<T> {
+    let mut decided = decided.flatten();
+    let first = decided.next()?;
+    decided.all(|other| other == first).then_some(first)
+}
+
+/// Returns the price of a row, if it has one.
+pub(crate) fn price(row: &Row, columns: &[Named], of_file: Expected) -> Result<Option<Price>, ParseError> {
+    let Some(cell) = of(row, columns, Column::Price) else { return Ok(None) };
+    let expected = match of(row, columns, Column::Currency) {
+        Some(cell) => Expected { currency: currency_named(cell.text(), of_file.currency)?, is_chosen: true, ..of_file },
+        None => of_file,
+    };
+    let price = match cell {
+        Cell::Text(text) => price::read(number(unguarded(text)), expected),
+        Cell::Number(number) => exact(number, expected.currency),
+        Cell::Formatted(formatted) => formatted_price(formatted, expected),
+        Cell::Date(date) => Err(changed(date)),
+    };
+    price.map(Some)
+}
+
+/// Returns a price in the currency that its cell displays.
+fn formatted_price(cell: &Formatted, expected: Expected) -> Result<Price, ParseError> {
+    let Formatted { number, unit, .. } = cell;
+    let displayed = cell.displayed.as_ref().ok_or_else(|| unsupported_format(cell))?.trim();
+    // `,-` and `.–` stand for no decimals.
+    let sign = unit.trim_matches([',', '.', '-', '–', ' ']);
+    let is_filler = FILLERS.contains(&key(sign).as_str()) && sign.is_ascii();
+    let currency = match currency::candidates(sign).is_empty() || cell.is_foreign {
+        false => price::currency_beside(sign, expected)?,
+        true if expected.is_chosen || (is_filler && !cell.is_foreign) => expected.currency,
+        true => {
+            let message = format!("The currency of “{displayed}” is not clear. Add a column “currency” with its code");
+            return Err(ParseError::ambiguous(message));
+        }
+    };
+    let price = exact(number, currency)?;
+    if !cell.is_exact {
+        let message = format!("The cell shows “{displayed}” and holds {number}. Show its decimals, or round it");
+        return Err(ParseError::ambiguous(message));
+    }
+    Ok(price)
+}
+
 /// Returns the price in a workbook's number, whose decimals are certain.
-pub(super) fn exact(number: &str, currency: Currency) -> Result<Price, ParseError> {
-    let minor = number.parse::<Decimal>().and_then(|amount| amount.to_minor(currency));
-    let minor = minor.map_err(|error| ParseError::invalid(format!("“{number}” is no price in {currency}: {error}")))?;
-    Ok(Price { minor, currency })
+fn exact(number: &str, currency: Currency) -> Result<Price, ParseError> {
+    match number.parse::<Decimal>().and_then(|amount| amount.to_minor(currency)) {
+        Ok(minor) => Ok(Price { minor, currency }),
+        Err(error) if error == MoneyError::TooLarge || number.contains("E+") => Err(price::too_large()),
+        Err(error) => Err(ParseError::invalid(format!("“{number}” is no price in {currency}: {error}"))),
+    }
 }
 
 /// Returns the currency that a cell or a header names. `$` is the expected currency, if that is a dollar.
-pub(super) fn currency_named(text: &str, expected: Currency) -> Result<Currency, ParseError> {
+fn currency_named(text: &str, expected: Currency) -> Result<Currency, ParseError> {
     if currency::candidates(text).contains(&expected) { Ok(expected) } else { currency::read(text) }
 }
 
 /// Returns the refusal of a date in the place of a text or a price.
-pub(super) fn changed(date: &str) -> ParseError {
+fn changed(date: &str) -> ParseError {
     let message =
         format!("“{date}” is a date here: the spreadsheet has changed what was typed. Format the column as text");
     ParseError::invalid(message)

@@ -1,6 +1,8 @@
 //! The columns of a file, by their usual names in English, German, Spanish, French and Turkish.
 
+use std::collections::HashMap;
 use std::fmt;
+use std::sync::LazyLock;
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
 
@@ -25,15 +27,27 @@ pub enum Column {
     SaleEndsAt,
     /// Whether it stays on sale after its event has begun.
     SellsAfterStart,
-    /// The number of tickets in the line. Only 1 is accepted.
+    /// The number of tickets in the line.
     Quantity,
+    /// The first and the last of the line's seats.
+    SeatFrom,
+    SeatThru,
+    /// Only seating plans have this column and those after it.
+    Category,
+    Rank,
+    Numbering,
+    /// Whether an aisle follows the line's seat.
+    AisleAfter,
 }
+
+/// Characters of a column's name. Longer names are clipped, and none of them is a usual one.
+pub(super) const NAME_CHARS_MAX: usize = 200;
 
 /// Name, label, and the names by which a column is recognised, the most usual first: lower-case letters and digits
 /// alone, without accents.
 type Named = (Column, &'static str, &'static str, &'static str);
 
-const COLUMNS: [Named; 15] = [
+const COLUMNS: [Named; 21] = [
     (
         Column::ExternalId,
         "external_id",
@@ -79,12 +93,12 @@ const COLUMNS: [Named; 15] = [
         "Section",
         "section sec block bereich sektor seccion sector zona bloque tribune secteur bloc bolum blok",
     ),
-    (Column::Row, "row", "Row", "row reihe fila rang rangee sıra sira"),
+    (Column::Row, "row", "Row", "row rows reihe reihen fila filas rang rangee sıra sira"),
     (
         Column::Seat,
         "seat",
         "Seat",
-        "seat seatnumber seatno platz sitz sitzplatz platznummer platznr sitznr asiento butaca siege fauteuil koltuk koltukno",
+        "seat seats seatnumber seatnumbers seatno platz platze plaetze sitz sitzplatz platznummer platznr sitznr asiento asientos butaca siege sieges fauteuil koltuk koltukno",
     ),
     (
         Column::StartsAt,
@@ -118,11 +132,41 @@ const COLUMNS: [Named; 15] = [
         "Number of tickets",
         "quantity qty numberoftickets nooftickets count pieces pcs anzahl anzahltickets anzahlkarten stuck stk menge stuckzahl cantidad quantite nombredeplaces adet",
     ),
+    (
+        Column::SeatFrom,
+        "seat_from",
+        "First seat",
+        "seatfrom fromseat firstseat lowseat seatlow startseat seatstart platzvon vonplatz",
+    ),
+    (
+        Column::SeatThru,
+        "seat_thru",
+        "Last seat",
+        "seatthru seatthrough seatto toseat lastseat highseat seathigh endseat seatend platzbis bisplatz",
+    ),
+    (
+        Column::Category,
+        "category",
+        "Category",
+        "category pricecategory pricelevel priceband kategorie preiskategorie preisgruppe categoria categorie kategori",
+    ),
+    (Column::Rank, "rank", "Rank", "rank"),
+    (Column::Numbering, "numbering", "Numbering", "numbering nummerierung numeracion numerotation"),
+    (Column::AisleAfter, "aisle_after", "Aisle after the seat", "aisleafter gangdanach"),
 ];
+
+static BY_NAME: LazyLock<HashMap<&str, Column>> = LazyLock::new(|| {
+    COLUMNS.iter().flat_map(|(column, .., names)| names.split_whitespace().map(|name| (name, *column))).collect()
+});
 
 impl Column {
     pub fn all() -> impl Iterator<Item = Column> {
         COLUMNS.iter().map(|(column, ..)| *column)
+    }
+
+    /// Returns the columns of a list of tickets.
+    pub fn of_tickets() -> impl Iterator<Item = Column> {
+        Column::all().filter(|column| *column < Column::Category)
     }
 
     fn entry(self) -> &'static Named {
@@ -151,10 +195,8 @@ impl Column {
 
     /// Returns the column with this header, and the currency that the header names: `Price (EUR)`.
     pub fn of_header(header: &str) -> Option<(Column, Option<String>)> {
-        let named = |key: &str| {
-            let is_known = |(.., names): &&Named| !key.is_empty() && names.split_whitespace().any(|name| name == key);
-            COLUMNS.iter().find(is_known).map(|(column, ..)| *column)
-        };
+        let header = Some(header.trim()).filter(|header| header.len() <= NAME_CHARS_MAX)?;
+        let named = |key: &str| BY_NAME.get(key).copied();
         let is_between = |character: char| character.is_whitespace() || "()[]_-/:".contains(character);
         if let Some((rest, unit)) = header.trim_end_matches(is_between).rsplit_once(is_between) {
             let rest = key(rest.trim_end_matches(is_between).trim_end_matches(" in"));
@@ -174,6 +216,9 @@ impl fmt::Display for Column {
 
 /// Returns a header's letters and digits, in lower case and without accents.
 pub(super) fn key(header: &str) -> String {
+    if header.is_ascii() {
+        return header.chars().filter(char::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase()).collect();
+    }
     let decomposed = DecomposingNormalizerBorrowed::new_nfkd().normalize(header).into_owned();
     decomposed.to_lowercase().chars().filter(|character| character.is_alphanumeric()).collect()
 }

@@ -2,15 +2,18 @@
 
 use ::csv::{ReaderBuilder, StringRecord};
 
+use super::budget::{Budget, CELL_CHARS_MAX, COLUMNS_MAX, too_wide};
 use super::columns::Column;
 use super::sheet::{Cell, Row, Sheet};
+use crate::ParseError;
+use crate::text::clipped;
 
 /// Marks between columns. The comma is the last, because it is also in prices.
 const MARKS: [u8; 4] = [b';', b'\t', b'|', b','];
 /// Lines that are looked at to find the mark between columns.
 const SAMPLE_LINES: usize = 40;
 
-pub(super) fn read(text: &str) -> Sheet {
+pub(super) fn read(text: &str, mut budget: Budget) -> Result<Sheet, ParseError> {
     let mut text = unwrapped(text.replace("\r\n", "\n").replace('\r', "\n"));
     let mark = match named_mark(&text) {
         Some((mark, length)) => {
@@ -20,10 +23,20 @@ pub(super) fn read(text: &str) -> Sheet {
         }
         None => likely_mark(&text),
     };
-    let rows = rows(&without_gaps(&text, mark), mark, usize::MAX);
-    let mut sheet = Sheet { rows, is_split_by_commas: mark == b',', ..Sheet::default() };
-    sheet.rows.retain(|row| !row.is_empty());
-    sheet
+    let text = without_gaps(&text, mark);
+    let mut kept = Vec::new();
+    for (row, is_too_wide) in rows(&text, mark) {
+        if is_too_wide {
+            return Err(too_wide(row.line));
+        }
+        budget.charge_cells(row.cells.len())?;
+        if !row.is_empty() {
+            budget.check_rows(kept.len() + 1)?;
+            row.cells.iter().try_for_each(|cell| budget.charge_text(row.line, cell.text()))?;
+            kept.push(row);
+        }
+    }
+    Ok(Sheet { is_split_by_commas: mark == b',', ..Sheet::new(kept, budget) })
 }
 
 /// Returns the text without the quotation marks around whole lines. A spreadsheet that expects another mark between
@@ -41,8 +54,13 @@ fn unwrapped(text: String) -> String {
     if text.lines().all(|line| inner(line).is_none()) {
         return text;
     }
-    let lines: Vec<String> = text.split('\n').map(|line| inner(line).unwrap_or_else(|| line.to_string())).collect();
-    lines.join("\n")
+    let mut unwrapped = String::with_capacity(text.len());
+    for line in text.split('\n') {
+        unwrapped.push_str(inner(line).as_deref().unwrap_or(line));
+        unwrapped.push('\n');
+    }
+    unwrapped.pop();
+    unwrapped
 }
 
 /// Returns the mark that a first line such as `sep=;` names, and that line's length. Excel writes and reads it.
@@ -61,7 +79,7 @@ fn named_mark(text: &str) -> Option<(u8, usize)> {
 fn likely_mark(text: &str) -> u8 {
     let end = text.match_indices('\n').nth(SAMPLE_LINES).map_or(text.len(), |(at, _)| at);
     let score = |mark: u8| {
-        let rows = rows(&text[..end], mark, SAMPLE_LINES);
+        let rows: Vec<Row> = rows(&text[..end], mark).take(SAMPLE_LINES).map(|(row, _)| row).collect();
         let known = |row: &Row| row.cells.iter().filter(|cell| Column::of_header(cell.text()).is_some()).count();
         let widths = || rows.iter().map(|row| row.cells.len());
         let is_even = widths().max() > Some(1) && widths().max() == widths().min();
@@ -110,26 +128,29 @@ fn quoted_length(text: &str) -> Option<usize> {
     None
 }
 
-fn rows(text: &str, mark: u8, most: usize) -> Vec<Row> {
+/// Returns the rows one by one, each with its first [`COLUMNS_MAX`] cells and with whether it has a value after them.
+fn rows(text: &str, mark: u8) -> impl Iterator<Item = (Row, bool)> {
     let mut reader =
         ReaderBuilder::new().has_headers(false).flexible(true).delimiter(mark).from_reader(text.as_bytes());
-    let mut rows = Vec::new();
     let (mut record, mut line, mut counted) = (StringRecord::new(), 1, 0);
-    loop {
+    std::iter::from_fn(move || {
         let start = byte(reader.position());
         // The text is UTF-8 and in memory: there is nothing that reading it could fail at.
-        if rows.len() >= most || !reader.read_record(&mut record).unwrap_or(false) {
-            return rows;
+        if !reader.read_record(&mut record).unwrap_or(false) {
+            return None;
         }
         // The reader skips empty lines before a record, and counts them to it.
         let skipped = text[start..].bytes().take_while(|byte| *byte == b'\n').count();
         line += lines(&text[counted..start + skipped]);
         counted = start + skipped;
         let end = byte(reader.position());
-        let cells: Vec<Cell> = record.iter().map(|field| Cell::Text(field.to_string())).collect();
         let broken = unclosed(&record, mark, &text[counted..end], line);
-        rows.push(Row { line, cells, broken });
-    }
+        // An open quotation mark makes one field of the rest of the file. The row names that cause, not the length.
+        let cell = |field: &str| if broken.is_some() { clipped(field, CELL_CHARS_MAX - 1) } else { field.to_string() };
+        let cells = record.iter().take(COLUMNS_MAX).map(cell).map(Cell::Text).collect();
+        let is_too_wide = record.iter().skip(COLUMNS_MAX).any(|field| !field.trim().is_empty());
+        Some((Row { line, cells, broken }, is_too_wide))
+    })
 }
 
 fn byte(position: &::csv::Position) -> usize {
@@ -152,7 +173,12 @@ fn unclosed(record: &StringRecord, mark: u8, raw: &str, line: u64) -> Option<Str
 
 #[cfg(test)]
 mod tests {
+    use super::super::budget::Limits;
     use super::*;
+
+    fn read(text: &str) -> Sheet {
+        super::read(text, Budget::new(Limits::TICKET_UPLOAD)).unwrap()
+    }
 
     fn texts(text: &str) -> Vec<(u64, Vec<String>)> {
         let cells = |row: Row| row.cells.iter().map(|cell| cell.text().to_string()).collect();

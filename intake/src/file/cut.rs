@@ -129,8 +129,7 @@ pub(super) fn check(columns: &[Named], rows: &[Row], lines: &mut [Line], signs: 
         lines[at].ticket = Err(vec![cut.doubt(&next)]);
     }
     let (_, Cut { whole, rest, .. }) = noted.first().filter(|_| is_likely)?;
-    let place =
-        Shared { lines: noted.iter().map(|(at, _)| lines[*at].number).collect(), message: String::new() }.place();
+    let place = Shared { lines: noted.iter().map(|(at, _)| lines[*at].number).collect(), ..Shared::default() }.place();
     Some(format!(
         "Look at {place}: “{whole},{rest}” was read as the price {whole} and “{next}” {rest}. If it is one price, put it in \
          quotation marks"

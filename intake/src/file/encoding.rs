@@ -26,7 +26,7 @@ pub const ENCODINGS: [(&str, &str); 14] = [
 ];
 
 /// Returns the text of a file, and a note if its encoding was guessed from its letters.
-pub(super) fn decode(bytes: &[u8], chosen: Option<&str>) -> Result<(String, Option<String>), ParseError> {
+pub(crate) fn decode(bytes: &[u8], chosen: Option<&str>) -> Result<(String, Option<String>), ParseError> {
     if let Some((encoding, mark)) = Encoding::for_bom(bytes) {
         return Ok((strict(encoding, &bytes[mark..])?, None));
     }

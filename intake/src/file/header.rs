@@ -1,16 +1,14 @@
 //! The row of a sheet that names its columns. In a sheet without such a row, each column is named by its number.
 
+use super::budget::HEADER_ROWS;
 use super::cells;
-use super::columns::Column;
+use super::columns::{Column, NAME_CHARS_MAX};
 use super::sheet::{Cell, Row};
-use crate::text::tidy;
+use crate::text::{clipped, tidy};
 use crate::{currency, moment};
 
-/// The number of rows in which the header is searched. Titles and notes can be above it.
-const HEADER_ROWS: usize = 30;
-
 /// A cell of the header, and its meaning; `None` for a column that is not read.
-pub(super) type Named = (String, Option<Column>);
+pub(crate) type Named = (String, Option<Column>);
 
 /// How columns are found.
 #[derive(Debug, Clone)]
@@ -23,7 +21,7 @@ pub enum Columns {
 
 /// Returns the number of rows down to the one that names the columns. That is the one with most known names, else the
 /// first with several cells. 0 if that one is a ticket already. `None` if there is no such row.
-pub(super) fn find(rows: &[Row], columns: &Columns, hidden: &[usize]) -> Option<usize> {
+pub(crate) fn find(rows: &[Row], columns: &Columns, hidden: &[usize]) -> Option<usize> {
     let first = first(rows)?;
     if let Columns::Each { header, .. } = columns {
         return if *header == 0 { Some(0) } else { Some(rows.iter().position(|row| row.line == *header)? + 1) };
@@ -79,10 +77,19 @@ fn has_number(row: &Row) -> bool {
 
 /// Returns whether a row can be the header of a list: it names a price and another column.
 pub(super) fn has_prices(rows: &[Row]) -> bool {
+    has_header_with(rows, &[Column::Price])
+}
+
+/// Returns whether a row can be the header of a seating plan: it names seats and another column.
+pub(super) fn has_seats(rows: &[Row]) -> bool {
+    has_header_with(rows, &[Column::Seat, Column::SeatFrom])
+}
+
+fn has_header_with(rows: &[Row], wanted: &[Column]) -> bool {
     rows.iter().take(HEADER_ROWS).any(|row| {
         let named = row.cells.iter().filter_map(|cell| Column::of_header(cell.text()));
         let columns: Vec<Column> = named.map(|(column, _)| column).collect();
-        columns.len() > 1 && columns.contains(&Column::Price)
+        columns.len() > 1 && wanted.iter().any(|column| columns.contains(column))
     })
 }
 
@@ -106,9 +113,9 @@ pub(super) fn begins_other_list(row: &Row, columns: &[Named]) -> bool {
 
 /// Returns the cells of the header up to the last one with a name, each with its column. Every column is read once.
 /// `hidden` has the positions of the columns that a workbook hides.
-pub(super) fn named(row: &Row, columns: &Columns, hidden: &[usize]) -> Vec<Named> {
+pub(crate) fn named(row: &Row, columns: &Columns, hidden: &[usize]) -> Vec<Named> {
     let width = row.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
-    let names = row.cells[..width].iter().map(|cell| tidy(cell.text()));
+    let names = row.cells[..width].iter().map(|cell| clipped(&tidy(cell.text()), NAME_CHARS_MAX));
     let mut found: Vec<Named> = names.map(|name| (name, None)).collect();
     match columns {
         Columns::Each { columns, .. } => {
@@ -122,7 +129,9 @@ pub(super) fn named(row: &Row, columns: &Columns, hidden: &[usize]) -> Vec<Named
                     entry.1 = Some(*column);
                 }
             }
-            for column in Column::all().filter(|column| chosen.iter().all(|(taken, _)| taken != column)) {
+            let meant: Vec<Column> = found.iter().filter_map(|(name, _)| Some(Column::of_header(name)?.0)).collect();
+            let is_open = |column: &Column| meant.contains(column) && chosen.iter().all(|(taken, _)| taken != column);
+            for column in Column::all().filter(is_open) {
                 if let Some(at) = usual(&found, column, hidden) {
                     found[at].1 = Some(column);
                 }
@@ -130,6 +139,13 @@ pub(super) fn named(row: &Row, columns: &Columns, hidden: &[usize]) -> Vec<Named
         }
     }
     found
+}
+
+/// Leaves out the columns that this kind of file does not have.
+pub(crate) fn keep_only(columns: &mut [Named], kept: &[Column]) {
+    for (_, column) in columns {
+        *column = column.filter(|column| kept.contains(column));
+    }
 }
 
 /// Returns the position of the column with a usual name. Of several, the most usual name counts: `external_id` before

@@ -3,10 +3,12 @@
 use serde_json::{Map, Value, json};
 
 use super::columns::Column;
+use super::report::Wrong;
+use crate::ParseError;
 use crate::moment::{self, Zone};
 use crate::price::Price;
 
-/// One line.
+/// A ticket of a file, or a line that is wrong. A line for several tickets is one of these for each.
 #[derive(Debug)]
 pub struct Line {
     /// As an editor or a spreadsheet shows it.
@@ -20,6 +22,18 @@ pub struct Fault {
     pub column: Option<Column>,
     pub code: &'static str,
     pub message: String,
+}
+
+impl Fault {
+    pub(crate) fn of(column: Column, error: ParseError) -> Fault {
+        Fault { column: Some(column), code: error.code, message: error.message }
+    }
+
+    /// Returns the fault as a report lists it.
+    pub(crate) fn on(&self, line: u64) -> Wrong {
+        let field = self.column.map_or(String::new(), |column| column.name().to_string());
+        Wrong { line, field, code: self.code.to_string(), message: self.message.clone() }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

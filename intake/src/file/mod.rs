@@ -2,52 +2,50 @@
 //!
 //! A file is read in steps. First it becomes rows ([`sheet`]). Then its header is found ([`header`]), and the columns
 //! are recognised or chosen ([`columns`]). Each row below becomes a ticket, or a list of its faults ([`tickets`]). No
-//! row is cut or guessed at.
+//! row is cut or guessed at. Every step charges one [`Budget`].
 
-mod cells;
+mod archive;
+mod budget;
+pub(crate) mod cells;
 pub mod columns;
 mod csv;
 mod cut;
-mod encoding;
+pub(crate) mod encoding;
 mod foreign;
 mod garbled;
-mod header;
+pub(crate) mod header;
 mod hidden;
 mod ids;
 mod line;
+mod number_format;
+pub(crate) mod quantity;
 pub mod report;
 mod sheet;
-mod sold;
+pub(crate) mod sold;
 mod swapped;
 pub mod tickets;
-mod total;
+pub(crate) mod total;
 mod words;
 mod workbook;
 
+pub use budget::{Budget, CELL_CHARS_MAX, COLUMNS_MAX, Limits};
 pub use encoding::ENCODINGS;
-pub use sheet::{Cell, Row, Sheet};
+pub use sheet::{Cell, Formatted, Row, Sheet};
 pub use tickets::{Line, Listing, Options, Ticket};
 
 use crate::ParseError;
 
 /// Reads a file's rows. `encoding` is the name of one of [`ENCODINGS`] for a file whose encoding cannot be recognised.
-/// A file of more than `bytes_max` bytes is refused before it is read.
-pub fn read(bytes: &[u8], encoding: Option<&str>, bytes_max: usize) -> Result<Sheet, ParseError> {
-    if bytes.len() > bytes_max {
-        let message = format!("The file has {} MB, and at most {} MB are read", mb(bytes.len()), mb(bytes_max));
-        return Err(ParseError { code: "too_large", message });
-    }
+pub fn read(bytes: &[u8], encoding: Option<&str>, limits: Limits) -> Result<Sheet, ParseError> {
+    limits.check_file(bytes)?;
     foreign::check(bytes)?;
+    let budget = Budget::new(limits);
     // The first bytes of a ZIP archive, which a workbook is.
     if bytes.starts_with(b"PK\x03\x04") {
-        return workbook::read(bytes);
+        return workbook::read(bytes, budget);
     }
     let (text, note) = encoding::decode(bytes, encoding)?;
-    let mut sheet = csv::read(&text);
+    let mut sheet = csv::read(&text, budget)?;
     sheet.notes.extend(note);
     Ok(sheet)
-}
-
-fn mb(bytes: usize) -> usize {
-    bytes.div_ceil(1 << 20)
 }

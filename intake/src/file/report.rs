@@ -85,9 +85,10 @@ impl Report {
 }
 
 /// A fault, and the lines that have it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Shared {
     pub lines: Vec<u64>,
+    pub code: String,
     /// Of the first of these lines.
     pub message: String,
 }
@@ -109,10 +110,19 @@ pub fn shared(wrong: &[Wrong]) -> Vec<Shared> {
     };
     let mut told: Vec<Shared> = Vec::new();
     for faults in kinds {
+        let code = || faults[0].code.clone();
         if faults.len() > SINGLE_MAX {
-            told.push(Shared { lines: faults.iter().map(|fault| fault.line).collect(), message: message(faults[0]) });
+            told.push(Shared {
+                lines: faults.iter().map(|fault| fault.line).collect(),
+                code: code(),
+                message: message(faults[0]),
+            });
         } else {
-            told.extend(faults.iter().map(|fault| Shared { lines: vec![fault.line], message: message(fault) }));
+            told.extend(faults.iter().map(|fault| Shared {
+                lines: vec![fault.line],
+                code: code(),
+                message: message(fault),
+            }));
         }
     }
     told.sort_by_key(|shared| shared.lines[0]);
@@ -123,13 +133,16 @@ impl Shared {
     /// Returns the lines in words: `line 3`, `lines 2 to 501`, `lines 2, 5, 9 and 40 more`.
     pub fn place(&self) -> String {
         const NAMED: usize = 5;
-        let (first, last) = (self.lines[0], self.lines[self.lines.len() - 1]);
-        let is_run = last - first + 1 == self.lines.len() as u64;
-        match self.lines.len() {
+        let mut lines = self.lines.clone();
+        lines.sort_unstable();
+        lines.dedup();
+        let (first, last) = (lines[0], lines[lines.len() - 1]);
+        let is_run = last - first == lines.len() as u64 - 1;
+        match lines.len() {
             1 => format!("line {first}"),
             _ if is_run => format!("lines {first} to {last}"),
             count => {
-                let named: Vec<String> = self.lines.iter().take(NAMED).map(u64::to_string).collect();
+                let named: Vec<String> = lines.iter().take(NAMED).map(u64::to_string).collect();
                 let more = if count > NAMED { format!(" and {} more", count - NAMED) } else { String::new() };
                 format!("lines {}{more}", named.join(", "))
             }
@@ -195,7 +208,7 @@ mod tests {
         assert_eq!((told[0].place().as_str(), told[0].message.as_str()), ("lines 2 to 501", "price: bad on 2"));
         assert_eq!(told[1].place(), "line 502");
         assert_eq!(
-            Shared { lines: vec![2, 4, 6, 8, 10, 12], message: String::new() }.place(),
+            Shared { lines: vec![2, 4, 6, 8, 10, 12], ..Shared::default() }.place(),
             "lines 2, 4, 6, 8, 10 and 1 more"
         );
     }

@@ -1,7 +1,9 @@
 //! The rows and cells of a file, whatever its format.
 
+use super::budget::Budget;
+
 /// A file's rows, without blank ones.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq)]
 pub struct Sheet {
     pub rows: Vec<Row>,
     /// Decisions of the reader that a person should see.
@@ -11,6 +13,14 @@ pub struct Sheet {
     /// The file is a text with commas between its columns, so that one without quotation marks may have cut a price in
     /// two.
     pub is_split_by_commas: bool,
+    /// What the file has cost so far.
+    pub budget: Budget,
+}
+
+impl Sheet {
+    pub(super) fn new(rows: Vec<Row>, budget: Budget) -> Sheet {
+        Sheet { rows, notes: Vec::new(), hidden_columns: Vec::new(), is_split_by_commas: false, budget }
+    }
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -27,19 +37,40 @@ pub enum Cell {
     Text(String),
     /// A number of a workbook, with a point before its decimals.
     Number(String),
-    /// A number of a workbook that is shown with the sign or the code of a currency.
-    Amount {
-        number: String,
-        unit: String,
-    },
+    /// A number of a workbook with a number format.
+    Formatted(Box<Formatted>),
     /// A date of a workbook, in ISO 8601; without a time of day if that is midnight.
     Date(String),
 }
 
+/// A number, and what its format makes of it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Formatted {
+    /// The stored value, with a point before its decimals.
+    pub number: String,
+    /// The text that a spreadsheet displays, without thousands separators. `None` if the format is not supported.
+    pub displayed: Option<String>,
+    /// The displayed digits are the stored value, and not a rounded one.
+    pub is_exact: bool,
+    /// The text around the digits, or the code of the currency that the format's locale determines.
+    pub unit: String,
+    /// The unit is the sign of several currencies, and the format means that of an unknown country.
+    pub is_foreign: bool,
+}
+
 impl Cell {
+    /// Returns the stored value.
     pub fn text(&self) -> &str {
-        let (Cell::Text(text) | Cell::Number(text) | Cell::Amount { number: text, .. } | Cell::Date(text)) = self;
-        text
+        match self {
+            Cell::Text(text) | Cell::Number(text) | Cell::Date(text) => text,
+            Cell::Formatted(formatted) => &formatted.number,
+        }
+    }
+
+    /// Returns the memory that the cell takes besides its stored value, in bytes.
+    pub(super) fn format_bytes(&self) -> usize {
+        let Cell::Formatted(formatted) = self else { return 0 };
+        size_of::<Formatted>() + formatted.unit.len() + formatted.displayed.as_ref().map_or(0, String::len)
     }
 
     pub fn is_empty(&self) -> bool {

@@ -5,8 +5,11 @@ use super::columns::key;
 use super::header::Named;
 use super::line::Fault;
 use super::sheet::Row;
+use crate::text::clipped;
 use crate::yes_no;
 
+/// Characters of a state that are read.
+const STATE_CHARS_MAX: usize = 200;
 /// Names of columns with the state of a ticket or of its order, written as [`key`] returns them.
 const STATES: &str =
     "state status ticketstatus orderstatus listingstatus availability zustand estado statut etat durum";
@@ -17,10 +20,12 @@ const SALES: &str =
 const UNSOLD: &str = "unsold notsold notyet notyetsold available free open na unverkauft nichtverkauft nochnicht frei \
     offen verfugbar novendido disponible libre invendu nonvendu disponivel satılmadı satilmadi";
 /// States of sold tickets.
-const SOLD: &str = "sold soldout verkauft ausverkauft vendido vendida vendu vendue satıldı satildi";
+const SOLD: &str = "sold soldout resold verkauft ausverkauft vendido vendida vendu vendue satıldı satildi";
+/// Words shortly before one of those that turn it around: `not yet sold`, `to be sold`.
+const NEGATIONS: &str = "not no never un be nicht wird non pas sin nao";
 
 /// A column that shows which tickets are sold.
-pub(super) struct SaleColumn<'a> {
+pub(crate) struct SaleColumn<'a> {
     at: usize,
     name: &'a str,
     has_state: bool,
@@ -39,12 +44,22 @@ impl<'a> SaleColumn<'a> {
 
     /// Returns the fault of a line whose ticket is sold.
     pub fn fault(&self, row: &Row) -> Option<Fault> {
-        let text = cells::place(row.cell(self.at).text());
-        let is_sold = if self.has_state { is_in(SOLD, &text) } else { is_sale(&text) };
+        let text = cells::place(&clipped(row.cell(self.at).text(), STATE_CHARS_MAX));
+        let is_sold = if self.has_state { is_sold_state(&text) } else { is_sale(&text) };
         let message =
             || format!("This ticket is sold: “{}” is “{text}”. If it is for sale again, empty that cell", self.name);
         is_sold.then(|| Fault { column: None, code: "sold", message: message() })
     }
+}
+
+/// Returns whether a state says that the ticket is sold, also among other words: `Sold - paid`.
+fn is_sold_state(text: &str) -> bool {
+    text.split([',', ';', '(', '/', ':', '–']).flat_map(|clause| clause.split(" - ")).any(|clause| {
+        let words: Vec<&str> =
+            clause.split(|character: char| !character.is_alphabetic()).filter(|word| !word.is_empty()).collect();
+        let is_negated = |at: usize| words[..at].iter().rev().take(2).any(|word| is_in(NEGATIONS, word));
+        (0..words.len()).any(|at| is_in(SOLD, words[at]) && !is_negated(at))
+    })
 }
 
 /// Returns whether a cell in a column of sales has a yes, a day or a buyer.

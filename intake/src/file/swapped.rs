@@ -4,7 +4,11 @@
 //! month 25. So a column with such texts has no date after the 12th of a month, and each of its dates looks right.
 
 use super::sheet::{Cell, Row};
+use crate::text::clipped;
 use crate::{ParseError, moment};
+
+/// Characters of the kept text that the fault of each line repeats.
+const KEPT_CHARS_MAX: usize = 40;
 
 /// Returns a text that a spreadsheet has kept in a column of dates, if it has probably swapped the dates beside it.
 pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
@@ -20,7 +24,7 @@ pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
             _ => {}
         }
     }
-    kept.cloned()
+    kept.map(|text| clipped(text.trim(), KEPT_CHARS_MAX))
 }
 
 /// Returns the refusal of a date that may be swapped.

@@ -4,10 +4,12 @@ use std::collections::HashMap;
 
 use holdfast_ledger::money::Currency;
 
-use super::cells::{self, changed, currency_named};
-use super::columns::Column;
+use super::budget::Budget;
+use super::cells;
+use super::columns::{Column, NAME_CHARS_MAX};
 pub use super::header::Columns;
 pub use super::line::{Fault, Line, Ticket};
+use super::quantity::{self, SeatCells};
 use super::report::Wrong;
 use super::sheet::{Cell, Row, Sheet};
 use super::sold::SaleColumn;
@@ -15,7 +17,7 @@ use super::total::is_total;
 use super::{cut, header, swapped};
 use crate::moment::{self, DateOrder, Zone};
 use crate::price::{self, DecimalMark, Price};
-use crate::text::tidy;
+use crate::text::{clipped, printable, tidy};
 use crate::{ParseError, yes_no};
 
 /// The choices of a person for a file. All else is read from the file itself.
@@ -28,8 +30,6 @@ pub struct Options {
     pub zone: Option<Zone>,
     pub order: Option<DateOrder>,
     pub mark: Option<DecimalMark>,
-    /// A file with more lines below its header is refused.
-    pub lines_max: usize,
 }
 
 /// The tickets of a file.
@@ -59,13 +59,14 @@ pub struct Header {
 impl Listing {
     /// Reads the rows below the header.
     pub fn of(sheet: Sheet, options: &Options) -> Result<Listing, ParseError> {
-        let Sheet { rows, mut notes, hidden_columns, is_split_by_commas } = sheet;
+        let Sheet { rows, mut notes, hidden_columns, is_split_by_commas, mut budget } = sheet;
         let empty = || ParseError { code: "empty", message: "The file has no lines".into() };
         let below = header::find(&rows, &options.columns, &hidden_columns).ok_or_else(empty)?;
         let first = &rows[header::first(&rows).ok_or_else(empty)?];
         let numbers = header::numbers(first);
         let (named, first) = (below.checked_sub(1).map_or(&numbers, |at| &rows[at]), first.line);
         let mut columns = header::named(named, &options.columns, &hidden_columns);
+        header::keep_only(&mut columns, &Column::of_tickets().collect::<Vec<_>>());
         header::split_start(&mut columns, &rows[below..], &options.columns);
         header::leave_out_count(&mut columns, &rows[below..], &options.columns);
         let missing = header::missing(&columns);
@@ -80,25 +81,28 @@ impl Listing {
                 message: "The file has no lines below the one that names the columns".into(),
             });
         }
-        if rows.len() > options.lines_max {
-            let message =
-                format!("The file has {} lines, and at most {} are read at once", rows.len(), options.lines_max);
-            return Err(ParseError { code: "too_large", message });
+        budget.check_lines(rows.len())?;
+        let mut lines = Vec::new();
+        if missing.is_empty() {
+            let reader = Reader::new(&columns, rows, options)?;
+            lines = reader.lines(rows, &mut notes);
+            if is_split_by_commas {
+                let has_points = options.mark == Some(DecimalMark::Point);
+                let has_doubles = !quantity::repeated_seats(&lines).is_empty();
+                let signs = cut::Signs { has_header: header > 0, has_doubles, has_points };
+                notes.extend(cut::check(&columns, rows, &mut lines, &signs));
+            }
+            lines = reader.expand(rows, lines, &mut budget)?;
         }
-        let mut lines = match missing.is_empty() {
-            true => Reader::new(&columns, rows, options)?.lines(rows, &mut notes),
-            false => Vec::new(),
-        };
-        let doubled = doubled(&lines);
-        if is_split_by_commas {
-            let has_points = options.mark == Some(DecimalMark::Point);
-            let signs = cut::Signs { has_header: header > 0, has_doubles: doubled.is_some(), has_points };
-            notes.extend(cut::check(&columns, rows, &mut lines, &signs));
-        }
-        notes.extend(doubled);
+        notes.extend(several_in_a_line(&lines));
+        notes.extend(quantity::reject_repeated_seats(&mut lines));
         let columns = columns.into_iter().enumerate().map(|(at, (name, column))| {
             let sample = rows.iter().map(|row| row.cell(at)).find(|cell| !cell.is_empty());
-            Header { name, column, sample: sample.map_or(String::new(), |cell| tidy(cell.text())) }
+            Header {
+                name,
+                column,
+                sample: sample.map_or(String::new(), |cell| clipped(&tidy(cell.text()), NAME_CHARS_MAX)),
+            }
         });
         Ok(Listing { header, first, columns: columns.collect(), missing, lines, notes })
     }
@@ -123,12 +127,7 @@ impl Listing {
     pub fn wrong(&self) -> impl Iterator<Item = Wrong> {
         self.lines.iter().flat_map(|line| {
             let faults = line.ticket.as_ref().err().into_iter().flatten();
-            faults.map(|fault| Wrong {
-                line: line.number,
-                field: fault.column.map_or(String::new(), |column| column.name().to_string()),
-                code: fault.code.to_string(),
-                message: fault.message.clone(),
-            })
+            faults.map(|fault| fault.on(line.number))
         })
     }
 }
@@ -160,15 +159,9 @@ impl<'a> Reader<'a> {
                 .filter(|cell| matches!(cell, Cell::Text(_)))
                 .map(Cell::text)
         };
-        let (mark, others) = (options.mark, agreed(texts(Column::Price).map(price::mark_of)));
         let times = texts(Column::StartsAt).chain(texts(Column::SaleEndsAt));
-        let order = options.order.or_else(|| agreed(times.map(moment::order_of)));
-        let header = at(Column::Price).and_then(|at| Column::of_header(&columns[at].0));
-        let (currency, is_chosen) = match header {
-            Some((_, Some(unit))) => (currency_named(&unit, options.currency)?, true),
-            _ => (options.currency, false),
-        };
-        let price = price::Expected { currency, is_chosen, mark, others };
+        let order = options.order.or_else(|| cells::agreed(times.map(moment::order_of)));
+        let price = cells::expected_prices(columns, rows, options.currency, options.mark)?;
         let has_days = texts(Column::StartsAt).all(|text| text.trim().is_empty() || cells::day(text) != text);
         let kept_text = |column: Column| Some((column, swapped::kept_text(rows, at(column)?)?));
         let kept_texts = [Column::StartsAt, Column::SaleEndsAt].into_iter().filter_map(kept_text).collect();
@@ -218,41 +211,39 @@ impl<'a> Reader<'a> {
     }
 
     fn ticket(&self, row: &Row) -> Result<Ticket, Vec<Fault>> {
-        if let Some(broken) = &row.broken {
-            return Err(vec![Fault { column: None, code: "malformed", message: broken.clone() }]);
-        }
-        let (cells, width) = (row.cells.len(), self.columns.len());
-        let surplus = row.cells.iter().skip(width).any(|cell| !cell.is_empty());
-        if cells < width || surplus {
-            let message =
-                format!("{cells} fields where the first line has {width}. Put a text with a comma in quotation marks");
-            return Err(vec![Fault { column: None, code: "fields", message }]);
-        }
+        cells::check_fields(row, self.columns.len()).map_err(|fault| vec![fault])?;
         if let Some(sold) = self.sales.iter().find_map(|column| column.fault(row)) {
             return Err(vec![sold]);
         }
         let mut faults = Vec::new();
         let ticket = self.read(row, &mut faults);
-        faults.extend(self.several(row));
         if faults.is_empty() { Ok(ticket.expect("nothing is missing without a fault")) } else { Err(faults) }
     }
 
     /// Returns the cell of a column, unless it is empty.
     fn cell<'r>(&self, row: &'r Row, wanted: Column) -> Option<&'r Cell> {
-        let at = self.columns.iter().position(|(_, column)| *column == Some(wanted))?;
-        Some(row.cell(at)).filter(|cell| !cell.is_empty() && !cells::is_absent(cell, wanted))
+        cells::of(row, self.columns, wanted)
     }
 
-    /// Returns the fault of a line for several tickets, because it would put only one of them on sale.
-    fn several(&self, row: &Row) -> Option<Fault> {
-        let count = cells::place(self.cell(row, Column::Quantity)?.text());
-        let message = format!("The line is for {count} tickets. Write a line for each, with its seat");
-        (count != "1").then_some(Fault { column: Some(Column::Quantity), code: "several", message })
+    /// Replaces each good line by its tickets. There is one line for each row.
+    fn expand(&self, rows: &[Row], lines: Vec<Line>, budget: &mut Budget) -> Result<Vec<Line>, ParseError> {
+        let mut expanded = Vec::with_capacity(lines.len());
+        for (row, Line { number, ticket }) in rows.iter().zip(lines) {
+            let seats = || SeatCells::of(row, self.columns)?.tickets();
+            match ticket.and_then(|ticket| Ok((ticket, seats().map_err(|fault| vec![fault])?))) {
+                Ok((ticket, seats)) => {
+                    let tickets = quantity::expand(number, &ticket, seats, budget)?;
+                    expanded.extend(tickets.into_iter().map(|ticket| Line { number, ticket: Ok(ticket) }));
+                }
+                Err(faults) => expanded.push(Line { number, ticket: Err(faults) }),
+            }
+        }
+        Ok(expanded)
     }
 
     fn read(&self, row: &Row, faults: &mut Vec<Fault>) -> Option<Ticket> {
         let mut keep = |column: Column, unread: ParseError| {
-            faults.push(Fault { column: Some(column), code: unread.code, message: unread.message });
+            faults.push(Fault::of(column, unread));
         };
         let mut text = |column: Column| {
             let text = cells::text(self.cell(row, column)?, column);
@@ -321,21 +312,7 @@ impl<'a> Reader<'a> {
 
     fn price(&self, row: &Row) -> Result<Price, ParseError> {
         let missing = || ParseError { code: "required", message: "Price is required".into() };
-        let cell = self.cell(row, Column::Price).ok_or_else(missing)?;
-        let expected = match self.cell(row, Column::Currency) {
-            Some(cell) => price::Expected {
-                currency: currency_named(cell.text(), self.price.currency)?,
-                is_chosen: true,
-                ..self.price
-            },
-            None => self.price,
-        };
-        match cell {
-            Cell::Text(text) => price::read(cells::number(cells::unguarded(text)), expected),
-            Cell::Number(number) => cells::exact(number, expected.currency),
-            Cell::Amount { number, unit } => cells::exact(number, price::currency_beside(unit, expected)?),
-            Cell::Date(date) => Err(changed(date)),
-        }
+        cells::price(row, self.columns, self.price)?.ok_or_else(missing)
     }
 
     /// Returns a date with its time of day, which can be in a separate column. That column can also contain both.
@@ -348,29 +325,16 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Returns the common value of all items that have one, or `None` if they differ.
-fn agreed<T: Copy + PartialEq>(decided: impl Iterator<Item = Option<T>>) -> Option<T> {
-    let mut decided = decided.flatten();
-    let first = decided.next()?;
-    decided.all(|other| other == first).then_some(first)
-}
-
-/// Returns a note about the first two lines for the same seat at the same event, which would be sold twice.
-fn doubled(lines: &[Line]) -> Option<String> {
-    let mut seats = HashMap::new();
-    lines.iter().find_map(|line| {
-        let ticket = line.ticket.as_ref().ok()?;
-        let event = ticket.event_name.as_ref().unwrap_or(&ticket.title);
-        let seat = (event, &ticket.venue, ticket.starts_ms, &ticket.section, &ticket.row, ticket.seat.as_ref()?);
-        let (first, id) = seats.insert(seat, (line.number, &ticket.external_id))?;
-        let is_repeat = id.is_some() && *id == ticket.external_id;
-        (!is_repeat).then(|| format!("The lines {first} and {} are for the same seat", line.number))
-    })
+/// Returns a note on the first line for several tickets, whose price could also be meant for all of them.
+fn several_in_a_line(lines: &[Line]) -> Option<String> {
+    let tickets = lines.chunk_by(|left, right| left.number == right.number).find(|tickets| tickets.len() > 1)?;
+    let (line, price) = (tickets[0].number, tickets[0].ticket.as_ref().ok()?.price);
+    Some(format!("Line {line} is {} tickets, at {} {} each", tickets.len(), price.plain(), price.currency))
 }
 
 impl Fault {
     fn twice(id: &str, line: u64) -> Fault {
-        let message = format!("“{id}” is the id of another ticket, on line {line}");
+        let message = format!("“{}” is the id of another ticket, on line {line}", printable(id));
         Fault { column: Some(Column::ExternalId), code: "id_twice", message }
     }
 }

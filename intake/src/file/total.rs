@@ -48,7 +48,7 @@ pub(super) fn is_total(ticket: &Ticket, above: &[Line], is_last: bool) -> bool {
     (is_named(&ticket.title) || is_of_event(ticket, above)) && (is_last || ticket.external_id.is_none())
 }
 
-fn is_named(text: &str) -> bool {
+pub(crate) fn is_named(text: &str) -> bool {
     let text = text.to_lowercase();
     TOTALS.contains(&text.trim_matches(|character: char| !character.is_alphanumeric()))
 }

@@ -4,6 +4,8 @@ use std::io::{Cursor, Write};
 
 use zip::write::{SimpleFileOptions, ZipWriter};
 
+/// The part with the first visible sheet.
+pub const SHEET: &str = "xl/worksheets/sheet2.xml";
 const TYPES: &str = r#"<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">
 <Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>
 <Override PartName="/xl/workbook.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml"/>
@@ -59,17 +61,30 @@ pub fn sheet(before: &str, rows: &[String], after: &str) -> String {
 
 /// Returns a workbook with this list of sheets, of which there are two.
 pub fn workbook(book: &str, sheets: [&str; 2]) -> Vec<u8> {
-    let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
-    for (name, text) in [
+    with_parts(&[("xl/workbook.xml", book), ("xl/worksheets/sheet1.xml", sheets[0]), (SHEET, sheets[1])])
+}
+
+/// Returns a workbook of one sheet, in which cells that begin with `#` have this number format.
+pub fn formatted(format: &str, sheet: &str) -> Vec<u8> {
+    let styles = STYLES.replace(r"0.00\ [$€-407]", &format.replace('"', "&quot;"));
+    with_parts(&[("xl/styles.xml", &styles), (SHEET, sheet)])
+}
+
+/// Returns a workbook with these parts, and empty sheets and the usual parts otherwise.
+pub fn with_parts(parts: &[(&str, &str)]) -> Vec<u8> {
+    let empty = sheet("", &[], "");
+    let usual = [
         ("[Content_Types].xml", TYPES),
         ("_rels/.rels", ROOT),
-        ("xl/workbook.xml", book),
+        ("xl/workbook.xml", BOOK),
         ("xl/_rels/workbook.xml.rels", RELATIONS),
         ("xl/styles.xml", STYLES),
-        ("xl/worksheets/sheet1.xml", sheets[0]),
-        ("xl/worksheets/sheet2.xml", sheets[1]),
-    ] {
-        archive.start_file(name, SimpleFileOptions::default()).expect("a part begins");
+        ("xl/worksheets/sheet1.xml", &empty),
+        (SHEET, &empty),
+    ];
+    let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
+    for (name, text) in usual.iter().filter(|(name, _)| parts.iter().all(|(given, _)| given != name)).chain(parts) {
+        archive.start_file(*name, SimpleFileOptions::default()).expect("a part begins");
         archive.write_all(text.as_bytes()).expect("in memory");
     }
     archive.finish().expect("in memory").into_inner()

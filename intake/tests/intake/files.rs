@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::file::report::Report;
 use holdfast_intake::file::tickets::{Columns, Fault};
-use holdfast_intake::file::{self, Listing, Options, Ticket};
+use holdfast_intake::file::{Listing, Options, Ticket};
 use holdfast_intake::price::DecimalMark;
 use holdfast_ledger::limits::EXTERNAL_ID_BYTES_MAX;
 
-use crate::outcome::{BYTES_MAX, options, read_with};
+use crate::outcome::{options, read_with};
 
 fn listing(text: &str) -> Listing {
     read_with(text.as_bytes(), &options()).unwrap()
@@ -158,20 +158,6 @@ fn a_zone_is_kept_that_a_file_names() {
 }
 
 #[test]
-fn a_line_is_one_ticket() {
-    let wrong = faults("title,price,quantity,seat\nPair,90,2,5-6\nSingle,45,1,7\n");
-    assert_eq!(wrong.iter().map(|(line, fault)| (*line, fault.code)).collect::<Vec<_>>(), [(2, "several")]);
-}
-
-#[test]
-fn a_seat_that_is_listed_twice_is_named() {
-    let notes = |text: &str| listing(text).notes.join("; ");
-    let seat = "id,title,price,row,seat\na1,Gala,5,2,3\na2,Gala,5,2,4\n";
-    assert_eq!(notes(&format!("{seat}a3,Gala,6,2,3\n")), "The lines 2 and 4 are for the same seat");
-    assert_eq!(notes(&format!("{seat}a1,Gala,5,2,3\na3,Gala,5,,\na4,Gala,5,,\n")), "");
-}
-
-#[test]
 fn a_file_says_whether_the_sale_continues() {
     let read = tickets(b"title,price,sells after start\nLate entry,5,yes\nConcert,5,\n");
     assert_eq!(read[0].body()["sellsAfterStart"], true);
@@ -239,12 +225,15 @@ fn a_comma_in_a_file_without_a_header_has_both_readings() {
 }
 
 #[test]
-fn too_much_is_refused_at_once() {
-    assert_eq!(file::read(&vec![b'a'; BYTES_MAX + 1], None, BYTES_MAX).unwrap_err().code, "too_large");
+fn an_empty_file_is_rejected() {
     assert_eq!(read_with(b"", &options()).unwrap_err().code, "empty");
     assert_eq!(read_with(b"title,price\n", &options()).unwrap_err().code, "empty");
-    let long = format!("title,price\n{}", "a,1\n".repeat(1_001));
-    assert!(read_with(long.as_bytes(), &options()).unwrap_err().message.contains("1001 lines"));
+}
+
+#[test]
+fn an_escape_in_an_id_is_shown_harmlessly() {
+    let wrong = faults("id,title,price\n\u{1b}[2Ja,First,20\n\u{1b}[2Ja,Second,20\n");
+    assert_eq!(wrong[0].1.message, "“\\u{1b}[2Ja” is the id of another ticket, on line 2");
 }
 
 #[test]

@@ -2,8 +2,11 @@
 
 mod book;
 mod files;
+mod limits;
 mod neighbours;
 mod outcome;
+mod plans;
+mod quantities;
 mod reopened;
 mod typed;
 mod variants;

@@ -2,11 +2,8 @@
 
 use holdfast_intake::ParseError;
 use holdfast_intake::file::tickets::Columns;
-use holdfast_intake::file::{self, Listing, Options, Ticket};
+use holdfast_intake::file::{self, Limits, Listing, Options, Ticket};
 use holdfast_ledger::money::Currency;
-
-/// The largest file that is read, in bytes.
-pub const BYTES_MAX: usize = 2 << 20;
 
 pub enum Outcome {
     Same,
@@ -17,18 +14,11 @@ pub enum Outcome {
 }
 
 pub fn options() -> Options {
-    Options {
-        columns: Columns::Named(Vec::new()),
-        currency: Currency::USD,
-        zone: None,
-        order: None,
-        mark: None,
-        lines_max: 1_000,
-    }
+    Options { columns: Columns::Named(Vec::new()), currency: Currency::USD, zone: None, order: None, mark: None }
 }
 
 pub fn read_with(bytes: &[u8], options: &Options) -> Result<Listing, ParseError> {
-    Listing::of(file::read(bytes, None, BYTES_MAX)?, options)
+    Listing::of(file::read(bytes, None, Limits::TICKET_UPLOAD)?, options)
 }
 
 /// Returns the good tickets. The zone is left out: a program may write one moment with any offset.

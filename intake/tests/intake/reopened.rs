@@ -1,6 +1,7 @@
 //! Lists that come back from another program: what it has changed in them must not be on sale.
 
 use holdfast_intake::file::Listing;
+use holdfast_intake::text::guard_formula;
 
 use crate::book::{BOOK, row, sheet, workbook};
 use crate::outcome::{options, read_with};
@@ -23,9 +24,16 @@ fn a_sold_ticket_is_not_on_sale_again() {
         Gala,2031-07-25 19:30,Berlin,A,2,5,Gala,45.50,45.50,0.00,EUR,sold,2031-05-01T10:56:49.324Z,00000R\r\n\
         Gala,2031-07-25 19:30,Berlin,A,2,6,Gala,45.50,0.00,45.50,EUR,refunded,2031-05-01T10:56:49.324Z,00000S\r\n";
     assert_eq!(read(sales), (vec![], vec![(2, "sold"), (3, "sold")]));
-    for (column, sold, free) in
-        [("Status", "SOLD", "available"), ("Verkauft", "x", "nein"), ("sold", "yes", "n/a"), ("Sold to", "Ann", "")]
-    {
+    for (column, sold, free) in [
+        ("Status", "SOLD", "available"),
+        ("status", "Sold - paid", "Not yet sold"),
+        ("status", "not paid, sold", "unsold"),
+        ("Status", "verkauft (bar)", "noch nicht verkauft"),
+        ("state", "SOLD_OUT", "to be sold"),
+        ("Verkauft", "x", "nein"),
+        ("sold", "yes", "n/a"),
+        ("Sold to", "Ann", ""),
+    ] {
         let (titles, wrong) = read(&format!("title;price;{column}\nOper;20;{sold}\nGala;20;{free}\n"));
         assert_eq!((titles, wrong), (vec!["Gala".to_string()], vec![(2, "sold")]), "{column}");
     }
@@ -41,6 +49,15 @@ fn a_sold_ticket_is_not_on_sale_again() {
         ("Verkauft am", "--"),
     ] {
         assert_eq!(read(&format!("title;price;{column}\nGala;20;{other}\n")).0, ["Gala"], "{column} {other}");
+    }
+}
+
+#[test]
+fn a_guarded_formula_is_read_back_as_it_was_typed() {
+    for name in ["=LOVE", "+44", "@home", "-B", "'=1+1", "'74 Reunion", "Gala"] {
+        let guarded = guard_formula(name);
+        assert!(!guarded.starts_with(['=', '+', '-', '@']), "{guarded}");
+        assert_eq!(read(&format!("title,price\n{guarded},20\n")).0, [name]);
     }
 }
 

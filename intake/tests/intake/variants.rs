@@ -90,7 +90,7 @@ fn a_slip_of_the_keyboard_is_refused() {
         ("a day that does not exist", CONCERTS.replace("07-25", "02-30")),
         ("one id for both", CONCERTS.replace("n2", "n1")),
         ("a seat that became a date", CONCERTS.replace(",3,2027", ",3-Feb,2027")),
-        ("two tickets on a line", CONCERTS.replace(",seat,", ",quantity,")),
+        ("a quantity that is not that of the seats", CONCERTS.replace(",row,", ",quantity,")),
     ] {
         let wrong = misread(CONCERTS.as_bytes(), form.as_bytes(), true);
         assert!(wrong.is_none(), "{slip}: {wrong:?}");

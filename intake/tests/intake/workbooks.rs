@@ -1,12 +1,12 @@
 //! Excel workbooks: numbers, dates, merged cells, and what people hide in them.
 
-use holdfast_intake::file::{self, Listing};
+use holdfast_intake::file::{self, Limits, Listing};
 
-use crate::book::{BOOK, row, sheet, workbook};
+use crate::book::{BOOK, formatted, row, sheet, workbook};
 use crate::outcome::options;
 
 fn read(book: &str, sheets: [&str; 2]) -> Listing {
-    let sheet = file::read(&workbook(book, sheets), None, 1 << 20).expect("a workbook");
+    let sheet = file::read(&workbook(book, sheets), None, Limits::TICKET_UPLOAD).expect("a workbook");
     Listing::of(sheet, &options()).expect("tickets")
 }
 
@@ -84,7 +84,7 @@ fn hidden_rows_are_not_for_sale() {
     let read = of_rows("", &[header, line(2, hidden), row(3, "", &["", "=25"])], merged);
     assert_eq!(read.tickets().map(|(line, ticket)| (line, ticket.title.as_str())).collect::<Vec<_>>(), [(3, "Gala")]);
     let all = sheet("", &[row(1, hidden, &["Titel", "Preis"]), line(2, hidden)], "");
-    let unread = file::read(&workbook(BOOK, [&sheet("", &[], ""), &all]), None, 1 << 20).unwrap_err();
+    let unread = file::read(&workbook(BOOK, [&sheet("", &[], ""), &all]), None, Limits::TICKET_UPLOAD).unwrap_err();
     assert!(unread.message.contains("hides"), "{unread}");
 }
 
@@ -160,4 +160,51 @@ fn a_cell_is_its_value_or_refused_with_its_cause() {
     }
     let title = listing(&[(1, &["Titel", "Preis"]), (2, &[r##"<t="e"><v>#SPILL!</v>"##, "=20"])], &[]);
     assert!(title.lines[0].ticket.is_err(), "an error is no title");
+}
+
+/// Reads one ticket whose cell in `column` has a number format. Returns its price and seat, or its fault.
+fn with_format(column: &str, format: &str, number: &str) -> Result<String, String> {
+    let cell = format!("#{number}");
+    let cells = if column == "price" { ["Final", &cell, ""] } else { ["Final", "=20", &cell] };
+    let rows = [row(1, "", &["title", "price", "seat"]), row(2, "", &cells)];
+    let sheet = file::read(&formatted(format, &sheet("", &rows, "")), None, Limits::TICKET_UPLOAD).expect("a workbook");
+    let ticket = Listing::of(sheet, &options()).expect("tickets").lines.remove(0).ticket;
+    let ticket = ticket.map_err(|faults| faults[0].message.clone())?;
+    Ok(ticket.seat.unwrap_or_else(|| format!("{} {}", ticket.price.plain(), ticket.price.currency)))
+}
+
+#[test]
+fn a_price_has_the_currency_of_its_number_format_or_is_rejected() {
+    for (format, price) in [
+        ("[$$-80A]#,##0.00", "1500.00 MXN"),
+        ("[$¥-411]#,##0", "1500 JPY"),
+        (r"\C\H\F\ #,##0.00", "1500.00 CHF"),
+        (r##""Fr. "#,##0".-""##, "1500.00 CHF"),
+        (r#"#,##0",- €""#, "1500.00 EUR"),
+        (r##""$"#,##0.00"##, "1500.00 USD"),
+        (r#"0.00 "each""#, "1500.00 USD"),
+        ("#,##0", "1500.00 USD"),
+    ] {
+        assert_eq!(with_format("price", format, "1500").as_deref(), Ok(price), "{format}");
+    }
+    for (format, number, cause) in [
+        ("¥#,##0", "1500", "JPY or CNY"),
+        ("[$$-2009]0.00", "1500", "currency of “$1500.00” is not clear"),
+        (r#""Ksh"0"#, "1500", "currency of “Ksh1500” is not clear"),
+        ("[$₦-46A]0", "1500", "is not clear"),
+        ("0", "45.5", "shows “46” and holds 45.5"),
+        ("0,", "1500", "number format"),
+        ("0.00", "1e22", "Price is too large"),
+    ] {
+        let message = with_format("price", format, number).unwrap_err();
+        assert!(message.contains(cause), "{format}: {message}");
+    }
+}
+
+#[test]
+fn a_seat_is_what_its_number_format_displays_or_is_rejected() {
+    for (format, seat) in [(r#""A-"0"#, "A-12"), ("000", "012"), ("0.00", "12"), (r"0\L", "12L")] {
+        assert_eq!(with_format("seat", format, "12").as_deref(), Ok(seat), "{format}");
+    }
+    assert!(with_format("seat", r"0\-0", "12").unwrap_err().contains("number format"));
 }

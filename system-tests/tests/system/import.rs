@@ -20,7 +20,7 @@ fn import(file: &str, url: &str) -> Output {
 }
 
 /// Returns the number in the summary's row.
-fn number(output: &Output, row: &str) -> u64 {
+pub fn number(output: &Output, row: &str) -> u64 {
     let table = text(&output.stdout);
     let line = table.lines().find(|line| line.contains(row)).unwrap_or_else(|| panic!("no row {row} in {table}"));
     let digits: String = line.chars().filter(char::is_ascii_digit).collect();

@@ -19,6 +19,7 @@ mod formats;
 mod full_disk;
 mod generated_client;
 mod import;
+mod import_seats;
 mod listening;
 mod members;
 mod mirror;

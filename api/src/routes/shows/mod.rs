@@ -10,6 +10,7 @@ mod list;
 mod matching;
 mod orders;
 mod picture;
+mod plan;
 mod seat_map;
 mod seats;
 mod tickets;
@@ -31,6 +32,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(categories::create))
         .routes(routes!(categories::change))
         .routes(routes!(seat_map::list, seats::add))
+        .routes(routes!(plan::import))
         .routes(routes!(picture::put, picture::remove))
         .routes(routes!(picture::show))
         .routes(routes!(tickets::list))

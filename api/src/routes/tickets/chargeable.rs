@@ -30,7 +30,7 @@ pub(super) async fn new_price(app: &App, ticket: TicketId, price: Option<Decimal
     complaint.map_or(Ok(()), |complaint| Err(Complaints::one(complaint).into_error()))
 }
 
-pub(super) fn complaint(app: &App, price: Decimal, currency: Currency) -> Option<Complaint> {
+pub fn complaint(app: &App, price: Decimal, currency: Currency) -> Option<Complaint> {
     // The ledger refuses a price that its currency does not have.
     let minor = price.to_minor(currency).ok().filter(|_| app.settings.charges_cards)?;
     let reason = card_amounts::check(currency, minor).err()?;

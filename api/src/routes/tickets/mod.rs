@@ -2,7 +2,7 @@
 
 mod body;
 mod bulk;
-mod chargeable;
+pub mod chargeable;
 mod edit;
 mod known;
 mod list;

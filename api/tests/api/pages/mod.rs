@@ -10,6 +10,7 @@ mod downloads;
 mod events;
 mod forms;
 mod home;
+mod import;
 mod on_the_way;
 mod refunds;
 mod reminders;

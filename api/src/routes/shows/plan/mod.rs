@@ -1,0 +1,231 @@
+//! Seating plans from files, or from another show.
+//!
+//! Each request checks the whole plan against the show, and then adds a bounded part of what is missing. The show
+//! itself records the progress, so a client repeats one request until nothing is left, at any node and at any time.
+
+mod faults;
+mod source;
+mod stock;
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_intake::plan::{Changes, Plan, ShowCategory, Stock};
+use holdfast_ledger::command::{Command, NewCategory, NewSegment};
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::outcome::Reply;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use self::faults::{check, complaints};
+use self::source::{PLAN_BODY_BYTES_MAX, PlanBody, Source};
+use self::stock::ShowStock;
+use super::seats::add_seats;
+use super::visibility::own_show;
+use crate::app::App;
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{Limited, PathText, QueryOf, precondition};
+use crate::routes::tickets::chargeable;
+use crate::wire::error::{ApiError, Complaint};
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+use crate::wire::shapes::IfMatchParam;
+
+/// Seats that one request adds.
+const STEP_SEATS: usize = 10_000;
+/// Comparing this many seats counts as one added seat against the account's rate limit.
+const COMPARED_PER_ROW: usize = 100;
+
+/// Other parameters are rejected, because a misspelt `check` would add the seats.
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub struct PlanQuery {
+    /// `true`: returns how the plan is read and what it would add, and changes nothing.
+    check: Option<bool>,
+}
+
+/// How much of a plan the show has.
+#[derive(Serialize, ToSchema)]
+#[schema(as = PlanProgress)]
+struct Progress {
+    /// Seats of the plan that the show had before this request.
+    known: usize,
+    /// Seats that this request has added.
+    added: usize,
+    /// Seats that are still missing. Repeat the request until this is 0.
+    left: usize,
+    /// The categories of the missing seats.
+    categories: Vec<CategorySeats>,
+    /// Rows whose numbering needs `confirmNumbering` or `numbering`.
+    questions: Vec<String>,
+    /// Decisions of the reader that a person should see.
+    notes: Vec<String>,
+    /// With `check`: the seats of each row.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rows: Option<Vec<RowSeats>>,
+    /// With `check` of a file: the plan as it was read, in a short form that can be sent as `text`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    text: Option<String>,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = PlanCategory)]
+struct CategorySeats {
+    name: String,
+    /// In the show's currency, such as `40.00`.
+    price: String,
+    seats: usize,
+    /// Whether the plan adds the category to the show.
+    new: bool,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = PlanRow)]
+struct RowSeats {
+    /// Such as `Stalls, row A`.
+    place: String,
+    /// In physical order, with `|` between seats that are not sold as neighbours. Long stretches are abridged.
+    seats: String,
+}
+
+/// `POST /api/shows/:id/plan`: adds the seats of a plan file, or copies the categories and seats of another show. A
+/// plan with a fault changes nothing. One request adds up to 10,000 seats: repeat it while `left` is above 0.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/plan", tag = "shows", security(("session" = [])), params(PlanQuery, IfMatchParam),
+    request_body = PlanBody,
+    responses((status = 200, description = "How much of the plan the show has", body = Progress))
+)]
+pub async fn import(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    PathText(id): PathText,
+    QueryOf(query): QueryOf<PlanQuery>,
+    headers: HeaderMap,
+    body: JsonBody<PLAN_BODY_BYTES_MAX>,
+) -> Result<Response, ApiError> {
+    let (id, user, is_check) = (path_id(&id, "id")?, Some(caller.signed_in.user), query.check == Some(true));
+    let request = app.file_workers.run(user, move || body.parse_known::<PlanBody>()?.read()).await??;
+    let show = own_show(&app, &caller, id).await?;
+    precondition::check_untagged(&headers)?;
+    limited.bulk_rows(&app, &caller, 0)?;
+    let mut target = ShowStock::read(&app, id, &show).await?;
+    let plan = match request.source {
+        Source::File(file) => app.file_workers.run(user, move || file.read(show.currency)).await??,
+        Source::Show(other) => {
+            target.adopt(ShowStock::read(&app, other, &own_show(&app, &caller, other).await?).await?)?
+        }
+    };
+    if !is_check && !request.confirm_numbering {
+        check(&plan.questions)?;
+    }
+    let compared = plan.seats() + target.seats();
+    let ShowStock { stock, existing, copied, index } = target;
+    let ids: Vec<CategoryId> = existing.into_iter().map(|(id, _)| id).collect();
+    let (own, may_create, is_file) = (ids.len(), request.create_categories, copied.is_none());
+    let compare = move || compare(plan, &stock, own, may_create, (is_check, is_file));
+    let (changes, mut progress) = app.file_workers.run(user, compare).await??;
+    check_chargeable(&app, &changes.categories[own..], show.currency)?;
+    let step = if is_check { 0 } else { progress.left.min(STEP_SEATS) };
+    limited.bulk_rows(&app, &caller, step + compared / COMPARED_PER_ROW)?;
+    if is_check {
+        return Ok(json(StatusCode::OK, &progress, index));
+    }
+    let priced = changes.categories[own..].iter().map(|category| NewCategory {
+        name: category.name.clone(),
+        price: show.currency.display(category.price_minor),
+        prices: Vec::new(),
+        capacity: None,
+        by_name_only: false,
+    });
+    let (ids, created_at) = add_categories(&app, &caller, id, ids, copied.unwrap_or_else(|| priced.collect())).await?;
+    let added = add_seats(&app, &caller, id, first_step(changes, &ids)).await?;
+    progress.added = (added.added + added.existing) as usize;
+    progress.left -= progress.added;
+    Ok(json(StatusCode::OK, &progress, index.max(created_at).max(added.index)))
+}
+
+/// Returns what a plan adds to a show. The first `own` categories of the stock exist.
+fn compare(
+    plan: Plan,
+    stock: &Stock,
+    own: usize,
+    may_create: bool,
+    (is_check, is_file): (bool, bool),
+) -> Result<(Changes, Progress), ApiError> {
+    let rows = is_check.then(|| plan.rows().map(|row| RowSeats { place: row.place, seats: row.seats }).collect());
+    let text = (is_check && is_file).then(|| plan.to_json(stock.currency));
+    let changes = Changes::of(plan.segments, stock, may_create);
+    check(&changes.faults)?;
+    let mut seats = vec![0; changes.categories.len()];
+    for (category, segment) in &changes.segments {
+        seats[*category] += segment.seats.len();
+    }
+    let categories = changes.categories.iter().zip(seats).enumerate().map(|(at, (category, seats))| CategorySeats {
+        name: category.name.clone(),
+        price: stock.currency.display(category.price_minor).to_string(),
+        seats,
+        new: at >= own,
+    });
+    let progress = Progress {
+        known: changes.known_seats,
+        added: 0,
+        left: changes.seats(),
+        categories: categories.filter(|category| category.new || category.seats > 0).collect(),
+        questions: complaints(&plan.questions).map(|question| question.message.into_owned()).collect(),
+        notes: plan.notes,
+        rows,
+        text,
+    };
+    Ok((changes, progress))
+}
+
+/// Rejects new categories whose price no card can be charged.
+fn check_chargeable(app: &App, categories: &[ShowCategory], currency: Currency) -> Result<(), ApiError> {
+    for ShowCategory { name, price_minor, .. } in categories.iter().filter(|category| category.price_minor > 0) {
+        if let Some(complaint) = chargeable::complaint(app, currency.display(*price_minor), currency) {
+            let complaint = Complaint::new(complaint.code, format!("Category “{name}”: {}", complaint.message));
+            return Err(ApiError::new(StatusCode::BAD_REQUEST, vec![complaint]));
+        }
+    }
+    Ok(())
+}
+
+/// Creates categories, and returns their ids after `ids`, with the log index of the last one.
+async fn add_categories(
+    app: &App,
+    caller: &Caller,
+    show: ShowId,
+    mut ids: Vec<CategoryId>,
+    categories: Vec<NewCategory>,
+) -> Result<(Vec<CategoryId>, u64), ApiError> {
+    let mut index = 0;
+    for new in categories {
+        let done = app.propose(caller.actor(), None, Command::PutCategory { show, category: None, new }).await??;
+        let Reply::Category { category, .. } = done.reply else { unreachable!("a category is answered with its id") };
+        ids.push(category);
+        index = done.index;
+    }
+    Ok((ids, index))
+}
+
+/// Returns the first missing segments, with at most [`STEP_SEATS`] seats.
+fn first_step(changes: Changes, ids: &[CategoryId]) -> Vec<NewSegment> {
+    let mut seats = 0;
+    let step = changes.segments.into_iter().take_while(|(_, segment)| {
+        seats += segment.seats.len();
+        seats <= STEP_SEATS
+    });
+    let segments = step.map(|(category, segment)| NewSegment {
+        category: ids[category],
+        section: segment.section,
+        row: segment.row,
+        seats: segment.seats,
+        rank: segment.offer.rank,
+        best: segment.best,
+    });
+    segments.collect()
+}

@@ -1,0 +1,135 @@
+//! The body of a request for a plan: a file, or the show to copy.
+
+use base64::Engine;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use holdfast_intake::file::Limits;
+use holdfast_intake::plan::{self, Options, Plan};
+use holdfast_ledger::id::ShowId;
+use holdfast_ledger::money::Currency;
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use super::faults;
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::shapes::EntityId;
+
+/// The size of a body, in bytes: the largest file in base64, with room for the other members.
+pub const PLAN_BODY_BYTES_MAX: usize = 7 << 20;
+
+/// A seating plan: exactly one of `text`, `base64` and `fromShowId`.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = PlanImport, example = json!({"text": "section,rows,seats,category\nStalls,A-M,1-25,Stalls\n"}))]
+#[serde(rename_all = "camelCase")]
+pub struct PlanBody<'a> {
+    /// A table as CSV, or a plan as JSON, such as one of pretix.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    text: Raw<'a>,
+    /// A file of up to 5 MB, also an Excel workbook, in either alphabet of base64.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    base64: Raw<'a>,
+    /// Another show of the caller, whose categories and seats are copied.
+    #[serde(borrow)]
+    #[schema(value_type = Option<EntityId>)]
+    from_show_id: Raw<'a>,
+    /// `consecutive`, `odd-even`, `centre` or `listed`, for all rows of a table that do not name their own.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    numbering: Raw<'a>,
+    /// `true`: accepts the reading of the rows in `questions`.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    confirm_numbering: Raw<'a>,
+    /// `true`: adds a category that the show lacks, if the plan has its price.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    create_categories: Raw<'a>,
+    /// Such as `windows-1250`, for a text file whose encoding cannot be recognised.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    encoding: Raw<'a>,
+}
+
+impl Members for PlanBody<'_> {
+    const KNOWN: &'static [&'static str] =
+        &["text", "base64", "fromShowId", "numbering", "confirmNumbering", "createCategories", "encoding"];
+}
+
+pub struct PlanRequest {
+    pub source: Source,
+    pub confirm_numbering: bool,
+    pub create_categories: bool,
+}
+
+pub enum Source {
+    File(PlanFile),
+    Show(ShowId),
+}
+
+pub struct PlanFile {
+    /// The member of the body that has the file.
+    field: &'static str,
+    bytes: Vec<u8>,
+    options: Options,
+}
+
+impl PlanBody<'_> {
+    pub fn read(&self) -> Result<PlanRequest, ApiError> {
+        let mut complaints = Complaints::default();
+        let numbering = |raw| fields::text(raw)?.parse().ok();
+        let numbering = complaints.optional(
+            self.numbering,
+            numbering,
+            "numbering",
+            "Must be consecutive, odd-even, centre or listed",
+        );
+        let encoding = complaints.optional(self.encoding, fields::text, "encoding", "Must be a text").map(String::from);
+        let file = |field, bytes| {
+            // A JSON string is Unicode already.
+            let encoding = encoding.filter(|_| field != "text");
+            Source::File(PlanFile { field, bytes, options: Options { numbering, encoding, ..Options::default() } })
+        };
+        let source = match (self.text, self.base64, self.from_show_id) {
+            (Some(_), None, None) => {
+                let text = complaints.require(fields::text(self.text), "text", "Must be a text");
+                text.map(|text| file("text", text.into_owned().into_bytes()))
+            }
+            (None, Some(_), None) => {
+                let bytes = fields::text(self.base64).and_then(|text| decoded(&text));
+                complaints.require(bytes, "base64", "Must be base64").map(|bytes| file("base64", bytes))
+            }
+            (None, None, Some(_)) => complaints
+                .require(fields::id(self.from_show_id), "fromShowId", "Must be the id of a show")
+                .map(Source::Show),
+            _ => complaints.require(None, "text", "Send exactly one of text, base64 and fromShowId"),
+        };
+        let confirm_numbering = complaints.flag(self.confirm_numbering, "confirmNumbering");
+        let create_categories = complaints.flag(self.create_categories, "createCategories");
+        complaints.settle(source.map(|source| PlanRequest { source, confirm_numbering, create_categories }))
+    }
+}
+
+/// Decodes base64 in either alphabet, with or without padding and line breaks.
+fn decoded(text: &str) -> Option<Vec<u8>> {
+    let url_safe = text.bytes().filter_map(|byte| match byte {
+        b'=' | b'\r' | b'\n' => None,
+        b'+' => Some(b'-'),
+        b'/' => Some(b'_'),
+        other => Some(other),
+    });
+    BASE64_URL_SAFE_NO_PAD.decode(url_safe.collect::<Vec<u8>>()).ok()
+}
+
+impl PlanFile {
+    /// Returns the plan, or 400 with its faults.
+    pub fn read(self, currency: Currency) -> Result<Plan, ApiError> {
+        let plan = plan::read(&self.bytes, currency, &self.options, Limits::PLAN_UPLOAD).map_err(|error| {
+            let code = if error.code == "too_large" { "too_large" } else { "invalid" };
+            ApiError::bad_field(self.field, code, error.message)
+        })?;
+        faults::check(&plan.faults)?;
+        Ok(plan)
+    }
+}

@@ -1,0 +1,104 @@
+//! The categories and seats of a show, as a plan is compared with them or copied from them.
+
+use holdfast_intake::plan::{Offer, Plan, Segment, ShowCategory, Stock};
+use holdfast_ledger::command::NewCategory;
+use holdfast_ledger::entities::{Category, Show};
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::identity::normalised;
+use holdfast_ledger::limits::{CATEGORIES_PER_SHOW_MAX, PAGE_ROWS_MAX};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::query::{self, SegmentView};
+use holdfast_raft::node::Consistency;
+
+use crate::app::App;
+use crate::wire::error::ApiError;
+
+pub struct ShowStock {
+    pub stock: Stock,
+    /// The first categories of the stock, which exist in the ledger.
+    pub existing: Vec<(CategoryId, Category)>,
+    /// The remaining categories of the stock, if it has adopted those of another show.
+    pub copied: Option<Vec<NewCategory>>,
+    /// The log index of the read.
+    pub index: u64,
+}
+
+impl ShowStock {
+    /// Reads this node's state, which is at least as new as the `show` that it has just returned.
+    pub async fn read(app: &App, id: ShowId, show: &Show) -> Result<ShowStock, ApiError> {
+        let seen = app.read(Consistency::Stale, |state| query::categories(state, show)).await?;
+        let (existing, mut segments, mut after) = (seen.value, Vec::new(), None);
+        loop {
+            let page =
+                app.read(Consistency::Stale, |state| query::segments(state, id, None, after.as_ref(), PAGE_ROWS_MAX));
+            let page = page.await?.value;
+            segments.extend(page.rows.into_iter().map(|view| segment_of(view, &existing)));
+            after = page.next;
+            if after.is_none() {
+                break;
+            }
+            // A stadium has dozens of pages, between which buyers are served.
+            tokio::task::yield_now().await;
+        }
+        let categories = existing.iter().map(|(_, category)| summary(category)).collect();
+        let stock = Stock { currency: show.currency, categories, segments };
+        Ok(ShowStock { stock, existing, copied: None, index: seen.index })
+    }
+
+    pub fn seats(&self) -> usize {
+        self.stock.segments.iter().map(|segment| segment.seats.len()).sum()
+    }
+
+    /// Takes over the categories of another show that this one lacks, and returns that show's plan. A category of the
+    /// same name keeps its own prices.
+    pub fn adopt(&mut self, other: ShowStock) -> Result<Plan, ApiError> {
+        let own: Vec<String> = self.stock.categories.iter().map(|category| normalised(&category.name)).collect();
+        let lacking = other.existing.iter().map(|(_, category)| category);
+        let lacking: Vec<&Category> = lacking.filter(|category| !own.contains(&normalised(&category.name))).collect();
+        let (currency, invalid) =
+            (self.stock.currency, |message| ApiError::bad_field("fromShowId", "invalid", message));
+        if let Some(category) = lacking.first().filter(|_| other.stock.currency != currency) {
+            let (other, name) = (other.stock.currency, &category.name);
+            return Err(invalid(format!(
+                "That show sells in {other}. Add the category “{name}” with its price in {currency} first"
+            )));
+        }
+        if own.len() + lacking.len() > CATEGORIES_PER_SHOW_MAX {
+            return Err(invalid(format!("A show has at most {CATEGORIES_PER_SHOW_MAX} categories")));
+        }
+        self.stock.categories.extend(lacking.iter().map(|category| summary(category)));
+        self.copied = Some(lacking.into_iter().map(|category| copy(category, currency)).collect());
+        Ok(Plan { segments: other.stock.segments, ..Plan::default() })
+    }
+}
+
+fn summary(category: &Category) -> ShowCategory {
+    ShowCategory {
+        name: category.name.clone(),
+        price_minor: category.price_minor,
+        is_standing: category.capacity().is_some(),
+    }
+}
+
+fn copy(category: &Category, currency: Currency) -> NewCategory {
+    NewCategory {
+        name: category.name.clone(),
+        price: currency.display(category.price_minor),
+        prices: category.prices.iter().map(|price| (price.name.clone(), currency.display(price.price_minor))).collect(),
+        capacity: category.capacity(),
+        by_name_only: category.by_name_only,
+    }
+}
+
+/// A segment's line is its position in the show's plan, from 1.
+fn segment_of(SegmentView { number, segment, seats }: SegmentView, categories: &[(CategoryId, Category)]) -> Segment {
+    let category = categories.iter().find(|(id, _)| *id == segment.category).map(|(_, category)| category.name.clone());
+    Segment {
+        line: u64::from(number) + 1,
+        section: seats.section,
+        row: seats.row,
+        seats: seats.seats.into_iter().map(|(label, _)| label).collect(),
+        offer: Offer { category, price_minor: None, rank: Some(segment.rank) },
+        best: Some(segment.best.into()),
+    }
+}

@@ -1,0 +1,232 @@
+//! The arguments of `holdfast import`.
+
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum};
+use holdfast_intake::ParseError;
+use holdfast_intake::file::columns::Column;
+use holdfast_intake::price::DecimalMark;
+use holdfast_intake::seats::Numbering;
+use holdfast_intake::text::printable;
+use holdfast_ledger::id::ShowId;
+
+use crate::addresses::ListenAddress;
+use crate::failure::Failure;
+
+/// Put the tickets of a CSV file or an Excel workbook on sale, or add a seating plan to a show
+#[derive(Debug, Args)]
+pub struct ImportArgs {
+    /// CSV file or Excel workbook (.xlsx) with a line that names the columns, at least title and price; with --show, seats
+    pub file: PathBuf,
+    /// URL of a node; several, comma-separated, are tried in turn
+    #[arg(long, env = "HOLDFAST_URL", value_name = "URL", value_parser = node_url)]
+    #[arg(value_delimiter = ',', required = true)]
+    pub url: Vec<String>,
+    /// Seller's account; created if missing [default: a development account]
+    #[arg(long, env = "HOLDFAST_EMAIL", requires = "password")]
+    pub email: Option<String>,
+    /// Seller's password
+    #[arg(long, env = "HOLDFAST_PASSWORD", requires = "email", hide_env_values = true)]
+    pub password: Option<String>,
+    /// Only show the result that each line would have
+    #[arg(long)]
+    pub check: bool,
+    /// Change tickets that are known already to what the file has
+    #[arg(long, conflicts_with = "check")]
+    pub update: bool,
+    #[command(flatten)]
+    pub plan: PlanArgs,
+    #[command(flatten)]
+    pub names: Names,
+    #[command(flatten)]
+    pub reading: Reading,
+}
+
+/// Settings for a file that is a seating plan.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Seating plans")]
+pub struct PlanArgs {
+    /// Add the file's seats to this show of yours; the file can also be a pretix plan (.json)
+    #[arg(long, value_name = "ID", conflicts_with = "update")]
+    pub show: Option<ShowId>,
+    /// Numbering of the rows that name none: consecutive, odd-even, centre or listed [default: as their labels suggest]
+    #[arg(long, value_name = "KIND", requires = "show")]
+    pub numbering: Option<Numbering>,
+    /// Accept the reading that --check shows for rows with ambiguous numbering
+    #[arg(long, requires = "show")]
+    pub confirm_numbering: bool,
+    /// Add categories that the show lacks, at their price in the file
+    #[arg(long, requires = "show")]
+    pub create_categories: bool,
+}
+
+/// Names of columns. Those that are not given are found by their usual names, in English, German, Spanish, French or
+/// Turkish.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Columns, where they do not have their usual names")]
+pub struct Names {
+    /// Column of your own id of the ticket; without one, a repeated import knows tickets by their event, start and
+    /// place
+    #[arg(long, value_name = "COL")]
+    pub external_id: Option<String>,
+    /// Column of the title
+    #[arg(long, value_name = "COL")]
+    pub title: Option<String>,
+    /// Column of the price
+    #[arg(long, value_name = "COL")]
+    pub price: Option<String>,
+    /// Column of the currency
+    #[arg(long, value_name = "COL")]
+    pub currency: Option<String>,
+    /// Column of the event's name
+    #[arg(long, value_name = "COL")]
+    pub event_name: Option<String>,
+    /// Column of the venue
+    #[arg(long, value_name = "COL")]
+    pub venue: Option<String>,
+    /// Column of the section
+    #[arg(long, value_name = "COL")]
+    pub section: Option<String>,
+    /// Column of the row
+    #[arg(long, value_name = "COL")]
+    pub row: Option<String>,
+    /// Column of the seat
+    #[arg(long, value_name = "COL")]
+    pub seat: Option<String>,
+    /// Column of the first seat of a line for several
+    #[arg(long, value_name = "COL")]
+    pub seat_from: Option<String>,
+    /// Column of the last seat of a line for several
+    #[arg(long, value_name = "COL")]
+    pub seat_thru: Option<String>,
+    /// Column of the number of tickets
+    #[arg(long, value_name = "COL")]
+    pub quantity: Option<String>,
+    /// Column of the category in a seating plan
+    #[arg(long, value_name = "COL", requires = "show")]
+    pub category: Option<String>,
+    /// Column of the start
+    #[arg(long, value_name = "COL")]
+    pub starts_at: Option<String>,
+    /// Column of the time of day, if the date has a separate column
+    #[arg(long, value_name = "COL")]
+    pub starts_time: Option<String>,
+    /// Column of the end of sale
+    #[arg(long, value_name = "COL")]
+    pub sale_ends_at: Option<String>,
+    /// Column of the venue's time zone
+    #[arg(long, value_name = "COL")]
+    pub time_zone_column: Option<String>,
+    /// Column that determines whether a ticket stays on sale after its event has begun
+    #[arg(long, value_name = "COL")]
+    pub sells_after_start: Option<String>,
+}
+
+/// Settings for things that the file leaves open.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Where the file leaves it open")]
+pub struct Reading {
+    /// Currency of prices that name none
+    #[arg(long, default_value = "USD", value_name = "CODE")]
+    pub default_currency: String,
+    /// Time zone of the venues, such as America/Los_Angeles, for times without one
+    #[arg(long, value_name = "ZONE")]
+    pub time_zone: Option<String>,
+    /// Which number comes first in 01/02/2027 [default: as other dates of the file have it]
+    #[arg(long, value_name = "ORDER")]
+    pub date_order: Option<First>,
+    /// Mark before the decimals in 1.250 or an unquoted 46,19 [default: as other prices of the file have it]
+    #[arg(long, value_name = "MARK")]
+    pub decimal_mark: Option<Mark>,
+    /// Encoding of a text file, such as windows-1252; default: recognised from the file
+    #[arg(long, value_name = "NAME")]
+    pub encoding: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+pub enum First {
+    Day,
+    Month,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+pub enum Mark {
+    Point,
+    Comma,
+}
+
+/// Reads the URL of a node, also without its scheme: `127.0.0.1:3000`.
+fn node_url(typed: &str) -> Result<String, String> {
+    if typed.contains("://") {
+        return Ok(typed.trim().to_string());
+    }
+    let address = typed.parse::<ListenAddress>();
+    let address = address.map_err(|error| format!("{error}, and not a URL with http:// or https://"))?.to_string();
+    // A password must not travel openly to a port that expects encryption.
+    let scheme = if address.ends_with(":443") { "https" } else { "http" };
+    Ok(format!("{scheme}://{address}"))
+}
+
+impl ImportArgs {
+    pub(super) fn unreadable(&self, error: &ParseError) -> Failure {
+        Failure::usage(format!("{}: {}", self.file.display(), printable(&error.message)))
+    }
+}
+
+impl Reading {
+    pub(super) fn mark(&self) -> Option<DecimalMark> {
+        self.decimal_mark.map(|mark| match mark {
+            Mark::Point => DecimalMark::Point,
+            Mark::Comma => DecimalMark::Comma,
+        })
+    }
+}
+
+impl Names {
+    pub(super) fn columns(&self) -> Vec<(Column, String)> {
+        self.given().map(|(_, column, name)| (column, name.clone())).collect()
+    }
+
+    /// Returns the given column names, each with its flag.
+    pub(super) fn given(&self) -> impl Iterator<Item = (&'static str, Column, &String)> {
+        let names = [
+            ("--external-id", Column::ExternalId, &self.external_id),
+            ("--title", Column::Title, &self.title),
+            ("--price", Column::Price, &self.price),
+            ("--currency", Column::Currency, &self.currency),
+            ("--event-name", Column::EventName, &self.event_name),
+            ("--venue", Column::Venue, &self.venue),
+            ("--section", Column::Section, &self.section),
+            ("--row", Column::Row, &self.row),
+            ("--seat", Column::Seat, &self.seat),
+            ("--seat-from", Column::SeatFrom, &self.seat_from),
+            ("--seat-thru", Column::SeatThru, &self.seat_thru),
+            ("--quantity", Column::Quantity, &self.quantity),
+            ("--category", Column::Category, &self.category),
+            ("--starts-at", Column::StartsAt, &self.starts_at),
+            ("--starts-time", Column::StartsTime, &self.starts_time),
+            ("--sale-ends-at", Column::SaleEndsAt, &self.sale_ends_at),
+            ("--time-zone-column", Column::TimeZone, &self.time_zone_column),
+            ("--sells-after-start", Column::SellsAfterStart, &self.sells_after_start),
+        ];
+        names.into_iter().filter_map(|(flag, column, name)| Some((flag, column, name.as_ref()?)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_are_named_as_people_type_them() {
+        for (typed, url) in [
+            ("127.0.0.1:5200", "http://127.0.0.1:5200"),
+            (" localhost:5200/", "http://127.0.0.1:5200"),
+            ("tickets.example:443", "https://tickets.example:443"),
+            ("https://tickets.example", "https://tickets.example"),
+        ] {
+            assert_eq!(node_url(typed).as_deref(), Ok(url), "{typed}");
+        }
+        assert!(node_url("tickets.example").unwrap_err().contains("https://"), "a password is not sent openly");
+    }
+}

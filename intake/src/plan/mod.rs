@@ -1,0 +1,38 @@
+//! Seating plans: a file becomes segments of adjacent seats, which are then compared with a show's stock.
+//!
+//! A plan is a table (CSV or a workbook) or JSON. Unlike a list of tickets it counts whole or not at all, so
+//! every fault is found before anything is added.
+
+mod builder;
+mod changes;
+mod json;
+mod pretix;
+mod segment;
+mod table;
+
+use holdfast_ledger::money::Currency;
+
+pub use changes::{Changes, ShowCategory, Stock};
+pub use segment::{Offer, Plan, RowSummary, Segment};
+pub use table::Options;
+
+use crate::ParseError;
+use crate::file::{self, Budget, Limits, encoding};
+
+/// Reads a plan for a show that sells in `currency`. An error is about the file as a whole; [`Plan::faults`] are about
+/// its lines.
+pub fn read(bytes: &[u8], currency: Currency, options: &Options, limits: Limits) -> Result<Plan, ParseError> {
+    limits.check_file(bytes)?;
+    // Byte order marks, and the zero bytes of UTF-16.
+    let first = bytes.iter().find(|byte| byte.is_ascii_graphic());
+    let plan = if first == Some(&b'{') {
+        let (text, _) = encoding::decode(bytes, options.encoding.as_deref())?;
+        json::read(&text, currency, Budget::new(limits))?
+    } else {
+        table::read(file::read(bytes, options.encoding.as_deref(), limits)?, currency, options)?
+    };
+    if plan.segments.is_empty() && plan.faults.is_empty() {
+        return Err(ParseError { code: "empty", message: "The plan has no seats".into() });
+    }
+    Ok(plan)
+}
