@@ -286,6 +286,19 @@ groups:
         annotations:
           summary: A scheduled backup failed.
           action: The log of the node says why; `holdfast backup create --to` tries it by hand.
+      - alert: HoldfastBackupStoreFailing
+        expr: holdfast_problems{kind="backups_fail"} > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The backup store hangs, is missing or rejects requests.
+          action: The node's log and `holdfast cluster status` say why; `holdfast doctor` checks the store.
+      - alert: HoldfastBackupStoreShared
+        expr: holdfast_backup_other_clusters > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Another running cluster backs up to the same store.
+          action: Stop it or give it its own store; `holdfast backup prune --cluster ID --keep 0` removes its backups.
       - alert: HoldfastBackupDoesNotEnd
         expr: holdfast_backup_running_seconds > 6 * 3600
         labels: { severity: warning }

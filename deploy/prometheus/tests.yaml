@@ -325,6 +325,19 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 75h, exp_samples: [] }
 
+  - name: the backup store hangs for one node, and another cluster uses it
+    interval: 1m
+    input_series:
+      - { series: 'up{job="holdfast", instance="a"}', values: '1x40' }
+      - { series: 'holdfast_problems{job="holdfast", instance="a", kind="backups_fail"}', values: '0x10 1x30' }
+      - { series: 'holdfast_backup_other_clusters{job="holdfast", instance="b"}', values: '0x10 1x30' }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="HoldfastBackupStoreFailing"}', value: 1 }
+          - { labels: '{alertname="HoldfastBackupStoreShared"}', value: 1 }
+
   - name: backups fail from the first day, and one does not end
     interval: 1m
     input_series:

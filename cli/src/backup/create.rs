@@ -2,6 +2,7 @@
 
 use super::manifest::Manifest;
 use super::marks::{self, Mark, RENEWAL_INTERVAL};
+use super::reused_ids;
 use super::source::Source;
 use super::store::Store;
 use crate::failure::Failure;
@@ -13,24 +14,37 @@ pub struct Copied {
     pub bytes: u64,
 }
 
+/// A backup that was made.
+pub struct Created {
+    pub name: String,
+    pub manifest: Manifest,
+    pub copied: Copied,
+}
+
 /// Copies the files that the store does not have, and then the manifest.
 ///
 /// A build without marks may remove files meanwhile, because no manifest names them yet. Those are copied again.
-pub async fn copy(source: &Source, store: &Store) -> Result<(Manifest, Copied), Failure> {
-    let manifest = source.manifest().await?;
+pub async fn copy(source: &Source, store: &Store) -> Result<Created, Failure> {
+    let manifest = source.manifest().clone();
     let mut mark = marks::create(store, &manifest).await?;
     let copied = copy_all(source, store, &manifest, &mut mark).await;
     mark.end().await;
-    Ok((manifest, copied?))
+    copied.map(|(name, copied)| Created { name, manifest, copied })
 }
 
-async fn copy_all(source: &Source, store: &Store, manifest: &Manifest, mark: &mut Mark<'_>) -> Result<Copied, Failure> {
+async fn copy_all(
+    source: &Source,
+    store: &Store,
+    manifest: &Manifest,
+    mark: &mut Mark<'_>,
+) -> Result<(String, Copied), Failure> {
     let mut copied = copy_missing(source, store, manifest, mark).await?;
-    store.put_manifest(manifest).await?;
+    reused_ids::detect(store, manifest).await?;
+    let name = store.put_manifest(manifest).await?;
     let again = copy_missing(source, store, manifest, mark).await?;
     copied.files += again.files;
     copied.bytes += again.bytes;
-    Ok(copied)
+    Ok((name, copied))
 }
 
 async fn copy_missing(

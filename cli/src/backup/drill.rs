@@ -1,30 +1,19 @@
 //! Checks that a backup can be restored.
 //!
 //! It restores the backup into a temporary folder, without a listener, scans the whole state, and removes the folder.
-//! The result can be written as JSON, and as a file of metrics.
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Instant;
 
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_raft::disk;
 use holdfast_raft::inspect::Inspection;
 
-use super::restore::unpack;
+use super::manifest::Manifest;
+use super::restore::{not_restored, unpack};
 use super::store::Store;
 use crate::data_dir::make_private;
-use crate::data_dir::offline;
 use crate::failure::{Exit, Failure};
-use crate::versions;
-
-/// The result of a drill.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Drilled {
-    pub name: String,
-    pub state_hash: String,
-    pub seconds: f64,
-}
 
 /// The drill's folder, which is removed however the drill ends.
 struct Scratch(PathBuf);
@@ -36,23 +25,18 @@ impl Drop for Scratch {
 }
 
 /// Restores a backup below `scratch`, compares its hash and checks everything that must hold.
-pub async fn drill(store: &Store, backup: Option<&str>, scratch: PathBuf) -> Result<Drilled, Failure> {
-    let began = Instant::now();
-    let manifest = store.manifest(backup).await?;
-    manifest.check_version(versions::known())?;
+pub async fn drill(store: &Store, manifest: &Manifest, scratch: PathBuf) -> Result<(), Failure> {
     let scratch = Scratch(scratch.join(format!("holdfast-drill-{:016x}", rand::random::<u64>())));
     let data = &scratch.0;
     let complain = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", data.display()));
     make_private(data).map_err(complain)?;
-    unpack(store, &manifest, data).await?;
+    unpack(store, manifest, manifest.lineage, data).await?;
     let disk = disk::Folder::open(data).map_err(complain)?;
-    let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| offline::failure(data, &fault))?;
+    let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| not_restored(manifest, &fault))?;
     let checked =
         tokio::task::spawn_blocking(move || check_invariants(inspection.state()).map_err(|found| found.len()));
     let checked = checked.await.map_err(|error| Failure::failed(format!("the scan: {error}")))?;
     let found =
         |count| Failure::new(Exit::Damaged, format!("backup {}: {count} invariants do not hold", manifest.name()));
-    checked.map_err(found)?;
-    let seconds = began.elapsed().as_secs_f64();
-    Ok(Drilled { name: manifest.name(), state_hash: manifest.state_hash, seconds })
+    checked.map_err(found)
 }

@@ -8,15 +8,19 @@
 //! Keys are deliberately not backed up. The signing keys of a node stay in its folder, and a restored node makes new
 //! ones.
 
+pub mod catalog;
 pub mod create;
 pub mod drill;
+#[cfg(test)]
+pub mod fixtures;
+pub mod lineages;
 pub mod manifest;
 pub mod marks;
 pub mod prune;
 pub mod restore;
+mod reused_ids;
 pub mod source;
 pub mod store;
 
 pub use manifest::{HeldView, described};
-pub use restore::raise_lineage;
 pub use store::Store;

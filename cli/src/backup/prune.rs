@@ -1,89 +1,127 @@
-//! Removes old backups and the files that only they need.
+//! Removes a cluster's old backups and the files that only they need.
 //!
-//! It keeps the newest `--keep` *good* backups, whose manifest is intact and whose files are all there with their
-//! lengths, and removes everything older. So there is always a good one. Damaged backups that are newer stay, to be
-//! looked at. A file is kept while a remaining manifest names it, while a backup that is being made needs it, and while
-//! it is young.
+//! It keeps the cluster's newest `keep` *good* backups, whose manifest is intact and whose files are all there with
+//! their lengths, and removes its older ones. Corrupt backups that are newer stay, to be examined. A file is kept while
+//! a remaining manifest of any cluster names it, while a backup in progress needs it, and while it is young.
+//!
+//! The backups of an ancestor count as older ones of the cluster, but only after [`ANCESTOR_GRACE`]. A rehearsed restore
+//! looks like a real one until the real cluster makes its next backup.
 //!
 //! It deliberately does not read the files: `backup verify` and `backup drill` do.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
+use super::catalog::{Catalog, Entry};
 use super::marks::{self, PRUNING_MAX};
-use super::store::Store;
+use super::store::{Store, now_ms};
 use crate::failure::{Exit, Failure};
 
 /// How long a file is kept that no manifest names: it may belong to a backup that is being made.
 pub const UNFINISHED: Duration = Duration::from_secs(3_600);
+/// How long after a restore the backups of the restored cluster's parent stay.
+const ANCESTOR_GRACE: Duration = Duration::from_secs(7 * 86_400);
 
-/// The backups that were removed and kept.
+/// What a prune keeps.
+#[derive(Debug, Clone, Copy)]
+pub struct Retention<'a> {
+    /// The cluster whose backups may be removed; `None` if no cluster has any.
+    pub cluster: Option<&'a str>,
+    /// With 0, all backups of the cluster itself are removed, and none of its ancestors.
+    pub keep: usize,
+    /// The age from which a file that no backup names is removed.
+    pub unfinished: Duration,
+}
+
+/// The backups that were removed and kept, newest first.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Pruned {
-    /// Newest first.
+    /// Includes the backups of other clusters.
     pub kept: Vec<String>,
     pub removed: Vec<String>,
     pub files: usize,
     pub bytes: u64,
 }
 
-/// Removes all backups that are older than the newest `keep` good ones, and the files that no backup names and that are
-/// older than `unfinished`.
-pub async fn prune(store: &Store, keep: usize, unfinished: Duration, dry_run: bool) -> Result<Pruned, Failure> {
+/// Removes the backups of `catalog` that `retention` does not keep, and the files that are no longer needed.
+pub async fn prune(
+    store: &Store,
+    catalog: &Catalog,
+    retention: Retention<'_>,
+    dry_run: bool,
+) -> Result<Pruned, Failure> {
     if dry_run {
-        return remove(store, keep, unfinished, None).await;
+        return remove(store, catalog, retention, None).await;
     }
     let mark = marks::prune(store).await?;
-    let removed = remove(store, keep, unfinished, Some(mark.began)).await;
+    let removed = remove(store, catalog, retention, Some(mark.began)).await;
     mark.end().await;
     removed
 }
 
 /// Removes backups and files, or only lists them if `began` is `None`. `began` is the time of the mark for this prune.
-async fn remove(store: &Store, keep: usize, unfinished: Duration, began: Option<Instant>) -> Result<Pruned, Failure> {
-    let (mut kept, mut removed, mut good) = (Vec::new(), Vec::new(), 0);
-    for name in store.names().await?.into_iter().rev() {
-        if good >= keep {
-            removed.push(name);
+async fn remove(
+    store: &Store,
+    catalog: &Catalog,
+    retention: Retention<'_>,
+    began: Option<Instant>,
+) -> Result<Pruned, Failure> {
+    let (mut removed, mut good) = (Vec::new(), 0);
+    for entry in candidates(catalog, retention) {
+        if good >= retention.keep {
+            removed.push(entry.name.clone());
         } else {
-            good += usize::from(is_good(store, &name).await?);
-            kept.push(name);
+            good += usize::from(is_good(store, &entry.name).await?);
         }
     }
-    // If a manifest cannot be read, the files that it needs are unknown, and nothing may be removed.
-    named(store, &kept).await?;
+    let gone: BTreeSet<&String> = removed.iter().collect();
+    let kept: Vec<&Entry> = catalog.entries.iter().rev().filter(|entry| !gone.contains(&entry.name)).collect();
+    if let Some(failure) = kept.iter().find_map(|entry| entry.summary.as_ref().err()) {
+        return Err(unknown_files(failure));
+    }
     if began.is_some() {
         for name in removed.iter().rev() {
             store.remove_manifest(name).await?;
-            marks::forget_drilled(store, name).await?;
+            marks::forget_drill(store, name).await?;
         }
     }
-    // Another process may have added a backup meanwhile.
-    let staying: Vec<String> = store.names().await?.into_iter().filter(|name| !removed.contains(name)).collect();
-    let mut named = named(store, &staying).await?;
-    let under_way = marks::under_way(store).await?;
-    named.extend(under_way.into_iter().flat_map(|manifest| manifest.files).map(|file| file.sha256));
+    let needed = needed_files(store, &gone).await?;
     let (mut files, mut bytes) = (0, 0);
-    for (sha256, length, age_s) in store.blobs().await? {
-        if named.contains(&sha256) || age_s < unfinished.as_secs() {
+    for blob in store.blobs().await? {
+        if needed.contains(&blob.name) || blob.age() < retention.unfinished {
             continue;
         }
         match began {
             Some(began) if began.elapsed() > PRUNING_MAX => break,
-            Some(_) => store.remove_blob(&sha256).await?,
+            Some(_) => store.remove(&blob.path).await?,
             None => {}
         }
         files += 1;
-        bytes += length;
+        bytes += blob.bytes;
     }
-    Ok(Pruned { kept, removed, files, bytes })
+    Ok(Pruned { kept: kept.iter().map(|entry| entry.name.clone()).collect(), removed, files, bytes })
+}
+
+/// Returns the backups that the cluster may remove, newest first.
+fn candidates<'a>(catalog: &'a Catalog, retention: Retention<'a>) -> Vec<&'a Entry> {
+    let Some(cluster) = retention.cluster else { return Vec::new() };
+    let mut candidates: Vec<&Entry> = catalog.of(cluster).rev().collect();
+    for origin in catalog.superseded_ancestors(cluster) {
+        let backups = || catalog.of(&origin.parent.cluster_id).rev();
+        let silent_since_ms = backups().map(|entry| entry.written_ms).fold(origin.written_ms, u64::max);
+        if retention.keep > 0 && Duration::from_millis(now_ms().saturating_sub(silent_since_ms)) >= ANCESTOR_GRACE {
+            candidates.extend(backups());
+        }
+    }
+    candidates
 }
 
 /// Returns whether a backup's manifest is intact and all its files are there.
 async fn is_good(store: &Store, name: &str) -> Result<bool, Failure> {
-    let manifest = match store.manifest(Some(name)).await {
-        Err(failure) if failure.exit == Exit::Damaged => return Ok(false),
-        manifest => manifest?,
+    let manifest = match store.manifest(name).await {
+        Ok(Some(manifest)) => manifest,
+        Err(failure) if failure.exit != Exit::Damaged => return Err(failure),
+        _ => return Ok(false),
     };
     for file in &manifest.files {
         if !store.has(file).await? {
@@ -93,58 +131,36 @@ async fn is_good(store: &Store, name: &str) -> Result<bool, Failure> {
     Ok(true)
 }
 
-/// Returns the checksums of all files that these backups need.
-async fn named(store: &Store, backups: &[String]) -> Result<BTreeSet<String>, Failure> {
-    let mut named = BTreeSet::new();
-    for name in backups {
-        let manifest = store.manifest(Some(name)).await.map_err(|failure| {
-            let message =
-                format!("{}: nothing was removed, because the files that it names are not known", failure.message);
-            Failure::new(failure.exit, message)
-        })?;
-        named.extend(manifest.files.into_iter().map(|file| file.sha256));
+/// Returns the checksums of the files of all backups but the `removed` ones. Backups in progress are read first: one
+/// that finishes meanwhile writes its manifest before it removes its mark.
+async fn needed_files(store: &Store, removed: &BTreeSet<&String>) -> Result<BTreeSet<String>, Failure> {
+    let in_progress = marks::in_progress(store).await.map_err(|failure| unknown_files(&failure))?;
+    let mut needed: BTreeSet<String> =
+        in_progress.into_iter().flat_map(|manifest| manifest.files).map(|file| file.sha256).collect();
+    for object in store.manifests().await?.iter().filter(|object| !removed.contains(&object.name)) {
+        let manifest = store.manifest(&object.name).await.map_err(|failure| unknown_files(&failure))?;
+        needed.extend(manifest.into_iter().flat_map(|manifest| manifest.files).map(|file| file.sha256));
     }
-    Ok(named)
+    Ok(needed)
+}
+
+/// A manifest that cannot be read may name any file.
+fn unknown_files(failure: &Failure) -> Failure {
+    Failure::new(failure.exit, format!("{failure}: nothing was removed, because the files that it names are not known"))
 }
 
 #[cfg(test)]
 mod tests {
     use std::path::Path;
+    use std::time::SystemTime;
 
-    use holdfast_ledger::version::FIRST;
-
-    use super::super::manifest::{FORMAT, FileView, Manifest, sha256};
     use super::*;
+    use crate::backup::fixtures::{A, B, C, date, empty_store, manifest, put, restore};
+    use crate::backup::manifest::sha256;
 
-    /// Puts a backup with these files into the store.
-    async fn put(store: &Store, index: u64, files: &[&str]) -> Manifest {
-        let view = |content: &&str| FileView {
-            name: format!("{content}.sst"),
-            bytes: content.len() as u64,
-            sha256: sha256(content.as_bytes()),
-        };
-        for content in files {
-            let mut upload = store.upload(&view(content)).await.unwrap();
-            upload.write(content.as_bytes().to_vec().into()).await.unwrap();
-            upload.finish().await.unwrap();
-        }
-        let manifest = Manifest {
-            format: FORMAT,
-            version: "0".into(),
-            cluster_id: "0".repeat(32),
-            lineage: 0,
-            cluster_version: Some(FIRST),
-            term: 1,
-            index,
-            state_hash: "0".repeat(32),
-            event_seq: 0,
-            ledger_ms: 0,
-            files: files.iter().map(view).collect(),
-            digest: String::new(),
-        };
-        let manifest = manifest.sealed();
-        store.put_manifest(&manifest).await.unwrap();
-        manifest
+    async fn pruned(store: &Store, cluster: &str, keep: usize) -> Result<Pruned, Failure> {
+        let retention = Retention { cluster: Some(cluster), keep, unfinished: Duration::ZERO };
+        prune(store, &Catalog::read(store).await?, retention, false).await
     }
 
     fn blob(dir: &Path, content: &str) -> std::path::PathBuf {
@@ -153,20 +169,19 @@ mod tests {
 
     #[tokio::test]
     async fn pruning_removes_unshared_files() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = Store::open(dir.path().to_str().unwrap(), true).unwrap();
-        assert_eq!(store.newest_made().await, Ok(None));
-        put(&store, 1, &["one", "shared"]).await;
-        assert!(store.newest_made().await.unwrap().is_some_and(|made| made.as_secs() > 0));
-        put(&store, 2, &["two", "shared"]).await;
-        let third = put(&store, 3, &["three", "shared"]).await;
-        let young = prune(&store, 1, UNFINISHED, true).await.unwrap();
+        let (dir, store) = empty_store().await;
+        put(&store, A, 0, 1, &["one", "shared"]).await;
+        put(&store, A, 0, 2, &["two", "shared"]).await;
+        let third = put(&store, A, 0, 3, &["three", "shared"]).await;
+        let catalog = Catalog::read(&store).await.unwrap();
+        let retention = |unfinished| Retention { cluster: Some(A), keep: 1, unfinished };
+        let young = prune(&store, &catalog, retention(UNFINISHED), true).await.unwrap();
         assert_eq!((young.removed.len(), young.files), (2, 0), "young files may belong to a backup that is being made");
-        let dry = prune(&store, 1, Duration::ZERO, true).await.unwrap();
-        assert_eq!((dry.kept.clone(), dry.files, dry.bytes), (vec![third.name()], 2, 6));
-        assert_eq!(store.names().await.unwrap().len(), 3, "a dry run removes nothing");
-        assert_eq!(prune(&store, 1, Duration::ZERO, false).await.unwrap(), dry);
-        assert_eq!(store.names().await.unwrap(), [third.name()]);
+        let dry = prune(&store, &catalog, retention(Duration::ZERO), true).await.unwrap();
+        assert_eq!((dry.kept.clone(), dry.files, dry.bytes), (vec![third], 2, 6));
+        assert_eq!(store.manifests().await.unwrap().len(), 3, "a dry run removes nothing");
+        assert_eq!(pruned(&store, A, 1).await.unwrap(), dry);
+        assert_eq!(store.manifests().await.unwrap().len(), 1);
         for (content, stays) in [("one", false), ("two", false), ("three", true), ("shared", true)] {
             assert_eq!(blob(dir.path(), content).exists(), stays, "{content}");
         }
@@ -174,47 +189,64 @@ mod tests {
 
     #[tokio::test]
     async fn the_newest_good_one_never_goes() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = Store::open(dir.path().to_str().unwrap(), true).unwrap();
-        let [first, second, third] =
-            [put(&store, 1, &["one"]).await, put(&store, 2, &["two"]).await, put(&store, 3, &["three"]).await];
+        let (dir, store) = empty_store().await;
+        let first = put(&store, A, 0, 1, &["one"]).await;
+        let second = put(&store, A, 0, 2, &["two"]).await;
+        let third = put(&store, A, 0, 3, &["three"]).await;
         std::fs::remove_file(blob(dir.path(), "three")).unwrap();
-        let pruned = prune(&store, 1, Duration::ZERO, false).await.unwrap();
-        assert_eq!((pruned.kept, pruned.removed), (vec![third.name(), second.name()], vec![first.name()]));
+        let done = pruned(&store, A, 1).await.unwrap();
+        assert_eq!((done.kept, done.removed), (vec![third.clone(), second], vec![first]));
         assert!(blob(dir.path(), "two").exists() && !blob(dir.path(), "one").exists());
 
         // A manifest that cannot be read may name any file.
-        std::fs::write(dir.path().join(format!("backups/{}.json", third.name())), "{}").unwrap();
-        let refused = prune(&store, 1, Duration::ZERO, false).await.unwrap_err();
-        assert_eq!(refused.exit, Exit::Damaged);
-        assert!(
-            refused.message.contains(&third.name()) && refused.message.contains("nothing was removed"),
-            "{refused}"
-        );
+        std::fs::write(dir.path().join(format!("backups/{third}.json")), "{}").unwrap();
+        let rejected = pruned(&store, A, 1).await.unwrap_err();
+        assert_eq!(rejected.exit, Exit::Damaged);
+        assert!(rejected.message.contains(&third) && rejected.message.contains("nothing was removed"), "{rejected}");
         assert!(blob(dir.path(), "two").exists());
     }
 
     #[tokio::test]
+    async fn only_a_superseded_ancestor_loses_its_backups_and_only_after_the_grace_period() {
+        let (dir, store) = empty_store().await;
+        let long_ago = || {
+            let time = SystemTime::now() - ANCESTOR_GRACE * 2;
+            ["backups", "lineages"].iter().for_each(|directory| date(&dir.path().join(directory), time));
+        };
+        let unrelated = put(&store, C, 0, 1, &["unrelated"]).await;
+        let of_parent = put(&store, A, 0, 2, &["parent"]).await;
+        let own = put(&store, B, restore(&store, A, B).await, 3, &["own"]).await;
+        assert!(pruned(&store, B, 1).await.unwrap().removed.is_empty(), "this may be a rehearsal");
+
+        let later = put(&store, A, 0, 4, &[]).await;
+        long_ago();
+        assert!(pruned(&store, B, 1).await.unwrap().removed.is_empty(), "the parent ran after the restore");
+        assert!(blob(dir.path(), "parent").exists());
+
+        store.remove_manifest(&later).await.unwrap();
+        let done = pruned(&store, B, 1).await.unwrap();
+        assert_eq!((done.kept, done.removed), (vec![own, unrelated.clone()], vec![of_parent]));
+        assert_eq!(pruned(&store, C, 0).await.unwrap().removed, [unrelated]);
+    }
+
+    #[tokio::test]
     async fn pruning_spares_a_running_backup() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = Store::open(dir.path().to_str().unwrap(), true).unwrap();
-        let first = put(&store, 1, &["one", "shared"]).await;
-        put(&store, 2, &["two"]).await;
+        let (dir, store) = empty_store().await;
+        let first = put(&store, A, 0, 1, &["one", "shared"]).await;
+        put(&store, A, 0, 2, &["two"]).await;
         // The next backup finds the old file there and does not copy it.
-        let next = Manifest { index: 3, files: vec![first.files[1].clone()], ..first.clone() }.sealed();
+        let next = manifest(A, 0, 3, &["shared"]);
         let creating = marks::create(&store, &next).await.unwrap();
-        assert_eq!(prune(&store, 1, Duration::ZERO, false).await.unwrap().removed, [first.name()]);
+        assert_eq!(pruned(&store, A, 1).await.unwrap().removed, [first]);
         assert!(!blob(dir.path(), "one").exists() && blob(dir.path(), "shared").exists());
         store.put_manifest(&next).await.unwrap();
         creating.end().await;
 
         // A backup that takes days writes its mark again.
         let mut creating = marks::create(&store, &next).await.unwrap();
-        let mark = std::fs::read_dir(dir.path().join("creating")).unwrap().next().unwrap().unwrap().path();
-        let days_ago = std::time::SystemTime::now() - Duration::from_secs(48 * 3_600);
-        std::fs::File::options().append(true).open(mark).unwrap().set_modified(days_ago).unwrap();
+        date(&dir.path().join("creating"), SystemTime::now() - Duration::from_secs(48 * 3_600));
         creating.renew(Duration::ZERO).await.unwrap();
-        assert_eq!(marks::under_way(&store).await.unwrap().len(), 1, "nothing that it names may be removed");
+        assert_eq!(marks::in_progress(&store).await.unwrap().len(), 1, "nothing that it names may be removed");
         creating.end().await;
 
         // If the prune comes first, the backup waits.

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use holdfast_raft::clock::SystemClock;
+use holdfast_raft::damage::StorageFault;
 use holdfast_raft::disk::{self, Disk};
 use holdfast_raft::identity::Identity;
 use holdfast_raft::new_cluster::{self, NewCluster, STATE_DIRECTORY};
@@ -20,6 +21,10 @@ use crate::versions;
 
 /// The file with the identity of a node, in its data folder.
 pub const IDENTITY: &str = "identity";
+
+/// What an operator must know about the money of a new cluster.
+pub const RECONCILE: &str = "Before you let visitors in, start the payments service and run `holdfast payments \
+                             reconcile`: the provider may have charges that this ledger lacks.";
 
 /// Refuses a folder that holds more than a new volume, the machine's keys, and the random id of a node that only
 /// waited.
@@ -40,7 +45,7 @@ pub fn check_empty(data: &Path) -> Result<(), Failure> {
 
 /// Puts a backup's files into a folder and makes a node of it. Fails if the state's hash is not the one in the
 /// manifest.
-pub async fn unpack(store: &Store, manifest: &Manifest, data: &Path) -> Result<NewCluster, Failure> {
+pub async fn unpack(store: &Store, manifest: &Manifest, lineage: u16, data: &Path) -> Result<NewCluster, Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let disk = disk::Folder::open(data).map_err(complain)?;
     for file in &manifest.files {
@@ -51,9 +56,8 @@ pub async fn unpack(store: &Store, manifest: &Manifest, data: &Path) -> Result<N
     }
     disk.sync_dir(STATE_DIRECTORY).map_err(complain)?;
     let local = |port: u16| format!("127.0.0.1:{port}");
-    let founded =
-        new_cluster::from_state(Arc::new(disk), manifest.lineage.saturating_add(1), local(4000), local(3000)).await;
-    let founded = founded.map_err(|fault| offline::failure(data, &fault))?;
+    let founded = new_cluster::from_state(Arc::new(disk), lineage, local(4000), local(3000)).await;
+    let founded = founded.map_err(|fault| not_restored(manifest, &fault))?;
     let (found, said) = (format!("{:032x}", founded.held.state_hash), &manifest.state_hash);
     if found != *said || founded.held.index != manifest.index {
         let message = format!("backup {}: its state has the hash {found}, and should have {said}", manifest.name());
@@ -62,9 +66,13 @@ pub async fn unpack(store: &Store, manifest: &Manifest, data: &Path) -> Result<N
     Ok(founded)
 }
 
-/// Runs the new cluster's only node for a moment, without clients. Its first entry raises the ledger's lineage, which
-/// is returned.
-pub async fn raise_lineage(data: &Path, founded: &NewCluster) -> Result<u16, Failure> {
+/// Converts a fault in the files that a backup was unpacked to.
+pub fn not_restored(manifest: &Manifest, fault: &StorageFault) -> Failure {
+    Failure::new(offline::exit(fault), format!("backup {}: {fault}", manifest.name()))
+}
+
+/// Runs the new cluster's only node for a moment, without clients. Its first entry raises the ledger's lineage.
+pub async fn raise_lineage(data: &Path, founded: &NewCluster, lineage: u16) -> Result<(), Failure> {
     let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let disk = disk::Folder::open(data).map_err(|error| complain(&error))?;
     let options = Options {
@@ -78,6 +86,5 @@ pub async fn raise_lineage(data: &Path, founded: &NewCluster) -> Result<u16, Fai
         storage: versions::storage(),
         start: Start::Continue,
     };
-    let lineage = founded.held.lineage.saturating_add(1);
-    new_cluster::raise_lineage(options, lineage).await.map(|()| lineage).map_err(|error| complain(&error))
+    new_cluster::raise_lineage(options, lineage).await.map_err(|error| complain(&error))
 }

@@ -1,14 +1,15 @@
-//! The source of a backup: the node in this process, or another one behind its operators' listener.
+//! The source of a backup: a snapshot on this machine, or a node behind its operator listener.
 
+use std::io::{Read, Seek, SeekFrom};
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_raft::backup::Backup;
 use holdfast_raft::snapshot::CHUNK_BYTES_MAX;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use super::manifest::{FileView, HeldView, Manifest, described};
+use super::manifest::{FileView, HeldView, Manifest};
 use super::store::{FILE_BYTES_MAX, Store, Upload};
 use crate::failure::{Exit, Failure};
 use crate::hex::hex;
@@ -19,8 +20,16 @@ const HOLD_WAIT: Duration = Duration::from_secs(1_800);
 
 /// The node to copy from.
 pub enum Source {
-    Here(Backup),
-    There { operators: Operators, address: String, held: HeldView },
+    /// A snapshot that its node keeps meanwhile.
+    Local {
+        directory: PathBuf,
+        manifest: Manifest,
+    },
+    Remote {
+        operators: Operators,
+        address: String,
+        held: HeldView,
+    },
 }
 
 impl Source {
@@ -36,7 +45,7 @@ impl Source {
                 continue;
             }
             match patient.look_at::<HeldView>(&address, "/backup", &Value::Null).await {
-                Ok(held) => return Ok(Source::There { operators, address, held }),
+                Ok(held) => return Ok(Source::Remote { operators, address, held }),
                 Err(problem) => last = problem,
             }
         }
@@ -44,10 +53,10 @@ impl Source {
     }
 
     /// Returns the manifest of the snapshot, with the checksums of all files.
-    pub async fn manifest(&self) -> Result<Manifest, Failure> {
+    pub fn manifest(&self) -> &Manifest {
         match self {
-            Source::Here(backup) => described(backup).await,
-            Source::There { held, .. } => Ok(held.manifest.clone()),
+            Source::Local { manifest, .. } => manifest,
+            Source::Remote { held, .. } => &held.manifest,
         }
     }
 
@@ -89,11 +98,13 @@ impl Source {
 
     async fn piece(&self, number: usize, offset: u64) -> Result<Bytes, Failure> {
         match self {
-            Source::Here(backup) => {
-                let read = backup.read(number, offset, CHUNK_BYTES_MAX).await;
+            Source::Local { directory, manifest } => {
+                let path = directory.join(&manifest.files[number].name);
+                let read = tokio::task::spawn_blocking(move || read_piece(&path, offset)).await;
+                let read = read.unwrap_or_else(|error| Err(error.into()));
                 read.map_err(|error| Failure::new(Exit::Storage, format!("reading a snapshot: {error}")))
             }
-            Source::There { operators, address, held } => {
+            Source::Remote { operators, address, held } => {
                 let path = format!("/backup/{}/{number}?offset={offset}", held.id);
                 operators.bytes_at(address, &path).await
             }
@@ -102,10 +113,18 @@ impl Source {
 
     /// Releases the snapshot.
     pub async fn release(self) {
-        if let Source::There { operators, address, held } = self {
+        if let Source::Remote { operators, address, held } = self {
             let path = format!("/backup/{}/release", held.id);
             // The node releases it by itself after a while.
             let _ = operators.ask_at::<Value>(&address, &path, Some(&Value::Null)).await;
         }
     }
+}
+
+fn read_piece(path: &Path, offset: u64) -> std::io::Result<Bytes> {
+    let mut file = std::fs::File::open(path)?;
+    file.seek(SeekFrom::Start(offset))?;
+    let mut piece = Vec::new();
+    file.take(CHUNK_BYTES_MAX as u64).read_to_end(&mut piece)?;
+    Ok(piece.into())
 }

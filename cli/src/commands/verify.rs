@@ -1,6 +1,7 @@
 //! `holdfast verify`: checks that a node's data is sound.
 //!
-//! Opening checks the log: every entry's checksum, the chain over them, and the watermark. Then the whole state is
+//! The data is opened read-only. That checks the log: every entry's checksum, the chain over them, and the watermark.
+//! Then the snapshot's files are read, and the whole state is
 //! scanned: its hash is computed again from all rows, and every invariant of the ledger is checked. A running node
 //! scans its state itself, up to a certain size, because apply waits meanwhile.
 
@@ -14,14 +15,14 @@ use holdfast_raft::inspect::Inspection;
 use serde_json::Value;
 
 use crate::data_dir::offline;
-use crate::failure::Failure;
+use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::ScanView;
 use crate::operator_client::{Addresses, Operators, Reach};
 
 /// Check a stopped node's data, or the state of running ones: state hash and invariants; exit code 1 if one is broken
 #[derive(Debug, Args)]
 pub struct VerifyArgs {
-    /// Folder of the node's data
+    /// Data directory of a stopped node
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR", required_unless_present = "operator")]
     pub data: Option<PathBuf>,
     /// Operator addresses of running nodes, separated by commas: each scans its own state
@@ -39,36 +40,67 @@ pub async fn run(args: VerifyArgs) -> Result<(), Failure> {
     }
 }
 
-/// Makes every node scan its state. Nodes at the same entry must have the same hash.
+/// Makes a node scan its state, and returns its cluster with the result.
+async fn scan(operators: &Operators, address: &str) -> Result<(String, ScanView), Failure> {
+    let status: Value = operators.ask_at(address, "/cluster/status", None::<&Value>).await?;
+    let scan = operators.look_at(address, "/verify", &Value::Null).await?;
+    let cluster = status["cluster_id"].as_str().unwrap_or_default();
+    // With TLS, a cluster that was bootstrapped a second time has the same id.
+    let again = if status["second_cluster"] == true { " (bootstrapped again)" } else { "" };
+    Ok((format!("{cluster}{again}"), scan))
+}
+
+/// Makes every node scan its state, also if another cannot. All must belong to one cluster, and those at the same entry
+/// must have the same hash.
 async fn verify_running(operators: Vec<String>) -> Result<(), Failure> {
     let operators = Operators::new(&Reach { at: Addresses { operator: operators }, json: false })?;
-    let mut hashes = BTreeMap::new();
     let mut table = Table::new();
-    table.load_style(presets::UTF8_FULL_CONDENSED).set_header([
-        "node",
-        "up to entry",
-        "state hash",
-        "rows and invariants",
-    ]);
-    let mut bad = Vec::new();
+    table.load_style(presets::UTF8_FULL_CONDENSED);
+    table.set_header(["node", "up to entry", "state hash", "rows and invariants", "address"]);
+    let (mut hashes, mut findings, mut missing) = (BTreeMap::new(), Vec::new(), Vec::new());
+    let mut clusters: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for address in &operators.addresses {
-        let scanned = operators.look_at::<ScanView>(address, "/verify", &Value::Null).await;
-        let scan = scanned?;
+        let (cluster, scan) = match scan(&operators, address).await {
+            Ok(scanned) => scanned,
+            Err(failure) => {
+                table.add_row(["–", "–", "–", "NOT CHECKED", address]);
+                missing.push(failure);
+                continue;
+            }
+        };
         let holds = if scan.holds { "hold" } else { "DO NOT HOLD" };
-        table.add_row([scan.node_id.to_string(), scan.index.to_string(), scan.state_hash.clone(), holds.to_string()]);
-        bad.extend(scan.findings.iter().map(|finding| format!("node {}: {finding}", scan.node_id)));
-        let first = hashes.entry(scan.index).or_insert_with(|| scan.state_hash.clone());
-        if *first != scan.state_hash {
-            bad.push(format!("node {} has another state at entry {}", scan.node_id, scan.index));
+        table.add_row([&scan.node_id.to_string(), &scan.index.to_string(), &scan.state_hash, holds, address]);
+        findings.extend(scan.findings.iter().map(|finding| format!("node {}: {finding}", scan.node_id)));
+        if *hashes.entry((cluster.clone(), scan.index)).or_insert_with(|| scan.state_hash.clone()) != scan.state_hash {
+            findings.push(format!("node {} has another state at entry {}", scan.node_id, scan.index));
         }
+        clusters.entry(cluster).or_default().push(address);
     }
     say!("{table}");
-    bad.iter().for_each(|finding| say_aside!("{finding}"));
-    if bad.is_empty() { Ok(()) } else { Err(Failure::failed(format!("{} findings, see above", bad.len()))) }
+    findings.iter().for_each(|finding| say_aside!("{finding}"));
+    verdict(&clusters, findings.len(), &missing)
+}
+
+/// Returns the worst result of a scan of running nodes. `clusters` has the addresses of each cluster's nodes.
+fn verdict(clusters: &BTreeMap<String, Vec<&str>>, findings: usize, missing: &[Failure]) -> Result<(), Failure> {
+    let mut problems: Vec<Failure> = Vec::new();
+    if clusters.len() > 1 {
+        let each: Vec<String> = clusters.iter().map(|(id, nodes)| format!("{id} at {}", nodes.join(", "))).collect();
+        let message = format!("the nodes belong to {} different clusters: {}", clusters.len(), each.join(" and "));
+        problems.push(Failure::coded(Exit::Failed, ErrorCode::OtherCluster, message));
+    }
+    if findings > 0 {
+        problems.push(Failure::failed(format!("{findings} findings, see above")));
+    }
+    problems.extend_from_slice(missing);
+    let messages: Vec<&str> = problems.iter().map(|problem| problem.message.as_str()).collect();
+    problems.first().map_or(Ok(()), |worst| Err(Failure { message: messages.join("; "), ..worst.clone() }))
 }
 
 async fn verify_stopped(data: &Path) -> Result<(), Failure> {
     let (_folder, mut inspection) = offline::open(data).await?;
+    offline::check_identity(data)?;
+    inspection.verify_snapshot().await.map_err(|fault| offline::failure(data, &fault))?;
     // A killed node has its last changes in its log alone.
     inspection.catch_up().await.map_err(|fault| offline::failure(data, &fault))?;
     // The full scan runs on a thread that may block.

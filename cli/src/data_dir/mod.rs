@@ -41,7 +41,7 @@ pub struct Replaced {
 #[derive(Debug)]
 pub struct Folder {
     path: PathBuf,
-    _lock: File,
+    _lock: Option<File>,
 }
 
 impl Folder {
@@ -52,12 +52,22 @@ impl Folder {
         Folder::hold(path, complain)
     }
 
-    /// Takes a folder that a node has left.
+    /// Takes a directory that a node has left.
     pub fn take_existing(path: &Path) -> Result<Folder, Failure> {
-        if !path.is_dir() {
-            return Err(Failure::cannot_start(format!("--data {}: no such folder", path.display())));
-        }
+        check_exists(path)?;
         Folder::hold(path, |error| Failure::cannot_start(format!("--data {}: {error}", path.display())))
+    }
+
+    /// Keeps a node from starting on the directory while it is read, and writes nothing. Without a lock file, no process
+    /// holds it.
+    pub fn take_for_reading(path: &Path) -> Result<Folder, Failure> {
+        check_exists(path)?;
+        let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
+        match File::open(path.join(LOCK)) {
+            Ok(lock) => Folder::lock(path, lock, FlockOperation::NonBlockingLockShared, complain),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Folder { path: path.to_path_buf(), _lock: None }),
+            Err(error) => Err(complain(error)),
+        }
     }
 
     fn hold(path: &Path, complain: impl Fn(std::io::Error) -> Failure) -> Result<Folder, Failure> {
@@ -69,8 +79,17 @@ impl Folder {
             .mode(0o600)
             .open(path.join(LOCK))
             .map_err(&complain)?;
-        match flock(&lock, FlockOperation::NonBlockingLockExclusive) {
-            Ok(()) => Ok(Folder { path: path.to_path_buf(), _lock: lock }),
+        Folder::lock(path, lock, FlockOperation::NonBlockingLockExclusive, complain)
+    }
+
+    fn lock(
+        path: &Path,
+        lock: File,
+        kind: FlockOperation,
+        complain: impl Fn(std::io::Error) -> Failure,
+    ) -> Result<Folder, Failure> {
+        match flock(&lock, kind) {
+            Ok(()) => Ok(Folder { path: path.to_path_buf(), _lock: Some(lock) }),
             Err(rustix::io::Errno::WOULDBLOCK) => {
                 Err(Failure::cannot_start(format!("--data {}: another process is using this folder", path.display())))
             }
@@ -150,6 +169,13 @@ impl Folder {
 
     fn damaged(&self, name: &str, what: &str) -> Failure {
         Failure::new(Exit::Damaged, format!("{}: {what}", self.path.join(name).display()))
+    }
+}
+
+fn check_exists(path: &Path) -> Result<(), Failure> {
+    match path.is_dir() {
+        true => Ok(()),
+        false => Err(Failure::cannot_start(format!("--data {}: no such folder", path.display()))),
     }
 }
 

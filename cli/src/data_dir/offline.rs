@@ -5,21 +5,44 @@ use std::path::Path;
 use std::sync::Arc;
 
 use holdfast_ledger::storage::codec::CodecError;
-use holdfast_raft::damage::StorageFault;
-use holdfast_raft::disk;
+use holdfast_raft::damage::{Damage, StorageFault};
+use holdfast_raft::disk::{self, Disk};
 use holdfast_raft::format::FormatError;
+use holdfast_raft::identity::Identity;
 use holdfast_raft::inspect::Inspection;
+use holdfast_raft::log_store::LogStore;
 
 use crate::data_dir::Folder;
 use crate::failure::{Exit, Failure};
 
-/// Takes the folder as long as the result is held, and opens its data. Refuses a folder that a node is using.
+/// Holds the directory as long as the result is held, and opens its data read-only. Rejects a directory that a node is
+/// using, and one without a node's data.
 pub async fn open(data: &Path) -> Result<(Folder, Inspection), Failure> {
-    let folder = Folder::take_existing(data)?;
-    let disk = disk::Folder::open(data)
-        .map_err(|error| Failure::cannot_start(format!("--data {}: {error}", data.display())))?;
+    let folder = Folder::take_for_reading(data)?;
+    let disk = disk::Folder::open(data).map_err(|error| unreadable(data, &error))?;
+    if !has_data(&disk).map_err(|error| unreadable(data, &error))? {
+        return Err(Failure::cannot_start(format!("--data {}: it has no node's data", data.display())));
+    }
     let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| failure(data, &fault))?;
     Ok((folder, inspection))
+}
+
+/// Returns whether a log was begun there. Fails if the directory belongs to a cluster and has lost its log.
+fn has_data(disk: &disk::Folder) -> io::Result<bool> {
+    if LogStore::was_opened(disk)? || !disk.list("log")?.is_empty() {
+        return Ok(true);
+    }
+    match Identity::read(disk)?.and_then(|identity| identity.place) {
+        Some(_) => Err(Damage::LogMissing.into()),
+        None => Ok(false),
+    }
+}
+
+/// Checks the identity of a directory with a log, as a starting node does.
+pub fn check_identity(data: &Path) -> Result<(), Failure> {
+    let identity = disk::Folder::open(data).and_then(|disk| Identity::read(&disk));
+    let identity = identity.map_err(|error| unreadable(data, &error))?;
+    identity.map(drop).ok_or_else(|| failure(data, &Damage::IdentityMissing.into()))
 }
 
 /// Converts an error of a data folder's own files into the end of a command. Damaged and newer ones have their exit
@@ -37,13 +60,25 @@ pub fn unreadable(data: &Path, error: &io::Error) -> Failure {
     Failure::new(exit, format!("--data {}: {error}", data.display()))
 }
 
-/// Converts a fault of stored data into the end of a command.
-pub fn failure(data: &Path, fault: &StorageFault) -> Failure {
-    let exit = match fault {
+/// Returns the exit code for a fault of stored data.
+pub fn exit(fault: &StorageFault) -> Exit {
+    match fault {
         StorageFault::Storage { .. } | StorageFault::Replication(_) => Exit::Storage,
         StorageFault::StartedTwice { .. } => Exit::Damaged,
         StorageFault::Version { .. } => Exit::Newer,
         StorageFault::Damage(_) | StorageFault::Undecodable { .. } | StorageFault::Invariant { .. } => Exit::Damaged,
+    }
+}
+
+/// Converts a fault of a node's data into the end of a command.
+pub fn failure(data: &Path, fault: &StorageFault) -> Failure {
+    let data = data.display();
+    let advice = match fault {
+        StorageFault::Damage(_) => format!(
+            ". If the node does not start, run `holdfast cluster rejoin --data {data}` while the other nodes have a \
+             quorum, or else `holdfast backup restore`"
+        ),
+        _ => String::new(),
     };
-    Failure::new(exit, format!("--data {}: {fault}", data.display()))
+    Failure::new(exit(fault), format!("--data {data}: {fault}{advice}"))
 }

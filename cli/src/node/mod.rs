@@ -5,7 +5,7 @@
 //! hands leadership over first, while it still serves, and then answers the requests under way. A node whose storage
 //! failed stops at once, with one line and a separate exit code.
 
-mod backups;
+pub mod backups;
 pub(crate) mod bootstrap;
 pub(crate) mod contacts;
 pub(crate) mod event_broker;

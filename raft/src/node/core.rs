@@ -73,6 +73,8 @@ pub(crate) struct Core {
     pub(super) partial_snapshot: PartialSnapshot,
     /// The last call of another cluster that looks for one of its members at this address.
     pub(super) sought: Mutex<Option<Sought>>,
+    /// The problems that the node's owner has reported.
+    pub(super) reported: Mutex<Vec<super::Problem>>,
     /// The node is not ready until this time by the monotonic clock, in milliseconds, because it drains.
     pub(super) draining_until_ms: AtomicU64,
     /// All entries of the log with a lower index are synced.

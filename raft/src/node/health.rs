@@ -31,10 +31,20 @@ pub enum ProblemKind {
     SnapshotFails,
     /// The node has begun a cluster at an address where another cluster has a member.
     SecondCluster,
+    /// The node's scheduled backups fail or hang.
+    BackupsFail,
+    /// Another running cluster uses the node's backup store.
+    BackupStoreShared,
 }
 
 impl ProblemKind {
-    const ALL: [ProblemKind; 3] = [ProblemKind::DiskHangs, ProblemKind::SnapshotFails, ProblemKind::SecondCluster];
+    const ALL: [ProblemKind; 5] = [
+        ProblemKind::DiskHangs,
+        ProblemKind::SnapshotFails,
+        ProblemKind::SecondCluster,
+        ProblemKind::BackupsFail,
+        ProblemKind::BackupStoreShared,
+    ];
 
     /// Returns the kind's name in metrics.
     fn name(self) -> &'static str {
@@ -42,6 +52,8 @@ impl ProblemKind {
             ProblemKind::DiskHangs => "disk_hangs",
             ProblemKind::SnapshotFails => "snapshot_fails",
             ProblemKind::SecondCluster => "second_cluster",
+            ProblemKind::BackupsFail => "backups_fail",
+            ProblemKind::BackupStoreShared => "backup_store_shared",
         }
     }
 }
@@ -77,6 +89,13 @@ impl Node {
     /// Returns the problems that this node knows of.
     pub fn problems(&self) -> Vec<Problem> {
         self.core().problems()
+    }
+
+    /// Sets or clears a problem that the node's owner has found.
+    pub fn report_problem(&self, kind: ProblemKind, message: Option<String>) {
+        let mut reported = self.core().reported.lock().expect("no holder of this panics");
+        reported.retain(|problem| problem.kind != kind);
+        reported.extend(message.map(|message| Problem { node_id: self.core().node_id(), kind, message }));
     }
 
     /// Queries all members for their problems. It needs no leader.
@@ -129,7 +148,7 @@ impl Core {
 
     pub(super) fn problems(&self) -> Vec<Problem> {
         let own = self.node_id();
-        let mut problems = Vec::new();
+        let mut problems = self.reported.lock().expect("no holder of this panics").clone();
         if let Some(stall) = self.watchdog.stall() {
             let message = format!("its disk hangs: {stall}; check the device");
             problems.push(Problem { node_id: own, kind: ProblemKind::DiskHangs, message });

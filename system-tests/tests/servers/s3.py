@@ -1,5 +1,8 @@
 """A server on loopback that speaks S3 and keeps everything in memory. Prints the port that it got.
 
+It rejects `POST /BUCKET?delete`, as stores without bulk delete do:
+https://github.com/apache/arrow-rs-object-store/issues/731
+
 Usage: s3.py BUCKET...
   BUCKET  a bucket that is there from the beginning
 """
@@ -7,8 +10,18 @@ Usage: s3.py BUCKET...
 import signal
 import sys
 import urllib.request
+from typing import Any
 
+from moto.s3.responses import S3Response
 from moto.server import ThreadedMotoServer
+
+
+def reject_bulk_delete(*_args: Any, **_kwargs: Any) -> tuple[int, dict[str, str], str]:
+    return 405, {}, "<Error><Code>MethodNotAllowed</Code><Message>no bulk delete</Message></Error>"
+
+
+assert hasattr(S3Response, "_bucket_response_delete_keys"), "moto has renamed its bulk delete"
+S3Response._bucket_response_delete_keys = reject_bulk_delete
 
 server = ThreadedMotoServer(ip_address="127.0.0.1", port=0)
 server.start()

@@ -9,6 +9,7 @@ mod bank;
 mod bench;
 mod browser;
 mod companions;
+mod corruption;
 mod crash;
 mod deployment;
 mod documents;

@@ -1,10 +1,12 @@
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
 
+use object_store::aws::AmazonS3Builder;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use super::super::manifest::sha256;
+use super::blobs::PART_BYTES;
 use super::*;
+use crate::backup::manifest::{FileView, sha256};
 use crate::testbed::tools;
 
 /// A server that speaks S3, and its address.
@@ -28,6 +30,10 @@ impl Drop for S3 {
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
+}
+
+fn in_bucket(server: AmazonS3Builder, place: &str) -> Store {
+    Store { objects: bucket::open(server, place).unwrap(), name: place.into(), timeout: TIMEOUT }
 }
 
 /// Checks that a file of several parts is read as it was written, and that a missing end is noticed.
@@ -55,7 +61,7 @@ async fn keeps_a_long_file(store: &Store) {
     assert_eq!(cut.exit, Exit::Damaged);
     let found = format!("long.sst (blobs/{}) is damaged: it is too short", file.sha256);
     assert!(cut.message.contains(&found), "{cut}");
-    store.remove_blob(&file.sha256).await.unwrap();
+    store.remove(&format!("blobs/{}", file.sha256)).await.unwrap();
     let gone = store.read_file(&file, |_| Ok(())).await.unwrap_err();
     assert!(gone.exit == Exit::Damaged && gone.message.contains("long.sst"), "{gone}");
 }
@@ -63,7 +69,7 @@ async fn keeps_a_long_file(store: &Store) {
 #[tokio::test]
 async fn a_folder_keeps_a_long_file() {
     let dir = tempfile::tempdir().unwrap();
-    keeps_a_long_file(&Store::open(dir.path().to_str().unwrap(), true).unwrap()).await;
+    keeps_a_long_file(&Store::open(dir.path().to_str().unwrap(), true).await.unwrap()).await;
 }
 
 #[tokio::test]
@@ -71,7 +77,7 @@ async fn a_store_that_speaks_s3_keeps_a_long_file_in_parts() {
     let server = S3::start();
     let builder = AmazonS3Builder::new().with_endpoint(&server.1).with_allow_http(true).with_region("us-east-1");
     let builder = builder.with_access_key_id("key").with_secret_access_key("secret");
-    keeps_a_long_file(&Store::bucket(builder, "s3://bucket/some/prefix").unwrap()).await;
+    keeps_a_long_file(&in_bucket(builder, "s3://bucket/some/prefix")).await;
 }
 
 /// Serves one object by S3's interface, slowly, and closes each connection after half a second.
@@ -111,7 +117,7 @@ async fn a_file_is_read_for_as_long_as_bytes_come() {
     let builder = builder.with_access_key_id("key").with_secret_access_key("secret");
     // The file takes longer than this limit, which an operator may have set for all requests.
     let builder = builder.with_config("timeout".parse().unwrap(), "300ms");
-    let store = Store::bucket(builder, "s3://bucket").unwrap();
+    let store = in_bucket(builder, "s3://bucket");
     let file = FileView { name: "slow.sst".into(), bytes: content.len() as u64, sha256: sha256(&content) };
     let mut read = Vec::new();
     let take = |piece: Bytes| {

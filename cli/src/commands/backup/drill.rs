@@ -1,30 +1,41 @@
 //! `holdfast backup drill`: checks that a backup can be restored.
 
-use super::FromArgs;
-use crate::backup::drill::*;
-use crate::backup::store::Store;
-use crate::failure::Failure;
+use std::path::PathBuf;
+use std::time::Instant;
+
 use clap::Args;
 use serde_json::json;
-use std::path::PathBuf;
-use std::time::{SystemTime, UNIX_EPOCH};
+
+use super::FromArgs;
+use crate::backup::drill::drill;
+use crate::backup::marks;
+use crate::backup::store::now_ms;
+use crate::failure::{Exit, Failure};
+
+/// A drill that has restored its backup.
+struct Drilled {
+    name: String,
+    state_hash: String,
+    seconds: f64,
+}
 
 #[derive(Debug, Args)]
 pub struct DrillArgs {
-    /// Folder for the drill's temporary files [default: the system's]
+    /// Directory for the drill's temporary files [default: the system's]
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
     /// Write the result as metrics in Prometheus's text format
     #[arg(long, value_name = "FILE")]
     metrics: Option<PathBuf>,
+    /// Do not record the result in the store
+    #[arg(long)]
+    no_record: bool,
     #[command(flatten)]
     pub from: FromArgs,
 }
 
 pub async fn run(args: &DrillArgs) -> Result<(), Failure> {
-    let store = Store::open(&args.from.store.from, false)?;
-    let scratch = args.scratch.clone().unwrap_or_else(std::env::temp_dir);
-    let drilled = drill(&store, args.from.backup.as_deref(), scratch).await;
+    let drilled = drill_and_record(args).await;
     if let Some(path) = &args.metrics {
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--metrics {}: {error}", path.display()));
         std::fs::write(path, metrics_text(drilled.as_ref().ok())).map_err(complain)?;
@@ -45,8 +56,25 @@ pub async fn run(args: &DrillArgs) -> Result<(), Failure> {
     Ok(())
 }
 
+async fn drill_and_record(args: &DrillArgs) -> Result<Drilled, Failure> {
+    let began = Instant::now();
+    let store = args.from.open().await?;
+    let (name, manifest) = args.from.select(&store).await?;
+    let result = drill(&store, &manifest, args.scratch.clone().unwrap_or_else(std::env::temp_dir)).await;
+    let seconds = began.elapsed().as_secs_f64();
+    // Other failures are about this machine, and say nothing about the backup.
+    let is_verdict = result.as_ref().err().is_none_or(|failure| failure.exit == Exit::Damaged);
+    if is_verdict
+        && !args.no_record
+        && let Err(failure) = marks::record_drill(&store, &name, result.is_ok()).await
+    {
+        tracing::warn!(%failure, "the result of the drill is not recorded");
+    }
+    result.map(|()| Drilled { name, state_hash: manifest.state_hash, seconds })
+}
+
 fn metrics_text(drilled: Option<&Drilled>) -> String {
-    let now_s = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
+    let now_s = now_ms() / 1_000;
     let (holds, seconds) = drilled.map_or((0, 0.0), |drilled| (1, drilled.seconds));
     format!(
         "# TYPE holdfast_backup_drill_holds gauge\nholdfast_backup_drill_holds {holds}\n\

@@ -1,6 +1,7 @@
 //! `holdfast backup`: copies the state of a running node, and makes new clusters from such copies.
 
 mod drill;
+mod list;
 mod prune;
 mod restore;
 
@@ -11,9 +12,12 @@ use clap::{Args, Subcommand};
 use holdfast_ledger::version::FIRST;
 use serde_json::json;
 
+use crate::backup::create::{self, Created};
+use crate::backup::manifest::Manifest;
 use crate::backup::source::Source;
-use crate::backup::{Store, create};
+use crate::backup::{Store, catalog};
 use crate::failure::{Exit, Failure};
+use crate::node::backups::serve_steps;
 use crate::operator_client::Reach;
 use crate::versions;
 
@@ -25,21 +29,24 @@ const DAMAGED_SHOWN_MAX: usize = 16;
 pub enum BackupCommand {
     /// Copy the state of a running node; files that the store has already are not copied again
     Create(CreateArgs),
-    /// List the backups in a store
+    /// List the backups in a store, with their time, cluster, size and last drill
     List(StoreArgs),
     /// Read a whole backup and compare all checksums
     Verify(FromArgs),
-    /// Make a new cluster of one node from a backup, in an empty folder
+    /// Make a new cluster of one node from a backup, in an empty directory
     Restore(restore::RestoreArgs),
-    /// Restore a backup into a temporary folder, compare the state's hash, and check all invariants
+    /// Restore a backup into a temporary directory, compare the state's hash, and check all invariants
     Drill(drill::DrillArgs),
-    /// Remove old backups and the files that only they need
+    /// Remove a cluster's old backups and the files that only they need
     Prune(prune::PruneArgs),
+    /// Access the store for a node with scheduled backups, which starts this process
+    #[command(hide = true)]
+    Worker,
 }
 
 #[derive(Debug, Args)]
 pub struct CreateArgs {
-    /// Folder, or s3://bucket/prefix with AWS_* variables
+    /// Directory, or s3://bucket/prefix with AWS_* variables
     #[arg(long, value_name = "STORE")]
     to: String,
     #[command(flatten)]
@@ -48,7 +55,7 @@ pub struct CreateArgs {
 
 #[derive(Debug, Args)]
 pub struct StoreArgs {
-    /// Folder, or s3://bucket/prefix with AWS_* variables
+    /// Directory, or s3://bucket/prefix with AWS_* variables
     #[arg(long, value_name = "STORE")]
     from: String,
     /// Print one JSON object, for errors as well
@@ -61,18 +68,35 @@ pub struct FromArgs {
     /// Name of the backup [default: the newest]
     #[arg(long, value_name = "NAME")]
     backup: Option<String>,
+    /// Cluster whose newest backup is taken, by its id or the beginning of it; required if the store has several
+    #[arg(long, value_name = "ID", conflicts_with = "backup")]
+    cluster: Option<String>,
     #[command(flatten)]
     store: StoreArgs,
+}
+
+impl FromArgs {
+    async fn open(&self) -> Result<Store, Failure> {
+        Store::open(&self.store.from, false).await
+    }
+
+    /// Returns the name and the manifest of the chosen backup, if this build can read it.
+    async fn select(&self, store: &Store) -> Result<(String, Manifest), Failure> {
+        let (name, manifest) = catalog::select(store, self.backup.as_deref(), self.cluster.as_deref()).await?;
+        manifest.check_version(versions::known())?;
+        Ok((name, manifest))
+    }
 }
 
 pub async fn run(command: BackupCommand) -> Result<(), Failure> {
     let (json, done) = match command {
         BackupCommand::Create(args) => (args.reach.json, create(&args).await),
-        BackupCommand::List(args) => (args.json, list(&args).await),
+        BackupCommand::List(args) => (args.json, list::run(&args).await),
         BackupCommand::Verify(args) => (args.store.json, verify(&args).await),
         BackupCommand::Restore(args) => (args.from.store.json, restore::run(&args).await),
         BackupCommand::Drill(args) => (args.from.store.json, drill::run(&args).await),
         BackupCommand::Prune(args) => (args.store.json, prune::run(&args).await),
+        BackupCommand::Worker => (false, serve_steps().await),
     };
     done.inspect_err(|failure| {
         if json {
@@ -84,7 +108,7 @@ pub async fn run(command: BackupCommand) -> Result<(), Failure> {
 async fn create(args: &CreateArgs) -> Result<(), Failure> {
     let began = Instant::now();
     let is_new = !Path::new(&args.to).exists();
-    let store = Store::open(&args.to, true)?;
+    let store = Store::open(&args.to, true).await?;
     let source = Source::hold(&args.reach).await.inspect_err(|_| {
         if is_new {
             // This removes the folder that was just made. It would not remove one with files in it.
@@ -93,19 +117,19 @@ async fn create(args: &CreateArgs) -> Result<(), Failure> {
     })?;
     let made = create::copy(&source, &store).await;
     source.release().await;
-    let (manifest, copied) = made?;
+    let Created { name, manifest, copied } = made?;
     // From the snapshot to the last file.
     let seconds = began.elapsed().as_secs_f64();
     if args.reach.json {
         say!(
             "{}",
             json!({
-                "backup": manifest.name(), "copied_files": copied.files, "copied_bytes": copied.bytes, "seconds": seconds,
+                "backup": name, "copied_files": copied.files, "copied_bytes": copied.bytes, "seconds": seconds,
                 "manifest": manifest,
             })
         );
     } else {
-        say!("backup:      {} in {}", manifest.name(), args.to);
+        say!("backup:      {name} in {}", args.to);
         say!("state:       up to log entry {}, hash {}", manifest.index, manifest.state_hash);
         say!("cluster:     {}, at version {}", manifest.cluster_id, manifest.cluster_version.unwrap_or(FIRST));
         say!(
@@ -120,19 +144,9 @@ async fn create(args: &CreateArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-async fn list(args: &StoreArgs) -> Result<(), Failure> {
-    let names = Store::open(&args.from, false)?.names().await?;
-    match args.json {
-        true => say!("{}", json!({ "backups": names })),
-        false => names.iter().for_each(|name| say!("{name}")),
-    }
-    Ok(())
-}
-
 async fn verify(args: &FromArgs) -> Result<(), Failure> {
-    let store = Store::open(&args.store.from, false)?;
-    let manifest = store.manifest(args.backup.as_deref()).await?;
-    manifest.check_version(versions::known())?;
+    let store = args.open().await?;
+    let (name, manifest) = args.select(&store).await?;
     let mut damaged = Vec::new();
     for file in &manifest.files {
         match store.read_file(file, |_| Ok(())).await {
@@ -143,10 +157,10 @@ async fn verify(args: &FromArgs) -> Result<(), Failure> {
     if !damaged.is_empty() {
         let (count, all) = (damaged.len(), manifest.files.len());
         damaged.truncate(DAMAGED_SHOWN_MAX);
-        let message = format!("backup {}: {count} of {all} files: {}", manifest.name(), damaged.join("; "));
+        let message = format!("backup {name}: {count} of {all} files: {}", damaged.join("; "));
         return Err(Failure::new(Exit::Damaged, message));
     }
-    let (name, files, bytes) = (manifest.name(), manifest.files.len(), manifest.bytes());
+    let (files, bytes) = (manifest.files.len(), manifest.bytes());
     match args.store.json {
         true => say!("{}", json!({ "backup": name, "files": files, "bytes": bytes, "holds": true })),
         false => say!("backup {name} holds: {files} files, {bytes} bytes"),

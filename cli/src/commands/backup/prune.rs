@@ -1,18 +1,24 @@
-//! `holdfast backup prune`: removes old backups and the files that only they need.
+//! `holdfast backup prune`: removes a cluster's old backups and the files that only they need.
 
-use super::StoreArgs;
-use crate::backup::prune::*;
-use crate::backup::store::Store;
-use crate::failure::Failure;
+use std::time::Duration;
+
 use clap::Args;
 use serde_json::json;
-use std::time::Duration;
+
+use super::StoreArgs;
+use crate::backup::Store;
+use crate::backup::catalog::Catalog;
+use crate::backup::prune::{Retention, UNFINISHED, prune};
+use crate::failure::Failure;
 
 #[derive(Debug, Args)]
 pub struct PruneArgs {
-    /// Number of good backups to keep
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
+    /// Number of good backups to keep; 0 removes all backups of the cluster that --cluster names
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=100_000))]
     keep: u32,
+    /// Cluster whose backups are removed, by its id or the beginning of it; required if the store has several
+    #[arg(long, value_name = "ID")]
+    cluster: Option<String>,
     /// Age from which a file that belongs to no backup is removed; a younger one may belong to a backup that is being
     /// made
     #[arg(long, value_name = "SECONDS", default_value_t = UNFINISHED.as_secs())]
@@ -25,8 +31,14 @@ pub struct PruneArgs {
 }
 
 pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
-    let store = Store::open(&args.store.from, false)?;
-    let pruned = prune(&store, args.keep as usize, Duration::from_secs(args.unfinished_s), args.dry_run).await?;
+    if args.keep == 0 && args.cluster.as_ref().is_none_or(|cluster| cluster.trim().is_empty()) {
+        return Err(Failure::usage("--keep 0 removes all backups of a cluster: name it with --cluster"));
+    }
+    let store = Store::open(&args.store.from, false).await?;
+    let catalog = Catalog::read(&store).await?;
+    let cluster = catalog.choose(&store, args.cluster.as_deref())?;
+    let retention = Retention { cluster, keep: args.keep as usize, unfinished: Duration::from_secs(args.unfinished_s) };
+    let pruned = prune(&store, &catalog, retention, args.dry_run).await?;
     if args.store.json {
         say!(
             "{}",
@@ -40,6 +52,11 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
     pruned.kept.iter().for_each(|name| say!("stays  {name}"));
     pruned.removed.iter().for_each(|name| say!("goes   {name}"));
     say!("and {} files, {} bytes, that no backup has any more", pruned.files, pruned.bytes);
+    for other in catalog.clusters().into_iter().filter(|other| Some(*other) != cluster) {
+        if catalog.of(other).any(|entry| pruned.kept.contains(&entry.name)) {
+            say!("Some that stay belong to cluster {other}; --cluster prunes those.");
+        }
+    }
     if args.dry_run {
         say!("Nothing was done: this was --dry-run.");
     }

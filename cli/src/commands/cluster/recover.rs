@@ -11,10 +11,13 @@ use std::sync::Arc;
 use clap::Args;
 use holdfast_raft::disk;
 use holdfast_raft::format::LogIdRecord;
-use holdfast_raft::new_cluster;
+use holdfast_raft::identity::Identity;
+use holdfast_raft::new_cluster::{self, NewCluster};
 use serde_json::json;
 
-use crate::backup::raise_lineage;
+use crate::backup::catalog::Catalog;
+use crate::backup::restore::{RECONCILE, raise_lineage};
+use crate::backup::{Store, lineages};
 use crate::commands::certs;
 use crate::data_dir::offline;
 use crate::failure::{ErrorCode, Failure};
@@ -30,6 +33,12 @@ pub struct RecoverArgs {
     /// Confirm that everything is lost that a majority acknowledged and this folder does not have
     #[arg(long)]
     yes_lose_what_is_missing: bool,
+    /// The cluster's backup store, which knows the lineages of earlier restores and records this one
+    #[arg(long, value_name = "STORE")]
+    backup_to: Option<String>,
+    /// Lineage of the new cluster, above that of every earlier restore or recovery [default: the next one]
+    #[arg(long, value_name = "N")]
+    lineage: Option<u16>,
     /// One JSON object, for errors as well
     #[arg(long)]
     pub json: bool,
@@ -40,14 +49,18 @@ struct End {
     last: LogIdRecord,
     /// The last entry that the folder knows to be committed.
     committed: u64,
+    lineage: u16,
 }
 
 impl End {
     async fn of(data: &Path) -> Result<End, Failure> {
-        let (_folder, inspection) = offline::open(data).await?;
+        let (_folder, mut inspection) = offline::open(data).await?;
         let last = inspection.end().unwrap_or(LogIdRecord { term: 0, index: 0 });
         let committed = inspection.bounds().committed.unwrap_or(0).max(inspection.applied());
-        Ok(End { last, committed })
+        // After a crash, the entry that raised the lineage may be in the log alone. An entry that cannot be applied
+        // does not prevent a comparison.
+        let _ = inspection.catch_up().await;
+        Ok(End { last, committed, lineage: inspection.state().meta().lineage })
     }
 }
 
@@ -57,7 +70,7 @@ fn named(entry: LogIdRecord) -> String {
 }
 
 pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
-    let End { last, committed } = End::of(&args.data).await?;
+    let End { last, committed, lineage } = End::of(&args.data).await?;
     let mut farthest: Option<(LogIdRecord, &Path)> = None;
     for other in &args.other {
         farthest = farthest.max(Some((End::of(other).await?.last, other)));
@@ -93,13 +106,7 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
         let message = "nothing was done: add --yes-lose-what-is-missing if no quorum will ever come back";
         return Err(Failure::refused(ErrorCode::NotConfirmed, message));
     }
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", args.data.display()));
-    let folder = crate::data_dir::Folder::take_existing(&args.data)?;
-    let disk = disk::Folder::open(&args.data).map_err(complain)?;
-    let founded =
-        new_cluster::from_member(Arc::new(disk)).await.map_err(|fault| offline::failure(&args.data, &fault))?;
-    let lineage = raise_lineage(&args.data, &founded).await?;
-    drop(folder);
+    let (founded, lineage) = found(args, lineage).await?;
     let cluster = format!("{:032x}", founded.place.cluster_id);
     if args.json {
         say!(
@@ -111,9 +118,40 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
             "It is the only voter of the new cluster {cluster}, lineage {lineage}. Start it, and let empty nodes join it."
         );
         say!("Never start the other members on their old folders: they belong to the old cluster.");
+        if args.backup_to.is_none() {
+            say!(
+                "No store has recorded this lineage (--backup-to): give a later restore or recovery a higher --lineage."
+            );
+        }
+        say!("{RECONCILE}");
         say!("{}", certs::for_new_cluster(&cluster));
     }
     Ok(())
+}
+
+/// Makes the directory a new cluster, and returns it with its lineage, which is above the `current` one.
+async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Failure> {
+    let _folder = crate::data_dir::Folder::take_existing(&args.data)?;
+    let complain = |error: std::io::Error| offline::unreadable(&args.data, &error);
+    let disk = disk::Folder::open(&args.data).map_err(complain)?;
+    let place = Identity::read(&disk).map_err(complain)?.and_then(|identity| identity.place);
+    let store = match &args.backup_to {
+        Some(place) => Some(Store::open(place, false).await?),
+        None => None,
+    };
+    let mut claim = None;
+    if let (Some(store), Some(place)) = (&store, place) {
+        let parent = Catalog::read(store).await?.parent(&format!("{:032x}", place.cluster_id), current);
+        claim = Some(lineages::claim(store, parent, args.lineage).await?);
+    }
+    let lineage = lineages::choose(current, current, claim.as_ref().map(|claim| claim.lineage).or(args.lineage))?;
+    let founded =
+        new_cluster::from_member(Arc::new(disk)).await.map_err(|fault| offline::failure(&args.data, &fault))?;
+    raise_lineage(&args.data, &founded, lineage).await?;
+    if let Some(claim) = claim {
+        claim.complete(&format!("{:032x}", founded.place.cluster_id)).await;
+    }
+    Ok((founded, lineage))
 }
 
 #[cfg(test)]

@@ -1,24 +1,45 @@
 //! Checks the store for scheduled backups.
 
+use std::time::Duration;
+
 use super::Finding;
 use crate::backup::Store;
+use crate::backup::catalog::Catalog;
+use crate::backup::store::{bucket, directory};
+use crate::failure::{Exit, Failure};
 use crate::node::settings::Resolved;
 
 const CHECK: &str = "--backup-to";
+const TIMEOUT: Duration = Duration::from_secs(15);
 
+/// Returns a warning at worst, because a node serves without its store.
 pub async fn look(settings: &Resolved) -> Option<Finding> {
     let place = &settings.backups.as_ref()?.to;
-    let listed = match Store::open(place, false) {
-        Ok(store) => store.names().await,
-        Err(failure) => Err(failure),
-    };
-    Some(match listed {
-        Ok(names) => Finding::good(CHECK, format!("{place}: {} backups", names.len())),
-        // The node serves even if the store is away.
-        Err(failure) => Finding::warning(
-            CHECK,
-            failure.message,
-            "make the folder, or set AWS_ENDPOINT, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY for the bucket",
-        ),
+    Some(match read(place).await {
+        Ok(catalog) => match catalog.heads().len() {
+            0 | 1 => Finding::good(CHECK, format!("{place}: {} backups", catalog.entries.len())),
+            clusters => Finding::warning(
+                CHECK,
+                format!("{place} has backups of {clusters} clusters"),
+                "give each cluster its own store; `holdfast backup list` shows them",
+            ),
+        },
+        Err(failure) => {
+            let remedy = match (bucket::is_bucket(place), failure.exit) {
+                (false, _) => "mount its disk, or create the directory",
+                (true, Exit::CannotStart) => "create the bucket, or correct its name",
+                (true, Exit::Usage) => "correct the variable",
+                (true, _) => "check AWS_ENDPOINT, AWS_REGION, the keys and their permissions",
+            };
+            Finding::warning(CHECK, failure.message, remedy)
+        }
     })
+}
+
+async fn read(place: &str) -> Result<Catalog, Failure> {
+    let store = Store::open_with_timeout(place, false, TIMEOUT).await?;
+    if !bucket::is_bucket(place) {
+        directory::check_mounted(place)?;
+    }
+    Catalog::read(&store).await
 }

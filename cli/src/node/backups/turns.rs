@@ -11,9 +11,6 @@ use std::time::{Duration, Instant};
 use holdfast_raft::node::Status;
 use holdfast_raft::types::NodeId;
 
-use crate::backup::marks;
-use crate::backup::store::Store;
-
 /// Returns how many voters drill before this node does; `None` if it does not drill. A node that votes alone drills its
 /// own backups.
 pub fn before(status: &Status) -> Option<u32> {
@@ -39,14 +36,14 @@ impl Silence {
         Silence { newest: None, since: Instant::now() }
     }
 
-    /// Looks for a new result in the store at `to`, and returns how long there has been none.
-    pub async fn lasts(&mut self, to: &str) -> Duration {
-        let newest = async { marks::newest_drilled(&Store::open(to, false)?).await };
-        if let Ok(newest) = newest.await
-            && newest != self.newest
-        {
-            *self = Silence { newest, since: Instant::now() };
+    /// Takes note of the newest backup that has a result.
+    pub fn observe(&mut self, newest: Option<&str>) {
+        if newest != self.newest.as_deref() {
+            *self = Silence { newest: newest.map(str::to_string), since: Instant::now() };
         }
+    }
+
+    pub fn duration(&self) -> Duration {
         self.since.elapsed()
     }
 }
@@ -63,20 +60,16 @@ mod tests {
         assert_eq!(place(vec![1], Some(1), 1), Some(0), "it votes alone");
     }
 
-    #[tokio::test]
-    async fn only_a_new_result_ends_the_silence() {
-        let dir = tempfile::tempdir().unwrap();
-        let to = dir.path().to_str().unwrap();
-        let store = Store::open(to, true).unwrap();
-        let mut silence = Silence::from_now();
-        let began = silence.since;
-        silence.lasts(to).await;
+    #[test]
+    fn only_a_new_result_ends_the_silence() {
+        let began = Instant::now() - Duration::from_millis(1);
+        let mut silence = Silence { newest: None, since: began };
+        silence.observe(None);
         assert_eq!(silence.since, began);
-        marks::note_drilled(&store, "first", false).await.unwrap();
-        silence.lasts(to).await;
+        silence.observe(Some("first"));
         let heard = silence.since;
         assert!(heard > began);
-        silence.lasts(to).await;
+        silence.observe(Some("first"));
         assert_eq!(silence.since, heard, "it is the same result");
     }
 }

@@ -95,7 +95,7 @@ pub const CATALOGUE: &[Metric] = &[
         .by(&["peer"]),
     histogram("holdfast_peer_round_trip_seconds", "Time of a small request to another voter and back").by(&["peer"]),
     counter("holdfast_leader_changes_total", "Changes of the leader that this node has seen"),
-    gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, or snapshot_fails on the leader")
+    gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, backups_fail, backup_store_shared, or snapshot_fails on the leader")
         .by(&["kind"]),
     gauge("holdfast_fault", "1 if this node stops on a fault of its storage or a broken invariant, else 0"),
     // Proposals and their cost.
@@ -160,10 +160,14 @@ pub const CATALOGUE: &[Metric] = &[
     // Backups.
     gauge(
         "holdfast_backup_timestamp_seconds",
-        "When the newest backup was made, since the Unix epoch, as this node knew when it last led; 0: not known",
+        "When the newest backup was made, since the Unix epoch, as this node last saw in the store; 0: not known",
     ),
     gauge("holdfast_backup_seconds", "Duration of this node's last backup, from the snapshot to the last file"),
-    gauge("holdfast_backup_running_seconds", "Duration so far of the backup that this node is making; 0: none"),
+    gauge(
+        "holdfast_backup_running_seconds",
+        "Duration so far of this node's backup or other work at the store; 0: none",
+    ),
+    gauge("holdfast_backup_other_clusters", "Other running clusters that back up to this cluster's store"),
     counter("holdfast_backups_failed_total", "Scheduled backups of this node that failed"),
     gauge(
         "holdfast_backup_drill_holds",

@@ -1,5 +1,8 @@
 //! Backups under load, clusters that are restored from them, and recovery after a lost quorum.
 
+mod shared_store;
+mod store_faults;
+
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -15,7 +18,7 @@ use holdfast_cli::node::operator::StatusView;
 use holdfast_cli::testbed::cluster::Cluster;
 
 /// Runs a command with `--json`, which must end with this exit code. Returns its output.
-fn said(args: &[&str], code: i32) -> Value {
+pub fn said(args: &[&str], code: i32) -> Value {
     said_with(args, &[], code)
 }
 
@@ -27,8 +30,36 @@ fn said_with(args: &[&str], variables: &[(&str, &str)], code: i32) -> Value {
     serde_json::from_str(&out).unwrap_or_else(|error| panic!("{args:?}: {error}: {out}{err}"))
 }
 
-fn str_of(path: &Path) -> &str {
+pub fn str_of(path: &Path) -> &str {
     path.to_str().expect("a path of text")
+}
+
+/// Waits until a condition holds.
+pub async fn until(what: &str, holds: impl AsyncFn() -> bool) {
+    let started = Instant::now();
+    while !holds().await {
+        assert!(started.elapsed() < WAIT, "waited {WAIT:?} until {what}");
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}
+
+/// Signs up a seller, and returns the id of a ticket that they put on sale.
+pub async fn sell(cluster: &Cluster, seller: &str) -> String {
+    let client = Client::new(&cluster.urls(), WAIT).expect("a client");
+    let email = format!("{}@test.example", seller.replace(' ', "."));
+    let seller = client.account(&email, "password", 0).await.expect("an account");
+    let ticket = serde_json::json!({ "title": "A seat", "price": "20.00" });
+    let created = client.send(Ask::post("/api/tickets", ticket).by(&seller)).await.expect("a response");
+    created.body["id"].as_str().unwrap_or_else(|| panic!("no ticket: {}", created.body)).to_string()
+}
+
+/// Returns a metric of the leader.
+async fn metric(cluster: &Cluster, name: &str) -> f64 {
+    let leader = cluster.wait_for_leader().await.expect("a leader");
+    let url = format!("http://{}/metrics", cluster.members[leader].operator);
+    let shown = http(WAIT).get(url).send().await.expect("a response").text().await.expect("text");
+    let value = shown.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok());
+    value.unwrap_or_else(|| panic!("no {name} in {shown}"))
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -97,17 +128,7 @@ async fn another_node_drills_a_scheduled_backup() {
     let mut plan = plan(&dir.path().join("nodes"), 2);
     plan.flags.extend(["--backup-to", str_of(&store), "--backup-interval-s", "5"].map(str::to_string));
     let cluster = Cluster::start(plan).await.expect("the cluster forms");
-    let started = Instant::now();
-    loop {
-        let leader = cluster.wait_for_leader().await.expect("a leader");
-        let url = format!("http://{}/metrics", cluster.members[leader].operator);
-        let shown = http(WAIT).get(url).send().await.expect("an answer").text().await.expect("text");
-        if shown.lines().any(|line| line == "holdfast_backup_drill_holds 1") {
-            break;
-        }
-        assert!(started.elapsed() < WAIT, "no drill is shown: {shown}");
-        tokio::time::sleep(Duration::from_millis(200)).await;
-    }
+    until("a drill is shown", async || metric(&cluster, "holdfast_backup_drill_holds").await == 1.0).await;
     let listed = said(&["backup", "list", "--from", str_of(&store)], 0);
     assert!(listed["backups"].as_array().is_some_and(|names| !names.is_empty()), "{listed}");
 }

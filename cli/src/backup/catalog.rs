@@ -1,0 +1,302 @@
+//! The backups in a store by cluster, and how the clusters descend from each other.
+//!
+//! A store may hold the backups of several clusters: those before a restore, a rehearsal, or one with the wrong
+//! settings. Names order the backups of one cluster only. A cluster is *superseded* by one that was restored from it,
+//! unless it has made a backup since.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures_util::stream::{self, StreamExt, TryStreamExt};
+use holdfast_events::wire::time::rfc3339;
+
+use super::lineages::{self, Origin, Parent, lineage_of};
+use super::manifest::Manifest;
+use super::reused_ids::ReusedIds;
+use super::store::{Object, Store};
+use crate::failure::{ErrorCode, Exit, Failure};
+
+/// How many small objects are read at once.
+pub const READS_MAX: usize = 16;
+
+/// What a manifest says about its backup, without the files.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Summary {
+    pub cluster_id: String,
+    pub lineage: u16,
+    /// Ledger time of its last entry, in milliseconds since the Unix epoch. Later sales are not in it.
+    pub time_ms: u64,
+    pub bytes: u64,
+}
+
+/// One backup.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Entry {
+    pub name: String,
+    /// When its manifest was written, in milliseconds since the Unix epoch.
+    pub written_ms: u64,
+    /// An error if the manifest is corrupt or of a newer format.
+    pub summary: Result<Summary, Failure>,
+    /// Its cluster. A manifest that cannot be read belongs to the only cluster of its lineage, if there is one.
+    pub owner: Option<String>,
+}
+
+/// All backups of a store, in the order of their names, and the restores from it.
+#[derive(Debug, Clone, Default)]
+pub struct Catalog {
+    pub entries: Vec<Entry>,
+    origins: Vec<Origin>,
+}
+
+/// Formats a time as RFC 3339 in UTC, to the second.
+pub fn time(time_ms: u64) -> String {
+    format!("{:.19}Z", rfc3339(time_ms).as_str())
+}
+
+/// Reads a manifest; `None` if it was removed since it was listed.
+async fn read_entry(store: &Store, object: Object) -> Result<Option<Entry>, Failure> {
+    let summary = match store.manifest(&object.name).await {
+        Ok(None) => return Ok(None),
+        Ok(Some(manifest)) => {
+            let (lineage, time_ms, bytes) = (manifest.lineage, manifest.ledger_ms, manifest.bytes());
+            Ok(Summary { cluster_id: manifest.cluster_id, lineage, time_ms, bytes })
+        }
+        Err(failure) if matches!(failure.exit, Exit::Damaged | Exit::Newer) => Err(failure),
+        Err(failure) => return Err(failure),
+    };
+    Ok(Some(Entry { name: object.name, written_ms: object.written_ms, summary, owner: None }))
+}
+
+impl Catalog {
+    pub async fn read(store: &Store) -> Result<Catalog, Failure> {
+        Catalog::default().refreshed(store).await
+    }
+
+    /// Lists the store again, and reads only the manifests that are new or have changed.
+    pub async fn refreshed(&self, store: &Store) -> Result<Catalog, Failure> {
+        let reads = stream::iter(store.manifests().await?).map(|object| async move {
+            let known = self.entries.binary_search_by(|entry| entry.name.cmp(&object.name)).map(|at| &self.entries[at]);
+            match known {
+                Ok(known) if known.written_ms == object.written_ms => Ok(Some(known.clone())),
+                _ => read_entry(store, object).await,
+            }
+        });
+        let entries: Vec<Option<Entry>> = reads.buffered(READS_MAX).try_collect().await?;
+        let mut entries: Vec<Entry> = entries.into_iter().flatten().collect();
+        let reused = ReusedIds::read(store).await?;
+        let owner = |summary: &Summary| reused.owner(&summary.cluster_id, summary.time_ms);
+        let mut by_lineage: BTreeMap<u16, BTreeSet<String>> = BTreeMap::new();
+        for summary in entries.iter().flat_map(|entry| &entry.summary) {
+            by_lineage.entry(summary.lineage).or_default().insert(owner(summary));
+        }
+        for entry in &mut entries {
+            let of_lineage = lineage_of(&entry.name).and_then(|lineage| by_lineage.get(&lineage));
+            entry.owner = match &entry.summary {
+                Ok(summary) => Some(owner(summary)),
+                Err(_) => of_lineage.filter(|clusters| clusters.len() == 1).and_then(BTreeSet::first).cloned(),
+            };
+        }
+        Ok(Catalog { entries, origins: lineages::origins(store).await? })
+    }
+
+    /// Returns the ids of all clusters that have a backup.
+    pub fn clusters(&self) -> BTreeSet<&str> {
+        self.entries.iter().filter_map(|entry| entry.owner.as_deref()).collect()
+    }
+
+    /// Returns the backups of a cluster, oldest first.
+    pub fn of(&self, cluster: &str) -> impl DoubleEndedIterator<Item = &Entry> {
+        self.entries.iter().filter(move |entry| entry.owner.as_deref() == Some(cluster))
+    }
+
+    fn summaries(&self, cluster: &str) -> impl DoubleEndedIterator<Item = &Summary> {
+        self.of(cluster).flat_map(|entry| &entry.summary)
+    }
+
+    /// Describes a cluster for the record of a restore from it.
+    pub fn parent(&self, cluster: &str, lineage: u16) -> Parent {
+        let newest_backup = self.of(cluster).next_back().map(|entry| entry.name.clone());
+        Parent { cluster_id: cluster.to_string(), lineage, newest_backup }
+    }
+
+    /// Returns the cluster of the backup with this name.
+    pub fn owner(&self, name: &str) -> Option<&str> {
+        self.entries.iter().find(|entry| entry.name == name)?.owner.as_deref()
+    }
+
+    fn origin(&self, cluster: &str) -> Option<&Origin> {
+        self.origins.iter().find(|origin| origin.cluster_id.as_deref() == Some(cluster))
+    }
+
+    /// Returns the restores that led to `cluster`, latest first, whose parents have made no backup since.
+    pub fn superseded_ancestors(&self, cluster: &str) -> Vec<&Origin> {
+        let chain = std::iter::successors(self.origin(cluster), |origin| self.origin(&origin.parent.cluster_id));
+        let has_ended = |origin: &&Origin| {
+            let newest = self.of(&origin.parent.cluster_id).next_back();
+            newest.map(|entry| &entry.name) <= origin.parent.newest_backup.as_ref()
+        };
+        chain.take(self.origins.len()).filter(has_ended).collect()
+    }
+
+    /// Returns whether `later` continues `earlier`. Older builds record no restores. A cluster without a record
+    /// continues one of a lower lineage whose backups all precede its own; that is enough to choose, not to prune.
+    fn supersedes(&self, later: &str, earlier: &str) -> bool {
+        if self.origin(later).is_some() {
+            return self.superseded_ancestors(later).iter().any(|origin| origin.parent.cluster_id == earlier);
+        }
+        let ends = self.summaries(earlier).next_back().zip(self.summaries(later).next());
+        ends.is_some_and(|(last, first)| last.lineage < first.lineage && last.time_ms <= first.time_ms)
+    }
+
+    /// Returns the clusters that no other one supersedes.
+    pub fn heads(&self) -> Vec<&str> {
+        let clusters = self.clusters();
+        let is_head = |cluster: &&str| !clusters.iter().any(|other| self.supersedes(other, cluster));
+        clusters.iter().copied().filter(is_head).collect()
+    }
+
+    /// Returns the other clusters that have backed up a state later than `since_ms`.
+    pub fn others_since(&self, cluster: &str, since_ms: u64) -> Vec<&str> {
+        let is_later = |other: &str| self.summaries(other).next_back().is_some_and(|last| last.time_ms > since_ms);
+        self.clusters().into_iter().filter(|other| *other != cluster && is_later(other)).collect()
+    }
+
+    /// Returns the time of a cluster's oldest backup.
+    pub fn oldest_ms(&self, cluster: &str) -> Option<u64> {
+        self.summaries(cluster).next().map(|summary| summary.time_ms)
+    }
+
+    /// Returns the cluster whose id begins with `wanted`, or else the only one that is not superseded. `None` if no
+    /// cluster has a backup.
+    pub fn choose(&self, store: &Store, wanted: Option<&str>) -> Result<Option<&str>, Failure> {
+        let prefix = wanted.map(|wanted| wanted.trim().to_ascii_lowercase());
+        let candidates = match &prefix {
+            Some(id) if self.of(id).next().is_some() => {
+                self.clusters().into_iter().filter(|cluster| cluster == id).collect()
+            }
+            Some(prefix) => self.clusters().into_iter().filter(|cluster| cluster.starts_with(prefix)).collect(),
+            None => self.heads(),
+        };
+        match (&candidates[..], prefix) {
+            ([], Some(prefix)) => {
+                Err(Failure::cannot_start(format!("{}: no backups of cluster {prefix}", store.name())))
+            }
+            ([] | [_], _) => Ok(candidates.first().copied()),
+            (several, _) => {
+                let described: Vec<String> = several.iter().map(|cluster| self.describe(cluster)).collect();
+                let (place, described) = (store.name(), described.join("; "));
+                let message =
+                    format!("{place} has backups of several clusters; choose one with --cluster: {described}");
+                Err(Failure::coded(Exit::Usage, ErrorCode::OtherCluster, message))
+            }
+        }
+    }
+
+    fn describe(&self, cluster: &str) -> String {
+        let newest = self.summaries(cluster).next_back();
+        let newest = newest.map(|last| format!("lineage {}, newest backup of {}", last.lineage, time(last.time_ms)));
+        let origin = self.origin(cluster).map(|origin| format!(", restored from {:.8}", origin.parent.cluster_id));
+        format!("{cluster} ({}{})", newest.unwrap_or_default(), origin.unwrap_or_default())
+    }
+
+    /// Returns the newest backup of the cluster that [`choose`](Catalog::choose) returns. Without `wanted`, a later
+    /// backup of an unknown cluster is returned instead, so that nobody restores an older one unawares.
+    pub fn newest(&self, store: &Store, wanted: Option<&str>) -> Result<&Entry, Failure> {
+        let cluster = self.choose(store, wanted)?;
+        let counts = |entry: &&Entry| entry.owner.as_deref().map_or(wanted.is_none(), |owner| Some(owner) == cluster);
+        let newest = self.entries.iter().rfind(counts);
+        newest.ok_or_else(|| Failure::cannot_start(format!("no backups in {}", store.name())))
+    }
+}
+
+/// Returns the backup with this name, or else the newest one of a cluster, with its name.
+pub async fn select(store: &Store, name: Option<&str>, cluster: Option<&str>) -> Result<(String, Manifest), Failure> {
+    let name = match name {
+        Some(name) => name.to_string(),
+        None => Catalog::read(store).await?.newest(store, cluster)?.name.clone(),
+    };
+    let missing = || Failure::cannot_start(format!("{}: there is no backup {name}", store.name()));
+    let manifest = store.manifest(&name).await?.ok_or_else(missing)?;
+    Ok((name, manifest))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::backup::create;
+    use crate::backup::fixtures::{A, B, C, empty_store, manifest, put, restore};
+    use crate::backup::source::Source;
+
+    async fn newest(store: &Store, cluster: Option<&str>) -> Result<String, Exit> {
+        select(store, None, cluster).await.map(|(name, _)| name).map_err(|failure| failure.exit)
+    }
+
+    #[tokio::test]
+    async fn a_restored_cluster_supersedes_its_parent_until_that_makes_a_backup() {
+        let (_dir, store) = empty_store().await;
+        assert_eq!(newest(&store, None).await, Err(Exit::CannotStart));
+        put(&store, A, 0, 10, &[]).await;
+        let lineage = restore(&store, A, B).await;
+        let of_b = put(&store, B, lineage, 11, &[]).await;
+        assert_eq!(newest(&store, None).await, Ok(of_b.clone()));
+        let of_a = put(&store, A, 0, 12, &[]).await;
+        assert_eq!(newest(&store, None).await, Err(Exit::Usage));
+        assert_eq!((newest(&store, Some("AAAA")).await, newest(&store, Some(B)).await), (Ok(of_a), Ok(of_b)));
+        assert_eq!(newest(&store, Some(C)).await, Err(Exit::CannotStart));
+    }
+
+    #[tokio::test]
+    async fn two_restores_of_one_cluster_supersede_only_that_one() {
+        let (_dir, store) = empty_store().await;
+        put(&store, A, 0, 10, &[]).await;
+        for (cluster, index) in [(B, 50), (C, 20)] {
+            put(&store, cluster, restore(&store, A, cluster).await, index, &[]).await;
+        }
+        assert_eq!(Catalog::read(&store).await.unwrap().heads(), [B, C]);
+    }
+
+    #[tokio::test]
+    async fn a_store_without_records_is_ordered_by_lineage_and_time() {
+        let (_dir, store) = empty_store().await;
+        put(&store, A, 0, 10, &[]).await;
+        let of_b = put(&store, B, 1, 11, &[]).await;
+        assert_eq!(newest(&store, None).await, Ok(of_b));
+        put(&store, A, 0, 12, &[]).await;
+        assert_eq!(newest(&store, None).await, Err(Exit::Usage));
+    }
+
+    #[tokio::test]
+    async fn two_clusters_at_one_entry_keep_both_backups() {
+        let (_dir, store) = empty_store().await;
+        let (of_a, of_b) = (put(&store, A, 0, 10, &[]).await, put(&store, B, 0, 10, &[]).await);
+        assert_eq!((newest(&store, Some(A)).await, newest(&store, Some(B)).await), (Ok(of_a), Ok(of_b)));
+    }
+
+    #[tokio::test]
+    async fn an_empty_cluster_with_the_old_id_does_not_own_the_old_backups() {
+        let (dir, store) = empty_store().await;
+        let back_up = async |index, ledger_ms| {
+            let manifest = Manifest { ledger_ms, ..manifest(A, 0, index, &[]) }.sealed();
+            create::copy(&Source::Local { directory: dir.path().into(), manifest }, &store).await.unwrap().name
+        };
+        let old = back_up(100, 1_000).await;
+        back_up(90, 900).await;
+        assert_eq!(newest(&store, None).await, Ok(old.clone()), "a follower that lags is of the same ledger");
+        let new = [back_up(5, 2_000).await, back_up(6, 3_000).await, back_up(200, 4_000).await];
+        let catalog = Catalog::read(&store).await.unwrap();
+        assert!(catalog.of(A).map(|entry| &entry.name).eq(&new));
+        assert_eq!(newest(&store, None).await, Err(Exit::Usage));
+        assert_eq!(newest(&store, Some(A)).await, Ok(new[2].clone()));
+        assert_eq!(newest(&store, Some(&format!("{A}-before-2000"))).await, Ok(old));
+    }
+
+    #[tokio::test]
+    async fn a_corrupt_newest_manifest_is_not_skipped() {
+        let (_dir, store) = empty_store().await;
+        put(&store, A, 0, 10, &[]).await;
+        for name in ["0000-00000000000b", "0001-00000000000c"] {
+            store.put(&format!("backups/{name}.json"), b"{".to_vec()).await.unwrap();
+            assert_eq!(newest(&store, None).await, Err(Exit::Damaged));
+            store.remove_manifest(name).await.unwrap();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! A store in a bucket with the S3 protocol: its client, and its errors in one line.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey};
+use object_store::prefix::PrefixStore;
+use object_store::{ClientConfigKey, Error, ObjectStore, RetryConfig};
+
+use crate::failure::Failure;
+
+const SCHEME: &str = "s3://";
+/// How often a failed request is retried, and for how long in all.
+const RETRIES_MAX: usize = 5;
+const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
+/// The client's timeout includes the whole body, and would end every long download. The store has its own timeouts.
+const CLIENT_TIMEOUT: &str = "30days";
+/// The values that `object_store` reads as true.
+const TRUE: [&str; 5] = ["1", "true", "on", "yes", "y"];
+
+pub fn is_bucket(place: &str) -> bool {
+    place.starts_with(SCHEME)
+}
+
+/// Splits `s3://bucket/prefix`.
+fn parts(place: &str) -> (&str, &str) {
+    let path = place.trim_start_matches(SCHEME).trim_end_matches('/');
+    path.split_once('/').unwrap_or((path, ""))
+}
+
+pub(super) fn from_env(place: &str) -> Result<Arc<dyn ObjectStore>, Failure> {
+    open(AmazonS3Builder::from_env(), place)
+}
+
+/// Opens `s3://bucket/prefix`; `server` has the endpoint and the credentials.
+pub(super) fn open(server: AmazonS3Builder, place: &str) -> Result<Arc<dyn ObjectStore>, Failure> {
+    check_endpoint(&server)?;
+    let server = server
+        .with_config(AmazonS3ConfigKey::Client(ClientConfigKey::Timeout), CLIENT_TIMEOUT)
+        .with_config(AmazonS3ConfigKey::Client(ClientConfigKey::ReadTimeout), CLIENT_TIMEOUT)
+        // Otherwise even one object is removed by `POST ?delete`, which some stores do not implement.
+        .with_disable_bulk_delete(true)
+        .with_retry(RetryConfig { max_retries: RETRIES_MAX, retry_timeout: RETRY_TIMEOUT, ..RetryConfig::default() });
+    let bucket = server.with_url(place).build().map_err(|error| Failure::cannot_start(format!("{place}: {error}")))?;
+    Ok(Arc::new(PrefixStore::new(bucket, parts(place).1)))
+}
+
+/// Rejects an endpoint for which the client would only report "builder error".
+fn check_endpoint(server: &AmazonS3Builder) -> Result<(), Failure> {
+    let value = |key| server.get_config_value(&key).map(|value| value.to_ascii_lowercase());
+    let Some(endpoint) = value(AmazonS3ConfigKey::S3Endpoint).or_else(|| value(AmazonS3ConfigKey::Endpoint)) else {
+        return Ok(());
+    };
+    let allows_http = value(AmazonS3ConfigKey::Client(ClientConfigKey::AllowHttp));
+    match endpoint.split_once("://").map(|(scheme, _)| scheme) {
+        Some("https") => Ok(()),
+        Some("http") if allows_http.is_some_and(|allows| TRUE.contains(&allows.as_str())) => Ok(()),
+        Some("http") => {
+            Err(Failure::usage("AWS_ENDPOINT begins with http://: use https://, or set AWS_ALLOW_HTTP=true"))
+        }
+        _ => Err(Failure::usage("AWS_ENDPOINT must begin with https:// or http://")),
+    }
+}
+
+/// Returns an element of the XML document that an error quotes.
+fn element(error: &Error, name: &str) -> Option<String> {
+    let text = error.to_string();
+    Some(text.split_once(&format!("<{name}>"))?.1.split_once('<')?.0.to_string())
+}
+
+/// Returns whether the error says that the bucket itself does not exist.
+pub(super) fn is_missing(error: &Error) -> bool {
+    element(error, "Code").as_deref() == Some("NoSuchBucket")
+}
+
+/// Shortens an error response of S3 to its code and message; `None` for any other error.
+pub(super) fn explain(place: &str, error: &Error) -> Option<Failure> {
+    if is_missing(error) {
+        return Some(Failure::cannot_start(format!("{place}: the bucket {} does not exist", parts(place).0)));
+    }
+    let (code, message) = (element(error, "Code")?, element(error, "Message").unwrap_or_default());
+    Some(Failure::unreachable(format!("{place}: the store responds with {code}: {message}")))
+}

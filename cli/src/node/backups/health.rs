@@ -1,0 +1,102 @@
+//! What is wrong with this node's scheduled backups: in the log when it changes, and among the node's problems for as
+//! long as it lasts. `cluster status` and the metrics show those.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use holdfast_raft::node::{Node, ProblemKind};
+
+use crate::failure::Failure;
+
+/// The interval between two updates of the metric for a running backup.
+const UPDATE_INTERVAL: Duration = Duration::from_secs(1);
+/// The shortest interval between two warnings about one slow backup.
+const REMINDER_INTERVAL: Duration = Duration::from_secs(60);
+
+/// The reasons why no backups are made, the most telling first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    Store,
+    Backup,
+    Slow,
+}
+
+/// The health of one node's backups. Clones share it.
+#[derive(Clone)]
+pub struct Health {
+    node: Node,
+    causes: Arc<Mutex<BTreeMap<Cause, String>>>,
+}
+
+impl Health {
+    pub fn new(node: Node) -> Health {
+        Health { node, causes: Arc::default() }
+    }
+
+    /// Sets or clears a cause, and returns whether it has changed.
+    fn set(&self, cause: Cause, message: Option<String>) -> bool {
+        let mut causes = self.causes.lock().unwrap_or_else(PoisonError::into_inner);
+        let before = match &message {
+            Some(message) => causes.insert(cause, message.clone()),
+            None => causes.remove(&cause),
+        };
+        self.node.report_problem(ProblemKind::BackupsFail, causes.values().next().cloned());
+        before != message
+    }
+
+    /// Reports whether the store can be read.
+    pub fn store(&self, failure: Option<&Failure>) {
+        if self.set(Cause::Store, failure.map(|failure| format!("it cannot read the backup store: {failure}"))) {
+            match failure {
+                Some(failure) => tracing::warn!(%failure, "the backup store cannot be read"),
+                None => tracing::info!("the backup store can be read again"),
+            }
+        }
+    }
+
+    pub fn backup_failed(&self, failure: &Failure) {
+        metrics::counter!("holdfast_backups_failed_total").increment(1);
+        tracing::error!(%failure, "the scheduled backup failed");
+        self.set(Cause::Backup, Some(format!("its last backup failed: {failure}")));
+    }
+
+    /// Reports that this node or another has made a backup since the last failure.
+    pub fn backup_succeeded(&self) {
+        self.set(Cause::Backup, None);
+    }
+
+    /// Reports the other running clusters that use the store, if they differ from those `before`.
+    pub fn other_clusters(&self, place: &str, before: &[String], others: &[String]) {
+        if others == before {
+            return;
+        }
+        metrics::gauge!("holdfast_backup_other_clusters").set(others.len() as f64);
+        let message = (!others.is_empty())
+            .then(|| format!("another cluster backs up to {place}: {}; give each its own store", others.join(", ")));
+        match &message {
+            Some(message) => tracing::error!("{message}"),
+            None => tracing::info!("no other cluster backs up to {place} any more"),
+        }
+        self.node.report_problem(ProblemKind::BackupStoreShared, message);
+    }
+
+    /// Runs `work` as the running backup, and warns while it takes longer than the `interval` between two.
+    pub async fn running(&self, interval: Duration, work: impl Future<Output = ()>) {
+        let (began, mut warn_after) = (Instant::now(), interval);
+        let mut work = std::pin::pin!(work);
+        while tokio::time::timeout(UPDATE_INTERVAL, &mut work).await.is_err() {
+            let elapsed = began.elapsed();
+            metrics::gauge!("holdfast_backup_running_seconds").set(elapsed.as_secs_f64());
+            let slow =
+                format!("a backup has been running for {} s, and one is due every {interval:?}", elapsed.as_secs());
+            if elapsed > warn_after {
+                tracing::warn!("{slow}");
+                warn_after += interval.max(REMINDER_INTERVAL);
+            }
+            self.set(Cause::Slow, (elapsed > interval).then_some(slow));
+        }
+        metrics::gauge!("holdfast_backup_running_seconds").set(0.0);
+        self.set(Cause::Slow, None);
+    }
+}

@@ -1,0 +1,141 @@
+//! The steps of scheduled backups at the store, as the worker process runs them.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::backup::catalog::Catalog;
+use crate::backup::manifest::Manifest;
+use crate::backup::marks::{self, DrillResult};
+use crate::backup::prune::{Retention, UNFINISHED, prune};
+use crate::backup::source::Source;
+use crate::backup::store::{MANIFESTS, bucket, directory, now_ms};
+use crate::backup::{Store, create};
+use crate::failure::Failure;
+
+/// A backup whose time is further in the future than this was dated by a wrong clock, in milliseconds.
+const CLOCK_TOLERANCE_MS: u64 = 5_000;
+
+/// The store, and the cluster that uses it.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Target {
+    pub place: String,
+    pub cluster_id: String,
+    /// The timeout of one request to the store.
+    pub timeout: Duration,
+    /// Whether this node has seen backups there. Then a directory without any is not the store.
+    pub is_established: bool,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub enum Step {
+    /// Returns a [`Survey`]. Another cluster counts if it has a backup later than `recent_ms`, and later than this
+    /// cluster is known to have run: since its oldest backup, or since this node was started.
+    Survey { started_ms: u64, recent_ms: u64 },
+    /// Copies the snapshot in `directory`, and returns the name of the backup.
+    Copy { directory: PathBuf, manifest: Box<Manifest> },
+    /// Returns the number of removed backups.
+    Prune { keep: usize },
+    /// Returns whether the backup still exists.
+    RecordDrill { backup: String, holds: bool },
+}
+
+/// The store from the view of one cluster.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Survey {
+    /// The cluster's newest backup.
+    pub newest: Option<String>,
+    /// When its last backup was written, in milliseconds since the Unix epoch. A time in the future does not count,
+    /// because it would delay the next backup until then.
+    pub written_ms: Option<u64>,
+    /// The result for the cluster's newest backup that was drilled.
+    pub drill: Option<DrillResult>,
+    /// The other running clusters that back up to this store.
+    pub others: Vec<String>,
+}
+
+/// Runs a step. `catalog` is kept between steps, so that each manifest is read once.
+pub async fn run(target: &Target, step: Step, catalog: &mut Catalog) -> Result<Value, Failure> {
+    let store = open(target).await?;
+    let cluster = target.cluster_id.as_str();
+    Ok(match step {
+        Step::Survey { started_ms, recent_ms } => {
+            *catalog = catalog.refreshed(&store).await?;
+            let running_ms = catalog.oldest_ms(cluster).map_or(started_ms, |oldest_ms| oldest_ms.min(started_ms));
+            json!(survey(&store, catalog, cluster, running_ms.max(recent_ms)).await?)
+        }
+        Step::Copy { directory, manifest } => {
+            json!(create::copy(&Source::Local { directory, manifest: *manifest }, &store).await?.name)
+        }
+        Step::Prune { keep } => {
+            *catalog = catalog.refreshed(&store).await?;
+            let retention = Retention { cluster: Some(cluster), keep, unfinished: UNFINISHED };
+            json!(prune(&store, catalog, retention, false).await?.removed.len())
+        }
+        Step::RecordDrill { backup, holds } => json!(marks::record_drill(&store, &backup, holds).await?),
+    })
+}
+
+/// Opens the store. A directory is created only at its first use, and never in place of a disk that is not mounted.
+async fn open(target: &Target) -> Result<Store, Failure> {
+    let place = &target.place;
+    if !bucket::is_bucket(place) {
+        directory::check_mounted(place)?;
+        if target.is_established && !Path::new(place).join(MANIFESTS).is_dir() {
+            return Err(Failure::cannot_start(format!(
+                "{place}: the earlier backups are gone. Mount the disk; or, to start an empty store there, run \
+                 `holdfast backup create --to {place}`"
+            )));
+        }
+    }
+    Store::open_with_timeout(place, !target.is_established, target.timeout).await
+}
+
+async fn survey(store: &Store, catalog: &Catalog, cluster: &str, others_since_ms: u64) -> Result<Survey, Failure> {
+    let drills = marks::drills(store).await?;
+    let drill_of = |name: &String| drills.binary_search_by(|drill| drill.name.cmp(name)).ok();
+    let drill = match catalog.of(cluster).rev().find_map(|entry| drill_of(&entry.name)) {
+        Some(at) => marks::read_drill(store, &drills[at]).await?,
+        None => None,
+    };
+    let latest_ms = now_ms() + CLOCK_TOLERANCE_MS;
+    Ok(Survey {
+        newest: catalog.of(cluster).next_back().map(|entry| entry.name.clone()),
+        written_ms: catalog.of(cluster).map(|entry| entry.written_ms).filter(|ms| *ms <= latest_ms).max(),
+        drill,
+        others: catalog.others_since(cluster, others_since_ms).into_iter().map(str::to_string).collect(),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::SystemTime;
+
+    use super::*;
+    use crate::backup::fixtures::{A, B, date, empty_store, put};
+
+    async fn survey_of(store: &Store, cluster: &str) -> Survey {
+        let (place, cluster_id) = (store.name().to_string(), cluster.to_string());
+        let target = Target { place, cluster_id, timeout: Duration::from_secs(600), is_established: false };
+        let step = Step::Survey { started_ms: now_ms(), recent_ms: 0 };
+        serde_json::from_value(run(&target, step, &mut Catalog::default()).await.unwrap()).unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_cluster_counts_only_its_own_backups_and_drills() {
+        let (dir, store) = empty_store().await;
+        let of_b = put(&store, B, 1, 5, &[]).await;
+        marks::record_drill(&store, &of_b, true).await.unwrap();
+        assert_eq!(survey_of(&store, A).await, Survey::default(), "the other cluster ran before this one");
+        let own = put(&store, A, 0, 10, &[]).await;
+        put(&store, B, 1, 20, &[]).await;
+        let survey = survey_of(&store, A).await;
+        assert!(survey.written_ms.is_some());
+        assert_eq!((survey.newest, survey.drill, survey.others), (Some(own), None, vec![B.to_string()]));
+
+        date(&dir.path().join(MANIFESTS), SystemTime::now() + Duration::from_secs(600));
+        assert_eq!(survey_of(&store, A).await.written_ms, None, "its time is from a wrong clock");
+    }
+}

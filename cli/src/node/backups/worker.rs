@@ -1,0 +1,124 @@
+//! The process that talks to the backup store for a node, and both ends of the protocol with it.
+//!
+//! A thread that waits for a hung file system cannot be interrupted, and its process cannot exit. So the node sends each
+//! step to a child process as a line of JSON. The child reports every second that it is working, and then the result.
+//! It is killed after a failure or when it falls silent. No other is started until it is gone, so they do not pile up.
+
+use std::io::Write as _;
+use std::process::Stdio;
+use std::time::Duration;
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
+use tokio::process::{Child, ChildStdin, ChildStdout, Command};
+use tokio::time::timeout;
+
+use super::PROGRAM;
+use super::steps::{self, Step, Target};
+use crate::backup::catalog::Catalog;
+use crate::failure::Failure;
+
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a killed worker may take to exit before it counts as stuck.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Serialize, Deserialize)]
+enum Reply {
+    Working,
+    Done(Value),
+    Failed(String),
+}
+
+struct Process {
+    child: Child,
+    requests: ChildStdin,
+    replies: Lines<BufReader<ChildStdout>>,
+}
+
+/// The node's handle to its worker. Dropping it kills the worker, without waiting for it.
+#[derive(Default)]
+pub struct Worker {
+    running: Option<Process>,
+    /// A worker that was killed and has not exited yet.
+    killed: Option<Child>,
+}
+
+fn broken(error: impl std::fmt::Display) -> Failure {
+    Failure::failed(format!("the backup worker: {error}"))
+}
+
+impl Worker {
+    /// Runs a step in the worker, which is started if necessary.
+    pub async fn call<T: DeserializeOwned>(&mut self, target: &Target, step: Step) -> Result<T, Failure> {
+        if let Some(killed) = &mut self.killed
+            && timeout(EXIT_TIMEOUT, killed.wait()).await.is_err()
+        {
+            return Err(Failure::unreachable(format!("{}: an earlier request to the store still hangs", target.place)));
+        }
+        self.killed = None;
+        let mut process = self.running.take().map_or_else(Process::start, Ok)?;
+        let result = process.call(target, step).await;
+        if result.is_ok() {
+            self.running = Some(process);
+        } else {
+            // This fails only if the process has exited already.
+            let _ = process.child.start_kill();
+            self.killed = Some(process.child);
+        }
+        serde_json::from_value(result?).map_err(broken)
+    }
+}
+
+impl Process {
+    fn start() -> Result<Process, Failure> {
+        let mut command = Command::new(PROGRAM);
+        command.arg0("holdfast").args(["backup", "worker"]).kill_on_drop(true);
+        // A worker that hangs must not keep the node's log open.
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+        let mut child = command.spawn().map_err(broken)?;
+        let requests = child.stdin.take().expect("it is piped");
+        let replies = BufReader::new(child.stdout.take().expect("it is piped")).lines();
+        Ok(Process { child, requests, replies })
+    }
+
+    async fn call(&mut self, target: &Target, step: Step) -> Result<Value, Failure> {
+        let silent = |_| {
+            let Target { place, timeout, .. } = target;
+            Failure::unreachable(format!("{place}: the backup store did not respond within {timeout:?}"))
+        };
+        let request = serde_json::to_string(&(target, step)).map_err(broken)? + "\n";
+        timeout(target.timeout, self.requests.write_all(request.as_bytes())).await.map_err(silent)?.map_err(broken)?;
+        loop {
+            let line = timeout(target.timeout, self.replies.next_line()).await.map_err(silent)?.map_err(broken)?;
+            match serde_json::from_str(&line.ok_or_else(|| broken("it has exited"))?).map_err(broken)? {
+                Reply::Working => {}
+                Reply::Done(value) => return Ok(value),
+                Reply::Failed(message) => return Err(Failure::failed(message)),
+            }
+        }
+    }
+}
+
+/// Runs the steps on standard input until the node closes it or exits. This is the worker process.
+pub async fn serve_steps() -> Result<(), Failure> {
+    let mut catalog = Catalog::default();
+    let read_line = || std::io::stdin().lines().next();
+    while let Some(line) = tokio::task::spawn_blocking(read_line).await.map_err(broken)? {
+        let (target, step): (Target, Step) = serde_json::from_str(&line.map_err(broken)?).map_err(broken)?;
+        let mut running = std::pin::pin!(steps::run(&target, step, &mut catalog));
+        let result = loop {
+            match timeout(HEARTBEAT_INTERVAL, &mut running).await {
+                Ok(result) => break result,
+                Err(_) => reply(&Reply::Working)?,
+            }
+        };
+        reply(&result.map_or_else(|failure| Reply::Failed(failure.message), Reply::Done))?;
+    }
+    Ok(())
+}
+
+fn reply(reply: &Reply) -> Result<(), Failure> {
+    writeln!(std::io::stdout(), "{}", serde_json::to_string(reply).map_err(broken)?).map_err(broken)
+}
