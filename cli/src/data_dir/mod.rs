@@ -58,8 +58,8 @@ impl Folder {
         Folder::hold(path, |error| Failure::cannot_start(format!("--data {}: {error}", path.display())))
     }
 
-    /// Keeps a node from starting on the directory while it is read, and writes nothing. Without a lock file, no process
-    /// holds it.
+    /// Keeps a node from starting on the directory while it is read, and writes nothing. Without a lock file, no
+    /// process holds it.
     pub fn take_for_reading(path: &Path) -> Result<Folder, Failure> {
         check_exists(path)?;
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));

@@ -1,8 +1,9 @@
 //! The process that talks to the backup store for a node, and both ends of the protocol with it.
 //!
-//! A thread that waits for a hung file system cannot be interrupted, and its process cannot exit. So the node sends each
-//! step to a child process as a line of JSON. The child reports every second that it is working, and then the result.
-//! It is killed after a failure or when it falls silent. No other is started until it is gone, so they do not pile up.
+//! A thread that waits for a hung file system cannot be interrupted, and its process cannot exit. So the node sends
+//! each step to a child process as a line of JSON. The child reports every second that it is working, and then the
+//! result. It is killed after a failure or when it falls silent. No other is started until it is gone, so they do not
+//! pile up.
 
 use std::io::Write as _;
 use std::process::Stdio;
