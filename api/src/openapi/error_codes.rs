@@ -286,6 +286,9 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("post /api/operator/webhooks", &["too_many_webhooks"]),
     ("post /api/operator/webhooks/{id}/resend", &["broker_away no_broker"]),
     ("post /api/services/payments/{id}/{step}", &["payment_conflict stale_fence"]),
+    ("post /api/operator/lost-charges/{key}/refund", &["payment_conflict payment_not_found"]),
+    ("post /api/operator/lost-charges/{key}/keep", &["payment_conflict payment_not_found"]),
+    ("post /api/services/lost-charges/{key}/refunded", &["payment_conflict payment_not_found"]),
     ("post /api/services/users/{id}/link", &["request_not_found"]),
 ];
 

@@ -15,6 +15,7 @@ use crate::extract::idempotency;
 use crate::extract::roles::{Onlooker, Operator};
 use crate::services::deployment::ProviderName;
 use crate::wire::error::ApiError;
+use crate::wire::fields::Members;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
@@ -52,10 +53,14 @@ pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiEr
 /// The decisions to change. An absent one stays.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = DeploymentChange)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct ChangeBody {
     provider: Option<ProviderName>,
     relays_events: Option<bool>,
+}
+
+impl Members for ChangeBody {
+    const KNOWN: &'static [&'static str] = &["provider", "relaysEvents"];
 }
 
 /// `PUT /api/operator/deployment`: goes back to a less real provider, or gives up the broker. Stop the processes with the
@@ -71,7 +76,7 @@ pub async fn change(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let ChangeBody { provider, relays_events } = body.parse()?;
+    let ChangeBody { provider, relays_events } = body.parse_known()?;
     let command = Command::SetDeployment { provider: provider.map(Into::into), relays_events };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(respond(&app.read_own(done.index, Ledger::deployment).await?), done.replayed))

@@ -207,6 +207,9 @@ impl Things {
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
+            ("POST", "/api/services/lost-charges") => {
+                json!({"intentId": format!("pi_{}", caller.id), "orderId": NO_SUCH_ID, "amountMinor": 2_000, "currency": "USD"})
+            }
             ("POST", "/api/tickets/bulk") => json!([ticket]),
             ("PUT", "/api/tickets/{id}/next-price") => json!({"price": 30}),
             (
@@ -229,7 +232,7 @@ impl Things {
             ("POST", "/api/users/me/keys") => json!({"name": "Box office", "scopes": ["read"]}),
             ("PUT", "/api/operator/users/{id}/email") => json!({"email": new_email()}),
             ("PUT", "/api/operator/users/{id}/roles") => json!({"roles": ["seller"]}),
-            (_, "/api/operator/webhooks" | "/api/operator/webhooks/{id}") => {
+            ("POST" | "PUT", "/api/operator/webhooks" | "/api/operator/webhooks/{id}") => {
                 json!({"url": format!("https://{}.example/", caller.id), "eventTypes": []})
             }
             ("POST", "/api/services/webhooks/{id}/disable") => json!({"reason": "It answered 410"}),

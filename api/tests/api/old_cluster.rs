@@ -2,9 +2,11 @@
 //! the reason.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_api::{App, SigningKey};
-use holdfast_ledger::command::{Actor, Submitted};
+use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::entities::Roles;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::clock::SystemClock;
 use holdfast_raft::disk::SimDisk;
@@ -15,14 +17,22 @@ use holdfast_raft::transport::memory::MemoryNetwork;
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use crate::client::Client;
+use crate::client::{Client, PASSWORD};
 use crate::server::{SEED, carry_payments, service_key, settings};
 
 /// Starts a single node whose build knows the versions up to `max`, and returns it with the address of its server.
 pub async fn at_version(max: u8) -> (Node, String) {
+    let (node, url) = start(Arc::new(SimDisk::new(1)), max, Start::Bootstrap).await;
+    while node.cluster_version() < max {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+    (node, url)
+}
+
+async fn start(disk: Arc<SimDisk>, max: u8, start: Start) -> (Node, String) {
     let versions = Versions { min: 1, max };
     let options = Options {
-        disk: Arc::new(SimDisk::new(1)),
+        disk,
         transport: Arc::new(MemoryNetwork::default()),
         clock: Arc::new(SystemClock),
         peer_listen: "node-1:4000".into(),
@@ -33,12 +43,9 @@ pub async fn at_version(max: u8) -> (Node, String) {
             state: StateSettings { versions, ..StateSettings::default() },
             ..StorageSettings::default()
         },
-        start: Start::Bootstrap,
+        start,
     };
     let node = Node::start(options).await.expect("the node starts");
-    while node.cluster_version() < max {
-        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
-    }
     for command in [SigningKey::from_seed(&SEED).register(), service_key().register()] {
         let register = Submitted { actor: Actor::System, idempotency: None, command };
         node.propose(register).await.expect("a lone node leads");
@@ -121,5 +128,35 @@ async fn shows_and_guests_wait_for_version_6_and_sales_are_listed_without_record
     let sale = seller.get("/api/sales").await.is(200).body[0].clone();
     assert!(sale["price"] == 20 && sale["soldAt"].is_string(), "{sale}");
     assert_eq!(buyer.get("/api/users/me/tickets").await.is(200).body[0]["ticketId"], json!(ticket));
+    node.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_the_raise_old_tickets_are_in_shows_and_operators_see_seats_listed_twice() {
+    let disk = Arc::new(SimDisk::new(1));
+    let (old, url) = start(disk.clone(), 5, Start::Bootstrap).await;
+    let (mut operator, credentials) =
+        (Client::anonymous(&url), json!({"email": "olga@test.com", "password": PASSWORD}));
+    let user = operator.post("/api/users/signup", credentials.clone()).await.is(201).id().parse().unwrap();
+    let seat = |title: &str| json!({"title": title, "price": 20, "eventName": "Lear", "startsAt": "2099-01-01T19:00:00Z", "row": "A", "seat": "1"});
+    let mut twice = Vec::new();
+    for title in ["Lear", "King Lear"] {
+        twice.push(operator.post("/api/tickets", seat(title)).await.is(201).id());
+    }
+    let command = Command::SetRoles { user, roles: Roles { operator_read: true, ..Roles::default() } };
+    old.propose(Submitted { actor: Actor::System, idempotency: None, command }).await.expect("a lone node leads");
+    old.shutdown().await;
+
+    let (node, url) = start(disk, 6, Start::Continue).await;
+    node.raise(Some(6), None).await.expect("the only node knows version 6");
+    let mut operator = Client::anonymous(&url);
+    operator.post("/api/users/signin", credentials).await.is(200);
+    let shows = operator.until("/api/shows", |answer| answer.status == 200).await.body;
+    assert_eq!((&shows[0]["name"], &shows[0]["free"]), (&json!("Lear"), &json!(2)));
+    let seats = operator.get("/api/operator/duplicate-seats").await.is(200).body;
+    assert_eq!(seats[0]["showId"], shows[0]["id"]);
+    assert_eq!(crate::shows::each(&seats[0]["tickets"], "id"), twice.iter().map(String::as_str).collect::<Vec<_>>());
+    operator.delete(&format!("/api/tickets/{}", twice[1])).await.is(200);
+    assert_eq!(operator.get("/api/operator/duplicate-seats").await.body, json!([]));
     node.shutdown().await;
 }

@@ -16,7 +16,7 @@ use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{
+use super::credentials::{
     check_older_forms, check_password, email_refused, is_password, new_email, new_password, present_password,
     session_of, with_session, wrong_password,
 };

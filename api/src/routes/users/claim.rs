@@ -10,8 +10,8 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::account::{AccountView, account_answer, account_of};
+use super::credentials::{session_of, with_session};
 use super::guesses::Guesser;
-use super::{session_of, with_session};
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, RefusedCommand};
 use crate::extract::body::JsonBody;

@@ -16,8 +16,8 @@ use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::credentials::{account_at, known_email, new_password};
 use super::guesses::Guesser;
-use super::{account_at, known_email, new_password};
 use crate::app::token::Purpose;
 use crate::app::{App, Done, RefusedCommand};
 use crate::extract::body::JsonBody;

@@ -16,9 +16,10 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::account::account_of;
+use super::agent;
+use super::credentials::{check_older_forms, email_refused, new_password};
 use super::email_links::{BAD_LINK, bad_link, token};
 use super::sign_in::{UserView, signed_in};
-use super::{agent, check_older_forms, email_refused, new_password};
 use crate::app::App;
 use crate::app::signing_key::base64url_encode;
 use crate::app::token::Purpose;

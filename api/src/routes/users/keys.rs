@@ -15,7 +15,7 @@ use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::{check_password, present_password};
+use super::credentials::{check_password, present_password};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::body::JsonBody;

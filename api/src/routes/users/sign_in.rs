@@ -11,11 +11,12 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::account::{account_of, role_names};
-use super::guesses::{Guesser, known_browser_cookie};
-use super::{
-    BAD_EMAIL, account_at, agent, check_older_forms, known_email, new_email, new_password, present_password,
-    session_of, with_session,
+use super::agent;
+use super::credentials::{
+    BAD_EMAIL, account_at, check_older_forms, known_email, new_email, new_password, present_password, session_of,
+    with_session,
 };
+use super::guesses::{Guesser, known_browser_cookie};
 use crate::app::{App, Done, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
