@@ -336,7 +336,12 @@ fn reason(error: &reqwest::Error) -> String {
 
 /// Converts an unsuccessful answer into an error.
 fn declined(address: &str, status: StatusCode, answer: &Value) -> Failure {
-    let message = answer["error"].as_str().unwrap_or("refused").to_string();
+    let message = match answer["error"].as_str() {
+        Some(message) => message.to_string(),
+        // The public API's format of errors.
+        None if answer["errors"].is_array() => format!("{address}: {NOT_AN_OPERATOR}, but the address for clients"),
+        None => "refused".to_string(),
+    };
     let code = ErrorCode::from(answer["code"].as_str().unwrap_or(if status.is_client_error() {
         "refused"
     } else {

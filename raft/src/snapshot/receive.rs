@@ -10,6 +10,9 @@ use super::shelf::Shelf;
 use super::{CHUNK_BYTES_MAX, Manifest, SnapshotFiles};
 use crate::runtime;
 
+/// Space that must be left after a snapshot, in bytes. Installing it writes too, and a failure there stops the node.
+const RESERVE_BYTES: u64 = 32 << 20;
+
 /// A snapshot that is being received. If it is dropped before it is finished, it is removed when the next one begins.
 #[derive(Debug)]
 pub struct SnapshotReceiver {
@@ -55,9 +58,9 @@ impl SnapshotReceiver {
         self.manifest().files.iter().take(self.file).map(|file| file.bytes).sum::<u64>() + self.bytes
     }
 
-    /// Fails if the rest of the snapshot does not fit on the disk.
+    /// Fails if the rest of the snapshot and a reserve do not fit on the disk.
     pub async fn check_room(&self) -> io::Result<()> {
-        let needed = self.manifest().bytes().saturating_sub(self.received_bytes());
+        let needed = self.manifest().bytes().saturating_sub(self.received_bytes()).saturating_add(RESERVE_BYTES);
         let disk = self.files.held.disk.clone();
         match runtime::blocking(move || disk.free_bytes()).await {
             Some(free) if free < needed => Err(io::Error::new(

@@ -13,11 +13,7 @@ impl SmallDisk<'_> {
     }
 
     pub fn grow(&self) {
-        self.resize("512m");
-    }
-
-    pub fn resize(&self, size: &str) {
-        assert!(mount(self.0, &["-o", &format!("remount,size={size}")]), "the disk gets a size of {size}");
+        assert!(mount(self.0, &["-o", "remount,size=512m"]), "the disk grows");
     }
 
     pub fn set_writable(&self, writable: bool) {
