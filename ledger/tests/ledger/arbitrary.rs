@@ -1,18 +1,25 @@
 //! Generates commands without regard to the state of the ledger, many of them hostile.
 
-use holdfast_ledger::command::{Actor, Batch, Command, IdempotencyKey, NewTicket, Seen, Service, Submitted, Wanted};
+use holdfast_ledger::command::{
+    Actor, Batch, Command, IdempotencyKey, NewCategory, NewPicture, NewSegment, NewTicket, Party, Preference, Seen,
+    Service, Submitted, Wanted, WantedSeat,
+};
 use holdfast_ledger::entities::{
-    Dispute, Fence, KeyHolder, Operation, Policy, Roles, Scopes, SignedIn, Step, TicketDetails, Timing,
+    Dispute, Fence, KeyHolder, LostChargeStatus, Operation, Picture, Policy, Provider, Quotas, Roles, Scopes,
+    ShowDetails, ShowPolicy, SignedIn, Step, TicketDetails, Timing,
 };
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{
-    ApiKeyId, ID_BYTES, Id, OrderId, PaymentId, RequestId, SessionId, TicketId, UserId, WebhookId,
+    ApiKeyId, CategoryId, ID_BYTES, Id, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
 };
 use holdfast_ledger::money::{Currency, Decimal};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
 use crate::walk::NOON_MS;
+
+/// The entry that creates the show of a [`crate::shows::Shop`]. The next two create its categories.
+pub const SHOW_INDEX: u64 = 4;
 
 /// Generates ids that often exist: entries and ordinals of short walks. Others are arbitrary.
 fn id() -> impl Strategy<Value = Id> {
@@ -67,6 +74,11 @@ fn text() -> BoxedStrategy<String> {
     .boxed()
 }
 
+/// Generates texts that are often valid, and often equal.
+fn name() -> BoxedStrategy<String> {
+    prop_oneof![3 => (0..4u8).prop_map(|number| number.to_string()), 1 => text()].boxed()
+}
+
 fn url() -> impl Strategy<Value = String> {
     prop_oneof![Just("https://receiver.example/hook".into()), Just("https://".into()), text()]
 }
@@ -91,8 +103,10 @@ fn currency() -> impl Strategy<Value = Currency> {
 }
 
 fn details() -> BoxedStrategy<TicketDetails> {
-    (maybe(text()), maybe(text()), maybe(number()), maybe(number()))
-        .prop_map(|(venue, seat, starts_ms, sale_ends_ms)| TicketDetails {
+    (maybe(name()), maybe(text()), maybe(name()), maybe(name()), maybe(number()), maybe(number()))
+        .prop_map(|(event_name, venue, row, seat, starts_ms, sale_ends_ms)| TicketDetails {
+            event_name,
+            row,
             venue,
             seat,
             starts_ms,
@@ -351,11 +365,139 @@ fn services() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+fn show_details() -> BoxedStrategy<Box<ShowDetails>> {
+    let times = vec(prop::option::weighted(0.2, number()), 3);
+    let starts_ms = prop_oneof![3 => Just(2 * NOON_MS), 1 => number()];
+    (vec(name(), 4), starts_ms, times, prop::option::weighted(0.2, small()), any::<bool>())
+        .prop_map(|(texts, starts_ms, times, tickets_per_buyer_max, verified_only)| {
+            let [name, venue, description, refund_rule] = texts.try_into().expect("four texts");
+            let [doors_ms, sale_starts_ms, sale_ends_ms] = times.try_into().expect("three times");
+            Box::new(ShowDetails {
+                name,
+                venue,
+                zone: None,
+                starts_ms,
+                doors_ms,
+                sale_starts_ms,
+                sale_ends_ms,
+                description,
+                refund_rule,
+                tickets_per_buyer_max,
+                verified_only,
+            })
+        })
+        .boxed()
+}
+
+fn new_category() -> BoxedStrategy<NewCategory> {
+    (name(), decimal(), vec((name(), decimal()), 0..3), maybe(small()), any::<bool>())
+        .prop_map(|(name, price, prices, capacity, by_name_only)| NewCategory {
+            name,
+            price,
+            prices,
+            capacity,
+            by_name_only,
+        })
+        .boxed()
+}
+
+/// Generates commands about shows. They often name the show and the categories that [`crate::shows::Shop`] begins with.
+pub fn about_shows() -> BoxedStrategy<Command> {
+    let show = || prop_oneof![4 => Just(ShowId(Id::mint(0, SHOW_INDEX, 0))), 1 => id().prop_map(ShowId)];
+    let category = || prop_oneof![2 => Just(CategoryId(Id::mint(0, SHOW_INDEX + 1, 0))), 2 => Just(CategoryId(Id::mint(0, SHOW_INDEX + 2, 0))), 1 => id().prop_map(CategoryId)];
+    let segment =
+        (category(), name(), name(), vec(name(), 0..4), maybe(small()), prop::option::weighted(0.2, small())).prop_map(
+            |(category, section, row, seats, rank, best)| NewSegment { category, section, row, seats, rank, best },
+        );
+    let preference = prop_oneof![
+        Just(Preference::Best),
+        Just(Preference::Cheapest),
+        vec(category(), 0..10).prop_map(Preference::Categories)
+    ];
+    let party = (show(), small(), preference, maybe(decimal()), vec(name(), 0..2)).prop_map(
+        |(show, quantity, preference, price_max, price_names)| Party {
+            show,
+            quantity,
+            preference,
+            price_max,
+            price_names,
+        },
+    );
+    let picture = || vec(any::<u8>(), 0..3).prop_map(Picture);
+    let picture = (picture(), picture()).prop_map(|(large, small)| NewPicture { large, small });
+    let seat = (ticket(), seen(), maybe(name()))
+        .prop_map(|(ticket, seen, price_name)| WantedSeat { wanted: Wanted { ticket, seen }, price_name });
+    prop_oneof![
+        (show_details(), currency()).prop_map(|(details, currency)| Command::CreateShow { details, currency }),
+        (show(), show_details(), maybe(number())).prop_map(|(show, details, version)| Command::ReviseShow {
+            show,
+            details,
+            version
+        }),
+        show().prop_map(|show| Command::PublishShow { show }),
+        (show(), maybe(picture)).prop_map(|(show, picture)| Command::PutPicture { show, picture }),
+        (show(), maybe(category()), new_category()).prop_map(|(show, category, new)| Command::PutCategory {
+            show,
+            category,
+            new
+        }),
+        (show(), vec(segment.boxed(), 0..3)).prop_map(|(show, segments)| Command::AddSeats { show, segments }),
+        party.prop_map(Command::PlaceBestOrder).boxed(),
+        vec(seat.boxed(), 0..3).prop_map(|seats| Command::PlaceSeatOrder { seats }),
+        order().prop_map(|order| Command::ConfirmOrder { order }),
+        (category(), small()).prop_map(|(category, quantity)| Command::JoinWaitingList { category, quantity }),
+        category().prop_map(|category| Command::LeaveWaitingList { category }),
+    ]
+    .boxed()
+}
+
+fn about_guests() -> BoxedStrategy<Command> {
+    prop_oneof![
+        text().prop_map(|agent| Command::BeginGuest { agent }),
+        text().prop_map(|email| Command::SetGuestEmail { email }),
+        (user(), text(), text()).prop_map(|(user, email, agent)| Command::ResumeGuest { user, email, agent }),
+        maybe(text()).prop_map(|password_hash| Command::ClaimGuest { password_hash }),
+    ]
+    .boxed()
+}
+
+/// Generates the settings of version 6, and the reconciliation of a restored ledger.
+fn about_settings() -> BoxedStrategy<Command> {
+    use LostChargeStatus::{Open, Refunded, Refunding};
+    let provider = prop::sample::select(vec![Provider::Sandbox, Provider::StripeTest, Provider::StripeLive]);
+    let amount_minor = prop_oneof![(1..4u64).prop_map(|tens| tens * 1_000), number()];
+    prop_oneof![
+        (any::<bool>(), small()).prop_map(|(approval_required, shows_per_organiser_max)| {
+            Command::SetShowPolicy(ShowPolicy { approval_required, shows_per_organiser_max })
+        }),
+        (user(), any::<bool>(), maybe(small())).prop_map(|(user, approved, shows_max)| Command::SetOrganiser {
+            user,
+            approved,
+            shows_max
+        }),
+        (maybe(number()), maybe(small())).prop_map(|(tickets_per_seller_max, locks_per_address_max)| {
+            Command::SetQuotas(Quotas { tickets_per_seller_max, locks_per_address_max })
+        }),
+        (maybe(provider), maybe(any::<bool>()))
+            .prop_map(|(provider, relays_events)| Command::SetDeployment { provider, relays_events }),
+        (0..3u16).prop_map(|lineage| Command::RecordReconciled { lineage }),
+        (name(), order(), amount_minor, currency()).prop_map(|(intent_id, order, amount_minor, currency)| {
+            Command::RecordLostCharge { intent_id, order, amount_minor, currency }
+        }),
+        (name(), prop::sample::select(vec![Open, Refunding, Refunded]))
+            .prop_map(|(intent_id, status)| Command::SettleLostCharge { intent_id, status }),
+    ]
+    .boxed()
+}
+
 fn command() -> BoxedStrategy<Command> {
     let cluster = prop_oneof![2 => cluster(), 1 => services()];
     prop_oneof![
         3 => since_version_2(),
         1 => since_version_3(),
+        2 => about_shows(),
+        1 => about_guests(),
+        1 => about_settings(),
         3 => accounts(),
         3 => tickets(),
         4 => orders(),

@@ -9,6 +9,7 @@ mod hash_store;
 mod model;
 mod raising;
 mod replicas;
+mod shows;
 mod story;
 mod ticking;
 mod totality;

@@ -51,6 +51,9 @@ pub struct Ticket {
     pub title: String,
     /// The version at the last correction while a buyer had the ticket.
     pub details_version: u64,
+    /// The version at the last change of the title since version 6 of the cluster. Without a seat, the title says what a
+    /// ticket is for.
+    pub retitled_version: u64,
     pub price_minor: u64,
     pub price_version: u64,
     pub price_next_minor: Option<u64>,
@@ -77,6 +80,10 @@ pub struct Order {
     pub extensions: u32,
     pub grace_given: bool,
     pub payments: Vec<PaymentId>,
+    /// The tickets whose title has changed unseen, with the title that the buyer saw and the current one.
+    pub unseen: Vec<(TicketId, String, String)>,
+    /// The versions of the tickets right after the lock.
+    pub locked_versions: Vec<u64>,
     pub refunded_minor: u64,
 }
 

@@ -44,6 +44,8 @@ impl Model {
             }
         }
         let order = Order {
+            unseen: Vec::new(),
+            locked_versions: lines.iter().map(|(ticket, _)| self.tickets[ticket].version).collect(),
             version: 0,
             user: buyer,
             status: OrderStatus::Created,

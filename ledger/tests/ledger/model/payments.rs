@@ -1,7 +1,10 @@
 //! The model of payments: the bank's answers, and their effect on the order.
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{CancelReason, Dispute, Fence, Holding, OrderStatus, PaymentStatus, PaymentStep};
+use holdfast_ledger::entities::{
+    CancelReason, Dispute, Fence, Holding, Listing, OrderStatus, PaymentStatus, PaymentStep, TicketChange,
+    TicketDetails,
+};
 use holdfast_ledger::id::{OrderId, PaymentId, TicketId, UserId};
 use holdfast_ledger::outcome::{Refusal, Reply, Settled};
 use holdfast_ledger::version::Feature;
@@ -22,6 +25,7 @@ impl Model {
         if order.payments.len() >= max as usize {
             return Err(Refusal::AttemptsUsedUp { max });
         }
+        self.show_changes(id)?;
         let Some(Reply::Payment { payment: payment_id, .. }) = self.said else { return Ok(Reply::Done) };
         assert!(!self.payments.contains_key(&payment_id), "a new payment has a new id");
         let order = self.orders.get_mut(&id).expect("an order");
@@ -44,6 +48,22 @@ impl Model {
         };
         self.payments.insert(payment_id, payment);
         Ok(Reply::Payment { payment: payment_id, order: id })
+    }
+
+    /// Refuses a payment once if titles have changed since the buyer saw them.
+    fn show_changes(&mut self, id: OrderId) -> Result<(), Refusal> {
+        let order = self.orders.get_mut(&id).expect("an order");
+        if order.unseen.is_empty() {
+            return Ok(());
+        }
+        order.version += 1;
+        let change = |(ticket, before, after): (TicketId, String, String)| {
+            let details =
+                TicketDetails { sale_ends_ms: self.tickets[&ticket].sale_ends_ms, ..TicketDetails::default() };
+            let [before, after] = [before, after].map(|title| Listing { title, details: details.clone(), zone: None });
+            TicketChange { ticket, before, after }
+        };
+        Err(Refusal::TicketChanged { order: id, changes: order.unseen.drain(..).map(change).collect() })
     }
 
     pub(super) fn bank(&mut self, command: &Command) -> Settled {
@@ -142,11 +162,16 @@ impl Model {
                 && ticket.price_minor == *price_minor
                 && self.users[&ticket.seller].in_good_standing()
         };
+        let is_retitled =
+            |((ticket, _), locked): (&(TicketId, u64), &u64)| self.tickets[ticket].retitled_version > *locked;
         order.payments.last() == Some(&payment)
+            && order.unseen.is_empty()
             && match order.status {
                 OrderStatus::AwaitingPayment => true,
                 OrderStatus::Cancelled(CancelReason::Expired) => {
-                    self.users[&order.user].in_good_standing() && order.lines.iter().all(as_it_was)
+                    self.users[&order.user].in_good_standing()
+                        && order.lines.iter().all(as_it_was)
+                        && !order.lines.iter().zip(&order.locked_versions).any(is_retitled)
                 }
                 _ => false,
             }

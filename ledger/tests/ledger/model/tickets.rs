@@ -5,6 +5,7 @@ use holdfast_ledger::entities::Holding;
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::money::Decimal;
 use holdfast_ledger::outcome::{Refusal, Reply, Settled};
+use holdfast_ledger::version::Feature;
 
 use super::{Model, Ticket, minor};
 
@@ -24,6 +25,7 @@ impl Model {
             seller,
             title: new.title.clone(),
             details_version: 0,
+            retitled_version: 0,
             price_minor,
             price_version: 0,
             price_next_minor: None,
@@ -63,9 +65,9 @@ impl Model {
         }
         let price_minor = minor(price, ticket.currency)?;
         ticket.version += 1;
-        ticket.title = title.into();
         ticket.reprice(price_minor);
-        Ok(Reply::Ticket { ticket: id, version: ticket.version })
+        self.retitle(id, title);
+        Ok(Reply::Ticket { ticket: id, version: self.tickets[&id].version })
     }
 
     /// Changes the given fields. The title may be corrected while a buyer has the ticket, the price may not.
@@ -97,12 +99,30 @@ impl Model {
             ticket.reprice(price_minor);
         }
         if let Some(title) = title.filter(|title| *title != ticket.title) {
-            ticket.title = title.into();
             if !is_free {
                 ticket.details_version = ticket.version;
             }
+            self.retitle(id, title);
         }
-        Ok(Reply::Ticket { ticket: id, version: ticket.version })
+        Ok(Reply::Ticket { ticket: id, version: self.tickets[&id].version })
+    }
+
+    /// Sets a title within a change of the ticket. Since version 6, a buyer who has locked it must see the new one.
+    fn retitle(&mut self, id: TicketId, title: &str) {
+        let ticket = self.tickets.get_mut(&id).expect("a ticket");
+        let was = std::mem::replace(&mut ticket.title, title.into());
+        if was == title || !Feature::Shows.enabled(self.version) {
+            return;
+        }
+        ticket.retitled_version = ticket.version;
+        let Holding::Locked { order } = ticket.holding else { return };
+        let order = self.orders.get_mut(&order).expect("an order");
+        order.version += 1;
+        match order.unseen.iter().position(|(ticket, ..)| *ticket == id) {
+            // Walks have two titles, so this is the one that the buyer saw.
+            Some(at) => drop(order.unseen.remove(at)),
+            None => order.unseen.push((id, was, title.into())),
+        }
     }
 
     pub(super) fn relist_ticket(&mut self, by: UserId, id: TicketId, price: Option<Decimal>) -> Settled {

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `ann: create_show "Gala" [venue=…] [starts="20:00:00"] [sale_starts=…] [sale_ends=…] [limit=N] [verified=true]` | a draft |
 //! | `ann: revise_show s1 [name=…] [version=N] …`, `ann: publish s1`, `ann: picture s1 [bytes=N]` | changes of a show |
-//! | `ann: category s1 "Stalls" price=20 [id=c1] [capacity=N] [named=Child:5] [by_name=true]` | a new or changed category |
+//! | `ann: category s1 "Stalls" price=20 [id=c1] [capacity=N] [named="Child:5"] [by_name=true]` | a new or changed category |
 //! | `ann: seats s1 c1 "A:1 2 3" "A:4 5" [rank=N] [best=N]` | segments, each with its row and labels |
 //! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 [named=Child]` | locks |
 //! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
