@@ -70,7 +70,7 @@ function update(old, fresh, sent) {
   }
   const form = old.closest("form");
   const isSent = form !== null && form.getAttribute("action") === sent;
-  if (old === form && !isSent) return renew(form, fresh);
+  if (old === form && !isSent && form.getAttribute("data-state") === fresh.getAttribute("data-state")) return renew(form, fresh);
   // The browser reads what is inside only without scripts.
   if (old.nodeName === "NOSCRIPT") return;
   for (const { name, value } of fresh.attributes) {

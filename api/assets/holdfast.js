@@ -11,12 +11,15 @@
 //   [data-turn=URL]         the bar of a visitor who waits in line, with the stream of that ticket
 //   #paid                   the confirmation of a purchase: the page scrolls to its top when it appears
 //   form[data-asks]         is sent in the background outside of a live part as well
+//   form[data-state]        is replaced when this value changes. Other forms keep their content while the page is open.
 //   form[data-busy]         says these words while it is sent
 //   [data-dialog]           a question in an answer, shown in a dialog; [data-close] in it closes the dialog
 //   form#sign               the sign-in, as the answer to a form in the background: that form is sent again the plain way
 //   a#bank-page             the page on which the bank asks the buyer: opened at once, and once only
 //   form[data-card]         the provider's card form: the publishable key, with data-amount and data-currency. It has a hidden field
 //                           `token`, a place for the provider's frame [data-card-field], and one for errors #card-error.
+//   input[data-button]      an offer, with the words that the button #hold of its form has while it is chosen
+//   [data-centre]           a seat map, which starts scrolled to its middle
 //   [data-left]             a countdown of so many seconds; with data-says, it is spoken
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`
 //   input[data-price]       a price that is read while it is typed; beside it the fields `currency` and `said`, and [data-words]
@@ -28,7 +31,7 @@
 //   #pause, #waits          says that the service is away, and the words for it
 
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
-import { cardForm, sayPrice, send } from "./forms.js";
+import { cardForm, nameChoice, sayPrice, send } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
 import { offerCamera, scan } from "./scan.js";
 import { keepStyle } from "./styles.js";
@@ -44,6 +47,7 @@ function dress() {
   for (const form of /** @type {NodeListOf<HTMLFormElement>} */ (document.querySelectorAll("form[data-card]"))) cardForm(form);
   for (const element of document.querySelectorAll("[data-print], [data-copy], [data-waits]")) element.removeAttribute("hidden");
   offerCamera();
+  nameChoice();
 }
 
 /** @param {MouseEvent} event */
@@ -71,7 +75,9 @@ if (page) history.replaceState(null, "", page.href);
 document.addEventListener("submit", send);
 document.addEventListener("click", press);
 document.addEventListener("input", sayPrice);
+document.addEventListener("change", nameChoice);
 document.addEventListener("shown", dress);
+for (const map of document.querySelectorAll("[data-centre]")) map.scrollLeft = (map.scrollWidth - map.clientWidth) / 2;
 dress();
 let tickedMs = Date.now();
 setInterval(() => {

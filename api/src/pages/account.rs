@@ -10,10 +10,10 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use super::api::encoded;
-use super::auth::{with_new_password, with_our_words};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, Sheet, fresh_key};
+use super::password::{with_new_password, with_our_words};
 use super::visit::{Visit, go};
 use super::when::Moment;
 
@@ -190,11 +190,18 @@ pub async fn revoke_all(visit: Visit, form: Form) -> Result<Response, PageError>
     settled(&visit, &form, "sessions", done.map(|_| "/auth/signin?done=everywhere")).await
 }
 
-/// `POST /account/keys`: creates an API key. The answer is the page itself, because only now it can show the token.
+/// `POST /account/keys`: creates an API key, after checking the password. The response is the page itself, because only
+/// now it can show the token.
 pub async fn create_key(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
+    // The route makes a key without a password, for released clients.
+    if form.get("password").is_empty() {
+        let error = PageError::field("password", "required", "Enter your current password");
+        return settled(&visit, &form, "keys", Err(error)).await;
+    }
     let scopes = SCOPES.iter().map(|(scope, _)| *scope).filter(|scope| !form.get(scope).is_empty());
-    let body = json!({ "name": form.get("name"), "scopes": scopes.collect::<Vec<_>>() });
+    let body =
+        json!({ "name": form.get("name"), "scopes": scopes.collect::<Vec<_>>(), "password": form.raw("password") });
     match visit.api.post("/api/users/me/keys", body).json::<Key>().await {
         Ok(key) => {
             let mut account = found(&visit, "", "", Sheet::default()).await?;

@@ -82,7 +82,8 @@ pub struct Ask<'a> {
     api: &'a Api,
     method: Method,
     path: String,
-    body: Option<Value>,
+    body: Bytes,
+    content_type: &'static str,
     key: Option<&'a str>,
     /// The version that the visitor saw.
     version: Option<u64>,
@@ -113,11 +114,20 @@ impl Api {
     }
 
     pub fn post(&self, path: impl Into<String>, body: Value) -> Ask<'_> {
-        Ask { body: Some(body), ..self.ask(Method::POST, path) }
+        self.ask(Method::POST, path).with(body)
     }
 
     pub fn put(&self, path: impl Into<String>, body: Value) -> Ask<'_> {
-        Ask { body: Some(body), ..self.ask(Method::PUT, path) }
+        self.ask(Method::PUT, path).with(body)
+    }
+
+    pub fn patch(&self, path: impl Into<String>, body: Value) -> Ask<'_> {
+        self.ask(Method::PATCH, path).with(body)
+    }
+
+    /// Returns a PUT whose body is a file.
+    pub fn put_file(&self, path: impl Into<String>, file: Vec<u8>) -> Ask<'_> {
+        Ask { body: file.into(), content_type: "application/octet-stream", ..self.ask(Method::PUT, path) }
     }
 
     pub fn delete(&self, path: impl Into<String>) -> Ask<'_> {
@@ -125,7 +135,8 @@ impl Api {
     }
 
     fn ask(&self, method: Method, path: impl Into<String>) -> Ask<'_> {
-        Ask { api: self, method, path: path.into(), body: None, key: None, version: None, is_counted: true }
+        let (body, content_type) = (Bytes::new(), "application/json");
+        Ask { api: self, method, path: path.into(), body, content_type, key: None, version: None, is_counted: true }
     }
 
     /// Reads a list from its first row, in at most `pages_max` pages of 100 rows. The second value tells whether that
@@ -181,7 +192,7 @@ impl<'a> Ask<'a> {
 
     /// Adds a body to a request that usually has none.
     pub fn with(mut self, body: Value) -> Ask<'a> {
-        self.body = Some(body);
+        self.body = body.to_string().into();
         self
     }
 
@@ -203,12 +214,11 @@ impl<'a> Ask<'a> {
         if let Some(error) = api.barred.get().filter(|_| !self.method.is_safe()) {
             return Err(error.clone());
         }
-        let body = self.body.map_or_else(Body::empty, |body| Body::from(body.to_string()));
-        let mut request = Request::new(body);
+        let mut request = Request::new(Body::from(self.body));
         *request.method_mut() = self.method;
         *request.uri_mut() = self.path.parse().map_err(|_| PageError::no_page())?;
         *request.headers_mut() = api.carried.clone();
-        request.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        request.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(self.content_type));
         if let Some(key) = self.key.and_then(|key| HeaderValue::try_from(format!("\"{key}\"")).ok()) {
             request.headers_mut().insert("idempotency-key", key);
         }

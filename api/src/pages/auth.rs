@@ -9,18 +9,16 @@ use http::{Uri, header};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::api::{Answer, Ask};
+use super::api::Answer;
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, Sheet};
+use super::password::{is_too_short, with_new_password, with_our_words};
+use super::shows::old_links;
 use super::sign::{Origin, SignPage, Wish};
 use super::state::Pages;
+use super::tickets;
 use super::visit::{Visit, go, safe_next};
-use super::{events, tickets};
-
-/// The shortest new password that the pages accept. The API accepts 4 characters, for the original's clients.
-const PASSWORD_CHARACTERS_MIN: usize = 8;
-const PASSWORD_RULE: &str = "Use 8 to 128 characters.";
 
 /// The query of links to these pages.
 #[derive(Default, Deserialize)]
@@ -40,7 +38,7 @@ impl Link {
 /// `GET /auth/signup`
 pub async fn sign_up(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let link = Link::of(&uri);
-    if visit.viewer.is_some() {
+    if visit.account().is_some() {
         return Ok(go(safe_next(&link.next)));
     }
     ok(&SignPage::new(&visit, &link.next, true, None))
@@ -59,12 +57,13 @@ pub async fn signed_up(
 /// `GET /auth/signin`
 pub async fn sign_in(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let link = Link::of(&uri);
-    if visit.viewer.is_some() {
+    if visit.account().is_some() {
         return Ok(go(safe_next(&link.next)));
     }
     let mut sign = SignPage::new(&visit, &link.next, false, None);
     sign.notice = match link.done.as_str() {
         "reset" => "Your new password is set. Sign in with it.",
+        "joined" => "Your orders are in your account now. Sign in to see them.",
         "erased" => "Your account is erased.",
         "everywhere" => "You are signed out on every device.",
         _ => "",
@@ -84,12 +83,12 @@ pub async fn signed_in(
 
 async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: bool) -> Result<Response, PageError> {
     let path = if is_new { "/api/users/signup" } else { "/api/users/signin" };
-    let body = json!({ "email": form.get("email"), "password": form.raw("password") });
+    // The API rejects an empty password, together with whatever is wrong with the address.
+    let password = Some(form.raw("password")).filter(|password| !(is_new && is_too_short(password)));
+    let body = json!({ "email": form.get("email"), "password": password.unwrap_or_default() });
     // Another site may have made a form without a valid token.
     let wish = Wish::carried(form).filter(|_| !visit.api.is_barred());
-    let request = visit.api.post(path, body);
-    let entered = if is_new { with_new_password(form, "password", request).await } else { request.send().await };
-    match entered {
+    match visit.api.post(path, body).send().await {
         Ok(answer) => match wish {
             Some(wish) => carry_out(pages, parts, &answer, wish).await,
             None => Ok(go(safe_next(form.get("next")))),
@@ -111,34 +110,13 @@ async fn carry_out(pages: &Pages, parts: Parts, signed_in: &Answer, wish: Wish) 
     // If nothing can be decided now, the failure's page offers to send the button's form again.
     let _ = visit.sent.set(button.fields().clone());
     let made = match origin {
-        Origin::Ticket(id) => tickets::buy(visit.clone(), Path(id), button).await,
+        Origin::Ticket(id) => tickets::lock(visit.clone(), id, button).await,
         Origin::Line(id) => tickets::join(visit.clone(), Path(id), button).await,
-        Origin::Event { name, start } => events::hold(visit.clone(), Path((name, start)), button).await,
+        Origin::Event { name, start } => old_links::hold(visit.clone(), Path((name, start)), button).await,
     };
     let mut response = made.into_response();
     response.extensions_mut().insert(visit);
     Ok(response)
-}
-
-/// Sends `request` unless the new password in the form's field `name` is too short.
-pub async fn with_new_password(form: &Form, name: &str, request: Ask<'_>) -> Result<Answer, PageError> {
-    if form.get(name).chars().count() < PASSWORD_CHARACTERS_MIN {
-        return Err(PageError::field(name, "too_short", PASSWORD_RULE));
-    }
-    request.send().await
-}
-
-/// Replaces complaints that have the words of the original application. Its limit for passwords was lower.
-pub fn with_our_words(mut error: PageError) -> PageError {
-    for complaint in &mut error.complaints {
-        if complaint.code == "email_in_use" {
-            complaint.message = "There is an account with this address already.".into();
-        }
-        if complaint.message.starts_with("Password must be between") {
-            complaint.message = PASSWORD_RULE.into();
-        }
-    }
-    error
 }
 
 #[derive(Template)]

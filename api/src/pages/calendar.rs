@@ -5,16 +5,17 @@
 
 use std::collections::BTreeMap;
 
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use holdfast_intake::moment;
 use http::header;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::api::{encoded, read_or_stale};
+use super::derived::event;
 use super::error::PageError;
-use super::state::Pages;
-use super::views::{Event, Order, Ticket};
+use super::shows::old_links::shows_at;
+use super::views::{Order, Seat, Show, Ticket};
 use super::visit::Visit;
 
 /// Length limit of a line without its end, in octets (RFC 5545, 3.1).
@@ -35,31 +36,37 @@ struct Entry {
     page: String,
 }
 
+impl Entry {
+    /// Returns the entry of the event that `seat` is for, without seats.
+    fn of_event(seat: Seat, sequence: u64) -> Option<Entry> {
+        let page = seat.event_page()?;
+        let (name, starts, venue) =
+            (seat.event_name?, seat.starts_at?.iso().to_string(), seat.venue.unwrap_or_default());
+        Some(Entry { identity: page.clone(), sequence, name, starts, venue, seats: Vec::new(), page })
+    }
+}
+
+/// `GET /shows/{id}/calendar.ics`
+pub async fn of_show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    let (show, _) = Show::read(&visit.api, &id).await?;
+    Ok(answered(&visit, &[Entry::of_event(show.as_seat(), show.version).ok_or_else(PageError::no_page)?]))
+}
+
 /// `GET /events/{name}/{start}/calendar.ics`
-pub async fn of_event(
-    State(pages): State<Pages>,
-    visit: Visit,
-    Path((name, start)): Path<(String, String)>,
-) -> Result<Response, PageError> {
-    let (answer, _) = read_or_stale(&visit.api, "/api/tickets", &[("event", &name)]).await;
-    let tickets: Vec<Ticket> = answer?.json()?;
-    let ticket = tickets.into_iter().find(|ticket| Event::has(&name, &start, ticket)).ok_or_else(PageError::no_page)?;
-    let event = Event::of(&ticket.seat).ok_or_else(PageError::no_page)?;
-    let entry = Entry {
-        identity: event.path.clone(),
-        sequence: 0,
-        name: event.name,
-        starts: ticket.seat.starts_at.map(|starts| starts.iso().to_string()).unwrap_or_default(),
-        venue: ticket.seat.venue.unwrap_or_default(),
-        seats: Vec::new(),
-        page: format!("/events{}", event.path),
+pub async fn of_event(visit: Visit, Path((name, start)): Path<(String, String)>) -> Result<Response, PageError> {
+    let entry = match shows_at(&visit, &name, &start).await? {
+        Some(shows) => shows.first().and_then(|show| Entry::of_event(show.as_seat(), show.version)),
+        None => {
+            let first = event::on_sale(&visit.api, &name, &start).await?.tickets.into_iter().next();
+            first.and_then(|ticket| Entry::of_event(ticket.seat, 0))
+        }
     };
-    Ok(answered(&pages, &[entry]))
+    Ok(answered(&visit, &[entry.ok_or_else(PageError::no_page)?]))
 }
 
 /// `GET /orders/{id}/calendar.ics`: the events of a paid order, with the seats.
-pub async fn of_order(State(pages): State<Pages>, visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    visit.signed_in()?;
+pub async fn of_order(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    visit.buyer()?;
     let (answer, _) = read_or_stale(&visit.api, &format!("/api/orders/{}", encoded(&id)), &[]).await;
     let order: Order = answer?.json()?;
     if !order.is_complete() {
@@ -84,7 +91,7 @@ pub async fn of_order(State(pages): State<Pages>, visit: Visit, Path(id): Path<S
     if entries.is_empty() {
         return Err(PageError::no_page());
     }
-    Ok(answered(&pages, &entries.into_values().collect::<Vec<_>>()))
+    Ok(answered(&visit, &entries.into_values().collect::<Vec<_>>()))
 }
 
 /// Returns a number that grows whenever a ticket of the order changes.
@@ -92,14 +99,20 @@ async fn revision(visit: &Visit, order: &Order) -> Result<u64, PageError> {
     let mut revision = 0;
     for line in &order.tickets {
         let path = format!("/api/tickets/{}?consistency=stale", encoded(&line.id));
-        revision += visit.api.get(path).uncounted().json::<Ticket>().await?.version;
+        let ticket: Ticket = visit.api.get(path).uncounted().json().await?;
+        revision += ticket.version;
+        // A ticket of an organised show has the show's date, and never moves to another show.
+        if let Some(show) = ticket.seat.show_id.filter(|_| ticket.category_id.is_some()) {
+            let path = format!("/api/shows/{show}?consistency=stale");
+            revision += visit.api.get(path).uncounted().json::<Show>().await?.version;
+        }
     }
     Ok(revision)
 }
 
-fn answered(pages: &Pages, entries: &[Entry]) -> Response {
-    let site = pages.app.settings.public_url.trim_end_matches('/');
-    let now = moment::rfc3339(pages.app.now_s() * 1_000).unwrap_or_default();
+fn answered(visit: &Visit, entries: &[Entry]) -> Response {
+    let site = visit.pages.app.settings.public_url.trim_end_matches('/');
+    let now = moment::rfc3339(visit.now_ms()).unwrap_or_default();
     ([(header::CONTENT_TYPE, "text/calendar; charset=utf-8")], file(site, &now, entries)).into_response()
 }
 

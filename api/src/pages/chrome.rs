@@ -49,6 +49,20 @@ impl Chrome {
         self.visit.viewer.as_ref()
     }
 
+    /// Returns the account that is signed in. A guest has none.
+    pub fn account(&self) -> Option<&Viewer> {
+        self.visit.account()
+    }
+
+    pub fn is_guest(&self) -> bool {
+        self.viewer().is_some_and(|viewer| viewer.guest)
+    }
+
+    /// Returns the absolute URL of a path of this site.
+    pub fn absolute(&self, path: &str) -> String {
+        format!("{}{path}", self.visit.pages.app.settings.public_url.trim_end_matches('/'))
+    }
+
     pub fn is_operator(&self) -> bool {
         self.viewer().is_some_and(Viewer::is_operator)
     }

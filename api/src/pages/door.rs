@@ -27,7 +27,7 @@ struct DoorFile {
 
 /// `GET /orders/{id}/door.html`
 pub async fn save(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    visit.buyer()?;
     let bought: Vec<Bought> = visit.api.get(format!("/api/orders/{}/tickets", encoded(&id))).json().await?;
     let mut passes = Vec::with_capacity(bought.len());
     for ticket in bought {

@@ -3,11 +3,15 @@
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 use crate::wire::error::ApiError;
 
 const OUT_OF_DATE: &str = "form_out_of_date";
+/// Rejections for what an account lacks. The page of the form explains them.
+const NEEDS_MORE_OF_ACCOUNT: [&str; 4] =
+    ["account_required", "verified_account_required", "organiser_not_approved", "email_not_proven"];
 
 /// One complaint, and the field that it is about.
 #[derive(Debug, Clone, Deserialize)]
@@ -122,11 +126,17 @@ impl PageError {
         }
     }
 
+    /// Returns a further member of the body, if it is a `T`.
+    pub fn member_as<T: DeserializeOwned>(&self, name: &str) -> Option<T> {
+        T::deserialize(self.members.get(name)?).ok()
+    }
+
     /// Returns whether the visitor can mend it on the page that they came from. Errors of their account or of this
     /// service are not of this kind.
     pub fn is_mendable(&self) -> bool {
         let elsewhere = matches!(self.status.as_u16(), 401 | 403 | 404 | 408 | 413 | 429);
-        self.is_out_of_date() || self.status.is_client_error() && !elsewhere && self.code() != "malformed_id"
+        let is_explained = self.is_out_of_date() || NEEDS_MORE_OF_ACCOUNT.contains(&self.code());
+        is_explained || self.status.is_client_error() && !elsewhere && self.code() != "malformed_id"
     }
 
     /// Returns whether the form was refused only because it is out of date. The form on the new page is accepted.

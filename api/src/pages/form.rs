@@ -8,6 +8,7 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use bytes::Bytes;
 use http::{HeaderMap, Uri, header};
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::api::query;
 use super::error::{Complaint, PageError};
@@ -40,6 +41,17 @@ impl<const MAX: usize> Form<MAX> {
     /// Returns the first field of this name as it was typed.
     pub fn raw(&self, name: &str) -> &str {
         self.0.iter().find(|(field, _)| field == name).map_or("", |(_, value)| value)
+    }
+
+    /// Returns the form's idempotency key for the fields whose names start with one of `names`. The same form with
+    /// another choice is another request.
+    pub fn key_for(&self, names: &[&str]) -> String {
+        if self.get("key").is_empty() {
+            return String::new();
+        }
+        let chosen = self.0.iter().filter(|(name, _)| names.iter().any(|prefix| name.starts_with(prefix)));
+        let chosen: Vec<&str> = chosen.map(|(_, value)| value.trim()).collect();
+        format!("{}-{:016x}", self.get("key"), xxh3_64(chosen.join("\n").as_bytes()))
     }
 
     /// Returns its fields, in order.

@@ -1,26 +1,27 @@
-//! The home page: the events that can be visited, soonest first. A search finds events and tickets.
+//! The front page: shows as cards, soonest first, and then the tickets that belong to none. A search finds shows, and
+//! single tickets if no show matches.
+
+use std::sync::Arc;
 
 use askama::Template;
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::response::Response;
-use http::{StatusCode, Uri};
+use http::Uri;
 use serde::Deserialize;
 
 use super::api::{query, read_or_stale};
 use super::chrome::{Chrome, ok, page};
+use super::derived::evening::Evening;
+use super::derived::event_search::finds;
+use super::derived::front::Front;
 use super::error::PageError;
-use super::event_search::finds;
 use super::form::Sheet;
-use super::state::Pages;
-use super::views::{Evening, Ticket};
+use super::loose::LooseTickets;
+use super::views::{Card, ShowList, Ticket};
 use super::visit::Visit;
 
-/// Events and tickets of one page without a search.
-const ROWS_MAX: usize = 16;
-/// Tickets of one page that a search finds.
-const TICKETS: &str = "24";
-/// Events above them, each with a link to its adjacent seats.
-const EVENTS_MAX: usize = 4;
+/// Shows or tickets on one page.
+const ROWS: usize = 24;
 
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -29,146 +30,173 @@ struct Search {
     min_price: String,
     max_price: String,
     currency: String,
+    /// The position in the list of shows.
+    shows: String,
+    /// The position in the list of tickets, which follows the shows.
     cursor: String,
-    /// Rows of the list without a search that are on earlier pages.
+    /// `none`: that list has only tickets without a show.
+    show: String,
+    /// Rows on earlier pages, in a cluster without shows.
     after: String,
 }
 
 impl Search {
-    fn of(uri: &Uri) -> Search {
-        Query::<Search>::try_from_uri(uri).map(|Query(search)| search).unwrap_or_default()
-    }
-
-    fn pairs<'a>(&'a self, cursor: &'a str) -> [(&'static str, &'a str); 5] {
-        [
+    fn filters(&self) -> Vec<(&'static str, &str)> {
+        vec![
             ("q", self.q.trim()),
             ("minPrice", self.min_price.trim()),
             ("maxPrice", self.max_price.trim()),
             ("currency", &self.currency),
-            ("cursor", cursor),
         ]
     }
 
     fn is_filtered(&self) -> bool {
-        self.pairs("").iter().any(|(_, value)| !value.is_empty())
+        self.filters().iter().any(|(_, value)| !value.is_empty())
     }
 
     fn has_bounds(&self) -> bool {
         [&self.min_price, &self.max_price, &self.currency].iter().any(|field| !field.is_empty())
     }
+
+    fn is_further(&self) -> bool {
+        [&self.shows, &self.cursor, &self.after].iter().any(|position| !position.is_empty())
+    }
+
+    /// Returns the path of the same search at another position.
+    fn at(&self, position: &[(&str, &str)]) -> String {
+        format!("/{}", query(&[self.filters().as_slice(), position].concat()))
+    }
+}
+
+/// The content of one page.
+#[derive(Default)]
+struct Results {
+    cards: Vec<Card>,
+    /// The number of matching shows, if this page has them all.
+    shows: Option<usize>,
+    tickets: Vec<Ticket>,
+    /// Buyers hold these tickets. None that matches the search can be bought.
+    is_taken: bool,
+    next: Option<String>,
+    /// This is the end of the list, and not of all that can be bought.
+    is_cut: bool,
+    paused: bool,
 }
 
 #[derive(Template)]
 #[template(path = "home.html")]
-struct HomePage<'a> {
+struct HomePage {
     chrome: Chrome,
+    search: Search,
     sheet: Sheet,
-    evenings: &'a [Evening],
-    /// The events have all of their tickets that can be bought and match.
-    is_counted: bool,
-    tickets: &'a [Ticket],
-    /// Buyers hold these tickets. None that matches the search can be bought.
-    is_taken: bool,
-    filtered: bool,
-    filters_open: bool,
-    further: bool,
-    next: Option<String>,
-    /// This is the end of the list, and not of all that can be bought.
-    is_cut: bool,
+    results: Results,
+}
+
+impl HomePage {
+    /// `4 events for “cubs”`
+    fn heading(&self) -> String {
+        let events = match self.results.shows.filter(|_| self.results.tickets.is_empty()) {
+            _ if !self.search.is_filtered() => return "What’s on".into(),
+            Some(0) | None => "Results".into(),
+            Some(1) => "1 event".into(),
+            Some(count) => format!("{count} events"),
+        };
+        match self.search.q.trim() {
+            "" => events,
+            words => format!("{events} for “{words}”"),
+        }
+    }
 }
 
 /// `GET /`
-pub async fn show(State(pages): State<Pages>, visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let search = Search::of(&uri);
-    if search.is_filtered() || !search.cursor.is_empty() {
-        found(&pages, &visit, &search).await
-    } else {
-        all(&pages, &visit, &search).await
-    }
-}
-
-/// Shows all events, and the tickets that belong to none.
-async fn all(pages: &Pages, visit: &Visit, search: &Search) -> Result<Response, PageError> {
-    let front = pages.front.get(&pages.api, pages.app.now_s() * 1_000).await?;
-    let after = search.after.parse().unwrap_or_default();
-    let (evenings, tickets) = front.rows(after, ROWS_MAX);
-    let end = after.saturating_add(ROWS_MAX);
-    let next = front.is_longer_than(end).then(|| format!("/?after={end}"));
-    ok(&HomePage {
-        chrome: Chrome::new(visit, "home").paused(front.paused),
-        sheet: Sheet::default(),
-        evenings,
-        is_counted: !front.is_cut(),
-        tickets,
-        is_taken: false,
-        filtered: false,
-        filters_open: false,
-        further: after > 0,
-        is_cut: next.is_none() && front.is_cut(),
-        next,
-    })
-}
-
-/// Shows the tickets that match a search, with links to their events.
-async fn found(pages: &Pages, visit: &Visit, search: &Search) -> Result<Response, PageError> {
-    let mut asked = search.pairs(&search.cursor).to_vec();
-    asked.push(("limit", TICKETS));
-    let (found, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
-    let mut sheet = Sheet::of(&search.pairs(""));
-    let (mut tickets, next, status): (Vec<Ticket>, _, _) = match found {
-        Ok(answer) => {
-            let next = answer.next_cursor().map(|cursor| format!("/{}", query(&search.pairs(&cursor))));
-            (answer.json()?, next, StatusCode::OK)
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let Query(search) = Query::<Search>::try_from_uri(&uri).unwrap_or_default();
+    let mut sheet = Sheet::of(&search.filters());
+    match results(&visit, &search).await {
+        Ok(results) => {
+            ok(&HomePage { chrome: Chrome::new(&visit, "home").paused(results.paused), search, sheet, results })
         }
         Err(error) if error.is_mendable() => {
             sheet.complain(&error);
-            (Vec::new(), None, error.status)
+            page(
+                error.status,
+                &HomePage { chrome: Chrome::new(&visit, "home"), search, sheet, results: Results::default() },
+            )
         }
-        Err(error) => return Err(error),
+        Err(error) => Err(error),
+    }
+}
+
+async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
+    if !search.cursor.is_empty() {
+        return tickets(visit, search, &search.show).await;
+    }
+    let limit = ROWS.to_string();
+    let asked = [search.filters(), vec![("limit", limit.as_str()), ("cursor", search.shows.as_str())]].concat();
+    let Some(mut list) = ShowList::read(&visit.api, &asked).await? else { return derived(visit, search).await };
+    let mut results = match &list.next {
+        Some(cursor) => Results { next: Some(search.at(&[("shows", cursor)])), ..Results::default() },
+        None if !search.is_filtered() => {
+            let loose = visit.pages.caches.loose.get(|_| LooseTickets::read(visit.public_api())).await?;
+            let next = loose.cursor.as_ref().map(|cursor| search.at(&[("show", "none"), ("cursor", cursor)]));
+            Results { tickets: loose.tickets.clone(), next, ..Results::default() }
+        }
+        // A title or a section may match where no show's name does.
+        None if list.shows.is_empty() && !search.is_further() => tickets(visit, search, "").await?,
+        None => tickets(visit, search, "none").await?,
     };
-    let mut evenings = Evening::all(tickets.iter());
-    evenings.truncate(EVENTS_MAX);
-    let further = !search.cursor.is_empty();
-    if status.is_success() && !further && !search.has_bounds() {
-        add_events(pages, search, &mut evenings).await;
+    list.shows.sort_by(|one, other| one.starts_at.iso().cmp(other.starts_at.iso()));
+    results.shows = (list.next.is_none() && !search.is_further()).then_some(list.shows.len());
+    results.cards = Card::by_production(list.shows.iter().map(Card::of));
+    results.paused |= list.paused;
+    Ok(results)
+}
+
+/// Returns a page of the tickets that match a search. `show` is `none` for only those without a show.
+async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, PageError> {
+    let limit = ROWS.to_string();
+    let asked = [search.filters(), vec![("show", show), ("limit", limit.as_str())]].concat();
+    let at_cursor = [asked.clone(), vec![("cursor", search.cursor.as_str())]].concat();
+    let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &at_cursor).await;
+    let response = response?;
+    let mut tickets: Vec<Ticket> = response.json()?;
+    // A scan through the tickets of matching shows has nothing to add to their cards.
+    let is_promising = show.is_empty() || !tickets.is_empty() || !search.cursor.is_empty();
+    let cursor = response.next_cursor().filter(|_| is_promising);
+    let next = cursor.map(|cursor| search.at(&[("show", show), ("cursor", &cursor)]));
+    let looks_for_held = tickets.is_empty() && show.is_empty() && !search.is_further() && !search.q.trim().is_empty();
+    if looks_for_held {
+        // Visitors can wait in line for these.
+        let asked = query(&[asked, vec![("held", "true"), ("consistency", "stale")]].concat());
+        tickets = visit.api.get(format!("/api/tickets{asked}")).uncounted().json().await.unwrap_or_default();
+        tickets.retain(Ticket::is_held);
     }
-    let is_taken = tickets.is_empty();
-    if is_taken && status.is_success() && !further && !search.q.trim().is_empty() {
-        tickets = held(visit, search).await;
+    Ok(Results { is_taken: looks_for_held && !tickets.is_empty(), tickets, next, paused, ..Results::default() })
+}
+
+/// Returns the front page of a cluster without shows.
+pub async fn derived_front(visit: &Visit) -> Result<Arc<Front>, PageError> {
+    visit.pages.caches.front.get(|before| Front::read(visit.public_api(), before, visit.now_ms())).await
+}
+
+/// Returns the results in a cluster without shows.
+async fn derived(visit: &Visit, search: &Search) -> Result<Results, PageError> {
+    let front = derived_front(visit).await?;
+    if search.is_filtered() {
+        let found = front.evenings().iter().filter(|evening| !search.has_bounds() && finds(&search.q, evening));
+        let cards = found.take(ROWS).filter_map(Evening::card).collect();
+        return Ok(Results { cards, ..tickets(visit, search, "").await? });
     }
-    let home = HomePage {
-        chrome: Chrome::new(visit, "home").paused(paused),
-        sheet,
-        evenings: &evenings,
-        is_counted: next.is_none() && !further,
-        tickets: &tickets,
-        is_taken: is_taken && !tickets.is_empty(),
-        filtered: search.is_filtered(),
-        filters_open: search.has_bounds(),
-        further,
+    let after: usize = search.after.parse().unwrap_or_default();
+    let (evenings, tickets) = front.rows(after, ROWS);
+    let end = after.saturating_add(ROWS);
+    let next = front.is_longer_than(end).then(|| format!("/?after={end}"));
+    Ok(Results {
+        cards: evenings.iter().filter_map(Evening::card).collect(),
+        tickets: tickets.to_vec(),
+        is_cut: next.is_none() && front.is_cut(),
         next,
-        is_cut: false,
-    };
-    page(status, &home)
-}
-
-/// Adds the events that a search means, though their tickets have other words. Without them, the page is still true.
-async fn add_events(pages: &Pages, search: &Search, evenings: &mut Vec<Evening>) {
-    let Ok(front) = pages.front.get(&pages.api, pages.app.now_s() * 1_000).await else { return };
-    for evening in front.evenings().iter().filter(|evening| finds(&search.q, evening)) {
-        if evenings.len() < EVENTS_MAX && evenings.iter().all(|known| known.key() != evening.key()) {
-            evenings.push(evening.clone());
-        }
-    }
-}
-
-/// Returns the tickets that match a search and that buyers hold. Visitors can wait in line for them.
-async fn held(visit: &Visit, search: &Search) -> Vec<Ticket> {
-    let mut asked = search.pairs("").to_vec();
-    asked.extend([("held", "true"), ("limit", TICKETS), ("consistency", "stale")]);
-    // Without them, the page is still true.
-    let held = visit.api.get(format!("/api/tickets{}", query(&asked))).uncounted().json::<Vec<Ticket>>().await;
-    let mut held = held.unwrap_or_default();
-    held.retain(Ticket::is_held);
-    held
+        paused: front.paused,
+        ..Results::default()
+    })
 }

@@ -14,25 +14,28 @@ mod account;
 mod api;
 mod assets;
 mod auth;
+mod cache;
 mod calendar;
 mod chrome;
 mod contacts;
+mod derived;
 mod door;
 mod error;
-mod event_search;
-mod events;
 mod form;
-mod front;
+mod guest;
 mod home;
 mod import;
+mod loose;
 mod money;
 mod nearest;
 mod operator;
 mod order_list;
 mod orders;
+mod password;
 mod price;
 mod reminders;
 mod selling;
+mod shows;
 mod sign;
 mod state;
 mod tickets;
@@ -60,7 +63,7 @@ use crate::middleware;
 /// Returns the pages, in front of the interface that they are clients of. They also answer browsers that ask for an
 /// unknown path.
 pub fn around(api: Router, app: App) -> Router {
-    let pages = Pages { api: api.clone(), app: app.clone(), front: Arc::default() };
+    let pages = Pages { api: api.clone(), app: app.clone(), caches: Arc::default() };
     let routes = Router::new()
         .merge(buyer())
         .merge(seller())
@@ -97,8 +100,15 @@ fn wants_page(request: &Request) -> bool {
 fn buyer() -> Router<Pages> {
     Router::new()
         .route("/", get(home::show))
-        .route("/events/{name}/{start}", get(events::show))
-        .route("/events/{name}/{start}/hold", post(events::hold))
+        .route("/shows/{id}", get(shows::page::show))
+        .route("/shows/{id}/best", post(shows::organised::hold))
+        .route("/shows/{id}/hold", post(shows::open::hold))
+        .route("/shows/{id}/seats", get(shows::seat_map::show).post(shows::seat_map::hold))
+        .route("/shows/{id}/wait", post(shows::organised::wait))
+        .route("/shows/{id}/leave", post(shows::organised::leave))
+        .route("/shows/{id}/calendar.ics", get(calendar::of_show))
+        .route("/events/{name}/{start}", get(shows::old_links::show))
+        .route("/events/{name}/{start}/hold", post(shows::old_links::hold))
         .route("/events/{name}/{start}/calendar.ics", get(calendar::of_event))
         .route("/tickets/{id}", get(tickets::show))
         .route("/tickets/{id}/buy", post(tickets::buy))
@@ -123,6 +133,20 @@ fn seller() -> Router<Pages> {
         .route("/sell", get(selling::listings))
         .route("/sell/sales", get(selling::sales))
         .route("/sell/sales.csv", get(selling::sales_file))
+        .route("/sell/shows/new", get(selling::show_form::new).post(selling::show_form::create))
+        .route("/sell/shows/{id}", get(selling::show::overview))
+        .route("/sell/shows/{id}/edit", get(selling::show_form::edit).post(selling::show_form::save))
+        .route("/sell/shows/{id}/publish", post(selling::show::publish))
+        .route("/sell/shows/{id}/picture", post(selling::show::set_picture))
+        .route("/sell/shows/{id}/remove-picture", post(selling::show::remove_picture))
+        .route("/sell/shows/{id}/categories/new", get(selling::category::new).post(selling::category::create))
+        .route(
+            "/sell/shows/{id}/categories/{category}/edit",
+            get(selling::category::edit).post(selling::category::save),
+        )
+        .route("/sell/shows/{id}/tickets", get(selling::event_tickets))
+        .route("/sell/shows/{id}/tickets/change", post(selling::look_over_change))
+        .route("/sell/shows/{id}/tickets/confirm", post(selling::confirm_change))
         .route("/sell/events/{name}/{start}", get(selling::event_tickets))
         .route("/sell/events/{name}/{start}/change", post(selling::look_over_change))
         .route("/sell/events/{name}/{start}/confirm", post(selling::confirm_change))
@@ -144,6 +168,8 @@ fn accounts() -> Router<Pages> {
         .route("/auth/signin", get(auth::sign_in).post(auth::signed_in))
         .route("/auth/signout", get(auth::sign_out).post(auth::signed_out))
         .route("/auth/forgot", get(auth::forgot).post(auth::forgotten))
+        .route("/auth/guest", get(guest::link).post(guest::resume))
+        .route("/auth/claim", get(guest::claim).post(guest::claimed))
         .route("/account", get(account::show))
         .route("/auth/reset", get(auth::reset).post(auth::reset_done))
         .route("/auth/verify", get(auth::confirm_address).post(auth::address_confirmed))

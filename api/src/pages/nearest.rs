@@ -1,29 +1,41 @@
 //! The tickets nearest to one that a visitor cannot buy: in place first, then in price.
 
-use super::api::query;
-use super::views::{Event, Ticket};
-use super::visit::Visit;
-use super::when::Moment;
+use std::sync::Arc;
 
-/// Tickets of the event that are looked through.
-const ROWS: &str = "100";
+use super::derived::event;
+use super::shows::stock::Stock;
+use super::views::{Show, Ticket};
+use super::visit::Visit;
+
 const SHOWN_MAX: usize = 3;
 /// The distance between two rows or seats whose names have no order.
 const FAR: u64 = u64::MAX;
 
-/// Returns the nearest tickets of the same event that the visitor can buy. Without them, the page is still true.
+/// Returns the nearest tickets of the same open show that the visitor can buy. Without them, the page is still true.
 pub async fn found(visit: &Visit, to: &Ticket) -> Vec<Ticket> {
-    let (Some(event), Some(start)) = (&to.seat.event_name, to.seat.starts_at.as_ref().and_then(Moment::minute)) else {
-        return Vec::new();
+    let Some(stock) = stock(visit, to).await else { return Vec::new() };
+    let others = stock.tickets().iter().filter(|ticket| ticket.id != to.id && !visit.is(&ticket.user_id));
+    // The section decides first, and is cheap to compare.
+    let (same, other): (Vec<&Ticket>, Vec<&Ticket>) = others.partition(|ticket| ticket.seat.section == to.seat.section);
+    let mut near = same;
+    if near.len() < SHOWN_MAX {
+        near.extend(other);
+    }
+    near.sort_by_cached_key(|ticket| distance(to, ticket));
+    near.into_iter().take(SHOWN_MAX).cloned().collect()
+}
+
+async fn stock(visit: &Visit, of: &Ticket) -> Option<Arc<Stock>> {
+    let Some(show) = &of.seat.show_id else {
+        let (name, start) = (of.seat.event_name.as_ref()?, of.seat.starts_at.as_ref()?.minute()?);
+        let named = event::on_sale(&visit.public_api(), name, &start).await.ok()?;
+        return Some(Arc::new(Stock::new(named.tickets, named.is_cut)));
     };
-    let asked = query(&[("event", event), ("limit", ROWS), ("consistency", "stale")]);
-    let found = visit.api.get(format!("/api/tickets{asked}")).uncounted().json::<Vec<Ticket>>().await;
-    let mut tickets = found.unwrap_or_default();
-    let is_own = |ticket: &Ticket| visit.viewer.as_ref().is_some_and(|viewer| viewer.id == ticket.user_id);
-    tickets.retain(|ticket| ticket.id != to.id && Event::has(event, &start, ticket) && !is_own(ticket));
-    tickets.sort_by_key(|ticket| distance(to, ticket));
-    tickets.truncate(SHOWN_MAX);
-    tickets
+    let show: Show = visit.api.get(format!("/api/shows/{show}?consistency=stale")).uncounted().json().await.ok()?;
+    if show.is_organised() {
+        return None;
+    }
+    visit.pages.caches.stocks.get(visit.public_api(), &show).await.ok()
 }
 
 /// Returns how far a ticket is from another one. Seats of another section are compared by their price alone.

@@ -9,7 +9,7 @@ use http::Uri;
 use super::api::{cursor_of, query, read_or_stale};
 use super::chrome::{Chrome, ok};
 use super::error::PageError;
-use super::views::{Order, Place};
+use super::views::{Order, Place, Waiting};
 use super::visit::Visit;
 
 /// Orders of one page.
@@ -23,6 +23,7 @@ struct OrdersPage {
     chrome: Chrome,
     to_pay: Vec<Order>,
     places: Vec<Place>,
+    waiting: Vec<Waiting>,
     /// Paid, soonest event first.
     upcoming: Vec<Order>,
     past: Vec<Order>,
@@ -32,8 +33,12 @@ struct OrdersPage {
 }
 
 impl OrdersPage {
+    fn is_waiting(&self) -> bool {
+        !self.places.is_empty() || !self.waiting.is_empty()
+    }
+
     fn is_empty(&self) -> bool {
-        self.to_pay.is_empty() && self.places.is_empty() && self.upcoming.is_empty() && self.past.is_empty()
+        self.to_pay.is_empty() && !self.is_waiting() && self.upcoming.is_empty() && self.past.is_empty()
     }
 }
 
@@ -73,7 +78,7 @@ fn first_ms(order: &Order) -> u64 {
 
 /// `GET /orders`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    visit.buyer()?;
     let cursor = cursor_of(&uri);
     let (answer, paused) = read_or_stale(&visit.api, "/api/orders", &[("limit", ORDERS), ("cursor", &cursor)]).await;
     let answer = answer?;
@@ -84,6 +89,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         // Without the lines, the page is still true.
         false => visit.api.get("/api/line?consistency=stale").json().await.unwrap_or_default(),
     };
+    let waiting = if further { Vec::new() } else { Waiting::all(&visit.api).await };
     let (mut to_pay, mut upcoming, mut past) = (Vec::new(), Vec::new(), Vec::new());
     for order in answer.json::<Vec<Order>>()? {
         match part(&order) {
@@ -94,7 +100,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     }
     upcoming.sort_by_key(first_ms);
     let chrome = Chrome::new(&visit, "orders").paused(paused);
-    ok(&OrdersPage { chrome, to_pay, places, upcoming, past, further, next })
+    ok(&OrdersPage { chrome, to_pay, places, waiting, upcoming, past, further, next })
 }
 
 #[cfg(test)]

@@ -6,15 +6,16 @@ use axum::response::Response;
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_ledger::version::Feature;
 use http::{StatusCode, Uri};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::json;
-use xxhash_rust::xxh3::xxh3_64;
 
 use super::api::{encoded, read_or_stale};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, Sheet, fresh_key};
 use super::tickets::refusal_words;
-use super::views::{Bought, Change, Event, Order, Payment, decline_words};
+use super::views::{Bought, Change, Order, Payment, Show, Unchanged, decline_words};
 use super::visit::{Visit, go};
 use super::when::VenueTime;
 use crate::app::card_form::CardForm;
@@ -66,6 +67,8 @@ struct OrderPage {
     has_answered: bool,
     /// The cluster keeps requests for refunds.
     takes_requests: bool,
+    /// The organiser's rule; empty if there is none.
+    refund_rule: String,
 }
 
 impl OrderPage {
@@ -104,17 +107,23 @@ impl OrderPage {
         Some(line.seat.at_venue(line.admitted_at.as_ref()?))
     }
 
+    /// Returns whether the show, date or seat of a paid ticket has changed since the sale.
+    fn has_changed(&self) -> bool {
+        !self.order.is_free() && self.order.tickets.iter().any(|line| line.changed_after_sale)
+    }
+
     /// Returns whether a calendar can have the order's event.
     fn has_date(&self) -> bool {
         self.order.tickets.iter().any(|line| line.seat.starts_at.is_some())
     }
 
-    /// Returns the page on which a buyer of several seats looks for as many again, if all were for one event.
+    /// Returns the page on which the buyer looks for as many tickets again, if all were for one event.
     fn event_page(&self) -> Option<String> {
-        let mut events = self.order.tickets.iter().map(|line| Event::of(&line.seat).map(|event| event.path));
+        let mut events = self.order.tickets.iter().map(|line| line.seat.event_page());
         let first = events.next()??;
-        let is_one = self.order.tickets.len() > 1 && events.all(|other| other.as_ref() == Some(&first));
-        is_one.then(|| format!("/events{first}?tickets={}", self.order.tickets.len()))
+        let is_many = self.order.tickets.len() > 1 || self.order.tickets[0].seat.show_id.is_some();
+        let is_one = is_many && events.all(|other| other.as_ref() == Some(&first));
+        is_one.then(|| format!("{first}?tickets={}", self.order.tickets.len()))
     }
 
     /// Returns the link by which the buyer asks for help with this order.
@@ -175,7 +184,7 @@ fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
 }
 
 async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPage, PageError> {
-    visit.signed_in()?;
+    visit.buyer()?;
     let path = format!("/api/orders/{}", encoded(id));
     let (order, paused) = read_or_stale(&visit.api, &path, &[]).await;
     let order: Order = order?.json()?;
@@ -195,17 +204,21 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         OrderStatus::AwaitingPayment => Some(2),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
+    let refund_rule = refund_rule(visit, &order).await.unwrap_or_default();
+    let card_form = visit.card_form.clone().filter(|_| !order.is_free());
+    let email = visit.buyer()?.email.as_str();
     Ok(OrderPage {
+        refund_rule,
         chrome: Chrome::new(visit, "orders").paused(paused),
         order,
         payment,
         bought,
         history,
-        sheet: Sheet::of(&[("token", TEST_CARDS[0].token)]),
+        sheet: Sheet::of(&[("token", TEST_CARDS[0].token), ("email", email)]),
         alert: String::new(),
         notice,
         cards: &TEST_CARDS,
-        card_form: visit.card_form.clone(),
+        card_form,
         key: fresh_key(),
         refresh_s,
         leads_on: false,
@@ -214,15 +227,47 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
     })
 }
 
-/// `POST /orders/{id}/pay`: pays for the order. The order's page shows the bank's answer, and redirects to the bank if
-/// it wants to ask the buyer. Some browsers refuse a redirect from a form straight to another site.
+/// Returns the refund rule of the show that all tickets of an order are for.
+async fn refund_rule(visit: &Visit, order: &Order) -> Option<String> {
+    let show = order.tickets.first()?.seat.show_id.as_ref()?;
+    if order.tickets.iter().any(|line| line.seat.show_id.as_ref() != Some(show)) {
+        return None;
+    }
+    let show: Show = visit.api.get(format!("/api/shows/{show}?consistency=stale")).uncounted().json().await.ok()?;
+    Some(show.refund_rule)
+}
+
+/// The response to a payment, or to the confirmation of a free order.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Started {
+    next_action: Option<IgnoredAny>,
+}
+
+/// A ticket in the rejection `ticket_changed`.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ChangedTicket {
+    ticket_id: String,
+    before: Unchanged,
+}
+
+/// `POST /orders/{id}/pay`: pays for the order, or confirms a free one. The order's page shows the bank's answer, and
+/// redirects to the bank if it wants to ask the buyer. Some browsers refuse a redirect from a form straight to another
+/// site.
 pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
-    let body = json!({ "orderId": id, "token": form.get("token") });
+    let mut body = json!({ "orderId": id });
+    if form.get("free").is_empty() {
+        body["token"] = json!(form.get("token"));
+    }
+    if visit.buyer()?.guest {
+        body["email"] = json!(form.get("email"));
+    }
     let here = format!("/orders/{}", encoded(&id));
-    match visit.api.post("/api/payments", body).once(&payment_key(&form)).send().await {
+    // If the response to a first card gets lost, the buyer may choose another card in the same form.
+    match visit.api.post("/api/payments", body).once(&form.key_for(&["token", "email"])).send().await {
         Ok(answer) => {
-            let is_asked = answer.json::<Payment>()?.next_action.is_some();
+            let is_asked = answer.json::<Started>()?.next_action.is_some();
             Ok(go(&if is_asked { format!("{here}?{TO_BANK}") } else { here }))
         }
         Err(error) if error.status == StatusCode::PAYMENT_REQUIRED => declined(&visit, &id, &error).await,
@@ -232,19 +277,16 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
             if order.order.is_payable() {
                 order.alert = refusal_words(&error);
                 order.sheet = form.refused(&error);
+                // The order no longer has what this rejection has reported.
+                for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
+                    if let Some(line) = order.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
+                        line.was = Some(changed.before);
+                    }
+                }
             }
             shown(error.status, &order)
         }
         Err(error) => Err(error),
-    }
-}
-
-/// Returns the key of a payment. If the answer to a first card gets lost, the buyer may choose another card in the same
-/// form. That is another payment.
-fn payment_key(form: &Form) -> String {
-    match form.get("key") {
-        "" => String::new(),
-        key => format!("{key}-{:016x}", xxh3_64(form.get("token").as_bytes())),
     }
 }
 
@@ -260,7 +302,7 @@ async fn declined(visit: &Visit, id: &str, error: &PageError) -> Result<Response
 
 /// `POST /orders/{id}/extend`
 pub async fn extend(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    visit.buyer()?;
     let path = format!("/api/orders/{}/extend", encoded(&id));
     let done = visit.api.post(path, json!({})).once(form.get("key")).send().await;
     settled(&visit, &id, done.map(|_| "extended")).await
@@ -268,14 +310,14 @@ pub async fn extend(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
 
 /// `POST /orders/{id}/cancel`
 pub async fn cancel(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    visit.buyer()?;
     let done = visit.api.delete(format!("/api/orders/{}", encoded(&id))).send().await;
     settled(&visit, &id, done.map(|_| "cancelled")).await
 }
 
 /// `POST /orders/{id}/refund-request`: asks for the money back.
 pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    visit.buyer()?;
     let path = format!("/api/orders/{}/refund-request", encoded(&id));
     let body = json!({ "reason": form.get("reason") });
     match visit.api.post(path, body).once(form.get("key")).send().await {
@@ -316,7 +358,7 @@ struct PassPage {
 
 /// `GET /orders/{id}/tickets/{ticket}`: one bought ticket, for the printer.
 pub async fn pass(visit: Visit, Path((id, ticket)): Path<(String, String)>) -> Result<Response, PageError> {
-    visit.signed_in()?;
+    visit.buyer()?;
     let bought: Vec<Bought> = visit.api.get(format!("/api/orders/{}/tickets", encoded(&id))).json().await?;
     let ticket = bought.into_iter().find(|bought| bought.ticket_id == ticket).ok_or_else(PageError::no_page)?;
     ok(&PassPage { chrome: Chrome::new(&visit, "orders"), order_id: id, ticket })

@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use axum::Router;
 
-use super::front::LatestFront;
+use super::cache::Cached;
+use super::derived::front::Front;
+use super::loose::LooseTickets;
+use super::shows::stock_cache::StockCache;
 use crate::app::App;
 
 /// The state of every page's handler: the interface that it is a client of.
@@ -13,6 +16,14 @@ pub struct Pages {
     /// All routes of the interface, as a client outside would meet them.
     pub api: Router,
     pub app: App,
-    /// The list on the first page.
-    pub front: Arc<LatestFront>,
+    pub caches: Arc<Caches>,
+}
+
+/// What this node has read for all visitors.
+#[derive(Default)]
+pub struct Caches {
+    /// The front page of a cluster without shows.
+    pub front: Cached<Front>,
+    pub loose: Cached<LooseTickets>,
+    pub stocks: StockCache,
 }

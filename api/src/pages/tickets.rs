@@ -3,6 +3,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_ledger::version::Feature;
+use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -11,11 +13,12 @@ use super::api::{encoded, read_or_stale};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, Sheet, fresh_key};
+use super::guest;
 use super::money::Amount;
 use super::nearest;
 use super::price::Said;
 use super::sign::{self, Origin, Wish};
-use super::views::{Change, Event, Order, Place, Standing, Ticket, in_one_line};
+use super::views::{Change, Order, Place, Standing, Ticket, in_one_line};
 use super::visit::{Visit, go};
 
 #[derive(Template)]
@@ -29,7 +32,8 @@ struct TicketPage {
     notice: &'static str,
     key: String,
     mine: bool,
-    signed_in: bool,
+    /// The visitor can lock it without signing in first.
+    locks_at_once: bool,
     /// The visitor's own order that holds or has bought it.
     order: Option<Order>,
     place: Option<Place>,
@@ -43,11 +47,6 @@ struct TicketPage {
 }
 
 impl TicketPage {
-    /// Returns the page with the other seats of the same evening.
-    fn event_page(&self) -> Option<String> {
-        Some(format!("/events{}", Event::of(&self.ticket.seat)?.path))
-    }
-
     /// Returns date, place and price in one line, for messengers that show a shared link.
     fn shared(&self) -> String {
         let ticket = &self.ticket;
@@ -112,7 +111,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
         notice,
         key: fresh_key(),
         mine,
-        signed_in,
+        locks_at_once: signed_in || Feature::Shows.enabled(visit.version),
         order,
         place,
         near,
@@ -134,13 +133,17 @@ struct PriceChangedPage {
     key: String,
 }
 
-/// `POST /tickets/{id}/buy`: locks the ticket at the price that was shown. Visitors who are not signed in are
-/// asked to do that first.
-pub async fn buy(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    if visit.is_signed_out() {
+/// `POST /tickets/{id}/buy`: locks the ticket at the price that was shown.
+pub async fn buy(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
+    guest::if_needed(parts, visit, form, |visit, form| lock(visit, id, form)).await
+}
+
+/// Locks a ticket. Visitors who cannot be guests are asked to sign in first.
+pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageError> {
+    if visit.is_anonymous() {
         return sign::before(&visit, visit.page(), Wish::new(Origin::Ticket(id), &form));
     }
-    visit.signed_in()?;
+    visit.buyer()?;
     let body = json!({ "ticketId": id, "price": form.get("price") });
     let error = match visit.api.post("/api/orders", body).once(form.get("key")).send().await {
         Ok(answer) => return Ok(go(&format!("/orders/{}", answer.json::<Order>()?.id))),
@@ -194,6 +197,12 @@ fn words_of(code: &str) -> Option<&'static str> {
         "idempotency_key_reused" => {
             "We have carried this form out already, with what you typed first. Look at the result before you send it again."
         }
+        "sold_out" => "These tickets have just sold out.",
+        "all_held" => "Other buyers hold the last tickets. Those that are not paid for come back: try again soon.",
+        "guest_has_order" => "You already hold tickets. Pay for them or release them first, or sign in.",
+        "stock_available" => "Tickets are available again: you can hold them now.",
+        "verified_account_required" => "This event needs an account with a confirmed email address.",
+        "ticket_changed" => "Nothing was charged. Check what has changed, and pay only if you still want it.",
         "version_too_low" => "This cannot be done yet: an operator has to raise the cluster’s version first.",
         _ => return None,
     })

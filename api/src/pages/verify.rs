@@ -4,7 +4,7 @@
 //! Only a form counts a ticket. A link does not: browsers open links by themselves, and other sites can lead to them.
 
 use askama::Template;
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::response::Response;
 use holdfast_ledger::version::Feature;
 use http::Uri;
@@ -15,7 +15,6 @@ use super::api::encoded;
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, fresh_key};
-use super::state::Pages;
 use super::tickets::refusal_words;
 use super::views::{Seat, Ticket, order_number};
 use super::visit::Visit;
@@ -149,12 +148,12 @@ impl VerifyPage {
 
     /// Returns whether the visitor may be the seller of the tickets that they check.
     fn has_gate(&self) -> bool {
-        self.chrome.viewer().is_some()
+        self.chrome.account().is_some()
     }
 }
 
 /// `GET /verify`, also where a ticket's QR code leads, with `token` in the query.
-pub async fn show(State(pages): State<Pages>, visit: Visit, uri: Uri) -> Result<Response, PageError> {
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     #[derive(Default, Deserialize)]
     struct Shown {
         #[serde(default)]
@@ -165,7 +164,7 @@ pub async fn show(State(pages): State<Pages>, visit: Visit, uri: Uri) -> Result<
     if !token.is_empty() {
         let verdict = verdict(&visit, &token).await?;
         if sells(&visit, &verdict).await? {
-            let is_other_day = verdict.is_for_another_day(pages.app.now_s() * 1_000);
+            let is_other_day = verdict.is_for_another_day(visit.now_ms());
             shown.effect = if is_other_day { Effect::OtherDay } else { Effect::Offered };
         }
         shown.answer = Some(verdict);
@@ -174,7 +173,7 @@ pub async fn show(State(pages): State<Pages>, visit: Visit, uri: Uri) -> Result<
 }
 
 /// `POST /verify`
-pub async fn check(State(pages): State<Pages>, visit: Visit, form: Form) -> Result<Response, PageError> {
+pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
     let (token, gate) = (form.get("token"), form.get("gate"));
     let mut shown = VerifyPage::new(&visit, token, gate);
     let mut checked = match verdict(&visit, token).await {
@@ -188,7 +187,7 @@ pub async fn check(State(pages): State<Pages>, visit: Visit, form: Form) -> Resu
         if !gate.is_empty() && Feature::DoorAdmissions.enabled(visit.version) {
             shown.effect = Effect::Foreign;
         }
-    } else if form.get(ANY_DAY).is_empty() && checked.is_for_another_day(pages.app.now_s() * 1_000) {
+    } else if form.get(ANY_DAY).is_empty() && checked.is_for_another_day(visit.now_ms()) {
         shown.effect = Effect::OtherDay;
     } else {
         match admit(&visit, &checked, gate, form.get("key")).await {

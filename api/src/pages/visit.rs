@@ -24,6 +24,8 @@ use crate::extract::session::{self, Identity};
 const LISTS: [&str; 3] = ["/account", "/operator/payments", "/operator/webhooks"];
 /// Pages that take their own form.
 const OWN_FORMS: [&str; 5] = ["/operator/claim", "/operator/invariants", "/sell/import", "/tickets/new", "/verify"];
+/// The last segments of further such pages.
+const OWN_FORM_ENDS: [&str; 4] = ["/edit", "/new", "/plan", "/seats"];
 
 /// The fields of a form, in order.
 pub type Fields = Arc<Vec<(String, String)>>;
@@ -35,6 +37,9 @@ pub struct Viewer {
     pub email: String,
     #[serde(default)]
     pub roles: Vec<String>,
+    /// They have no password, and can only buy. `email` is empty until they pay.
+    #[serde(default)]
+    pub guest: bool,
 }
 
 impl Viewer {
@@ -54,6 +59,7 @@ impl Viewer {
 pub struct Visit(Arc<Inner>);
 
 pub struct Inner {
+    pub pages: Pages,
     pub api: Api,
     pub viewer: Option<Viewer>,
     /// The reason why a session that was sent could not be looked up. The visitor may be signed in, so no page claims
@@ -80,6 +86,7 @@ impl Inner {
     /// Returns a visit of which only the request is known.
     fn of_stranger(pages: &Pages, api: Api, method: Method, uri: &Uri) -> Inner {
         Inner {
+            pages: pages.clone(),
             api,
             viewer: None,
             unsure: None,
@@ -181,15 +188,45 @@ impl Visit {
         Visit(Arc::new(Inner::of_stranger(pages, Api::of_nobody(pages.api.clone()), method, uri)))
     }
 
-    /// Returns whether nobody is signed in. `false` if the session could not be looked up.
-    pub fn is_signed_out(&self) -> bool {
+    /// Returns whether the visitor has no session. `false` if the session could not be looked up.
+    pub fn is_anonymous(&self) -> bool {
         self.viewer.is_none() && self.unsure.is_none()
+    }
+
+    /// Returns whether no account is signed in: the visitor is anonymous or a guest.
+    pub fn is_signed_out(&self) -> bool {
+        self.account().is_none() && self.unsure.is_none()
+    }
+
+    /// Returns the account that is signed in. A guest has none.
+    pub fn account(&self) -> Option<&Viewer> {
+        self.viewer.as_ref().filter(|viewer| !viewer.guest)
     }
 
     /// Returns the account that is signed in. Everybody else is sent to sign in, unless their session could not be
     /// looked up.
     pub fn signed_in(&self) -> Result<&Viewer, PageError> {
-        self.viewer.as_ref().ok_or_else(|| self.unsure.clone().unwrap_or_else(PageError::not_signed_in))
+        self.account().ok_or_else(|| self.unsure.clone().unwrap_or_else(PageError::not_signed_in))
+    }
+
+    /// Like [`signed_in`](Visit::signed_in), but also accepts a guest.
+    pub fn buyer(&self) -> Result<&Viewer, PageError> {
+        self.viewer.as_ref().map_or_else(|| self.signed_in(), Ok)
+    }
+
+    /// Returns whether `user` is the visitor.
+    pub fn is(&self, user: &str) -> bool {
+        self.viewer.as_ref().is_some_and(|viewer| viewer.id == user)
+    }
+
+    /// Returns the wall clock in milliseconds since the Unix epoch.
+    pub fn now_ms(&self) -> u64 {
+        self.pages.app.now_s() * 1_000
+    }
+
+    /// Returns a client that speaks for nobody, for what all visitors share.
+    pub fn public_api(&self) -> Api {
+        Api::of_nobody(self.pages.api.clone())
     }
 
     /// Returns the address of the sign-in that leads back here: to this page, or to that of the form.
@@ -214,8 +251,10 @@ pub fn form_page(path: &str) -> &str {
     if let Some(list) = LISTS.iter().find(is_in) {
         return list;
     }
-    let has_own_form =
-        path.starts_with("/auth/") || path.ends_with("/edit") || LISTS.contains(&path) || OWN_FORMS.contains(&path);
+    let has_own_form = path.starts_with("/auth/")
+        || OWN_FORM_ENDS.iter().any(|end| path.ends_with(end))
+        || LISTS.contains(&path)
+        || OWN_FORMS.contains(&path);
     match path.rsplit_once('/') {
         Some((page, _)) if !has_own_form && !page.is_empty() => page,
         _ => path,

@@ -124,9 +124,13 @@ async fn keys_are_created_and_revoked_on_the_account_page() {
     let mut user = Client::anonymous(&World::shared().url);
     user.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
     user.until(KEYS, |answer| answer.status == 200).await;
-    let nothing = browser.submit("/account", "/account/keys", &[("name", "Box office")]).await.is(400);
+    let nothing =
+        browser.submit("/account", "/account/keys", &[("name", "Box office"), ("password", PASSWORD)]).await.is(400);
     nothing.has("Choose at least one").has("value=\"Box office\"");
-    let made = browser.submit("/account", "/account/keys", &[("name", "Box office"), ("sell", "on")]).await.is(201);
+    let made = browser
+        .submit("/account", "/account/keys", &[("name", "Box office"), ("sell", "on"), ("password", PASSWORD)])
+        .await
+        .is(201);
     made.has("hfk_").has("Box office").has("Put tickets on sale and change them");
     let id = user.get(KEYS).await.is(200).body[0]["id"].as_str().expect("an id").to_string();
     browser.submit("/account", &format!("/account/keys/{id}/revoke"), &[]).await.is(303);

@@ -6,6 +6,7 @@
 
 mod cluster;
 mod health;
+mod lost_charges;
 mod orders;
 mod payments;
 mod users;
@@ -44,6 +45,7 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/users/{id}/email", post(users::correct_email))
         .route("/operator/payments", get(payments::show))
         .route("/operator/payments/{id}/capture", post(payments::capture))
+        .route("/operator/payments/lost/{charge}/{decision}", post(payments::settle_lost))
         .route("/operator/outbox", get(health::outbox))
         .route("/operator/invariants", get(health::invariants).post(health::check))
         .route("/operator/audit", get(health::audit))
@@ -79,6 +81,7 @@ impl Desk {
             "refund" => "The refund is under way.",
             "refused" => "The request is refused. The buyer reads your reason at the order.",
             "capture" => "The money is asked for again.",
+            "keep" => "The money is kept.",
             "banned" => "The account is banned.",
             "unbanned" => "The account is no longer banned.",
             "roles" => "The roles are set.",

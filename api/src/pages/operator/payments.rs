@@ -9,6 +9,7 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::lost_charges::LostCharges;
 use super::{Asked, Desk, ROWS, done};
 use crate::pages::api::{Answer, encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
@@ -157,6 +158,7 @@ struct PaymentsPage {
     troubled: Vec<Payment>,
     /// There are more of them.
     has_more: bool,
+    lost: LostCharges,
     stuck: Vec<Payment>,
     next: Option<String>,
 }
@@ -168,7 +170,8 @@ async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
     let stuck = list(visit, ("openForSeconds", "60"), &cursor).await?;
     let has_more = troubled.next_cursor().is_some();
     let next = stuck.next_cursor().map(|cursor| format!("/operator/payments{}", query(&[("cursor", &cursor)])));
-    Ok(PaymentsPage { chrome, desk, troubled: troubled.json()?, has_more, stuck: stuck.json()?, next })
+    let lost = LostCharges::read(&visit.api).await?;
+    Ok(PaymentsPage { chrome, desk, troubled: troubled.json()?, has_more, lost, stuck: stuck.json()?, next })
 }
 
 async fn list(visit: &Visit, filter: (&str, &str), cursor: &str) -> Result<Answer, PageError> {
@@ -183,11 +186,29 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 
 /// `POST /operator/payments/{id}/capture`: asks again for the money that the bank holds.
 pub async fn capture(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    act(&visit, &uri, format!("/api/operator/payments/{}/capture", encoded(&id)), "capture").await
+}
+
+/// `POST /operator/payments/lost/{charge}/{decision}`: refunds a lost charge, or keeps it.
+pub async fn settle_lost(
+    visit: Visit,
+    Path((charge, decision)): Path<(String, String)>,
+    uri: Uri,
+    _: Form,
+) -> Result<Response, PageError> {
+    if !["refund", "keep"].contains(&decision.as_str()) {
+        return Err(PageError::no_page());
+    }
+    act(&visit, &uri, format!("/api/operator/lost-charges/{}/{decision}", encoded(&charge)), &decision).await
+}
+
+/// Posts to `path`, and leads back to the page with the result.
+async fn act(visit: &Visit, uri: &Uri, path: String, what: &str) -> Result<Response, PageError> {
     visit.signed_in()?;
-    match visit.api.post(format!("/api/operator/payments/{}/capture", encoded(&id)), json!({})).send().await {
-        Ok(_) => done("/operator/payments", "capture"),
+    match visit.api.post(path, json!({})).send().await {
+        Ok(_) => done("/operator/payments", what),
         Err(error) if error.is_mendable() => {
-            let mut payments = found(&visit, &uri).await?;
+            let mut payments = found(visit, uri).await?;
             payments.desk.alert(&error);
             page(error.status, &payments)
         }

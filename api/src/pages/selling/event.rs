@@ -16,15 +16,16 @@ use serde_json::json;
 use super::change::{Change, Preview};
 use crate::pages::api::{Api, encoded};
 use crate::pages::chrome::{Chrome, ok, page};
+use crate::pages::derived::event;
 use crate::pages::error::PageError;
 use crate::pages::form::{Form, Sheet};
 use crate::pages::money;
 use crate::pages::tickets::refusal_words;
-use crate::pages::views::{Event, Ticket};
+use crate::pages::views::{Seat, Show, ShowList, Ticket};
 use crate::pages::visit::{Visit, go, sign_in_to};
 
-/// Pages of 100 of the seller's tickets that are looked through.
-const PAGES_MAX: usize = 50;
+/// Pages of 100 of a show's tickets that are read, for each status.
+const PAGES_MAX: usize = 1_000;
 /// Tickets on one page, which change together.
 const TICKETS_MAX: usize = 500;
 /// Tickets that change at the same time.
@@ -38,7 +39,10 @@ const FIELDS: [&str; 3] = ["price", "ticket", "from"];
 #[template(path = "listings_event.html")]
 struct EventPage {
     chrome: Chrome,
-    event: Event,
+    /// The page's own path.
+    path: String,
+    /// The event as its tickets name it.
+    event: Seat,
     /// Those that are not sold.
     tickets: Vec<Ticket>,
     sold: Vec<Ticket>,
@@ -116,11 +120,45 @@ impl EventPage {
     }
 }
 
-async fn found(visit: &Visit, name: &str, start: &str, from: usize) -> Result<EventPage, PageError> {
+/// An event in a path: an open show, or a name and a start.
+#[derive(Deserialize)]
+pub struct Address {
+    id: Option<String>,
+    #[serde(default)]
+    name: String,
+    #[serde(default)]
+    start: String,
+}
+
+impl Address {
+    /// Returns the visitor's tickets for the event, the oldest first.
+    async fn tickets(&self, api: &Api) -> Result<Vec<Ticket>, PageError> {
+        let shows = match &self.id {
+            Some(id) => vec![Show::read(api, id).await?.0],
+            None => match ShowList::read(api, &[("name", &self.name), ("startsAt", &self.start)]).await? {
+                Some(list) => list.shows,
+                None => return event::own(api, &self.name, &self.start).await,
+            },
+        };
+        let mut tickets: Vec<Ticket> = Vec::new();
+        for show in shows.iter().filter(|show| !show.is_organised()) {
+            let path = format!("/api/shows/{}/tickets", show.id);
+            for status in ["available", "locked", "sold", "withdrawn"] {
+                tickets.extend(api.rows(&path, &[("seller", "me"), ("status", status)], PAGES_MAX).await?.0);
+            }
+        }
+        tickets.sort_by(|one, other| one.id.cmp(&other.id));
+        // A ticket may change its status between two reads.
+        tickets.dedup_by(|one, other| one.id == other.id);
+        Ok(tickets)
+    }
+}
+
+async fn found(visit: &Visit, address: &Address, from: usize) -> Result<EventPage, PageError> {
     visit.signed_in()?;
-    let (mut all, _) = visit.api.rows::<Ticket>("/api/tickets", &[("seller", "me")], PAGES_MAX).await?;
-    all.retain(|ticket| Event::has(name, start, ticket));
-    let event = all.first().and_then(|ticket| Event::of(&ticket.seat)).ok_or_else(PageError::no_page)?;
+    let all = address.tickets(&visit.api).await?;
+    let event = all.first().map(|ticket| ticket.seat.clone()).ok_or_else(PageError::no_page)?;
+    let path = visit.page().split('?').next().unwrap_or_default().to_string();
     let (sold, left): (Vec<Ticket>, Vec<Ticket>) = all.into_iter().partition(Ticket::is_sold);
     let end = from.saturating_add(TICKETS_MAX);
     let next = (left.len() > end).then_some(end);
@@ -128,6 +166,7 @@ async fn found(visit: &Visit, name: &str, start: &str, from: usize) -> Result<Ev
     let sections: BTreeSet<String> = tickets.iter().filter_map(|ticket| ticket.seat.section.clone()).collect();
     Ok(EventPage {
         chrome: Chrome::new(visit, "sell"),
+        path,
         event,
         tickets,
         sold,
@@ -153,23 +192,19 @@ struct Asked {
     from: usize,
 }
 
-/// `GET /sell/events/{name}/{start}`
-pub async fn show(visit: Visit, Path((name, start)): Path<(String, String)>, uri: Uri) -> Result<Response, PageError> {
+/// `GET /sell/shows/{id}/tickets`, and `GET /sell/events/{name}/{start}` with the same forms below it
+pub async fn show(visit: Visit, Path(address): Path<Address>, uri: Uri) -> Result<Response, PageError> {
     let Query(asked) = Query::<Asked>::try_from_uri(&uri).unwrap_or_default();
-    let shown = found(&visit, &name, &start, asked.from).await?;
+    let shown = found(&visit, &address, asked.from).await?;
     ok(&shown.filled_in(Sheet::carried(&uri).unwrap_or_default()))
 }
 
-/// `POST /sell/events/{name}/{start}/change`: ticks tickets, or shows the effect of a change. Changes nothing.
-pub async fn look_over(
-    visit: Visit,
-    Path((name, start)): Path<(String, String)>,
-    form: Form,
-) -> Result<Response, PageError> {
+/// `POST /sell/shows/{id}/tickets/change`: ticks tickets, or shows the effect of a change. Changes nothing.
+pub async fn look_over(visit: Visit, Path(address): Path<Address>, form: Form) -> Result<Response, PageError> {
     if visit.is_signed_out() {
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
     }
-    let mut shown = found(&visit, &name, &start, from_of(&form)).await?.filled_in(form.sheet());
+    let mut shown = found(&visit, &address, from_of(&form)).await?.filled_in(form.sheet());
     if visit.api.is_barred() {
         return shown.refused(&PageError::out_of_date());
     }
@@ -188,17 +223,13 @@ pub async fn look_over(
     ok(&EventPage { preview: Some(preview), ..shown })
 }
 
-/// `POST /sell/events/{name}/{start}/confirm`: makes the change that the seller has looked over. Each ticket has its
+/// `POST /sell/shows/{id}/tickets/confirm`: makes the change that the seller has looked over. Each ticket has its
 /// own result.
-pub async fn confirm(
-    visit: Visit,
-    Path((name, start)): Path<(String, String)>,
-    form: Form,
-) -> Result<Response, PageError> {
+pub async fn confirm(visit: Visit, Path(address): Path<Address>, form: Form) -> Result<Response, PageError> {
     if visit.is_signed_out() {
         return Ok(go(&sign_in_to(visit.page())));
     }
-    let before = found(&visit, &name, &start, from_of(&form)).await?;
+    let before = found(&visit, &address, from_of(&form)).await?;
     if visit.api.is_barred() {
         return before.refused(&PageError::out_of_date());
     }
@@ -233,7 +264,7 @@ pub async fn confirm(
             }
         }
     }
-    let after = found(&visit, &name, &start, before.from).await?;
+    let after = found(&visit, &address, before.from).await?;
     ok(&EventPage { done, ..after })
 }
 

@@ -1,10 +1,13 @@
 //! The seller's side: putting tickets on sale, changing them, and what has been sold.
 
+pub mod category;
 mod change;
 mod event;
-mod overview;
+mod listed;
 mod sales;
-mod ticket_form;
+pub mod show;
+pub mod show_form;
+pub mod ticket_form;
 
 use askama::Template;
 use axum::extract::{Path, Query};
@@ -14,9 +17,9 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 pub use self::event::{confirm as confirm_change, look_over as look_over_change, show as event_tickets};
-use self::overview::Overview;
+use self::listed::Listed;
 pub use self::sales::{file as sales_file, show as sales};
-pub use self::ticket_form::{create, edit, form_for, new, save};
+pub use self::ticket_form::{create, edit, new, save};
 use super::api::{cursor_of, encoded, query, read_or_stale};
 use super::chrome::{Chrome, ok};
 use super::error::PageError;
@@ -28,18 +31,14 @@ use super::visit::{Visit, go};
 
 /// Rows of one page.
 const ROWS: &str = "50";
-/// Pages of 100 tickets that the overview is made of.
-const PAGES_MAX: usize = 20;
 
 #[derive(Template)]
 #[template(path = "listings.html")]
 struct ListingsPage {
     chrome: Chrome,
     tickets: Vec<Ticket>,
-    /// Of all tickets; empty on later pages.
-    events: Vec<Overview>,
-    /// The events have all of the seller's tickets.
-    is_whole: bool,
+    /// Empty on later pages of tickets.
+    listed: Listed,
     next: Option<String>,
     further: bool,
     notice: String,
@@ -75,7 +74,7 @@ impl FormResult {
     }
 }
 
-/// `GET /sell`: the visitor's own tickets, whatever their state.
+/// `GET /sell`: the visitor's shows, and their tickets in any state.
 pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);
@@ -85,15 +84,10 @@ pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let next = answer.next_cursor().map(|cursor| format!("/sell{}", query(&[("cursor", &cursor)])));
     let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.words()).unwrap_or_default();
     let (tickets, further): (Vec<Ticket>, bool) = (answer.json()?, !cursor.is_empty());
-    let asked = [("seller", "me"), ("consistency", "stale")];
-    let (all, is_whole) = match further {
-        true => (Vec::new(), true),
-        // Without the events, the page is still true.
-        false => visit.api.rows::<Ticket>("/api/tickets", &asked, PAGES_MAX).await.unwrap_or_default(),
-    };
-    let events = Overview::all(all.iter());
+    let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
+    let tickets = if listed.is_further { Vec::new() } else { tickets };
     let chrome = Chrome::new(&visit, "sell").paused(paused);
-    ok(&ListingsPage { chrome, tickets, events, is_whole, next, further, notice, key: fresh_key() })
+    ok(&ListingsPage { chrome, tickets, listed, next, further, notice, key: fresh_key() })
 }
 
 /// Reads the price of a form on a ticket's page: `null` if its field is empty. The inner error is the page with the

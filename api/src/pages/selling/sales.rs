@@ -1,13 +1,14 @@
 //! The seller's sales: their totals by event, each of them, and all as a file.
 //!
-//! Money that went back to a buyer is not earned. Where a part of an order's money went back, the ledger knows the part
-//! of the whole order alone. It is taken from the order's tickets in turn, and never from more than the seller's own.
+//! Money that went back to a buyer is not earned. The API names each ticket's share of a refund. Below version 6 of the
+//! cluster it knows only the order's sum, which is then taken from the order's tickets in turn.
 
 use std::collections::BTreeMap;
 
 use askama::Template;
 use axum::response::{IntoResponse, Response};
 use holdfast_events::wire::types::OrderStatus;
+use holdfast_intake::text::guard_formula;
 use http::{Uri, header};
 use serde::Deserialize;
 
@@ -43,7 +44,10 @@ struct Sale {
     currency: String,
     sold_at: Option<Moment>,
     order_status: OrderStatus,
+    /// The sum for the whole order.
     refunded: Option<Amount>,
+    /// This ticket's share of it.
+    ticket_refunded: Option<Amount>,
     /// The buyer's bank has returned the money after a dispute.
     #[serde(default)]
     charged_back: bool,
@@ -58,7 +62,8 @@ impl Sale {
 
     /// Returns the sum that the buyer got back, if any.
     fn refunded(&self) -> Option<String> {
-        Some(self.refunded.as_ref()?.shown(&self.currency))
+        let refunded = self.ticket_refunded.as_ref().or(self.refunded.as_ref())?;
+        (self.minor(refunded) > 0).then(|| refunded.shown(&self.currency))
     }
 
     fn order_number(&self) -> String {
@@ -78,7 +83,7 @@ impl Sale {
     fn state(&self) -> &'static str {
         match self.order_status {
             OrderStatus::Complete if self.charged_back => "refunded",
-            OrderStatus::Complete if self.refunded.is_some() => "partly refunded",
+            OrderStatus::Complete if self.refunded().is_some() => "partly refunded",
             OrderStatus::Complete => "sold",
             OrderStatus::Refunded => "refunded",
             OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled => "not paid",
@@ -102,7 +107,7 @@ impl Sale {
 
     /// Returns its cells in the file.
     fn record(&self, earning: &Earning) -> [String; 14] {
-        let text = |text: &Option<String>| guarded(text.as_deref().unwrap_or_default());
+        let text = |text: &Option<String>| guard_formula(text.as_deref().unwrap_or_default()).into_owned();
         [
             text(&self.seat.event_name),
             self.seat.starts_plain().unwrap_or_default(),
@@ -110,7 +115,7 @@ impl Sale {
             text(&self.seat.section),
             text(&self.seat.row),
             text(&self.seat.seat),
-            guarded(&self.title),
+            guard_formula(&self.title).into_owned(),
             self.price.plain(&self.currency),
             money::digits(earning.earned_minor, &self.currency),
             money::digits(earning.refunded_minor, &self.currency),
@@ -120,12 +125,6 @@ impl Sale {
             self.order_number(),
         ]
     }
-}
-
-/// Keeps spreadsheets from computing a cell that starts like a formula. The import removes the apostrophe again.
-fn guarded(cell: &str) -> String {
-    let is_formula = cell.trim_start_matches('\'').starts_with(['=', '+', '-', '@', '\t', '\r']);
-    if is_formula { format!("'{cell}") } else { cell.into() }
 }
 
 /// Returns the file of these sales (RFC 4180).
@@ -149,6 +148,8 @@ fn csv_of(sales: &[Sale]) -> Result<Vec<u8>, csv::Error> {
 struct Earning {
     earned_minor: u64,
     refunded_minor: u64,
+    /// The ticket is sold, and cost nothing.
+    is_free: bool,
 }
 
 /// Returns what each sale brought.
@@ -162,15 +163,17 @@ fn earnings(sales: &[Sale]) -> Vec<Earning> {
             OrderStatus::Complete if !sale.charged_back => {
                 let refund = sale.refunded.as_ref().map_or(0, |refunded| sale.minor(refunded));
                 let left = refunds.entry(&sale.order_id).or_insert(refund);
-                let taken = price_minor.min(*left);
-                *left -= taken;
+                let share = sale.ticket_refunded.as_ref().map(|share| sale.minor(share));
+                let taken = price_minor.min(share.unwrap_or(*left));
+                *left = left.saturating_sub(taken);
                 (price_minor, taken)
             }
             OrderStatus::Complete | OrderStatus::Refunded => (price_minor, price_minor),
             // The bank ended the payment before the money was taken.
             OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled => (0, 0),
         };
-        earnings.push(Earning { earned_minor: paid_minor - refunded_minor, refunded_minor });
+        let is_free = price_minor == 0 && sale.order_status == OrderStatus::Complete;
+        earnings.push(Earning { earned_minor: paid_minor - refunded_minor, refunded_minor, is_free });
     }
     earnings
 }
@@ -193,7 +196,7 @@ impl Total {
     }
 
     fn add(&mut self, earning: &Earning) {
-        self.tickets += u64::from(earning.earned_minor > 0);
+        self.tickets += u64::from(earning.earned_minor > 0 || earning.is_free);
         self.earned_minor = self.earned_minor.saturating_add(earning.earned_minor);
         self.refunded_minor = self.refunded_minor.saturating_add(earning.refunded_minor);
     }
@@ -370,6 +373,5 @@ mod tests {
             let file = String::from_utf8(csv_of(&[sale(name, "a", "complete", None)]).unwrap()).unwrap();
             assert!(file.contains(&format!("\r\n{cell},")), "{file}");
         }
-        assert_eq!(guarded("'Tis Pity"), "'Tis Pity");
     }
 }

@@ -1,22 +1,23 @@
 //! The form of a ticket: a new one, or one that is on sale, held or sold.
 
 use askama::Template;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::response::Response;
-use holdfast_intake::moment;
 use holdfast_intake::price::Price;
+use holdfast_intake::{moment, seats};
 use http::{StatusCode, Uri};
+use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use crate::pages::api::{encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
-use crate::pages::error::PageError;
+use crate::pages::error::{Complaint, PageError};
 use crate::pages::form::{Form, KEPT, Sheet, TYPED, fresh_key};
+use crate::pages::home::derived_front;
 use crate::pages::price::{self, Said};
-use crate::pages::state::Pages;
 use crate::pages::tickets::refusal_words;
 use crate::pages::time_field;
-use crate::pages::views::{Evening, Seat, Ticket};
+use crate::pages::views::{Seat, ShowList, Ticket};
 use crate::pages::visit::{Visit, go, sign_in_to};
 use crate::pages::when::Moment;
 
@@ -51,9 +52,24 @@ struct KnownEvent {
 }
 
 impl KnownEvent {
-    fn of(evening: &Evening) -> KnownEvent {
-        let starts = evening.event.starts.as_ref().map(|starts| starts.text.clone()).unwrap_or_default();
-        KnownEvent { name: evening.event.name.clone(), starts, form: form_for(&evening.seat, evening.currency()) }
+    fn of(seat: &Seat, currency: &str) -> KnownEvent {
+        let starts = seat.starts().map(|starts| starts.text).unwrap_or_default();
+        KnownEvent { name: seat.event_name.clone().unwrap_or_default(), starts, form: form_for(seat, currency) }
+    }
+
+    /// Returns the next events for which anybody can list tickets.
+    async fn next(visit: &Visit) -> Result<Vec<KnownEvent>, PageError> {
+        Ok(match ShowList::read(&visit.public_api(), &[("limit", "100")]).await? {
+            Some(list) => {
+                let open = list.shows.iter().filter(|show| !show.is_organised());
+                open.take(KNOWN_MAX).map(|show| KnownEvent::of(&show.as_seat(), &show.currency)).collect()
+            }
+            None => {
+                let front = derived_front(visit).await?;
+                let evenings = front.evenings().iter().take(KNOWN_MAX);
+                evenings.map(|evening| KnownEvent::of(&evening.seat, evening.currency())).collect()
+            }
+        })
     }
 }
 
@@ -136,17 +152,12 @@ impl TicketFormPage {
 
 /// `GET /tickets/new`: an empty form, one for a known event, or the typed values if the visitor had to sign in after
 /// typing them.
-pub async fn new(State(pages): State<Pages>, visit: Visit, uri: Uri) -> Result<Response, PageError> {
+pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let sheet = Sheet::carried(&uri).unwrap_or_else(|| Sheet::of(&[("currency", "USD")]));
     let kept = sheet.is(KEPT, TYPED);
-    let mut known = Vec::new();
     // Without the events, the form is still whole.
-    if sheet.is("eventName", "")
-        && let Ok(front) = pages.front.get(&pages.api, pages.app.now_s() * 1_000).await
-    {
-        known.extend(front.evenings().iter().take(KNOWN_MAX).map(KnownEvent::of));
-    }
+    let known = if sheet.is("eventName", "") { KnownEvent::next(&visit).await.unwrap_or_default() } else { Vec::new() };
     ok(&TicketFormPage { kept, known, ..TicketFormPage::new(&visit, sheet, None) })
 }
 
@@ -163,11 +174,52 @@ pub async fn create(visit: Visit, form: Form) -> Result<Response, PageError> {
         return ok(&TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), None) });
     }
     body.insert("currency".into(), json!(form.get("currency")));
-    match visit.api.post("/api/tickets", Value::Object(body)).once(form.get("key")).send().await {
-        Ok(answer) => Ok(go(&format!("/tickets/{}?done=created", answer.json::<Ticket>()?.id))),
+    match list(&visit, &form, body).await {
+        Ok(next) => Ok(go(&next)),
         Err(error) if error.is_mendable() => page(error.status, &TicketFormPage::refused(&visit, &form, &error, None)),
         Err(error) => Err(error),
     }
+}
+
+/// Lists one ticket for each seat that the form names: `5-6` is two. Returns the page that follows.
+async fn list(visit: &Visit, form: &Form, mut body: Map<String, Value>) -> Result<String, PageError> {
+    let labels = match form.get("seat") {
+        "" => Vec::new(),
+        text => seats::labels(text, None).map_err(|error| PageError::field("seat", error.code, &error.message))?,
+    };
+    if labels.len() < 2 {
+        let ticket: Ticket = visit.api.post("/api/tickets", Value::Object(body)).once(form.get("key")).json().await?;
+        return Ok(format!("/tickets/{}?done=created", ticket.id));
+    }
+    let with_seat = |label: &String| {
+        body.insert("seat".into(), json!(label));
+        Value::Object(body.clone())
+    };
+    let tickets = Value::Array(labels.iter().map(with_seat).collect());
+    // The check comes first, so that one taken seat lists none of the others.
+    for (path, key) in [("/api/tickets/bulk?check=true", ""), ("/api/tickets/bulk", form.get("key"))] {
+        let lines: Vec<BulkLine> = visit.api.post(path, tickets.clone()).once(key).json().await?;
+        let mut errors = lines.iter().zip(&labels).filter_map(|(line, label)| Some((line.errors.first()?, label)));
+        if let Some((error, label)) = errors.next() {
+            let listed = lines.iter().filter(|line| line.id.is_some()).count();
+            let others = if listed == 0 { String::new() } else { format!(". {listed} of the others are on sale now") };
+            return Err(PageError::field(
+                &error.field,
+                &error.code,
+                &format!("Seat {label}: {}{others}", error.message),
+            ));
+        }
+    }
+    Ok(format!("/sell?imported={}", labels.len()))
+}
+
+/// The result for one ticket of several.
+#[derive(Deserialize)]
+struct BulkLine {
+    /// Of the ticket, once it is listed.
+    id: Option<String>,
+    #[serde(default)]
+    errors: Vec<Complaint>,
 }
 
 /// Returns the price, and the members that new and edited tickets share. An empty field removes the value that the

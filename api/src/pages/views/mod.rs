@@ -1,18 +1,19 @@
 //! The API's answers, as far as pages read them.
 
-mod evening;
-mod event;
+mod card;
 mod order;
 mod seat;
+mod show;
 mod ticket;
 
-pub use evening::Evening;
-pub use event::Event;
+pub use card::Card;
 pub use holdfast_events::order_number::{order_id, order_number};
-pub use order::{Order, Payment, decline_words};
+pub use order::{Order, Payment, Unchanged, decline_words};
 pub use seat::Seat;
+pub use show::{Category, Closed, Counts, Show, ShowList, Waiting};
 pub use ticket::{Bought, Ticket};
 
+use holdfast_ledger::event::EventType;
 use serde::Deserialize;
 
 use super::when::{self, Moment};
@@ -76,18 +77,40 @@ pub struct Change {
 impl Change {
     /// Describes the change.
     pub fn words(&self) -> &str {
-        match self.event.as_str() {
-            "ticket:created" => "Put on sale",
-            "ticket:updated" if self.order_id.is_some() => "Held by a buyer",
-            "ticket:updated" => "Changed, released or sold",
-            "order:created" => "Tickets held for you",
-            "order:updated" => "Changed: more time, a payment attempt, or a refund request",
-            "order:cancelled" => "Cancelled: the tickets are not yours any more",
-            "order:completed" => "Paid: the tickets are yours",
-            "order:reinstated" => "Paid just after time ran out: the tickets were still free and are yours",
-            "order:refunded" => "Refunded, all or in part",
-            "expiration:complete" => "Time ran out",
-            other => other,
+        use EventType::*;
+        // A node of a newer build may have written it.
+        let Some(event) = EventType::from_name(&self.event) else { return &self.event };
+        match event {
+            TicketCreated => "Put on sale",
+            TicketUpdated if self.order_id.is_some() => "Held by a buyer",
+            TicketUpdated => "Changed, released or sold",
+            OrderCreated => "Tickets held for you",
+            OrderUpdated => "Changed: more time, a payment attempt, a corrected ticket, or a refund request",
+            OrderCancelled => "Cancelled: the tickets are not yours any more",
+            OrderCompleted => "Paid: the tickets are yours",
+            OrderReinstated => "Paid just after time ran out: the tickets were still free and are yours",
+            OrderRefunded => "Refunded, all or in part",
+            ExpirationComplete => "Time ran out",
+            // These are in no history of a ticket or an order.
+            PaymentCreated
+            | PaymentRequested
+            | PaymentUpdated
+            | UserCreated
+            | UserUpdated
+            | UserBanned
+            | UserResetRequested
+            | UserVerificationRequested
+            | UserApiKeyCreated
+            | LineJoined
+            | LineOffered
+            | LineTaken
+            | LineLeft
+            | LinePassed
+            | ShowCreated
+            | ShowUpdated
+            | ShowMoved
+            | CategoryCreated
+            | CategoryUpdated => &self.event,
         }
     }
 }

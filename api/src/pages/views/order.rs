@@ -24,6 +24,19 @@ pub struct Line {
     pub admitted_at: Option<Moment>,
     /// The gate at which they were let in, if it has a name.
     pub gate: Option<String>,
+    /// The ticket as the buyer locked it, if its show, date or seat has changed since.
+    pub was: Option<Unchanged>,
+    /// Its show, date or seat has changed since the sale.
+    #[serde(default, rename = "changedAfterSale")]
+    pub changed_after_sale: bool,
+}
+
+/// A ticket before a change.
+#[derive(Debug, Clone, Deserialize)]
+pub struct Unchanged {
+    pub title: String,
+    #[serde(flatten)]
+    pub seat: Seat,
 }
 
 impl Line {
@@ -32,11 +45,15 @@ impl Line {
         self.seat.event_beside(&self.title)
     }
 
-    /// Returns what tells it apart from other tickets of its event: the seat, or the title if it has none.
+    /// Returns what tells it apart from other tickets of its event: the seat, and what its title adds to the event's
+    /// name, such as `Stalls (Reduced)`.
     pub fn short_name(&self) -> String {
-        match self.seat.seat {
-            Some(_) => self.seat.place(),
-            None => in_one_line(&[self.title.clone(), self.seat.place_beside(&self.title)]),
+        let event = self.seat.event_name.as_deref().unwrap_or_default();
+        let kind = self.title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(&self.title);
+        match self.seat.place() {
+            place if place.is_empty() => kind.to_string(),
+            place if kind == event || place.to_lowercase().contains(&kind.to_lowercase()) => place,
+            place => in_one_line(&[place, kind.to_string()]),
         }
     }
 }
@@ -101,6 +118,11 @@ impl Order {
 
     pub fn total(&self) -> String {
         self.total.shown(&self.currency)
+    }
+
+    /// Returns whether its total is 0, so that it has no payment.
+    pub fn is_free(&self) -> bool {
+        self.total.minor(&self.currency) == Some(0)
     }
 
     /// Returns the refunded sum, if there is one.
@@ -234,6 +256,7 @@ impl Order {
             OrderStatus::Created => "Waiting for payment",
             OrderStatus::AwaitingPayment => "Waiting for the bank",
             OrderStatus::Complete if self.refunded.is_some() => "Partly refunded",
+            OrderStatus::Complete if self.is_free() => "Confirmed",
             OrderStatus::Complete => "Paid",
             OrderStatus::Refunded => "Refunded",
             OrderStatus::Cancelled => match self.reason {

@@ -5,12 +5,14 @@ use holdfast_intake::moment::Zone;
 use serde::Deserialize;
 
 use super::{event_words, in_one_line, place_beside, seat_parts, seat_words};
+use crate::pages::api::encoded;
 use crate::pages::when::{Moment, VenueTime, venue_zone};
 
 /// A seat and its event. Members that an answer leaves out are `None`.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Seat {
+    pub show_id: Option<String>,
     pub event_name: Option<String>,
     pub venue: Option<String>,
     pub section: Option<String>,
@@ -40,6 +42,34 @@ impl Seat {
     /// Returns event, venue and place in one line, without the parts that `title` already contains.
     pub fn details_beside(&self, title: &str) -> String {
         in_one_line(&[self.event_beside(title), self.place_beside(title)])
+    }
+
+    /// Returns the path of its event's page, if it names the event and the start.
+    pub fn event_page(&self) -> Option<String> {
+        match &self.show_id {
+            Some(show) => Some(format!("/shows/{show}")),
+            None => Some(format!("/events{}", self.event_path()?)),
+        }
+    }
+
+    /// Returns the end of a path that names its event without an id: `/Cubs%20at%20Dodgers/2027-07-26T02:10Z`.
+    pub fn event_path(&self) -> Option<String> {
+        let name = self.event_name.as_deref()?;
+        // Browsers resolve `.` and `..` in a path, even if they are percent-encoded.
+        let padding = if matches!(name, "." | "..") { "%20" } else { "" };
+        Some(format!("/{}{padding}/{}", encoded(name), self.starts_at.as_ref()?.minute()?))
+    }
+
+    /// Returns whether it is for the event that such a path names. Sellers may write the name in another case.
+    pub fn is_for(&self, name: &str, start: &str) -> bool {
+        let is_named = self.event_name.as_ref().is_some_and(|own| own.to_lowercase() == name.trim().to_lowercase());
+        is_named && self.starts_at.as_ref().and_then(Moment::minute).as_deref() == Some(start)
+    }
+
+    /// Returns a ticket's title with its event, venue, start and place, in one line.
+    pub fn in_full(&self, title: &str) -> String {
+        let starts = self.starts().map(|starts| starts.text).unwrap_or_default();
+        in_one_line(&[title.to_string(), self.event_beside(title), starts, self.place()])
     }
 
     fn zone_name(&self) -> Option<String> {

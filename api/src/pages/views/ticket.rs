@@ -28,6 +28,11 @@ pub struct Ticket {
     /// Nobody can buy it any more, though it is neither sold nor withdrawn.
     #[serde(default)]
     pub sale_ended: bool,
+    /// Its seller is banned, or has erased the account.
+    #[serde(default)]
+    pub seller_gone: bool,
+    /// Only tickets of organised shows have one.
+    pub category_id: Option<String>,
     /// It is off sale because its buyer got the money back.
     #[serde(default)]
     pub refunded: bool,
@@ -97,13 +102,18 @@ impl Ticket {
         }
     }
 
+    /// Returns whether it is a standing ticket of an organised show, which buyers order by quantity.
+    pub fn is_by_quantity(&self) -> bool {
+        self.category_id.is_some() && self.seat.seat.is_none()
+    }
+
     pub fn is_available(&self) -> bool {
         self.status == TicketStatus::Available
     }
 
     /// Returns whether the ticket can be bought now.
     pub fn is_on_sale(&self) -> bool {
-        self.is_available() && !self.sale_ended
+        self.is_available() && !self.sale_ended && !self.seller_gone
     }
 
     /// Returns whether a buyer has locked the ticket and not paid yet, or has it offered.
@@ -122,7 +132,7 @@ impl Ticket {
     /// Returns the style class for the colour of the state.
     pub fn tone(&self) -> &'static str {
         match self.status {
-            TicketStatus::Available if !self.sale_ended => "good",
+            TicketStatus::Available if self.is_on_sale() => "good",
             TicketStatus::Locked | TicketStatus::Offered => "wait",
             TicketStatus::Available | TicketStatus::Sold | TicketStatus::Withdrawn => "off",
         }
@@ -133,6 +143,7 @@ impl Ticket {
         match self.status {
             TicketStatus::Available if self.has_begun() => "The event has begun",
             TicketStatus::Available if self.sale_ended => "The sale has ended",
+            TicketStatus::Available if self.seller_gone => "Not for sale",
             TicketStatus::Available => "Available",
             TicketStatus::Locked => "Held by a buyer",
             TicketStatus::Offered => "Kept for the next in line",

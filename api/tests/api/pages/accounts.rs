@@ -77,3 +77,19 @@ async fn a_seller_is_told_what_outlives_the_account() {
     seller.submit("/tickets/new", "/tickets/new", &ticket).await.is(303);
     seller.get("/account").await.is(200).has("You are a seller").has("no longer admit their holders");
 }
+
+#[tokio::test]
+async fn an_api_key_needs_the_password() {
+    let (browser, _) = Browser::signed_up().await;
+    for password in ["", "not the password"] {
+        let typed = [("name", "Box office"), ("read", "on"), ("password", password)];
+        browser
+            .submit("/account", "/account/keys", &typed)
+            .await
+            .is(400)
+            .has("id=\"key-password-error\"")
+            .has_not("hfk_");
+    }
+    let typed = [("name", "Box office"), ("read", "on"), ("password", PASSWORD)];
+    browser.submit("/account", "/account/keys", &typed).await.is(201).has("hfk_");
+}

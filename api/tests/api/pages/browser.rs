@@ -36,7 +36,14 @@ impl Page {
         self
     }
 
-    /// Returns the hidden fields of the form that posts to `action`.
+    /// Returns the text between the first `before` and the next quote.
+    #[track_caller]
+    pub fn after(&self, before: &str) -> String {
+        let (_, rest) = self.html.split_once(before).unwrap_or_else(|| panic!("no {before:?} in\n{}", self.html));
+        rest.split('"').next().unwrap().replace("&#38;", "&")
+    }
+
+    /// Returns the hidden fields and the chosen offer of the form that posts to `action`.
     #[track_caller]
     pub fn form(&self, action: &str) -> BTreeMap<String, String> {
         let start = self.html.find(&format!("action=\"{action}\"")).unwrap_or_else(|| {
@@ -47,7 +54,8 @@ impl Page {
             let from = tag.find(&format!("{name}=\""))? + name.len() + 2;
             Some(tag[from..].split('"').next().unwrap().replace("&#38;", "&"))
         };
-        let is_given = |tag: &&str| tag.contains("type=\"hidden\"") || tag.contains(" readonly");
+        let is_offer = |tag: &str| tag.contains(" data-button=") && tag.contains(" checked>");
+        let is_given = |tag: &&str| tag.contains("type=\"hidden\"") || tag.contains(" readonly") || is_offer(tag);
         let given = form.split('<').filter(|tag| tag.starts_with("input")).filter(is_given);
         given.filter_map(|tag| Some((attribute(tag, "name")?, attribute(tag, "value")?))).collect()
     }
@@ -76,7 +84,12 @@ impl Browser {
 
     /// Creates a user with the sign-up form.
     pub async fn signed_up() -> (Browser, String) {
-        let browser = Browser::new();
+        Browser::signed_up_at(&World::shared().url).await
+    }
+
+    /// Creates a user with the sign-up form of another server.
+    pub async fn signed_up_at(url: &str) -> (Browser, String) {
+        let browser = Browser::at(url);
         let email = new_email();
         let fields = [("email", email.as_str()), ("password", PASSWORD)];
         browser.submit("/auth/signup", "/auth/signup", &fields).await.is(303);
@@ -115,7 +128,12 @@ impl Browser {
 
     /// Picks a file in the import's form and sends it.
     pub async fn upload(&self, page: &str, file: &[u8]) -> Page {
-        let token = self.get(page).await.form(page)["csrf"].clone();
+        self.upload_to(page, page, file).await
+    }
+
+    /// Picks a file in the form of `page` for `action` and sends it.
+    pub async fn upload_to(&self, page: &str, action: &str, file: &[u8]) -> Page {
+        let token = self.get(page).await.form(action)["csrf"].clone();
         let part = |head: &str, body: &[u8]| {
             [format!("--limit\r\nContent-Disposition: form-data; {head}\r\n\r\n").as_bytes(), body, b"\r\n"].concat()
         };
@@ -125,8 +143,14 @@ impl Browser {
             part("name=\"csv\"", b""),
             b"--limit--\r\n".to_vec(),
         ];
-        let request = self.http.post(format!("{}{page}", self.url)).body(parts.concat());
+        let request = self.http.post(format!("{}{action}", self.url)).body(parts.concat());
         self.send(request.header("content-type", "multipart/form-data; boundary=limit")).await
+    }
+
+    /// Opens a page, and presses its button with the offer that is chosen. Returns the order's path.
+    pub async fn hold(&self, page: &str, action: &str) -> String {
+        let path = page.split('?').next().unwrap();
+        self.submit(page, &format!("{path}/{action}"), &[]).await.is(303).location
     }
 
     /// Creates an operator.

@@ -18,18 +18,14 @@ async fn a_whole_purchase_needs_no_javascript() {
     let browser = Browser::new();
     browser.get(&here).await.is(200).has("Cubs at Dodgers").has("$20.00").has("Buy this ticket");
 
-    // Nobody is signed in: the way leads over the sign-up and on to the checkout.
-    let asked = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(200);
-    // One page is for those who have an account, and for those who do not.
-    let asked = asked.has("form=\"sign\" formaction=\"/auth/signup\"");
-    let fields = [("email", &*new_email()), ("password", PASSWORD)];
-    let order = browser.post("/auth/signup", &filled(&asked.form("/auth/signin"), &fields)).await.is(303).location;
+    // Nobody is signed in: the button holds the ticket for a guest.
+    let order = browser.hold(&here, "buy").await;
     assert!(order.starts_with("/orders/"), "{order}");
     let shown = browser.get(&order).await.is(200).has("Time left to pay").has("$20.00");
     assert!(shown.html.contains("<noscript><meta http-equiv=\"refresh\""), "the page comes again when time is over");
 
     let pay = format!("{order}/pay");
-    let paid = browser.submit(&order, &pay, &[("token", "tok_visa")]).await.is(303);
+    let paid = browser.submit(&order, &pay, &[("token", "tok_visa"), ("email", &new_email())]).await.is(303);
     assert_eq!(paid.location, order);
     browser.get(&order).await.is(200).has("The ticket is yours").has_not("Test cards");
     browser.get("/orders").await.is(200).has("Cubs at Dodgers").has("Paid");

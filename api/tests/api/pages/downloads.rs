@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::browser::Browser;
-use super::events::seats;
+use super::events::{page_of, seats};
 use crate::client::Client;
 
 #[tokio::test]
@@ -53,17 +53,18 @@ async fn all_tickets_of_an_order_are_in_one_file() {
 }
 
 #[tokio::test]
-async fn an_event_has_a_calendar_while_it_can_be_visited() {
+async fn a_show_has_a_calendar_also_when_it_is_sold_out() {
     let body = json!({"title": "Seat", "price": 20, "eventName": "Dated Night", "startsAt": "2031-07-26T02:10:00Z"});
-    let ticket = Client::new().await.post("/api/tickets", body).await.is(201).id();
-    let here = "/events/Dated%20Night/2031-07-26T02:10Z";
+    let mut seller = Client::new().await;
+    let ticket = seller.post("/api/tickets", body).await.is(201).id();
+    let here = &page_of(&mut seller, &ticket).await;
     let browser = Browser::new();
     let calendar = format!("{here}/calendar.ics");
     browser.get(here).await.is(200).has(&format!("href=\"{calendar}\""));
     let evening = browser.get(&calendar).await.is(200).has("BEGIN:VCALENDAR\r\n").has("SUMMARY:Dated Night\r\n");
     evening.has("DTSTART:20310726T021000Z\r\n").has(here).has_not("LOCATION");
     Client::new().await.order(&ticket).await;
-    browser.get(&calendar).await.is(404);
+    browser.get(&calendar).await.is(200);
 }
 
 #[tokio::test]

@@ -5,17 +5,21 @@ mod browser;
 mod buying;
 mod changes;
 mod contacts;
+mod derived;
 mod door;
 mod downloads;
 mod events;
 mod forms;
+mod guests;
 mod home;
 mod import;
 mod on_the_way;
+mod organising;
 mod refunds;
 mod reminders;
 mod sales;
 mod selling;
+mod shows;
 mod times;
 
 use serde_json::json;
@@ -25,8 +29,8 @@ use crate::server::{World, limited};
 
 pub use browser::Browser;
 
-/// The first page, its stylesheet and its script, in bytes on the wire.
-const FIRST_PAGE_BYTES_MAX: usize = 50_000;
+/// The first page, its stylesheet and its script, in bytes before compression.
+const FIRST_PAGE_BYTES_MAX: usize = 60_000;
 
 /// Creates another seller's ticket at 20 dollars.
 async fn a_ticket(title: &str) -> String {

@@ -1,13 +1,17 @@
-//! Purchases whose button was pressed before the sign-in: they go on right after it.
+//! Purchases whose button was pressed before the sign-in: they go on right after it. Buyers sign in first
+//! in a cluster that has no guests yet.
 
 use serde_json::json;
 
-use super::a_ticket;
 use super::browser::{Browser, Page, filled};
-use super::events::seats;
+use super::derived::{before_shows, seats};
 use crate::client::{Client, PASSWORD, new_email};
 
 const SIGN_IN: &str = "/auth/signin";
+
+async fn a_ticket(url: &str, title: &str) -> String {
+    Client::signed_up(url).await.post("/api/tickets", json!({"title": title, "price": "20.00"})).await.is(201).id()
+}
 
 /// Signs up with the form of a page that asks for it before a purchase.
 async fn sign_up(browser: &Browser, asked: &Page) -> Page {
@@ -15,12 +19,13 @@ async fn sign_up(browser: &Browser, asked: &Page) -> Page {
     browser.post("/auth/signup", &filled(&form, &[("email", email.as_str()), ("password", PASSWORD)])).await
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn a_wrong_password_keeps_the_purchase() {
-    let here = format!("/tickets/{}", a_ticket("Kept wish").await);
+    let (_node, url) = before_shows().await;
+    let here = format!("/tickets/{}", a_ticket(&url, "Kept wish").await);
     let buy = format!("{here}/buy");
-    let (_, email) = Browser::signed_up().await;
-    let browser = Browser::new();
+    let (_, email) = Browser::signed_up_at(&url).await;
+    let browser = Browser::at(&url);
     let button = browser.get(&here).await.is(200).form(&buy);
     let asked = browser.post(&buy, &filled(&button, &[])).await.is(200).has("Then you continue to the checkout");
     let wrong = [("email", email.as_str()), ("password", "not the password")];
@@ -43,13 +48,14 @@ async fn a_wrong_password_keeps_the_purchase() {
     assert_eq!(again.location, order);
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn a_price_that_changed_meanwhile_is_asked_about() {
-    let mut seller = Client::new().await;
+    let (_node, url) = before_shows().await;
+    let mut seller = Client::signed_up(&url).await;
     let ticket = seller.ticket("20.00").await;
     let here = format!("/tickets/{ticket}");
     let buy = format!("{here}/buy");
-    let browser = Browser::new();
+    let browser = Browser::at(&url);
     let asked = browser.submit(&here, &buy, &[]).await.is(200);
     seller.put(&format!("/api/tickets/{ticket}"), json!({"title": "concert", "price": "25.50"})).await.is(200);
     let question = sign_up(&browser, &asked).await.is(409).has("The price has changed").has("<s>$20.00</s>");
@@ -58,47 +64,51 @@ async fn a_price_that_changed_meanwhile_is_asked_about() {
     browser.get(&order).await.is(200).has("$25.50");
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn a_ticket_that_was_lost_meanwhile_leads_to_the_nearest_seats() {
+    let (_node, url) = before_shows().await;
     let row = [("5", 60), ("6", 60)];
-    let (_, tickets) = seats(&mut Client::new().await, "Slow Sign-in Night", &row).await;
+    let (_, tickets) = seats(&mut Client::signed_up(&url).await, "Slow Sign-in Night", &row).await;
     let here = format!("/tickets/{}", tickets[0]);
-    let browser = Browser::new();
+    let browser = Browser::at(&url);
     let asked = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(200);
-    Client::new().await.order(&tickets[0]).await;
+    Client::signed_up(&url).await.order(&tickets[0]).await;
     let lost = sign_up(&browser, &asked).await.is(400).has("Another buyer was a moment faster");
     lost.has("Nearest seats on sale").has("row 4, seat 6").has("Sign out");
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn adjacent_seats_are_held_right_after_the_sign_up() {
+    let (_node, url) = before_shows().await;
     let row = [("1", 20), ("2", 20)];
-    let (here, _) = seats(&mut Client::new().await, "Newcomers Night", &row).await;
-    let browser = Browser::new();
+    let (here, _) = seats(&mut Client::signed_up(&url).await, "Newcomers Night", &row).await;
+    let browser = Browser::at(&url);
     let groups = browser.get(&format!("{here}?tickets=2")).await.is(200);
     let asked = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(200);
     let order = sign_up(&browser, &asked).await.is(303).location;
     browser.get(&order).await.is(200).has("row 4, seat 1").has("row 4, seat 2").has("Pay $40.00");
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn a_newcomer_is_in_line_right_after_the_sign_up() {
-    let ticket = a_ticket("Newcomers line").await;
-    Client::new().await.order(&ticket).await;
+    let (_node, url) = before_shows().await;
+    let ticket = a_ticket(&url, "Newcomers line").await;
+    Client::signed_up(&url).await.order(&ticket).await;
     let here = format!("/tickets/{ticket}");
-    let browser = Browser::new();
+    let browser = Browser::at(&url);
     let asked = browser.submit(&here, &format!("{here}/join"), &[]).await.is(200).has("Then you are in line");
     let joined = sign_up(&browser, &asked).await.is(303).location;
     assert_eq!(joined, format!("{here}?done=joined"));
     browser.get(&joined).await.is(200).has("<strong>number 1</strong> of 1");
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread")]
 async fn neither_an_address_nor_another_site_holds_a_ticket() {
-    let ticket = a_ticket("No trap").await;
+    let (_node, url) = before_shows().await;
+    let ticket = a_ticket(&url, "No trap").await;
     let here = format!("/tickets/{ticket}");
     let buy = format!("{here}/buy");
-    let browser = Browser::new();
+    let browser = Browser::at(&url);
     let linked = browser.get(&format!("/auth/signin?ticket={ticket}&key=k&price=20.00")).await.is(200);
     linked.has_not("name=\"ticket\"");
     assert_eq!(browser.get(&buy).await.is(303).location, here);

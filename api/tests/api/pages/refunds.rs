@@ -1,5 +1,6 @@
 //! Money that went back, as the pages for its buyer, for operators and for the door show it.
 
+use holdfast_ledger::command::Command;
 use serde_json::json;
 
 use super::a_ticket;
@@ -83,4 +84,20 @@ async fn operators_see_admissions_before_they_refund() {
     let time = admitted["admittedAt"].as_str().expect("a time");
     let shown = operator.get(&desk).await.is(200).has("Its holder was let in on").has("at Gate B");
     shown.has(&format!("datetime=\"{time}\"")).has_not("was not let in yet");
+}
+
+#[tokio::test]
+async fn an_operator_refunds_or_keeps_a_charge_that_a_restore_has_lost() {
+    let operator = Browser::operator().await;
+    for (charge, decision, notice) in
+        [("pi_a", "refund", "The refund is under way"), ("pi_b", "keep", "The money is kept")]
+    {
+        let (order, currency) = (crate::client::NO_SUCH_ID.parse().unwrap(), "USD".parse().unwrap());
+        let lost = Command::RecordLostCharge { intent_id: charge.into(), order, amount_minor: 4_250, currency };
+        World::shared().as_system(lost).await;
+        let action = format!("/operator/payments/lost/{charge}/{decision}");
+        let listed = operator.get("/operator/payments").await.is(200).has("Charges without an order").has("$42.50");
+        let done = operator.answer(listed, &action, &[]).await.is(303).location;
+        operator.get(&done).await.is(200).has(notice).has_not(&action);
+    }
 }

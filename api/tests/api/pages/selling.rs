@@ -142,7 +142,7 @@ async fn a_ticket_for_a_known_event_names_it_alike() {
     let (first, _) = Browser::signed_up().await;
     first.submit("/tickets/new", "/tickets/new", &event).await.is(303);
     let (second, _) = Browser::signed_up().await;
-    let here = "/events/Known%20Night/2031-05-02T03:00Z";
+    let here = &second.get("/events/Known%20Night/2031-05-02T03:00Z").await.is(303).location;
     let page = second.get(here).await.is(200).has("Sell a ticket for this event").has("1 ticket is left");
     let form = page.html.split("href=\"/tickets/new?").nth(1).unwrap().split('"').next().unwrap().replace("&#38;", "&");
     let form = second.get(&format!("/tickets/new?{form}")).await.is(200).has("value=\"Known Night\"");
@@ -153,4 +153,16 @@ async fn a_ticket_for_a_known_event_names_it_alike() {
     let made = second.post("/tickets/new", &filled(&form.form("/tickets/new"), &known.concat())).await.is(303);
     second.get(&made.location).await.is(200).has("<h1>Known Night</h1>");
     Browser::new().get(here).await.is(200).has("2 tickets are left");
+}
+
+#[tokio::test]
+async fn a_range_of_seats_is_one_ticket_for_each() {
+    let (seller, _) = Browser::signed_up().await;
+    let seats = |seats| {
+        let event = [("eventName", "Ranged Night"), ("startsAt", "2031-05-01T20:00"), ("timeZone", "UTC")];
+        [&event[..], &[("price", "20"), ("currency", "USD"), ("row", "C"), ("seat", seats)]].concat()
+    };
+    let done = seller.submit("/tickets/new", "/tickets/new", &seats("5-6")).await.is(303).location;
+    seller.get(&done).await.is(200).has("Tickets put on sale: 2").has("Row C, seat 5").has("Row C, seat 6");
+    seller.submit("/tickets/new", "/tickets/new", &seats("6-7")).await.is(400).has("id=\"seat-error\">Seat 6: ");
 }

@@ -27,7 +27,10 @@ async fn every_page(device: Device) {
         check(&stranger, &mut found).await;
     }
     let event = shop.adjacent_seats().await;
-    for path in [format!("/tickets/{free}"), format!("{event}?tickets=2")] {
+    let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
+    shop.theatre("Hamlet", "2031-02-15T19:30").await;
+    let (pairs, map) = (format!("{event}?tickets=2"), format!("{play}/seats"));
+    for path in [format!("/tickets/{free}"), pairs, play.clone(), map, "/auth/guest?token=x".into()] {
         stranger.go(&path).await;
         check(&stranger, &mut found).await;
     }
@@ -45,6 +48,14 @@ async fn every_page(device: Device) {
     shop.ask(Ask::post("/api/tickets", own).by(&shop.account(&email).await), 201).await;
     for path in ["/", "/orders", "/account", "/sell", "/sell/sales", "/sell/import", "/tickets/new"] {
         browser.go(path).await;
+        check(&browser, &mut found).await;
+    }
+    let draft = json!({
+        "name": "Draft", "venue": "Hall", "timeZone": "UTC", "startsAt": "2031-02-14T19:30:00Z", "currency": "USD",
+    });
+    let draft = shop.ask(Ask::post("/api/shows", draft).by(&shop.account(&email).await), 201).await;
+    for page in ["", "/edit", "/categories/new"] {
+        browser.go(&format!("/sell/shows/{}{page}", draft["id"].as_str().expect("an id"))).await;
         check(&browser, &mut found).await;
     }
     browser.go("/sell/events/Own/2031-02-14T19:30Z").await;

@@ -4,11 +4,11 @@ use holdfast_cli::client::Ask;
 use reqwest::Method;
 use serde_json::json;
 
-use super::{PASSWORD, Shop, buy, pay};
+use super::{Shop, buy, pay};
 use crate::support::browser::{DESK, NO_SCRIPTS};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_newcomer_signs_up_on_the_way_and_buys() {
+async fn a_newcomer_buys_without_an_account() {
     let shop = Shop::open(1).await;
     let ticket = shop.ticket("Row A, seat 7", "20.00").await;
     let browser = shop.visitor(DESK).await;
@@ -17,16 +17,12 @@ async fn a_newcomer_signs_up_on_the_way_and_buys() {
     browser.wait_for_path(|path| path == format!("/tickets/{ticket}"), "the ticket").await;
     browser.wait_for("$20.00").await;
     browser.css("#buy").await.click().await.expect("a click");
-    // The newcomer has no account. Signing up leads on to the checkout.
-    browser.wait_for("New here?").await;
-    browser.fill("Email", "newcomer@shop.example").await;
-    browser.fill("Password", PASSWORD).await;
-    browser.press("Sign up").await;
     browser.wait_for_path(|path| path.starts_with("/orders/"), "the order").await;
     browser.wait_for("Time left to pay").await;
     // The countdown counts.
     let shown = browser.css("#countdown .count").await.text().await.expect("text");
     browser.wait_until("the countdown counts", |said| !said.contains(&shown)).await;
+    browser.fill("Email", "newcomer@shop.example").await;
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;
     assert!(browser.css("img.qr").await.attr("src").await.expect("an attribute").is_some());

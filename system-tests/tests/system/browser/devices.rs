@@ -39,18 +39,18 @@ async fn a_whole_purchase_without_scripts() {
     let shop = Shop::open(1).await;
     let ticket = shop.ticket("No scripts", "20.00").await;
     let browser = shop.visitor(NO_SCRIPTS).await;
-    browser.go(&format!("/tickets/{ticket}")).await;
-    browser.css("#buy").await.click().await.expect("a click");
+    browser.go(&format!("/auth/signin?next=/tickets/{ticket}")).await;
     browser.wait_for("New here?").await;
     browser.fill("Email", "plain@shop.example").await;
     // The complaint is beside its field, and the typed text stays.
     browser.fill("Password", "abc").await;
-    browser.press("Sign up").await;
+    browser.css("button[formaction='/auth/signup']").await.click().await.expect("a click");
     browser.wait_for("Use 8 to 128 characters").await;
     let typed = browser.field("Email").await.prop("value").await.expect("a property");
     assert_eq!(typed.as_deref(), Some("plain@shop.example"));
     browser.fill("Password", PASSWORD).await;
     browser.css("main form button").await.click().await.expect("a click");
+    browser.css("#buy").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;
@@ -121,27 +121,21 @@ async fn long_words_and_large_text_are_not_cut_off() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_newcomer_buys_two_adjacent_seats_on_a_phone_in_six_taps() {
+async fn a_newcomer_buys_two_adjacent_seats_on_a_phone_in_four_taps() {
     let shop = Shop::open(1).await;
     let event = shop.adjacent_seats().await;
     let browser = shop.visitor(PHONE).await;
     browser.go("/").await;
     for (part, then) in [
-        ("a[href^='/events/Closing']", "How many tickets?"),
-        ("button[name=tickets][value='2']", "seats 11–12"),
-        ("form[action$='/hold'] button", "New here?"),
-        ("#password", "New here?"),
-        ("button[formaction='/auth/signup']", "Time left to pay"),
+        (".show-card > a", "seats 11–12"),
+        ("#hold", "Time left to pay"),
+        ("#email", "Time left to pay"),
         ("#pay", "The tickets are yours"),
     ] {
         assert_fits(&browser).await;
-        if part == "#password" {
-            // The first field has the focus.
-            browser.keys("taps@shop.example").await;
-        }
         browser.css(part).await.click().await.expect(part);
-        if part == "#password" {
-            browser.keys(PASSWORD).await;
+        if part == "#email" {
+            browser.keys("taps@shop.example").await;
         }
         browser.wait_for(then).await;
     }

@@ -9,6 +9,7 @@ mod proxy;
 mod races;
 mod screens;
 mod selling;
+mod shows;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -87,14 +88,45 @@ impl Shop {
 
     /// Puts two adjacent seats of one evening on sale. Returns the event's page.
     async fn adjacent_seats(&self) -> String {
+        let mut ticket = Value::Null;
         for seat in ["11", "12"] {
             let body = json!({
                 "title": "Stalls, row C", "price": "62.00", "eventName": "Closing night", "venue": "City Hall", "section": "Stalls",
                 "row": "C", "seat": seat, "startsAt": "2031-02-14T19:30:00Z",
             });
-            self.ask(Ask::post("/api/tickets", body).by(&self.seller), 201).await;
+            ticket = self.ask(Ask::post("/api/tickets", body).by(&self.seller), 201).await;
         }
-        "/events/Closing%20night/2031-02-14T19:30Z".into()
+        format!("/shows/{}", ticket["showId"].as_str().expect("a show"))
+    }
+
+    /// Publishes a play with stalls in rows A to F, a balcony and standing tickets. Returns its page.
+    async fn theatre(&self, name: &str, starts: &str) -> String {
+        let post = async |path: &str, body: Value| {
+            let reply = self.client.send(Ask::post(path, body).by(&self.seller)).await.expect("a response");
+            assert!((200..300).contains(&reply.status), "{path}: {}", reply.body);
+            reply.body
+        };
+        let show = json!({
+            "name": name, "venue": "Old Vic, London", "timeZone": "Europe/London", "startsAt": starts, "currency": "GBP",
+            "description": "A jealous king, a lost daughter, and a statue that moves.\nThree hours, with one interval.",
+            "refundRule": "Refunds until a week before the performance.",
+        });
+        let page = format!("/shows/{}", post("/api/shows", show).await["id"].as_str().expect("an id"));
+        let categories = format!("/api{page}/categories");
+        for (section, price, rows, width) in [("Stalls", 58, "ABCDEF", 9), ("Balcony", 34, "ABC", 7)] {
+            let category = post(&categories, json!({ "name": section, "price": price })).await;
+            let segment = |row: char, first: u32| {
+                let seats: Vec<String> = (first..first + width).map(|seat| seat.to_string()).collect();
+                json!({ "categoryId": category["id"], "section": section, "row": row, "seats": seats })
+            };
+            let segments: Vec<Value> =
+                rows.chars().flat_map(|row| [segment(row, 1), segment(row, width + 1)]).collect();
+            post(&format!("/api{page}/seats"), json!({ "segments": segments })).await;
+        }
+        let reduced = json!([{ "name": "Under 26", "price": 8 }]);
+        post(&categories, json!({ "name": "Standing", "price": 12, "capacity": 60, "prices": reduced })).await;
+        post(&format!("/api{page}/publish"), json!({})).await;
+        page
     }
 
     /// Locks a ticket for an account. Returns the order's id.

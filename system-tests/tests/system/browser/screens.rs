@@ -1,4 +1,4 @@
-//! Pictures of every page: `make screens` writes them to `screens/` in the target folder, and six of them to
+//! Pictures of every page: `make screens` writes them to `screens/` in the target folder, and eight of them to
 //! `docs/screens/`.
 
 use std::path::{Path, PathBuf};
@@ -11,12 +11,14 @@ use super::{OPERATOR, Shop, pay, sign_in};
 use crate::support::browser::{Browser, DARK, DESK, Device, PHONE};
 
 /// The pictures in the repository.
-const IN_DOCS: [&str; 6] = [
+const IN_DOCS: [&str; 8] = [
     "home-light",
     "listings-light",
     "operator-three-nodes-light",
     "order-bought-phone",
     "order-pay-light",
+    "seat-map-light",
+    "show-light",
     "ticket-line-dark",
 ];
 
@@ -47,7 +49,7 @@ async fn take(browser: &Browser, name: &str, shape: &str) {
 async fn seat(shop: &Shop, by: &Account, (section, row, seat): (&str, &str, &str), price: &str) -> String {
     let body = json!({
         "title": format!("{section}, row {row}, seat {seat}"), "price": price, "eventName": "The Winter’s Tale",
-        "venue": "City Hall", "section": section, "row": row, "seat": seat, "startsAt": "2027-02-14T19:30:00Z",
+        "venue": "City Hall", "section": section, "row": row, "seat": seat, "startsAt": "2031-03-07T19:30:00Z",
     });
     let created = shop.ask(Ask::post("/api/tickets", body).by(by), 201).await;
     created["id"].as_str().expect("an id").to_string()
@@ -61,12 +63,39 @@ async fn take_pictures_of_every_page() {
         for number in ["1", "2", "3", "4"] {
             seat(&shop, &shop.seller, ("Stalls", "C", number), "45.00").await;
         }
+        take_shows(&shop, device, shape).await;
         take_buyers(&shop, device, shape).await;
         take_sellers(&shop, device, shape).await;
         take_operators(&shop, device, shape).await;
         take_the_ends(&shop, device, shape).await;
         take_without_a_quorum(device, shape).await;
     }
+}
+
+async fn take_shows(shop: &Shop, device: Device, shape: &str) {
+    let play = shop.theatre("A Midsummer Night’s Dream", "2031-02-14T19:30").await;
+    for (name, day) in [("A Midsummer Night’s Dream", 15), ("Twelfth Night", 20), ("The Seagull", 27)] {
+        shop.theatre(name, &format!("2031-02-{day}T19:30")).await;
+    }
+    for (buyer, quantity) in [("early@shop.example", 5), ("later@shop.example", 4)] {
+        let order = Ask::post(format!("/api{play}/orders"), json!({ "quantity": quantity }));
+        shop.ask(order.by(&shop.account(buyer).await), 201).await;
+    }
+    let browser = shop.visitor(device).await;
+    let open = shop.adjacent_seats().await;
+    for (name, path) in [("show-open", open), ("seat-map", format!("{play}/seats")), ("show", play.clone())] {
+        browser.go(&path).await;
+        take(&browser, name, shape).await;
+    }
+    browser.css("#hold").await.click().await.expect("a click");
+    browser.wait_for("Time left to pay").await;
+    take(&browser, "order-guest", shape).await;
+    sign_in(&browser, "seller@shop.example").await;
+    for (name, page) in [("organiser", ""), ("show-form", "/edit"), ("category-form", "/categories/new")] {
+        browser.go(&format!("/sell{play}{page}")).await;
+        take(&browser, name, shape).await;
+    }
+    browser.close().await;
 }
 
 async fn take_buyers(shop: &Shop, device: Device, shape: &str) {

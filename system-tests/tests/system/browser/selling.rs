@@ -99,7 +99,7 @@ async fn a_seller_changes_all_prices_of_an_event_with_four_presses() {
         shop.ask(Ask::post("/api/tickets", body).by(&owner), 201).await;
     }
     browser.go("/sell").await;
-    browser.css("a[href^='/sell/events/']").await.click().await.expect("a click");
+    browser.css("a[href$='/tickets']").await.click().await.expect("a click");
     browser.press("Tick all 2").await;
     browser.wait_for("Tick none").await;
     browser.fill("New price", "+25 %").await;

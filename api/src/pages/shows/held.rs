@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::pages::api::{encoded, query};
+use crate::pages::api::encoded;
 use crate::pages::money::Count;
-use crate::pages::views::{Event, Order, Place, Standing, Ticket};
+use crate::pages::views::{Order, Place, Standing, Ticket};
 use crate::pages::visit::Visit;
 
 /// Tickets that the page shows.
-const SHOWN_MAX: usize = 10;
+pub const SHOWN_MAX: usize = 10;
 
 /// The visitor's newest orders, among which are those that hold tickets.
 const ORDERS: &str = "/api/orders?limit=20&consistency=stale";
@@ -30,13 +30,8 @@ pub struct Held {
 }
 
 impl Held {
-    /// Reads the held tickets of an event. Without them, the page is still true.
-    pub async fn of(visit: &Visit, name: &str, start: &str) -> Held {
-        let asked = query(&[("event", name), ("held", "true"), ("consistency", "stale")]);
-        let found = visit.api.get(format!("/api/tickets{asked}")).uncounted().json::<Vec<Ticket>>().await;
-        let mut tickets = found.unwrap_or_default();
-        tickets.retain(|ticket| ticket.is_held() && Event::has(name, start, ticket));
-        let all = Count(tickets.len() as u64);
+    /// Completes some of the `all` held tickets of an event with their deadlines.
+    pub async fn of(visit: &Visit, mut tickets: Vec<Ticket>, all: Count) -> Held {
         tickets.truncate(SHOWN_MAX);
         for ticket in &mut tickets {
             // A list does not say until when.

@@ -5,22 +5,14 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
 
-use axum::Router;
-use tokio::sync::Mutex;
-use tokio::time::Instant;
-
-use super::api::{Api, read_or_stale};
-use super::error::PageError;
-use super::views::{Evening, Ticket};
+use super::evening::Evening;
+use crate::pages::api::{Api, read_or_stale};
+use crate::pages::error::PageError;
+use crate::pages::views::Ticket;
 
 /// Pages of 100 tickets that the list is made of.
 const PAGES_MAX: usize = 50;
-/// Time for which a list is shown. One that took longer to read is shown longer, so that reading takes a small part of
-/// the time.
-const SHOWN: Duration = Duration::from_secs(1);
-const SHOWN_PER_READING: u32 = 20;
 /// Events without a ticket that stay in the list.
 const GONE_MAX: usize = 100;
 
@@ -32,19 +24,23 @@ pub struct Front {
     is_whole: bool,
     /// Nothing can be decided at the moment, and the list may be old.
     pub paused: bool,
-    shown_for: Duration,
 }
 
 impl Front {
-    async fn read(api: &Api) -> Result<Front, PageError> {
+    /// Reads the list that follows `before`. `now_ms` is the wall clock.
+    pub async fn read(api: Api, before: Option<Arc<Front>>, now_ms: u64) -> Result<Front, PageError> {
         // Whether anything can be decided. The further reads find this state or a newer one.
-        let (answer, paused) = read_or_stale(api, "/api/tickets", &[("limit", "1")]).await;
+        let (answer, paused) = read_or_stale(&api, "/api/tickets", &[("limit", "1")]).await;
         answer?;
-        let (begun, stale) = (Instant::now(), [("consistency", "stale")]);
+        let stale = [("consistency", "stale")];
         let (mut tickets, is_whole) = api.rows::<Ticket>("/api/tickets", &stale, PAGES_MAX).await?;
         let evenings = Evening::all(tickets.iter());
         tickets.retain(|ticket| !ticket.has_event());
-        Ok(Front { evenings, tickets, is_whole, paused, shown_for: SHOWN.max(begun.elapsed() * SHOWN_PER_READING) })
+        let mut front = Front { evenings, tickets, is_whole, paused };
+        if let Some(before) = before {
+            front.keep_gone(&before, now_ms);
+        }
+        Ok(front)
     }
 
     /// Adds the events of the list before that have no ticket any more.
@@ -86,29 +82,6 @@ impl Front {
 fn part<T>(all: &[T], after: usize, max: usize) -> &[T] {
     let left = &all[after.min(all.len())..];
     &left[..max.min(left.len())]
-}
-
-/// The latest list of this node.
-#[derive(Default)]
-pub struct LatestFront(Mutex<Option<(Instant, Arc<Front>)>>);
-
-impl LatestFront {
-    /// Returns the list. Visitors who come while it is being read wait for it together. `now_ms` is the wall clock.
-    pub async fn get(&self, interface: &Router, now_ms: u64) -> Result<Arc<Front>, PageError> {
-        let mut latest = self.0.lock().await;
-        if let Some((read, front)) = &*latest
-            && read.elapsed() < front.shown_for
-        {
-            return Ok(front.clone());
-        }
-        let mut front = Front::read(&Api::of_nobody(interface.clone())).await?;
-        if let Some((_, before)) = &*latest {
-            front.keep_gone(before, now_ms);
-        }
-        let front = Arc::new(front);
-        *latest = Some((Instant::now(), front.clone()));
-        Ok(front)
-    }
 }
 
 #[cfg(test)]

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use super::{Event, Seat, Ticket};
 use crate::pages::money::{self, Count};
+use crate::pages::views::{Card, Seat, Ticket};
 use crate::pages::when::Moment;
 
 /// Time for which lists show an event after its last ticket was taken, in milliseconds. A held ticket that is not paid
@@ -14,8 +14,6 @@ const GONE_SHOWN_MS: u64 = 30 * 60_000;
 /// An event with its tickets on sale.
 #[derive(Clone)]
 pub struct Evening {
-    pub event: Event,
-    pub venue: String,
     /// The seat of one of its tickets, which names the event as its seller does.
     pub seat: Seat,
     /// The start, and the name in small letters: the order of lists.
@@ -53,8 +51,6 @@ impl Evening {
 
     fn new(ticket: &Ticket, key: (String, String)) -> Option<Evening> {
         Some(Evening {
-            event: Event::of(&ticket.seat)?,
-            venue: ticket.seat.venue.clone().unwrap_or_default(),
             seat: ticket.seat.clone(),
             key,
             starts_ms: ticket.seat.starts_ms()?,
@@ -91,9 +87,8 @@ impl Evening {
         self.tickets == Count(0)
     }
 
-    /// `3 tickets`
-    pub fn tickets(&self) -> String {
-        format!("{} ticket{}", self.tickets, if self.tickets == Count(1) { "" } else { "s" })
+    pub fn card(&self) -> Option<Card> {
+        Card::of_seat(&self.seat, (!self.is_gone()).then(|| self.price()))
     }
 
     /// `from $45.00`, or the price of the only ticket.
@@ -126,9 +121,9 @@ mod tests {
             ticket(Some("Mets"), july, 5, "EUR"),
             ticket(None, june, 1, "USD"),
         ];
-        let told = |evening: &Evening| format!("{}: {} {}", evening.event.name, evening.tickets(), evening.price());
+        let told = |evening: &Evening| format!("{}: {}", evening.card().unwrap().name, evening.price());
         let evenings: Vec<String> = Evening::all(tickets.iter()).iter().map(told).collect();
-        assert_eq!(evenings, ["Cubs: 1 ticket $1,250.00", "Mets: 3 tickets from $45.00"]);
+        assert_eq!(evenings, ["Cubs: $1,250.00", "Mets: from $45.00"]);
 
         let (evenings, start_ms) = (Evening::all(tickets.iter()), 1_938_103_200_000);
         let cubs = &evenings[0];

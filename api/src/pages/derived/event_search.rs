@@ -4,7 +4,7 @@
 //! The interface finds tickets by the beginnings of their words. This also finds events by their date, by the initials
 //! of a name, and by words that are almost right.
 
-use super::views::Evening;
+use super::evening::Evening;
 
 /// Words that say nothing about an event.
 const FILLERS: [&str; 14] =
@@ -38,11 +38,11 @@ const INITIALS_MAX: usize = 3;
 /// Returns whether every word of a search fits the event. Words that say nothing are passed over.
 pub fn finds(search: &str, evening: &Evening) -> bool {
     let wanted: Vec<String> = words(search).into_iter().filter(|word| !FILLERS.contains(&word.as_str())).collect();
-    let names = [words(&evening.event.name), words(&evening.venue)].concat();
+    let Some(card) = evening.card() else { return false };
+    let names = [words(&card.name), words(&card.venue)].concat();
     let initials: String = names.iter().filter_map(|name| name.chars().next()).collect();
     // `Sun 25 Jul 2027, 19:10 Los Angeles time`: the date alone.
-    let starts = evening.event.starts.as_ref().map_or("", |starts| starts.text.as_str());
-    let date = words(starts.split(',').next().unwrap_or_default());
+    let date = words(card.starts.text.split(',').next().unwrap_or_default());
     let fits = |word: &String| {
         names.iter().any(|name| name.starts_with(word.as_str()) || is_almost(word, name))
             || (2..=INITIALS_MAX).contains(&word.len()) && initials.contains(word.as_str())

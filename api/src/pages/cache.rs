@@ -1,0 +1,51 @@
+//! A value that is the same for all visitors and expensive to read. A node reads it once in a while, however many come.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+use super::error::PageError;
+
+/// The shortest lifetime of a value.
+const LIFETIME_MIN: Duration = Duration::from_secs(1);
+/// A value lives this many times as long as it took to read, so reading takes a bounded share of the time.
+const LIFETIME_PER_READ: u32 = 20;
+
+/// The latest value, and when it expires.
+pub struct Cached<T>(Mutex<Option<(Instant, Arc<T>)>>);
+
+impl<T> Default for Cached<T> {
+    fn default() -> Cached<T> {
+        Cached(Mutex::new(None))
+    }
+}
+
+impl<T> Cached<T> {
+    /// Returns the value. If it has expired, `read` gets it and returns the next one. Concurrent callers share that read.
+    pub async fn get<F>(&self, read: impl FnOnce(Option<Arc<T>>) -> F) -> Result<Arc<T>, PageError>
+    where
+        F: Future<Output = Result<T, PageError>>,
+    {
+        let mut latest = self.0.lock().await;
+        let started = Instant::now();
+        if let Some((_, value)) = latest.as_ref().filter(|(expires, _)| started < *expires) {
+            return Ok(value.clone());
+        }
+        let value = Arc::new(read(latest.as_ref().map(|(_, value)| value.clone())).await?);
+        let lifetime = LIFETIME_MIN.max(started.elapsed() * LIFETIME_PER_READ);
+        *latest = Some((Instant::now() + lifetime, value.clone()));
+        Ok(value)
+    }
+
+    /// Returns the latest value without reading one; `None` while one is being read.
+    pub fn peek(&self) -> Option<Arc<T>> {
+        self.0.try_lock().ok()?.as_ref().map(|(_, value)| value.clone())
+    }
+
+    /// Returns whether it has no current value, and nobody is reading one.
+    pub fn is_expired(&self) -> bool {
+        self.0.try_lock().is_ok_and(|latest| latest.as_ref().is_none_or(|(expires, _)| *expires <= Instant::now()))
+    }
+}

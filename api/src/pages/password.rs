@@ -1,0 +1,37 @@
+//! New passwords: the pages' rule for them, and the words of their errors.
+
+use super::api::{Answer, Ask};
+use super::error::PageError;
+use super::form::Form;
+
+/// The shortest new password that the pages accept. The API accepts 4 characters, for the original's clients.
+const PASSWORD_CHARACTERS_MIN: usize = 8;
+const PASSWORD_RULE: &str = "Use 8 to 128 characters.";
+
+pub fn is_too_short(password: &str) -> bool {
+    password.trim().chars().count() < PASSWORD_CHARACTERS_MIN
+}
+
+/// Sends `request` unless the new password in the form's field `name` is too short.
+pub async fn with_new_password(form: &Form, name: &str, request: Ask<'_>) -> Result<Answer, PageError> {
+    if is_too_short(form.raw(name)) {
+        return Err(PageError::field(name, "too_short", PASSWORD_RULE));
+    }
+    request.send().await
+}
+
+/// Replaces complaints that have the words of the original application. Its limit for passwords was lower.
+pub fn with_our_words(mut error: PageError) -> PageError {
+    for complaint in &mut error.complaints {
+        if complaint.code == "email_in_use" {
+            complaint.message = "There is an account with this address already.".into();
+        }
+        if complaint.code == "email_not_proven" {
+            complaint.message = "Open the link in the email about your order first. It proves the address.".into();
+        }
+        if complaint.message.starts_with("Password must be between") {
+            complaint.message = PASSWORD_RULE.into();
+        }
+    }
+    error
+}

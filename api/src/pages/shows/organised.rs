@@ -1,0 +1,275 @@
+//! The page of an organised show: a quantity, one offer for each category, and one button. The ledger chooses the best
+//! seats. A party that no longer fits can join the category's waiting list.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use http::request::Parts;
+use serde_json::json;
+
+use super::groups::hold_words;
+use super::heading::{Heading, quantities};
+use crate::pages::api::encoded;
+use crate::pages::chrome::{Chrome, page};
+use crate::pages::error::PageError;
+use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::guest;
+use crate::pages::money;
+use crate::pages::tickets::refusal_words;
+use crate::pages::views::{Category, Closed, Order, Show, Waiting};
+use crate::pages::visit::{Visit, go, sign_in_to};
+
+/// The largest party that the ledger seats together.
+const PARTY_MAX: usize = holdfast_ledger::limits::PARTY_MAX;
+/// Starts the names of the fields with the number of tickets at a named price.
+const NAMED: &str = "named-";
+const PRICE_CHANGED: &str = "The price has changed meanwhile. Nothing is held yet: these are the prices now";
+
+/// A named price of an offer.
+struct Concession {
+    field: String,
+    name: String,
+    price: String,
+}
+
+/// A category, for a party of the wanted size.
+struct Offer {
+    id: String,
+    /// The value of its radio button.
+    value: String,
+    name: String,
+    price: String,
+    concessions: Vec<Concession>,
+    /// `Hold 2 seats for €116.00`
+    button: String,
+    /// Why the party does not fit. `None` if it does.
+    shortage: Option<String>,
+    is_scarce: bool,
+    can_wait: bool,
+    by_name_only: bool,
+}
+
+/// Returns a category with all its prices, so that a change since the buyer saw them is noticed.
+fn fingerprint(show: &Show, category: &Category) -> String {
+    let named = category.prices.iter().map(|named| format!("{}:{}", named.name, named.price.plain(&show.currency)));
+    let standard = format!("{}={}", category.id, category.price.plain(&show.currency));
+    std::iter::once(standard).chain(named).collect::<Vec<_>>().join(",")
+}
+
+fn concession_field(category: &Category, number: usize) -> String {
+    format!("{NAMED}{}-{number}", category.id)
+}
+
+impl Offer {
+    fn new(show: &Show, category: &Category, wanted: usize) -> Offer {
+        let concessions = category.prices.iter().enumerate().map(|(number, named)| Concession {
+            field: concession_field(category, number),
+            name: named.name.clone(),
+            price: show.price(&named.price),
+        });
+        let total_minor = category.price.minor(&show.currency).unwrap_or_default().saturating_mul(wanted as u64);
+        let mut button = hold_words(wanted, category.seated);
+        if category.prices.is_empty() && total_minor > 0 {
+            button = format!("{button} for {}", money::of_minor(total_minor, &show.currency));
+        }
+        let shortage = match (category.counts.shortage(), category.largest_group) {
+            (Some(words), _) => Some(words.to_string()),
+            (None, largest) if largest >= wanted => None,
+            (None, 1) if category.seated => Some("Only single seats are left".into()),
+            (None, largest) if category.seated => Some(format!("At most {largest} seats together")),
+            (None, largest) => Some(format!("Only {largest} left")),
+        };
+        Offer {
+            id: category.id.clone(),
+            value: fingerprint(show, category),
+            name: category.name.clone(),
+            price: show.price(&category.price),
+            concessions: concessions.collect(),
+            button,
+            can_wait: shortage.is_some() && category.capacity.0 >= wanted as u64,
+            shortage,
+            is_scarce: category.counts.is_scarce(),
+            by_name_only: category.by_name_only,
+        }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "show_organised.html")]
+pub struct OrganisedPage {
+    chrome: Chrome,
+    heading: Heading,
+    show: Show,
+    wanted: usize,
+    offers: Vec<Offer>,
+    /// The id of the category that is chosen.
+    chosen: String,
+    /// The visitor's places on the show's waiting lists.
+    waiting: Vec<Waiting>,
+    is_organiser: bool,
+    /// The time until the sale starts, in seconds.
+    opens_in_s: Option<u64>,
+    /// The form, as it was sent.
+    sheet: Sheet,
+    alert: String,
+    key: String,
+}
+
+fn party_max(show: &Show) -> usize {
+    show.tickets_per_buyer_max.unwrap_or(PARTY_MAX).clamp(1, PARTY_MAX)
+}
+
+impl OrganisedPage {
+    fn quantities(&self) -> Vec<(usize, bool)> {
+        quantities(self.wanted, party_max(&self.show))
+    }
+
+    /// Returns the fields that the form of the quantity keeps.
+    fn kept(&self) -> Vec<(&str, &str)> {
+        Vec::new()
+    }
+
+    /// Returns the numbers of tickets that can have a named price, each with whether it was sent in `field`.
+    fn shares(&self, field: &str) -> Vec<(usize, bool)> {
+        let sent = self.sheet.value(field).parse().unwrap_or(0);
+        (0..=self.wanted).map(|number| (number, number == sent)).collect()
+    }
+
+    fn is_chosen(&self, offer: &Offer) -> bool {
+        offer.id == self.chosen
+    }
+
+    /// Returns whether the visitor can order now.
+    fn is_open(&self) -> bool {
+        self.show.closed.is_none() && !self.is_organiser && !self.needs_sign_in()
+    }
+
+    fn needs_sign_in(&self) -> bool {
+        self.show.requires_verified_account && self.chrome.account().is_none()
+    }
+
+    /// Returns the words of the button, if the party fits anywhere. They name a total only if there is one choice.
+    fn button(&self) -> Option<String> {
+        match self.offers.iter().filter(|offer| offer.shortage.is_none()).collect::<Vec<_>>().as_slice() {
+            [] => None,
+            [only] => Some(only.button.clone()),
+            _ => Some(hold_words(self.wanted, false)),
+        }
+    }
+
+    /// Returns the categories whose waiting list the visitor can join.
+    fn waitable(&self) -> Vec<&Offer> {
+        let is_joined = |offer: &Offer| self.waiting.iter().any(|place| place.category_id == offer.id);
+        self.offers.iter().filter(|offer| offer.can_wait && !is_joined(offer)).collect()
+    }
+}
+
+/// Returns the page for a party of `tickets`; 0 if the visitor has not chosen.
+pub async fn page_of(visit: &Visit, show: Show, paused: bool, tickets: usize) -> OrganisedPage {
+    let largest = show.categories.iter().map(|category| category.largest_group).max();
+    let default = if largest == Some(1) { 1 } else { 2 };
+    let wanted = if tickets == 0 { default } else { tickets }.min(party_max(&show));
+    let stocked = show.categories.iter().filter(|category| category.capacity.0 > 0);
+    let offers: Vec<Offer> = stocked.map(|category| Offer::new(&show, category, wanted)).collect();
+    let first = offers.iter().find(|offer| offer.shortage.is_none() && !offer.by_name_only);
+    let has_waiting = visit.account().is_some() && show.categories.iter().any(|category| category.waiting.0 > 0);
+    let mut waiting = if has_waiting { Waiting::all(&visit.api).await } else { Vec::new() };
+    waiting.retain(|place| place.show_id == show.id);
+    let opens_ms = show.sale_starts_at.as_ref().filter(|_| show.closed == Some(Closed::NotStarted));
+    let opens_ms = opens_ms.and_then(|start| start.ms());
+    OrganisedPage {
+        chrome: Chrome::new(visit, "home").paused(paused),
+        heading: Heading::of(visit, &show).await,
+        wanted,
+        chosen: first.map(|offer| offer.id.clone()).unwrap_or_default(),
+        offers,
+        waiting,
+        is_organiser: show.organiser_id.as_ref().is_some_and(|organiser| visit.is(organiser)),
+        opens_in_s: opens_ms.map(|ms| ms.saturating_sub(visit.now_ms()) / 1_000 + 1),
+        show,
+        sheet: Sheet::default(),
+        alert: String::new(),
+        key: fresh_key(),
+    }
+}
+
+fn quantity(form: &Form) -> usize {
+    form.get("tickets").parse().unwrap_or_default()
+}
+
+fn category_id(form: &Form) -> &str {
+    form.get("category").split('=').next().unwrap_or_default()
+}
+
+/// Responds with the show's page and the reason why its form was rejected.
+async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Result<Response, PageError> {
+    if !error.is_mendable() {
+        return Err(error);
+    }
+    let (show, paused) = Show::read(&visit.api, id).await?;
+    let mut shown = page_of(visit, show, paused, quantity(form)).await;
+    if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none()) {
+        shown.chosen = category_id(form).to_string();
+    }
+    let alert = if error.code() == "above_max_price" { format!("{PRICE_CHANGED}.") } else { refusal_words(&error) };
+    page(error.status, &OrganisedPage { alert, sheet: form.sheet(), ..shown })
+}
+
+/// `POST /shows/{id}/best`: locks the best seats of a category, or standing tickets, at the prices that were shown.
+pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
+    guest::if_needed(parts, visit, form, |visit, form| async move {
+        if visit.is_anonymous() {
+            return Ok(go(&sign_in_to(&format!("{}?tickets={}", visit.page(), quantity(&form)))));
+        }
+        match order(&visit, &id, &form).await {
+            Ok(order) => Ok(go(&format!("/orders/{}", order.id))),
+            Err(error) => rejected(&visit, &id, &form, error).await,
+        }
+    })
+    .await
+}
+
+async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageError> {
+    let path = format!("/api/shows/{}", encoded(id));
+    let show: Show = visit.api.get(path.as_str()).uncounted().json().await?;
+    let category = show.categories.iter().find(|category| category.id == category_id(form));
+    let category = category.ok_or_else(|| PageError::bad("required", "Choose one of the categories"))?;
+    if fingerprint(&show, category) != form.get("category") {
+        return Err(PageError::bad("price_changed", PRICE_CHANGED));
+    }
+    let (mut names, mut highest) = (Vec::new(), &category.price);
+    for (number, named) in category.prices.iter().enumerate() {
+        let count: usize = form.get(&concession_field(category, number)).parse().unwrap_or_default();
+        names.extend(std::iter::repeat_n(&named.name, count.min(PARTY_MAX + 1)));
+        if count > 0 && named.price.minor(&show.currency) > highest.minor(&show.currency) {
+            highest = &named.price;
+        }
+    }
+    if names.len() > quantity(form) {
+        let message = format!("You chose {} prices for {} tickets", names.len(), quantity(form));
+        return Err(PageError::bad("invalid", &message));
+    }
+    let body = json!({
+        "quantity": quantity(form), "categoryId": category.id, "maxPrice": highest.plain(&show.currency), "priceNames": names,
+    });
+    visit.api.post(format!("{path}/orders"), body).once(&form.key_for(&["category", NAMED])).json().await
+}
+
+/// `POST /shows/{id}/wait`: joins the waiting list of a category.
+pub async fn wait(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let body = json!({ "quantity": quantity(&form), "categoryId": category_id(&form) });
+    match visit.api.post(format!("/api/shows/{}/waiting-list", encoded(&id)), body).send().await {
+        Ok(_) => Ok(go(&format!("{}?tickets={}", visit.page(), quantity(&form)))),
+        Err(error) => rejected(&visit, &id, &form, error).await,
+    }
+}
+
+/// `POST /shows/{id}/leave`: leaves the show's waiting lists.
+pub async fn leave(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    match visit.api.delete(format!("/api/shows/{}/waiting-list", encoded(&id))).send().await {
+        Ok(_) => Ok(go(visit.page())),
+        Err(error) => rejected(&visit, &id, &form, error).await,
+    }
+}

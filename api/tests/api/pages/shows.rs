@@ -1,0 +1,149 @@
+//! The page of an organised show, its seat map and its waiting list.
+
+use futures_util::future::join_all;
+use serde_json::json;
+
+use super::browser::Browser;
+use crate::client::{Client, new_email};
+use crate::server::World;
+use crate::shows::{Show, segment};
+
+pub fn page(show: &Show) -> String {
+    format!("/shows/{}", show.id)
+}
+
+/// Publishes a show with one category at 58 dollars, whose sections have `rows` rows of `seats` seats.
+async fn seated(sections: &[&str], rows: u32, seats: u32) -> Show {
+    let mut show = Show::draft(&Client::new().await, json!({"refundRule": "Refunds until 7 February."})).await;
+    let stalls = show.category(json!({"name": "Stalls", "price": 58})).await;
+    for section in sections {
+        let segments: Vec<_> = (1..=rows).map(|row| segment(&stalls, section, &row.to_string(), seats)).collect();
+        assert!(show.send("POST", "/seats", json!({ "segments": segments })).await.status < 300);
+    }
+    show.publish().await;
+    show
+}
+
+#[tokio::test]
+async fn prices_are_visible_at_once_and_one_button_holds_the_best_seats() {
+    let mut show = seated(&["Front"], 2, 6).await;
+    show.category(json!({"name": "Standing", "price": 20, "capacity": 1})).await;
+    let (browser, here) = (Browser::new(), page(&show));
+    let shown = browser.get(&here).await.is(200).has("$58.00").has("$20.00").has("Only 1 left");
+    let shown = shown.has(">Hold 2 seats for $116.00</button>").has("Refunds until 7 February.");
+    assert_eq!(shown.html.matches("id=\"hold\"").count(), 1);
+    let order = browser.hold(&here, "best").await;
+    let checkout = browser.get(&order).await.is(200).has(" · 2 tickets</h1>").has("Refunds until 7 February.");
+    checkout.has("Front, row 1, seat 3").has("Front, row 1, seat 4").has("Pay $116.00");
+    browser.get(&format!("{here}?tickets=7")).await.is(200).has("At most 6 seats together").has_not("id=\"hold\"");
+}
+
+#[tokio::test]
+async fn ten_buyers_hold_standing_tickets_at_the_first_press() {
+    let mut show = Show::standing(&World::shared().url, 20, 20).await;
+    let (here, best) = (page(&show), format!("{}/best", page(&show)));
+    let buyers = [(); 10].map(|()| Browser::at(&show.organiser.url));
+    let pages = join_all(buyers.iter().map(|buyer| buyer.get(&here))).await;
+    for held in join_all(buyers.iter().zip(pages).map(|(buyer, page)| buyer.answer(page, &best, &[]))).await {
+        assert!(held.is(303).location.starts_with("/orders/"));
+    }
+    assert_eq!(show.stock().await, [0, 20, 0]);
+}
+
+#[tokio::test]
+async fn a_new_price_is_shown_before_anything_is_held() {
+    let mut show = Show::draft(&Client::new().await, json!({})).await;
+    let category =
+        |price: u32| json!({"name": "Floor", "price": price, "capacity": 9, "prices": [{"name": "Child", "price": 5}]});
+    let floor = show.category(category(20)).await;
+    show.publish().await;
+    let (browser, here, best) = (Browser::new(), page(&show), format!("{}/best", page(&show)));
+    let open = browser.get(&here).await.is(200).has("Child: $5.00");
+    show.send("PUT", &format!("/categories/{floor}"), category(30)).await.is(200);
+    let child = format!("named-{floor}-0");
+    let asked = browser.answer(open, &best, &[(&child, "1")]).await.is(400).has("The price has changed").has("$30.00");
+    assert_eq!(show.stock().await, [9, 0, 0]);
+    let order = browser.answer(asked, &best, &[(&child, "1")]).await.is(303).location;
+    browser.get(&order).await.is(200).has("Child").has("Pay $35.00");
+}
+
+#[tokio::test]
+async fn free_tickets_need_no_card() {
+    let show = Show::standing(&World::shared().url, 0, 10).await;
+    let (account, _) = Browser::signed_up().await;
+    let order = account.hold(&page(&show), "best").await;
+    account.get(&order).await.is(200).has("The tickets are yours").has("class=\"qr\"").has_not("money back");
+    let guest = Browser::new();
+    let order = guest.hold(&page(&show), "best").await;
+    guest.get(&order).await.is(200).has("Get the free tickets").has_not("Test cards");
+    guest.submit(&order, &format!("{order}/pay"), &[("email", &new_email())]).await.is(303);
+    guest.get(&order).await.is(200).has("The tickets are yours").has_not("Paid.");
+}
+
+#[tokio::test]
+async fn a_sold_out_show_has_a_waiting_list() {
+    let show = Show::standing(&World::shared().url, 20, 2).await;
+    let (here, holder) = (page(&show), Browser::new());
+    let order = holder.hold(&here, "best").await;
+    Browser::new().get(&here).await.is(200).has("Sold out for now").has("Sign in to join the waiting list");
+    let (waiter, _) = Browser::signed_up().await;
+    let category = waiter.get(&here).await.is(200).has_not("id=\"hold\"").after("name=\"category\"><option value=\"");
+    let (wait, chosen) = (format!("{here}/wait"), [("category", category.as_str())]);
+    waiter.submit(&here, &wait, &chosen).await.is(303);
+    waiter.submit(&here, &format!("{here}/leave"), &[]).await.is(303);
+    waiter.get(&here).await.is(200).has_not("You are on the waiting list");
+    waiter.submit(&here, &wait, &chosen).await.is(303);
+    waiter.get(&here).await.is(200).has("You are on the waiting list").has_not(&wait);
+    waiter.get("/orders").await.is(200).has("2 × Standing");
+
+    holder.submit(&order, &format!("{order}/cancel"), &[]).await.is(303);
+    show.organiser.clone().until(&show.path(""), |found| found.body["categories"][0]["waiting"] == 0).await;
+    waiter.get(&here).await.is(200).has("You hold <a href=\"/orders/").has_not("You are on the waiting list");
+}
+
+#[tokio::test]
+async fn a_show_says_why_it_does_not_sell() {
+    let organiser = Client::new().await;
+    for (members, words) in [
+        (json!({"saleStartsAt": "2098-06-02T17:00:00Z"}), "On sale from Mon 2 Jun, 10:00"),
+        (json!({"requiresVerifiedAccount": true}), "Sign in to buy"),
+    ] {
+        let mut show = Show::draft(&organiser, members).await;
+        show.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
+        Browser::new().get(&page(&show)).await.is(404);
+        show.publish().await;
+        Browser::new().get(&page(&show)).await.is(200).has(words).has("$20.00").has_not("id=\"hold\"");
+    }
+}
+
+#[tokio::test]
+async fn any_free_seat_is_chosen_on_the_map() {
+    let show = seated(&["Front"], 3, 4).await;
+    let (map, [first, second]) = (format!("{}/seats", page(&show)), [(); 2].map(|()| Browser::new()));
+    let open = second.get(&map).await.is(200);
+    let seats: Vec<String> =
+        open.html.split("name=\"seat\" value=\"").skip(1).map(|rest| rest.split('"').next().unwrap().into()).collect();
+    assert_eq!(seats.len(), 12);
+    first.submit(&map, &map, &[]).await.is(400).has("Choose at least one seat");
+    let order = first.submit(&map, &map, &[("seat", &seats[9]), ("seat", &seats[10])]).await.is(303).location;
+    first.get(&order).await.is(200).has("Front, row 3, seat 2").has("Front, row 3, seat 3");
+    let lost = second.answer(open, &map, &[("seat", &seats[10]), ("seat", &seats[11])]).await.is(400);
+    let lost = lost.has("Another buyer was faster").has_not(&seats[10]).has("Seat 4, $58.00\" checked>");
+    second.answer(lost, &map, &[("seat", &seats[11])]).await.is(303);
+}
+
+#[tokio::test]
+async fn a_large_plan_shows_its_sections_first_and_the_same_page() {
+    let (small, large) = (seated(&["North"], 2, 6).await, seated(&["North", "South & East"], 12, 50).await);
+    let browser = Browser::new();
+    let tags = async |show: &Show| browser.get(&page(show)).await.is(200).html.matches('<').count();
+    assert_eq!(tags(&small).await, tags(&large).await);
+    let map = format!("{}/seats", page(&large));
+    let sections = browser.get(&map).await.is(200).has("Choose a section").has_not("name=\"seat\"");
+    let south = format!("{map}?section=S{}", sections.after("?section=S"));
+    let shown = browser.get(&south).await.is(200).has("<legend>South &#38; East</legend>");
+    assert_eq!(shown.html.matches("name=\"seat\"").count(), 600);
+    let seat = shown.after("name=\"seat\" value=\"");
+    browser.answer(shown, &south, &[("seat", &seat)]).await.is(303);
+    browser.get(&format!("{map}?section=West")).await.is(404);
+}
