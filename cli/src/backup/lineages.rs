@@ -13,6 +13,8 @@ use crate::failure::Failure;
 const LINEAGES: &str = "lineages";
 /// How often a claim is retried while other restores claim the same lineage.
 const ATTEMPTS_MAX: usize = 8;
+/// The number of lineages among which one is drawn if it cannot be claimed. There are only 65,535 in all.
+const UNCLAIMED_CHOICES: u16 = 1_000;
 
 /// The cluster that a new one continues.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,17 +62,17 @@ pub fn choose(current: u16, taken: u16, wanted: Option<u16>) -> Result<u16, Fail
     }
 }
 
-/// A lineage that no other restore from this store gets.
+/// A lineage that no other restore from this store gets, if the store could record it.
 pub struct Claim<'a> {
     pub lineage: u16,
     store: &'a Store,
-    /// `None` if the store cannot be written, and the operator has chosen the lineage.
+    /// `None` if the store cannot be written.
     path: Option<String>,
     parent: Parent,
 }
 
 /// Claims a lineage above all in the store. If the store cannot be written, only the operator knows of earlier
-/// restores, and must name the lineage that is `wanted`.
+/// restores. Unless they name the lineage that is `wanted`, it is drawn at random, so that a repeat is unlikely.
 pub async fn claim(store: &Store, parent: Parent, wanted: Option<u16>) -> Result<Claim<'_>, Failure> {
     let mut taken = 0;
     for _ in 0..ATTEMPTS_MAX {
@@ -79,18 +81,15 @@ pub async fn claim(store: &Store, parent: Parent, wanted: Option<u16>) -> Result
         let lineage = choose(parent.lineage, taken, wanted)?;
         let path = format!("{LINEAGES}/{lineage:04x}-{:016x}.json", rand::random::<u64>());
         let claim = Claim { lineage, store, path: Some(path), parent: parent.clone() };
-        match claim.write(None).await {
-            Ok(()) => {}
-            Err(failure) if wanted.is_some() => {
-                tracing::warn!(%failure, "lineage {lineage} is not recorded: give the next restore a higher --lineage");
-                return Ok(Claim { path: None, ..claim });
-            }
-            Err(failure) => {
-                return Err(Failure::usage(format!(
-                    "--lineage is needed, because the store cannot record this restore ({failure}). Use --lineage \
-                     {lineage}, or a number above that of every earlier restore from this store"
-                )));
-            }
+        if let Err(failure) = claim.write(None).await {
+            let drawn = lineage.saturating_add(rand::random_range(0..UNCLAIMED_CHOICES));
+            let lineage = wanted.unwrap_or(drawn);
+            tracing::warn!(
+                %failure,
+                "lineage {lineage} could not be claimed in the store. Every restore needs a higher one than those \
+                 before it: set it with --lineage"
+            );
+            return Ok(Claim { lineage, path: None, ..claim });
         }
         let claims = store.list(LINEAGES).await?;
         if claims.iter().filter(|other| lineage_of(&other.name) == Some(lineage)).count() <= 1 {

@@ -18,8 +18,8 @@ pub struct RestoreArgs {
     /// Data directory of the new node, which must be empty or missing
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: PathBuf,
-    /// Lineage of the new cluster, above that of every earlier restore; required if the store is read-only [default:
-    /// the next one that the store has not recorded]
+    /// Lineage of the new cluster, above that of every earlier restore [default: the next one that the store has not
+    /// recorded, or a random higher one if the store is read-only]
     #[arg(long, value_name = "N")]
     lineage: Option<u16>,
     #[command(flatten)]

@@ -100,8 +100,11 @@ async fn two_restores_of_one_backup_never_share_a_lineage() {
     // Root can write despite permissions, but not into a file in place of a directory.
     fs::remove_dir_all(store.join("lineages")).expect("removed");
     fs::write(store.join("lineages"), "").expect("written");
-    let asked = restore("read-only", &[], 2)["error"]["message"].to_string();
-    assert!(asked.contains("--lineage"), "{asked}");
+    let drawn = dir.path().join("drawn");
+    let unclaimed = holdfast(&["backup", "restore", "--json", "--from", str_of(&store), "--data", str_of(&drawn)]);
+    assert!(unclaimed.status.success() && text(&unclaimed.stderr).contains("--lineage"), "{unclaimed:?}");
+    let restored: Value = serde_json::from_slice(&unclaimed.stdout).expect("JSON");
+    assert!(restored["lineage"].as_u64().is_some_and(|lineage| (1..=1_000).contains(&lineage)), "{restored}");
     assert_eq!(restore("read-only", &["--lineage", "7"], 0)["lineage"], 7);
 }
 
