@@ -2,6 +2,8 @@
 
 /** A ticket was put on sale. */
 export interface TicketCreated {
+  /** The ticket's category, if its show has an organiser. */
+  categoryId?: string;
   currency: string;
   /** The version of the change that last corrected the ticket's details while a buyer had it. Equal to `version` if this event is that change. */
   detailsVersion?: number;
@@ -13,6 +15,8 @@ export interface TicketCreated {
   priceVersion: number;
   /** Present and true after a refund took the ticket back from its buyer, until it is on sale again. */
   refunded?: boolean;
+  /** The ticket's show. A show without an organiser has no events of its own. */
+  showId?: string;
   /** The time at which the event begins. */
   startsAt?: string;
   /** The status of a ticket. */
@@ -28,6 +32,8 @@ export interface TicketCreated {
 
 /** A ticket changed: its listing, its buyer or its lock, or it was withdrawn. */
 export interface TicketUpdated {
+  /** The ticket's category, if its show has an organiser. */
+  categoryId?: string;
   currency: string;
   /** The version of the change that last corrected the ticket's details while a buyer had it. Equal to `version` if this event is that change. */
   detailsVersion?: number;
@@ -39,6 +45,8 @@ export interface TicketUpdated {
   priceVersion: number;
   /** Present and true after a refund took the ticket back from its buyer, until it is on sale again. */
   refunded?: boolean;
+  /** The ticket's show. A show without an organiser has no events of its own. */
+  showId?: string;
   /** The time at which the event begins. */
   startsAt?: string;
   /** The status of a ticket. */
@@ -505,6 +513,116 @@ export interface OrderRefunded {
   version: number;
 }
 
+/** An API key was created for an account. */
+export interface UserApiKeyCreated {
+  banned: boolean;
+  /** Tokens with a lower epoch are no longer valid. */
+  epoch: number;
+  /** The account's personal data was erased. */
+  erased: boolean;
+  id: string;
+  /** The address was verified. */
+  verified: boolean;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** An organiser drafted a show. */
+export interface ShowCreated {
+  currency: string;
+  id: string;
+  name: string;
+  saleEndsAt: string;
+  /** Absent if the sale starts when the show is published. */
+  saleStartsAt?: string;
+  startsAt: string;
+  /** The status of a show. */
+  status: 'draft' | 'published';
+  /** The IANA name of the venue's time zone. */
+  timeZone?: string;
+  /** The organiser. */
+  userId: string;
+  venue: string;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** A show was published, or its details or picture changed. */
+export interface ShowUpdated {
+  currency: string;
+  id: string;
+  name: string;
+  saleEndsAt: string;
+  /** Absent if the sale starts when the show is published. */
+  saleStartsAt?: string;
+  startsAt: string;
+  /** The status of a show. */
+  status: 'draft' | 'published';
+  /** The IANA name of the venue's time zone. */
+  timeZone?: string;
+  /** The organiser. */
+  userId: string;
+  venue: string;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** A published show has a new name, venue or start. Each sold ticket is updated next. */
+export interface ShowMoved {
+  currency: string;
+  id: string;
+  name: string;
+  saleEndsAt: string;
+  /** Absent if the sale starts when the show is published. */
+  saleStartsAt?: string;
+  startsAt: string;
+  /** The status of a show. */
+  status: 'draft' | 'published';
+  /** The IANA name of the venue's time zone. */
+  timeZone?: string;
+  /** The organiser. */
+  userId: string;
+  venue: string;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** A show has a new category of seats or standing tickets. */
+export interface CategoryCreated {
+  /** Present for a standing category. */
+  capacity?: number;
+  currency: string;
+  id: string;
+  name: string;
+  /** The standard price, which each ticket takes when it is locked. */
+  price: number;
+  prices: Array<{
+    name: string;
+    price: number;
+  }>;
+  showId: string;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** The name, prices or capacity of a category changed. */
+export interface CategoryUpdated {
+  /** Present for a standing category. */
+  capacity?: number;
+  currency: string;
+  id: string;
+  name: string;
+  /** The standard price, which each ticket takes when it is locked. */
+  price: number;
+  prices: Array<{
+    name: string;
+    price: number;
+  }>;
+  showId: string;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
 /** The body of each type of event, by the header `ce-type`. */
 export interface Events {
   'ticket:created': TicketCreated;
@@ -529,6 +647,12 @@ export interface Events {
   'line:left': LineLeft;
   'line:passed': LinePassed;
   'order:refunded': OrderRefunded;
+  'user:api_key_created': UserApiKeyCreated;
+  'show:created': ShowCreated;
+  'show:updated': ShowUpdated;
+  'show:moved': ShowMoved;
+  'category:created': CategoryCreated;
+  'category:updated': CategoryUpdated;
 }
 
 export type EventType = keyof Events;
