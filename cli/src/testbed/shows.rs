@@ -103,7 +103,7 @@ pub async fn sold(client: &Client, show: &str) -> Result<u64, Failure> {
 }
 
 /// Sends a request under a new idempotency key, and returns the body of its successful response.
-async fn post(client: &Client, by: &Account, path: &str, body: Option<Value>) -> Result<Value, Failure> {
+pub async fn post(client: &Client, by: &Account, path: &str, body: Option<Value>) -> Result<Value, Failure> {
     let ask = body.map_or_else(|| Ask::new(Method::POST, path), |body| Ask::post(path, body));
     let ask = ask.by(by).key(rand::random::<u128>().to_string()).at(rand::random_range(0..client.nodes()));
     let reply = client.send(ask).await?;
@@ -113,6 +113,7 @@ async fn post(client: &Client, by: &Account, path: &str, body: Option<Value>) ->
     }
 }
 
-fn id_of(entity: &Value) -> String {
+/// Returns the id in a response.
+pub fn id_of(entity: &Value) -> String {
     entity["id"].as_str().unwrap_or_default().to_string()
 }

@@ -24,3 +24,10 @@ fn every_buyer_of_an_opening_is_counted_once() {
         assert_eq!(sum("failed"), 0, "{part}");
     }
 }
+
+#[test]
+fn the_benchmark_of_shows_measures_every_request() {
+    let said = holdfast(&["bench", "shows", "--seats", "1000", "--shows", "20"]);
+    assert!(said.status.success(), "{}", text(&said.stderr));
+    assert_eq!(text(&said.stdout).matches(" µs").count(), 5, "{}", text(&said.stdout));
+}

@@ -20,6 +20,7 @@ mod page;
 mod prepare;
 mod relay;
 mod sale;
+mod shows;
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -48,6 +49,7 @@ const DISK_DURATION: Duration = Duration::from_secs(3);
 pub enum BenchCommand {
     Lock(LockArgs),
     Sale(sale::SaleArgs),
+    Shows(shows::ShowsArgs),
     Relay(relay::RelayArgs),
     Failover(failover::FailoverArgs),
 }
@@ -83,6 +85,7 @@ pub async fn run(command: BenchCommand) -> Result<(), Failure> {
     match command {
         BenchCommand::Lock(args) => lock(args).await,
         BenchCommand::Sale(args) => sale::run(args).await,
+        BenchCommand::Shows(args) => shows::run(args).await,
         BenchCommand::Relay(args) => relay::run(args).await,
         BenchCommand::Failover(args) => failover::run(args).await,
     }
