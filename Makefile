@@ -36,14 +36,15 @@ NEXTEST := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSO
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test soak upgrade-test fmt clippy scripts unit unit-build sim sim-build audit setup tools-run tools-check tools-tests tools-bench build package screens bench
+.PHONY: run check test fuzz soak upgrade-test fmt clippy scripts unit unit-build sim sim-build audit setup tools-run tools-check tools-tests tools-bench build package screens bench
 
 run: tools-run build
 	"$(PROGRAM)" demo
 
+# Tests are built without optimising our own crates, which would take longer than it saves.
+check test unit unit-build upgrade-test: export CARGO_PROFILE_QUICK_OPT_LEVEL := 0
+
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
-# Our own crates are not optimised here, because compiling takes longer than these tests.
-check: export CARGO_PROFILE_QUICK_OPT_LEVEL := 0
 check: tools-check
 	@$(STAGE) format cargo fmt --all --check
 	@$(STAGE) build $(THIS) unit-build
@@ -91,6 +92,10 @@ unit-build: setup
 # Three nodes under mixed load, with a fault every minute. MINUTES=N changes the 30 minutes.
 soak: tools-tests
 	$(NEXTEST_PATH); HOLDFAST_SOAK_MINUTES=$(or $(MINUTES),30) $(NEXTEST) --run-ignored only --no-capture -E 'test(/^soak::/)'
+
+# Mutates the inputs of our parsers, under limits on memory and time. SECONDS=N changes the CPU time for each target.
+fuzz: setup
+	cargo run --profile quick --locked -p holdfast-fuzz -- --seconds $(or $(SECONDS),600)
 
 # Upgrades a cluster of the binary RELEASED to this build, one node after the other, under load.
 upgrade-test: tools-check
