@@ -124,6 +124,7 @@ async fn a_moved_concert_is_corrected_and_its_price_is_not() {
     let order = buyer.order(&id).await;
     for is_sold in [false, true] {
         if is_sold {
+            assert_eq!(buyer.pay(&order, "tok_visa").await.is(409).code(), "ticket_changed", "the day has moved");
             buyer.pay(&order, "tok_visa").await.is(201);
         }
         let answer = seller.put(&path, concert("08", 25)).await.is(400);
