@@ -174,6 +174,12 @@ client_generator() {
     python_tools openapi openapi
 }
 
+contract_tester() {
+    fresh schemathesis "$here/tools/schemathesis.txt" && return
+    echo "setup: installing schemathesis"
+    python_tools schemathesis schemathesis
+}
+
 test_runner() {
     command -v cargo-nextest >/dev/null && return
     fresh nextest "$here/tools/nextest.txt" && return
@@ -241,7 +247,7 @@ case $purpose in
     tests)
         beside etcd_server old_broker alert_checker balancers
         beside broker python_servers test_runner manifests client_generator
-        beside s3_server
+        beside s3_server contract_tester
         beside axe script_linters mirror
         ;;
 esac

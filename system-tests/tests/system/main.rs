@@ -21,6 +21,7 @@ mod full_disk;
 mod generated_client;
 mod import;
 mod import_seats;
+mod limits;
 mod listening;
 mod members;
 mod mirror;
