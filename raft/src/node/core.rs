@@ -63,6 +63,8 @@ pub(crate) struct Core {
     pub listens: String,
     /// Time of the leader's last append by the monotonic clock, in milliseconds; 0: none since the start.
     pub heard_ms: AtomicU64,
+    /// Time at which a leader last announced a leadership transfer, by the same clock; 0: none since the start.
+    pub transfer_ms: AtomicU64,
     /// Time of the last successful check that entries are committed, by the monotonic clock, in milliseconds; 0: none
     /// since the start.
     pub committing_ms: AtomicU64,
@@ -300,6 +302,14 @@ impl Carrier for Core {
 
     fn note(&self, index: u64) -> Option<EntryTimes> {
         self.stages.of(index)
+    }
+
+    fn transfer_wait(&self) -> Duration {
+        let until_ms = match self.transfer_ms.load(Ordering::Relaxed) {
+            0 => 0,
+            at_ms => at_ms + self.settings.leader_wait_ms,
+        };
+        Duration::from_millis(until_ms.saturating_sub(self.guard.monotonic_ms()))
     }
 
     async fn forward(

@@ -125,6 +125,7 @@ async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
 
 async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerAnswer {
     let request: TransferMessage = format::decode(&body).map_err(malformed)?;
+    core.transfer_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
     let response = core.raft.handle_transfer_leader(request.into()).await.map_err(stopped)?;
     let refusal = response.err().map(|error| match error {
         TransferLeaderError::VoteChanged { expected, actual } => {

@@ -101,6 +101,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         record,
         listens,
         heard_ms: AtomicU64::new(0),
+        transfer_ms: AtomicU64::new(0),
         committing_ms: AtomicU64::new(0),
         logged_bytes: AtomicU64::new(0),
         members: tokio::sync::Mutex::new(()),

@@ -39,8 +39,8 @@ use slow::SlowLog;
 
 /// Interval at which a batch looks for the leader again, if it hears of no new one.
 const LOOK_AGAIN: Duration = Duration::from_millis(50);
-/// How long a batch still waits for the former leader after another one was elected. A leader that has handed over
-/// answers at once. A halted or isolated one does not answer, and must not delay the next proposals.
+/// How long a batch still waits for the former leader after another one was elected. A halted or isolated leader does
+/// not respond, and must not delay the next proposals. One that has transferred leadership gets more time.
 const LATE_ANSWER: Duration = Duration::from_millis(100);
 
 /// The answers to one group, one for each command.
@@ -84,6 +84,12 @@ pub trait Carrier: Send + Sync + 'static {
     /// Returns the times at which an entry reached each stage on this node, if they are still known.
     fn note(&self, _index: u64) -> Option<EntryTimes> {
         None
+    }
+
+    /// Returns how much longer a former leader is waited for. It is zero unless leadership was just transferred: then
+    /// the former leader is alive, and responds once its successor has committed its entries.
+    fn transfer_wait(&self) -> Duration {
+        Duration::ZERO
     }
 
     /// Forwards groups to the leader and waits for an answer to each.
@@ -355,6 +361,10 @@ async fn unless_another_leads<C: Carrier, T>(
     let followed = async {
         another_leads(to, || carrier.leader(), || carrier.leader_changed()).await;
         TypeConfig::sleep(LATE_ANSWER).await;
+        let wait = carrier.transfer_wait();
+        if !wait.is_zero() {
+            TypeConfig::sleep(wait).await;
+        }
     };
     match select(std::pin::pin!(answer), std::pin::pin!(followed)).await {
         Either::Left((answer, _)) => answer,

@@ -1,7 +1,8 @@
-//! Peers that contradict themselves, run twice, or get no entries.
+//! Peers that contradict themselves, run twice, get no entries, or respond late.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use futures_util::FutureExt;
 use holdfast_ledger::version::Versions;
@@ -11,8 +12,8 @@ use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Start};
 use holdfast_raft::session::Lane;
 use holdfast_raft::settings::Settings;
 
-use super::filtered::{APPEND, Fate, FilteredNetwork};
-use super::harness::{Cluster, Environment, eventually, has, put, quick};
+use super::filtered::{APPEND, Fate, FilteredNetwork, PROPOSE_SHOWN};
+use super::harness::{Cluster, Environment, eventually, has, put, quick, sign_up};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_leader_changes_no_membership_before_it_has_committed_an_entry() {
@@ -55,6 +56,23 @@ async fn a_follower_that_denies_its_acknowledgements_does_not_stop_the_leader() 
     network.heal();
     assert_eq!(has(follower, Consistency::Linearizable, "anna").await, Ok(true));
     assert!(cluster.running().all(|(_, node)| node.fatal().now_or_never().is_none()));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_forwarded_proposal_outlasts_a_slow_leadership_transfer() {
+    let network = FilteredNetwork::default();
+    let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
+    let (leader, follower) = (cluster.node(cluster.leader().await).clone(), cluster.node(cluster.follower().await));
+    let mut transfer = Some((leader, follower.status().node_id));
+    network.filter(move |request| match transfer.take_if(|_| request.method == PROPOSE_SHOWN) {
+        Some((leader, to)) => Fate::Waits(Box::pin(async move {
+            leader.transfer_leader(to).await.unwrap();
+            // Longer than a silent leader is waited for.
+            tokio::time::sleep(Duration::from_millis(400)).await;
+        })),
+        None => Fate::Arrives,
+    });
+    follower.propose(sign_up("anna")).await.expect("its outcome is known");
 }
 
 /// Stops a follower, and returns its number and that of a node that does not run yet, on a copy of its disk.

@@ -13,6 +13,7 @@ use tokio::sync::mpsc;
 
 /// Method numbers on the wire, which never change.
 pub const APPEND: u8 = 1;
+pub const PROPOSE_SHOWN: u8 = 15;
 pub const SNAPSHOT_CHUNK: u8 = 10;
 pub const SNAPSHOT_RESUME: u8 = 17;
 
@@ -25,6 +26,8 @@ pub struct Request {
 
 pub enum Fate {
     Arrives,
+    /// It arrives once this resolves.
+    Waits(BoxFuture<'static, ()>),
     /// The connection ends instead.
     Breaks,
     /// The sender gets this in place of the receiver's response.
@@ -66,6 +69,10 @@ impl FilteredNetwork {
             let fate = self.filter.lock().unwrap().as_mut().map_or(Fate::Arrives, |filter| filter(request));
             match fate {
                 Fate::Arrives => far.outgoing.send(frame).await.ok()?,
+                Fate::Waits(until) => {
+                    until.await;
+                    far.outgoing.send(frame).await.ok()?
+                }
                 Fate::Breaks => return None,
                 Fate::Responds(Ok(body)) => near.outgoing.send(wire::answer(id, body)).await.ok()?,
                 Fate::Responds(Err(failure)) => near.outgoing.send(wire::failure(id, &failure)).await.ok()?,
