@@ -435,6 +435,7 @@ spec:
         - --tls-key=/tls/tls.key
         - --tls-ca=/tls/ca.crt
         - --require-join-token
+        - --drain-s=0
         - --log-format=json
         env:
         - name: POD_NAME

@@ -438,6 +438,7 @@ spec:
         - --tls-key=/tls/tls.key
         - --tls-ca=/tls/ca.crt
         - --require-join-token
+        - --drain-s=0
         - --log-format=json
         - --voters-target=1
         env:
