@@ -1,4 +1,4 @@
-"""Signs in, pages and buys with a client that was generated from the OpenAPI document.
+"""Signs in, pages, buys and checks a ticket with a client that was generated from the OpenAPI document.
 
 Usage: buy.py URL. The generated package `holdfast_client` must be on the path.
 """
@@ -8,12 +8,23 @@ from __future__ import annotations
 import sys
 from http import HTTPStatus
 
-from holdfast_client.api.orders import get_orders_id, post_orders
+from holdfast_client.api.orders import get_orders_id, get_users_me_tickets, post_orders
 from holdfast_client.api.payments import post_payments
-from holdfast_client.api.tickets import get_tickets, post_tickets
+from holdfast_client.api.tickets import get_tickets, get_tickets_verify, post_tickets
 from holdfast_client.api.users import post_users_signin, post_users_signup
 from holdfast_client.client import AuthenticatedClient, Client
-from holdfast_client.models import Account, Credentials, NewOrder, NewPayment, NewTicket, Order, Payment, Ticket
+from holdfast_client.models import (
+    Account,
+    Credentials,
+    NewOrder,
+    NewPayment,
+    NewTicket,
+    Order,
+    Payment,
+    Problem,
+    Ticket,
+    TicketCheck,
+)
 
 TICKETS = 5
 PASSWORD = "passw0rd"
@@ -57,6 +68,13 @@ def main(url: str) -> None:
     assert isinstance(payment, Payment), payment
     bought = get_orders_id.sync(order.id, client=buyer)
     assert isinstance(bought, Order) and bought.status == "complete", bought
+    taken = post_orders.sync(client=signed_in(url, "late@example.com"), body=wanted)
+    assert isinstance(taken, Problem) and taken.errors[0].code == "ticket_sold", taken
+    held = get_users_me_tickets.sync(client=buyer)
+    assert isinstance(held, list) and len(held) == 1, held
+    for token, is_valid in ((held[0].token, True), ("no ticket", False)):
+        check = get_tickets_verify.sync(client=Client(base_url=url), token=token)
+        assert isinstance(check, TicketCheck) and check.valid == is_valid, check
     print(f"bought {tickets[2].title}")
 
 

@@ -62,8 +62,8 @@ struct VerificationView<'a> {
     ticket_id: Option<TicketId>,
     #[serde(skip_serializing_if = "Option::is_none")]
     title: Option<&'a str>,
-    #[serde(flatten, skip_serializing_if = "Option::is_none")]
-    seat: Option<SeatView<'a>>,
+    #[serde(flatten)]
+    seat: SeatView<'a>,
     /// The log index of the entry that completed the order.
     #[serde(skip_serializing_if = "Option::is_none")]
     completed_at_index: Option<u64>,
@@ -211,7 +211,7 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
         order_id: Some(signed.order),
         ticket_id: Some(signed.ticket),
         title: Some(&ticket.title),
-        seat: Some(SeatView::new(ticket)),
+        seat: SeatView::new(ticket),
         completed_at_index: Some(signed.rest.map_or(bought.completed_index, |(_, index)| index)),
         admitted_at: admission.as_ref().map(|admission| rfc3339(admission.admitted_ms)),
         gate: admission.as_ref().and_then(admission::gate),
@@ -226,7 +226,7 @@ fn not_good(index: u64, reason: Rejection, signed: Option<&Signed>) -> Response 
         order_id: signed.map(|signed| signed.order),
         ticket_id: signed.map(|signed| signed.ticket),
         title: None,
-        seat: None,
+        seat: SeatView::default(),
         completed_at_index: None,
         admitted_at: None,
         gate: None,
