@@ -47,6 +47,14 @@ pub fn is_kept(table: Table) -> bool {
             | Table::RequestsByEnd
             | Table::LineByTicket
             | Table::Audit
+            | Table::ShowsByStart
+            | Table::ShowsByWord
+            | Table::ShowsSellingLate
+            | Table::TicketsByShow
+            | Table::FreeRuns
+            | Table::FreeStanding
+            | Table::GuestsByEnd
+            | Table::Pictures
     )
 }
 

@@ -110,7 +110,7 @@ mod tests {
     use super::look::tests::picture;
     use super::*;
 
-    const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/top/frame.txt");
+    const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/commands/top/frame.txt");
 
     #[test]
     fn a_frame_is_unchanged() {
