@@ -15,7 +15,7 @@ use holdfast_ledger::entities::{
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::{ORDER_PAYMENTS_MAX, PROVIDER_TEXT_BYTES_MAX};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -239,7 +239,7 @@ pub async fn pay(
     let (body, mut complaints) = (body.parse_known::<PayBody>()?, Complaints::default());
     let order = fields::id::<OrderId>(body.order_id);
     let free = match order {
-        Some(order) => free_order(&app, &caller, order).await?,
+        Some(order) => free_order(&app, &caller, order, body.token.is_some()).await?,
         None => None,
     };
     let token = if free.is_some() { None } else { token(body.token, &mut complaints) };
@@ -255,6 +255,10 @@ pub async fn pay(
     let command = token.map_or(Command::ConfirmOrder { order }, |token| Command::BeginPayment { order, token });
     let done = match idempotency::once(&app, &caller, &headers, command).await? {
         Ok(done) => done,
+        // This node did not know the order yet.
+        Err(refused) if matches!(refused.refusal, Refusal::NothingToPay { .. }) => {
+            app.propose(caller.actor(), None, Command::ConfirmOrder { order }).await??
+        }
         Err(refused) => {
             let error = payment_refused(&refused.refusal, refused.now_ms).log_index(refused.decided_at);
             return Err(error.replayed(refused.replayed));
@@ -266,11 +270,16 @@ pub async fn pay(
     }
 }
 
-/// Returns the caller's order if its total is 0.
-async fn free_order(app: &App, caller: &Caller, id: OrderId) -> Result<Option<Reading<Option<Order>>>, ApiError> {
+/// Returns the caller's order if its total is 0. A request with a token never waits for this node to catch up.
+async fn free_order(
+    app: &App,
+    caller: &Caller,
+    id: OrderId,
+    has_token: bool,
+) -> Result<Option<Reading<Option<Order>>>, ApiError> {
     let mut seen = app.read(Consistency::Stale, |state| query::order(state, id)).await?;
     // The order may have been placed through another node a moment ago. Its id has the log index that created it.
-    if seen.value.is_none() && seen.index < id.0.log_index() {
+    if !has_token && seen.value.is_none() && seen.index < id.0.log_index() {
         seen = app.read(Consistency::Linearizable, |state| query::order(state, id)).await?;
     }
     let is_free = |order: &Order| order.user == caller.signed_in.user && order.total_minor() == 0;
