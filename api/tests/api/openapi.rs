@@ -274,7 +274,9 @@ async fn no_changing_operation_ignores_an_unknown_member() {
         let schema = &body["content"]["application/json"]["schema"];
         let takes_object = body.is_null() || schema.is_object() && schema["type"] != "array";
         // Services are upgraded apart from the nodes, and may send newer members. A check changes nothing.
-        if method == "get" || !takes_object || path.starts_with("/api/services/") || path == "/api/tickets/verify" {
+        // No further member changes the meaning of a sign-up or sign-in.
+        let is_lenient = ["/api/tickets/verify", "/api/users/signup", "/api/users/signin"].contains(&path.as_str());
+        if method == "get" || !takes_object || path.starts_with("/api/services/") || is_lenient {
             continue;
         }
         let path = path.split('/').map(|part| if part.starts_with('{') { NO_SUCH_ID } else { part });

@@ -339,3 +339,11 @@ async fn the_public_keys_check_our_tokens() {
     assert!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap() <= 15 * 60);
     assert!(!token.contains("@") && claims.get("email").is_none(), "no personal data in a token");
 }
+
+#[tokio::test]
+async fn sign_up_and_sign_in_accept_the_further_members_of_a_form() {
+    let form = json!({"email": new_email(), "password": PASSWORD, "confirmPassword": PASSWORD, "remember": true});
+    let mut client = Client::anonymous(&World::shared().url);
+    client.post("/api/users/signup", form.clone()).await.is(201);
+    client.post("/api/users/signin", form).await.is(200);
+}

@@ -22,10 +22,11 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Identity};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Members, Raw};
+use crate::wire::fields::{Complaints, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
 
+// Forms send further members, such as `confirmPassword`. None changes the meaning of the request, so they are ignored.
 #[derive(Deserialize, ToSchema)]
 #[schema(example = json!({"email": "anna@example.com", "password": "a long sentence"}))]
 pub(super) struct Credentials<'a> {
@@ -39,10 +40,6 @@ pub(super) struct Credentials<'a> {
     /// where some browsers keep no cookie of this one.
     #[serde(default, rename = "withToken")]
     with_token: bool,
-}
-
-impl Members for Credentials<'_> {
-    const KNOWN: &'static [&'static str] = &["email", "password", "withToken"];
 }
 
 #[derive(Serialize, ToSchema)]
@@ -89,7 +86,7 @@ pub(super) fn signed_in(
 pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
     let (email, password, with_token) = {
-        let credentials: Credentials = body.parse_known()?;
+        let credentials: Credentials = body.parse()?;
         let mut complaints = Complaints::default();
         let email = new_email(credentials.email, &mut complaints);
         let password = new_password(credentials.password, "password", &mut complaints);
@@ -120,7 +117,7 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
 pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
     let (forms, password, with_token) = {
-        let credentials: Credentials = body.parse_known()?;
+        let credentials: Credentials = body.parse()?;
         let mut complaints = Complaints::default();
         let forms = known_email(credentials.email, &mut complaints);
         let password = present_password(credentials.password, &mut complaints);
