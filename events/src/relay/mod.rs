@@ -132,6 +132,7 @@ impl<O: Outbox> Relay<O> {
     pub async fn run(&self) {
         let backoff = Backoff::new(self.settings.backoff_min, self.settings.backoff_max);
         let mut delay = None;
+        status::show_phase(self.status().phase);
         loop {
             if !self.outbox.leads() {
                 self.board.follows();

@@ -24,6 +24,8 @@ pub async fn claim_outbox(outbox: NodeOutbox, relay: StatusWatch, interval: Dura
 /// Acknowledges events from time to time, at the leader of a cluster without a broker. Otherwise the outbox would grow
 /// until it stops new locks. Never ends.
 pub async fn acknowledge_alone(outbox: NodeOutbox, interval: Duration) {
+    let missing = || metrics::gauge!("holdfast_relay_failing", "phase" => "missing");
+    missing().set(0);
     let mut was_missing = false;
     loop {
         sleep(interval).await;
@@ -31,7 +33,7 @@ pub async fn acknowledge_alone(outbox: NodeOutbox, interval: Duration) {
         let Ok(has_broker) = outbox.has_broker().await else { continue };
         let is_missing = leads && has_broker;
         if is_missing != was_missing {
-            metrics::gauge!("holdfast_relay_failing", "phase" => "missing").set(u8::from(is_missing));
+            missing().set(u8::from(is_missing));
             if is_missing {
                 tracing::error!(
                     "this node leads a cluster with a broker, and has none: events wait; start it with --nats"

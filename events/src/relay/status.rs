@@ -85,9 +85,7 @@ impl Board {
         let before = status.phase;
         change(&mut status);
         if status.phase != before {
-            for (phase, name) in [(Phase::Retrying, "retrying"), (Phase::Stopped, "stopped")] {
-                metrics::gauge!("holdfast_relay_failing", "phase" => name).set(u8::from(status.phase == phase));
-            }
+            show_phase(status.phase);
         }
     }
 
@@ -157,6 +155,13 @@ impl Board {
             }
             status.trouble = Some(trouble);
         });
+    }
+}
+
+/// Sets the gauges of the phases in which no events are relayed.
+pub(super) fn show_phase(current: Phase) {
+    for phase in [Phase::Retrying, Phase::Stopped] {
+        metrics::gauge!("holdfast_relay_failing", "phase" => phase.name()).set(u8::from(current == phase));
     }
 }
 
