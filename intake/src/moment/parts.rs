@@ -330,7 +330,8 @@ fn take_place(tokens: &mut Vec<Token>, at: usize) -> Option<Place> {
         if let (Some(Mark(':')), Some(Number(rest)), "") = (tokens.get(end), tokens.get(end + 1), minutes) {
             (minutes, end) = (rest.as_str(), end + 2);
         }
-        let seconds = hours.parse::<i32>().ok()? * 3_600 + format!("0{minutes}").parse::<i32>().ok()? * 60;
+        let minutes = format!("0{minutes}").parse::<i32>().ok().filter(|minutes| *minutes < 60)?;
+        let seconds = hours.parse::<i32>().ok()? * 3_600 + minutes * 60;
         place = Place::Offset(Offset::from_seconds(if *sign == '-' { -seconds } else { seconds }).ok()?);
     }
     tokens.drain(at..end);
