@@ -265,14 +265,23 @@ async fn orders_and_sales_show_seat_and_event() {
     shows(&order.body["ticket"], "3");
     shows(&buyer.get("/api/orders").await.is(200).body[0]["tickets"][0], "3");
 
-    // The seller corrects the row. The order keeps its version, and its tag changes.
+    // The seller names the time zone. The order keeps its version, and its tag changes.
     let path = format!("/api/orders/{}", order.id());
     let mut again = buyer.with("if-none-match", order.header("etag"));
     again.get(&path).await.is(304);
-    seller.put(&format!("/api/tickets/{ticket}"), body("4")).await.is(200);
+    let mut zoned = body("3");
+    zoned["timeZone"] = json!("Europe/Berlin");
+    seller.put(&format!("/api/tickets/{ticket}"), zoned).await.is(200);
     let corrected = again.get(&path).await.is(200).body;
-    shows(&corrected["tickets"][0], "4");
+    assert_eq!(corrected["ticket"]["timeZone"], "Europe/Berlin");
     assert_eq!(corrected["version"], order.body["version"]);
+
+    // Another row is another seat. That changes the order, and the buyer sees it before paying.
+    seller.put(&format!("/api/tickets/{ticket}"), body("4")).await.is(200);
+    let moved = again.get(&path).await.is(200).body;
+    shows(&moved["tickets"][0], "4");
+    assert_eq!(moved["version"], 1);
+    assert_eq!(buyer.pay(&order.id(), "tok_visa").await.is(409).code(), "ticket_changed");
 
     buyer.pay(&order.id(), "tok_visa").await.is(201);
     shows(&seller.get("/api/sales").await.is(200).body[0], "4");
