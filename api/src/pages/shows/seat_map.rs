@@ -24,6 +24,8 @@ const WHOLE_SEATS_MAX: u64 = 1_000;
 const SEGMENTS: &str = "100";
 /// The colours of categories in the stylesheet.
 const COLOURS: usize = 5;
+/// They tell categories apart without colour. Letters would be taken for rows.
+const SYMBOLS: [char; 6] = ['●', '▲', '■', '◆', '★', '▼'];
 
 /// The part of the plan that the visitor looks at.
 #[derive(Default, Deserialize)]
@@ -61,7 +63,7 @@ struct Seat {
     free: bool,
 }
 
-/// A seated category in the legend. Its seats have its colour and its letter.
+/// A seated category in the legend. Its seats have its colour and its symbol.
 #[derive(Clone)]
 struct PriceClass {
     id: String,
@@ -69,7 +71,7 @@ struct PriceClass {
     price: String,
     /// The price for the form.
     plain: String,
-    letter: char,
+    symbol: char,
     colour: usize,
 }
 
@@ -90,13 +92,13 @@ struct Section {
 }
 
 fn price_classes(show: &Show) -> Vec<PriceClass> {
-    let seated = show.categories.iter().filter(|category| category.seated).zip(('A'..='Z').cycle()).enumerate();
-    let classes = seated.map(|(number, (category, letter))| PriceClass {
+    let seated = show.categories.iter().filter(|category| category.seated).zip(SYMBOLS.into_iter().cycle()).enumerate();
+    let classes = seated.map(|(number, (category, symbol))| PriceClass {
         id: category.id.clone(),
         name: category.name.clone(),
         price: show.price(&category.price),
         plain: category.price.plain(&show.currency),
-        letter,
+        symbol,
         colour: number % COLOURS,
     });
     classes.collect()

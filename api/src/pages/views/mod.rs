@@ -160,7 +160,9 @@ fn words(text: &str) -> Vec<String> {
 /// Names the event and its venue beside a ticket's title. Parts that the title already contains are left out.
 fn event_words(title: &str, event: &Option<String>, venue: &Option<String>) -> String {
     let given = [event, venue].into_iter().flatten().map(String::as_str);
-    given.filter(|words| *words != title).collect::<Vec<_>>().join(", ")
+    let is_in_title =
+        |words: &str| title.strip_prefix(words).is_some_and(|rest| rest.is_empty() || rest.starts_with(", "));
+    given.filter(|words| !is_in_title(words)).collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]
