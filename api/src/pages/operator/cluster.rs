@@ -6,7 +6,7 @@ use http::Uri;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::Desk;
+use super::desk::Desk;
 use super::health::Outbox;
 use crate::pages::api::Answer;
 use crate::pages::chrome::{Chrome, ok};

@@ -6,7 +6,7 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Asked, Desk, ROWS, done};
+use super::desk::{Asked, Desk, ROWS, done};
 use crate::pages::api::query;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;

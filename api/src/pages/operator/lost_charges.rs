@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::ROWS;
+use super::desk::ROWS;
 use crate::pages::api::Api;
 use crate::pages::error::PageError;
 use crate::pages::money::Amount;

@@ -8,9 +8,9 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::desk::{Asked, Desk, ROWS, done};
 use super::payments::Payment;
 use super::users::{User, inside};
-use super::{Asked, Desk, ROWS, done};
 use crate::pages::api::{encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;

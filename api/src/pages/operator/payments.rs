@@ -9,8 +9,8 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::desk::{Asked, Desk, ROWS, done};
 use super::lost_charges::LostCharges;
-use super::{Asked, Desk, ROWS, done};
 use crate::pages::api::{Answer, encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;

@@ -8,7 +8,7 @@ use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Asked, Desk, done};
+use super::desk::{Asked, Desk, done};
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;

@@ -1,0 +1,89 @@
+//! What all pages of operators share: the check of the role, the tabs, and the parameters of their links.
+
+use axum::extract::Query;
+use axum::response::Response;
+use http::Uri;
+use serde::Deserialize;
+
+use crate::pages::chrome::Chrome;
+use crate::pages::error::PageError;
+use crate::pages::visit::{Viewer, Visit, go};
+
+/// Rows of one page.
+pub const ROWS: &str = "50";
+
+/// The data that all pages of operators share.
+pub struct Desk {
+    /// Which of the pages this is.
+    pub tab: &'static str,
+    /// The visitor may act, not only read.
+    pub is_admin: bool,
+    /// The reason why the last action failed, or its result.
+    pub alert: String,
+    pub notice: &'static str,
+}
+
+impl Desk {
+    /// Fails for callers who are no operators: they are sent to sign in, or refused.
+    pub fn new(visit: &Visit, tab: &'static str, uri: &Uri) -> Result<(Chrome, Desk), PageError> {
+        let viewer = visit.signed_in()?;
+        if !viewer.is_operator() {
+            return Err(PageError::forbidden());
+        }
+        let asked = Asked::of(uri);
+        let notice = match asked.done.as_str() {
+            "claimed" => "This account now runs the service.",
+            "released" => "The lock is released.",
+            "refund" => "The refund is under way.",
+            "refused" => "The request is refused. The buyer reads your reason at the order.",
+            "capture" => "The money is asked for again.",
+            "keep" => "The money is kept.",
+            "banned" => "The account is banned.",
+            "unbanned" => "The account is no longer banned.",
+            "roles" => "The roles are set.",
+            "email" => "The address is corrected. The user can now ask for a new password with it.",
+            "check" => "The check has started.",
+            "removed" => "The webhook is removed.",
+            _ => "",
+        };
+        let is_admin = visit.viewer.as_ref().is_some_and(Viewer::is_admin);
+        let desk = Desk { tab, is_admin, alert: String::new(), notice };
+        Ok((Chrome::new(visit, "operator"), desk))
+    }
+
+    pub fn is(&self, tab: &str) -> bool {
+        self.tab == tab
+    }
+
+    /// Shows why an action failed.
+    pub fn alert(&mut self, error: &PageError) {
+        self.alert = error.message().to_string();
+    }
+}
+
+/// The parameters of links between these pages.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub struct Asked {
+    pub q: String,
+    pub status: String,
+    pub cursor: String,
+    /// Continues a search inside of addresses.
+    pub inside: String,
+    pub done: String,
+}
+
+impl Asked {
+    pub fn of(uri: &Uri) -> Asked {
+        Query::<Asked>::try_from_uri(uri).map(|Query(asked)| asked).unwrap_or_default()
+    }
+
+    pub fn has_status(&self, status: &str) -> bool {
+        self.status == status
+    }
+}
+
+/// Onwards after something was done.
+pub fn done(path: &str, what: &str) -> Result<Response, PageError> {
+    Ok(go(&format!("{path}?done={what}")))
+}
