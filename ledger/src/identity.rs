@@ -5,7 +5,7 @@
 use sha2::{Digest as _, Sha256};
 
 use crate::entities::{Listing, ShowDetails, TicketDetails};
-use crate::entry::search_words::folded;
+use crate::folding::folded;
 
 const DIGEST_BYTES: usize = 16;
 const MINUTE_MS: u64 = 60_000;

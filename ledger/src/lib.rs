@@ -31,6 +31,8 @@ mod commands;
 mod email;
 mod entry;
 mod event_type;
+mod folding;
+mod listing;
 mod meta;
 mod sweep;
 mod validate;

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::TicketChange;
 use crate::id::{
     ApiKeyId, CategoryId, OrderId, PaymentId, PlaceId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
 };
+use crate::listing::TicketChange;
 use crate::money::Currency;
 
 /// The decision about a command.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Policy;
+use super::policy::Policy;
 use crate::id::{OrderId, SessionId, UserId};
 
 /// The rights of a user beyond buying, as a set of flags.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Stock;
+use super::show::Stock;
 use crate::id::{CategoryId, PlaceId, ShowId, TicketId, UserId};
 use crate::limits::{PARTY_MAX, RUN_CLASSES};
 

@@ -25,6 +25,7 @@ mod sale;
 mod show;
 mod ticket;
 
+pub use crate::listing::{Listing, TicketChange, TicketDetails};
 pub use accounts::{Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
 pub use admission::Admission;
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
@@ -34,7 +35,7 @@ pub use category::{
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
-pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus, TicketChange};
+pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
@@ -43,7 +44,7 @@ pub use sale::{RefundCause, Sale, SaleRefund};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;
-pub use ticket::{Holding, Listing, Ticket, TicketDetails, Timing};
+pub use ticket::{Holding, Ticket, Timing};
 
 /// The result of the first command with an idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,8 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Change, Listing};
+use super::Change;
 use crate::id::{Id, OrderId, PaymentId, ShowId, TicketId, UserId};
+use crate::listing::TicketChange;
 use crate::money::Currency;
 use crate::outcome::Refusal;
 
@@ -102,14 +103,6 @@ pub struct Order {
     /// The id of the last [move](super::Move) of a show that the buyer has been shown.
     #[serde(skip)]
     pub move_seen: Option<Id>,
-}
-
-/// A ticket as its buyer saw it, and as it is now.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TicketChange {
-    pub ticket: TicketId,
-    pub before: Listing,
-    pub after: Listing,
 }
 
 impl Order {

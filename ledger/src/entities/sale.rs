@@ -4,8 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::TicketDetails;
 use crate::id::ShowId;
+use crate::listing::TicketDetails;
 use crate::money::Currency;
 
 /// The sale of one ticket in one order.

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Allocation, Change, StockClass};
 use crate::id::{OrderId, PlaceId, ShowId, UserId};
+use crate::listing::{Listing, TicketDetails};
 use crate::money::Currency;
 use crate::version::{Feature, Version};
 
@@ -25,20 +26,6 @@ pub enum Holding {
     },
 }
 
-/// The description of a ticket beyond its title. All fields are optional; texts have at most
-/// [`TEXT_BYTES_MAX`](crate::limits::TEXT_BYTES_MAX).
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TicketDetails {
-    pub event_name: Option<String>,
-    pub venue: Option<String>,
-    pub section: Option<String>,
-    pub row: Option<String>,
-    pub seat: Option<String>,
-    pub starts_ms: Option<u64>,
-    /// No new lock is granted from this time on.
-    pub sale_ends_ms: Option<u64>,
-}
-
 /// The meaning of the times of a ticket's event. Since version 2 of the cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timing {
@@ -46,14 +33,6 @@ pub struct Timing {
     pub zone: Option<String>,
     /// Whether the ticket stays on sale after its event has begun.
     pub sells_after_start: bool,
-}
-
-/// What a buyer reads about a ticket, apart from its price.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Listing {
-    pub title: String,
-    pub details: TicketDetails,
-    pub zone: Option<String>,
 }
 
 /// A ticket, the unit of sale.

@@ -42,6 +42,7 @@ use crate::state::{Meta, State};
 use crate::storage::event_row::EventRow;
 use crate::storage::keys;
 use crate::storage::rows::damaged;
+use crate::storage::show_rows::ShowRows;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -166,20 +167,13 @@ pub(crate) struct Entry<'a, S> {
     /// The users that this entry has read, and whether their rows have changed. Each row is written once, because
     /// commands change a user several times, and an entry often has many commands about one seller.
     users: BTreeMap<UserId, (User, bool)>,
-    pub cached: shows::ShowRows,
+    pub cached: ShowRows,
 }
 
 impl<'a, S: Write> Entry<'a, S> {
     pub fn new(state: &'a mut State<S>) -> Entry<'a, S> {
         let event_seq_before = state.meta.event_seq;
-        Entry {
-            state,
-            event_seq_before,
-            ids_minted: 0,
-            events: None,
-            users: BTreeMap::new(),
-            cached: shows::ShowRows::new(),
-        }
+        Entry { state, event_seq_before, ids_minted: 0, events: None, users: BTreeMap::new(), cached: ShowRows::new() }
     }
 
     /// Ends the entry: sweeps, and writes the last events, the changed shows and users, and the meta row. Returns the number of

@@ -10,12 +10,12 @@
 //!
 //! Unicode never changes the case and the normal forms of an assigned character, so every build derives the same words.
 
-use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
 use crate::entities::{Holding, ShowDetails, Ticket, TicketDetails};
 use crate::entry::Entry;
 use crate::entry::changes::is_listed;
+use crate::folding::folded;
 use crate::id::TicketId;
 use crate::limits::{
     FOLDED_PER_ENTRY_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX, WORDS_PER_TICKET_MAX, WORDS_PER_TITLE_MAX,
@@ -122,33 +122,6 @@ fn add(words: &mut Vec<String>, mut word: String) {
     if !words.contains(&word) {
         words.push(word);
     }
-}
-
-/// Returns the form in which texts are compared: in lower case, without accents, and with one form for letters of all
-/// widths.
-pub(crate) fn folded(text: &str) -> String {
-    let plain = text.nfkd().filter(|c| !is_accent(*c)).nfc().flat_map(char::to_lowercase).filter(|c| !is_accent(*c));
-    let mut folded = String::with_capacity(text.len());
-    for c in plain {
-        match c {
-            'ß' => folded.push_str("ss"),
-            'æ' => folded.push_str("ae"),
-            'œ' => folded.push_str("oe"),
-            'ø' => folded.push('o'),
-            'ł' => folded.push('l'),
-            'đ' => folded.push('d'),
-            'ı' => folded.push('i'),
-            'ς' => folded.push('σ'),
-            c => folded.push(c),
-        }
-    }
-    folded
-}
-
-/// Returns whether people omit this mark when they search: accents of Latin, Greek and Cyrillic letters, and vowel
-/// points of Hebrew and Arabic.
-fn is_accent(c: char) -> bool {
-    matches!(c, '\u{300}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{64b}'..='\u{65f}' | '\u{670}')
 }
 
 /// Returns whether this is a letter, a digit, or a mark that belongs to one.

@@ -2,49 +2,22 @@
 //!
 //! Their rows are cached for the entry, as users are, because every lock of an on-sale changes the same few.
 
-use std::collections::BTreeMap;
-
-use crate::entities::{Category, Segment, Show, ShowStatus, Stock, Ticket};
+use crate::entities::{Category, Show, ShowStatus, Stock, Ticket};
 use crate::entry::Entry;
 use crate::entry::emit::{category_event, show_event};
 use crate::entry::search_words::show_index_words;
 use crate::event::EventType;
-use crate::id::{CategoryId, ID_BYTES, ShowId};
+use crate::id::{CategoryId, ShowId};
 use crate::identity::{self, ShowKey};
 use crate::outcome::Closed;
 use crate::state::State;
-use crate::storage::keys::{self, LotKey, SegmentKey};
-use crate::storage::row_cache::RowCache;
+use crate::storage::keys::{self, LotKey};
 use crate::storage::rows::damaged;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 
 /// A key belongs to at most one open show and one published organised show.
 const SHOWS_PER_KEY_MAX: usize = 2;
-
-/// The rows about shows that an entry has read.
-pub(crate) struct ShowRows {
-    pub shows: RowCache<[u8; ID_BYTES], Show>,
-    pub categories: RowCache<[u8; ID_BYTES], Category>,
-    pub segments: RowCache<SegmentKey, Segment>,
-    pub lots: RowCache<LotKey, Stock>,
-    pub buyers: RowCache<[u8; 2 * ID_BYTES], u32>,
-    /// The segments whose runs are out of date, each with the bitmap that the index still has.
-    pub unindexed: BTreeMap<(ShowId, u32), u128>,
-}
-
-impl ShowRows {
-    pub fn new() -> ShowRows {
-        ShowRows {
-            shows: RowCache::new(Table::Shows),
-            categories: RowCache::new(Table::Categories),
-            segments: RowCache::new(Table::Segments),
-            lots: RowCache::new(Table::Lots),
-            buyers: RowCache::new(Table::Buyers),
-            unindexed: BTreeMap::new(),
-        }
-    }
-}
 
 impl<S: Read> State<S> {
     /// Returns the published shows with this name, start and venue.

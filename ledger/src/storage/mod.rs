@@ -10,3 +10,4 @@ pub(crate) mod keys;
 pub(crate) mod row_cache;
 pub(crate) mod row_chunks;
 pub(crate) mod rows;
+pub(crate) mod show_rows;

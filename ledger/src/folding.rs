@@ -1,0 +1,30 @@
+//! Folds texts for comparison. Stored keys contain the result, so it must never change.
+
+use unicode_normalization::UnicodeNormalization;
+
+/// Returns the form in which texts are compared: in lower case, without accents, and with one form for letters of all
+/// widths.
+pub(crate) fn folded(text: &str) -> String {
+    let plain = text.nfkd().filter(|c| !is_accent(*c)).nfc().flat_map(char::to_lowercase).filter(|c| !is_accent(*c));
+    let mut folded = String::with_capacity(text.len());
+    for c in plain {
+        match c {
+            'ß' => folded.push_str("ss"),
+            'æ' => folded.push_str("ae"),
+            'œ' => folded.push_str("oe"),
+            'ø' => folded.push('o'),
+            'ł' => folded.push('l'),
+            'đ' => folded.push('d'),
+            'ı' => folded.push('i'),
+            'ς' => folded.push('σ'),
+            c => folded.push(c),
+        }
+    }
+    folded
+}
+
+/// Returns whether people omit this mark when they search: accents of Latin, Greek and Cyrillic letters, and vowel
+/// points of Hebrew and Arabic.
+fn is_accent(c: char) -> bool {
+    matches!(c, '\u{300}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{64b}'..='\u{65f}' | '\u{670}')
+}

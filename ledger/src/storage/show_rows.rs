@@ -1,0 +1,33 @@
+//! The rows about shows that one entry caches. `entry/shows.rs` changes and writes them.
+
+use std::collections::BTreeMap;
+
+use crate::entities::{Category, Segment, Show, Stock};
+use crate::id::{ID_BYTES, ShowId};
+use crate::storage::keys::{LotKey, SegmentKey};
+use crate::storage::row_cache::RowCache;
+use crate::storage::tables::Table;
+
+/// The rows about shows that an entry has read.
+pub(crate) struct ShowRows {
+    pub shows: RowCache<[u8; ID_BYTES], Show>,
+    pub categories: RowCache<[u8; ID_BYTES], Category>,
+    pub segments: RowCache<SegmentKey, Segment>,
+    pub lots: RowCache<LotKey, Stock>,
+    pub buyers: RowCache<[u8; 2 * ID_BYTES], u32>,
+    /// The segments whose runs are out of date, each with the bitmap that the index still has.
+    pub unindexed: BTreeMap<(ShowId, u32), u128>,
+}
+
+impl ShowRows {
+    pub fn new() -> ShowRows {
+        ShowRows {
+            shows: RowCache::new(Table::Shows),
+            categories: RowCache::new(Table::Categories),
+            segments: RowCache::new(Table::Segments),
+            lots: RowCache::new(Table::Lots),
+            buyers: RowCache::new(Table::Buyers),
+            unindexed: BTreeMap::new(),
+        }
+    }
+}
