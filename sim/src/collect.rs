@@ -5,19 +5,23 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::State;
-use holdfast_ledger::entities::{Holding, OrderStatus, RefundAnswer, RefundRequest, Ticket};
+use holdfast_ledger::entities::{Holding, LostChargeStatus, OrderStatus, RefundAnswer, RefundRequest, Ticket};
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Node;
 use holdfast_raft::state::StateStore;
 
 use crate::checks::evidence::{
-    CopiedTicket, End, EventEvidence, Evidence, HeardEvent, OrderEnd, RequestEnd, TicketEnd,
+    CopiedTicket, End, EventEvidence, Evidence, HeardEvent, ListingEnd, OrderEnd, RequestEnd, ShowEvidence, ShowTicket,
+    TicketEnd,
 };
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::{Listing, Request};
+
 use crate::world::World;
 use crate::world::archive::{peek, rows};
 use crate::world::services::{DURABLES, LISTENER};
@@ -48,11 +52,27 @@ pub fn work_under_way(world: &World) -> Option<String> {
     let live = world.env.live();
     let (number, node) = live.iter().next()?;
     let meta = peek(node, |state| Ok(state.meta().clone()))?;
-    let (locks, payments) = (meta.orders_live, meta.payments_open);
-    let open =
-        (locks + payments > 0).then(|| format!("n{number} has {locks} live orders and {payments} open payments"));
+    let is_reconciled = peek(node, is_reconciled)?;
+    let is_migrated = peek(node, |state| Ok(query::sales_are_recorded(state)))?;
+    let (number, locks, payments) = (*number, meta.orders_live, meta.payments_open);
     drop(live);
-    open.or_else(|| events_in_flight(world, meta.lineage, meta.event_seq))
+    if locks + payments > 0 {
+        return Some(format!("n{number} has {locks} live orders and {payments} open payments"));
+    }
+    if !is_reconciled {
+        return Some("the restored ledger is not reconciled with the bank".into());
+    }
+    if Feature::Shows.enabled(meta.version) && !is_migrated {
+        return Some(format!("the migration is at {:?}", meta.shows.migration));
+    }
+    events_in_flight(world, meta.lineage, meta.event_seq)
+}
+
+/// Returns whether the charges that restores have lost are found, and their refunds are done.
+fn is_reconciled(state: &State<StateStore>) -> Result<bool, StoreError> {
+    let unsettled = all(|after| query::lost_charges_unsettled(state, after, PAGE_ROWS_MAX))?;
+    let is_refunding = unsettled.iter().any(|(_, charge)| charge.status == LostChargeStatus::Refunding);
+    Ok(!is_refunding && state.deployment()?.unreconciled_from.is_none())
 }
 
 /// Collects everything but the calls.
@@ -61,6 +81,7 @@ pub async fn collect(world: &World) -> Evidence {
     let mut evidence = Evidence { charges, clocks_misled, ..Evidence::default() };
     world.archive_events(&world.statuses());
     let (archived, lost, clusters) = world.env.archive.all();
+    evidence.shows.migrated_index = world.env.archive.migrated_index();
     // If ledger time jumps ahead, events may be dropped before all consumers have received them.
     let may_be_dropped = clocks_misled && world.drops_events();
     evidence.events = EventEvidence {
@@ -130,7 +151,7 @@ fn to_copy(ticket: &Ticket) -> CopiedTicket {
 /// Returns all accounts that clients know.
 fn users(world: &World) -> Vec<UserId> {
     let calls = world.clients.history.calls();
-    let accounts = calls.iter().filter(|call| matches!(call.request, Request::SignUp { .. } | Request::SignIn { .. }));
+    let accounts = calls.iter().filter(|call| call.request.opens_session());
     let mut users: Vec<UserId> =
         accounts.filter_map(|call| call.answer.as_ref()?.id.as_deref()?.parse().ok()).collect();
     users.sort_unstable();
@@ -140,6 +161,9 @@ fn users(world: &World) -> Vec<UserId> {
 
 fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evidence) -> Result<(), StoreError> {
     let text = |order: OrderId| order.to_string();
+    let unsettled = all(|after| query::lost_charges_unsettled(state, after, PAGE_ROWS_MAX))?;
+    let reported = unsettled.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Open);
+    evidence.reported_charges = reported.map(|(intent, _)| intent).collect();
     for user in users {
         for (id, ticket) in all(|after| query::tickets_of_seller(state, *user, after, PAGE_ROWS_MAX))? {
             evidence.events.tickets.insert(id.to_string(), to_copy(&ticket));
@@ -149,7 +173,9 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
                 Holding::Offered { .. } => (None, None),
                 Holding::Sold { order } => (Some(text(order)), None),
             };
-            let seat = ticket.details.seat.as_deref().and_then(|seat| seat.parse().ok());
+            note_show(id.to_string(), &ticket, &mut evidence.shows);
+            let number = Listing::from_title(&ticket.title).map(|listing| listing.number);
+            let seat = number.or_else(|| ticket.details.seat.as_deref()?.parse().ok());
             let admitted_for = query::admission(state, id)?.map(|admission| text(admission.order));
             evidence.tickets.insert(id.to_string(), TicketEnd { sold_to, locked_by, seat, admitted_for });
         }
@@ -167,6 +193,16 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
         }
     }
     Ok(())
+}
+
+fn note_show(id: String, ticket: &Ticket, shows: &mut ShowEvidence) {
+    if let Some(allocation) = ticket.allocation {
+        let seat = ticket.details.row.clone().zip(ticket.details.seat.clone());
+        shows.tickets.insert(id, ShowTicket { category: allocation.category.to_string(), seat });
+    } else if let Some(listing) = Listing::from_title(&ticket.title) {
+        let show = ticket.show.map(|show| show.to_string());
+        shows.listings.insert(id, ListingEnd { play: listing.place.play, show, version: ticket.version });
+    }
 }
 
 fn request_end(request: &RefundRequest) -> RequestEnd {

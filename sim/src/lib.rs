@@ -5,7 +5,7 @@
 //! A [`schedule`] lists the faults and their times. [`run`] carries it out and judges it with the [`checks`]. The same
 //! schedule gives the same run, event for event, which the [`trace`]'s hash shows.
 //!
-//! A broken promise is a finding, not an error: the [`report`] has its [`Class`](report::Class), which becomes the exit
+//! A broken promise is a finding, not an error: the [`report`] has its [`Class`](finding::Class), which becomes the exit
 //! code. A schedule that cannot be read is [`Invalid`](schedule::Invalid).
 //!
 //! It exists only under `cfg(madsim)`: see the `sim` alias of cargo, or `make sim`.
@@ -14,10 +14,12 @@
 
 #![cfg(madsim)]
 
+mod cast;
 pub mod checks;
 pub mod clients;
 pub mod code_hash;
 pub mod collect;
+pub mod finding;
 pub mod panics;
 pub mod random;
 pub mod report;

@@ -5,54 +5,19 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use crate::clients::client::Clients;
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::Request;
+use crate::finding::{Class, Finding};
 use crate::trace::{Recorded, Trace};
 use crate::world::Reached;
 use crate::world::environment::Environment;
-
-/// The result of a run, from the best to the worst.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Class {
-    Passed,
-    /// Something did not happen within its bound.
-    Liveness,
-    /// A process panicked, or a machine stopped by itself.
-    Crash,
-    /// A promise was broken.
-    Safety,
-    /// Two runs of the same schedule differed.
-    Divergence,
-}
-
-impl Class {
-    pub fn name(self) -> &'static str {
-        match self {
-            Class::Passed => "passed",
-            Class::Liveness => "liveness",
-            Class::Crash => "crash",
-            Class::Safety => "safety",
-            Class::Divergence => "divergence",
-        }
-    }
-
-    /// Returns the exit code of the process.
-    pub fn exit_code(self) -> u8 {
-        match self {
-            Class::Passed => 0,
-            Class::Crash => 10,
-            Class::Liveness => 11,
-            Class::Safety => 12,
-            Class::Divergence => 13,
-        }
-    }
-}
 
 /// The result of a run.
 #[derive(Debug, Clone)]
 pub struct Report {
     pub class: Class,
-    /// Violations, as sentences. Empty for a run that passed.
-    pub findings: Vec<String>,
+    /// Violations, the worst first. Empty for a run that passed.
+    pub findings: Vec<Finding>,
     pub trace: Recorded,
     pub calls: Vec<Call>,
     pub virtual_time: Duration,
@@ -73,7 +38,7 @@ pub struct Report {
 /// Results that are written during a run, so that they survive a panic.
 #[derive(Default)]
 pub(crate) struct Progress {
-    pub findings: Mutex<Vec<(Class, String)>>,
+    pub findings: Mutex<Vec<Finding>>,
     pub recovery: Mutex<Option<Duration>>,
     pub index: Mutex<u64>,
     pub virtual_time: Mutex<Duration>,
@@ -82,9 +47,13 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Adds a finding.
-    pub fn find(&self, class: Class, what: String) {
-        self.findings.lock().expect("nothing panics while it reports").push((class, what));
+    /// Adds a finding that was made during the run.
+    pub fn find(&self, class: Class, text: String) {
+        self.add([Finding::new(class, text)]);
+    }
+
+    pub fn add(&self, findings: impl IntoIterator<Item = Finding>) {
+        self.findings.lock().expect("nothing panics while it reports").extend(findings);
     }
 }
 
@@ -102,18 +71,15 @@ pub(crate) fn report(
         Ok(observed) => (observed.violations.clone(), observed.leaders()),
         Err(_) => Default::default(),
     };
-    findings.extend(violations.into_iter().map(|what| {
-        let class = if what.contains("stopped by itself") { Class::Crash } else { Class::Safety };
-        (class, what)
-    }));
-    findings.sort_by_key(|(class, _)| std::cmp::Reverse(*class));
+    findings.extend(violations);
+    findings.sort_by_key(|finding| std::cmp::Reverse(finding.class));
     let calls = clients.history.take();
     let is_purchase = |call: &&Call| {
         matches!(call.request, Request::Pay { .. }) && call.answer.as_ref().is_some_and(|answer| answer.status == 201)
     };
     Report {
-        class: findings.first().map_or(Class::Passed, |(class, _)| *class),
-        findings: findings.into_iter().map(|(class, what)| format!("{}: {what}", class.name())).collect(),
+        class: findings.first().map_or(Class::Passed, |finding| finding.class),
+        findings,
         trace: trace.take(),
         virtual_time: *progress.virtual_time.lock().expect("the run has ended"),
         wall_time: began.elapsed(),

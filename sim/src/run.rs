@@ -6,7 +6,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use holdfast_ledger::planted;
@@ -14,16 +14,17 @@ use madsim::runtime::{NodeHandle, Runtime};
 use madsim::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
+use crate::cast;
 use crate::checks::evidence::Evidence;
 use crate::checks::{self, lineages, linearizability};
-use crate::clients::after_sale;
-use crate::clients::client::{Client, Clients};
+use crate::clients::client::Clients;
 use crate::clients::history::History;
 use crate::clients::workload::{self, Closing};
 use crate::collect;
-use crate::report::{Class, Progress, Report, report};
+use crate::finding::Class;
+use crate::report::{Progress, Report, report};
 use crate::schedule::Schedule;
-use crate::setup::{FORMING_MAX, become_operator, environment, open};
+use crate::setup::{FORMING_MAX, environment, open};
 use crate::trace::Trace;
 use crate::world::clocks::elapsed;
 use crate::world::environment::Environment;
@@ -65,6 +66,8 @@ fn run_here(schedule: &Schedule, keeps_lines: bool) -> (Report, Weak<Environment
         trace: trace.clone(),
         history: History::default(),
         loss_permille: AtomicU32::new(0),
+        restores: AtomicU32::new(0),
+        on_sale: Mutex::default(),
         closing: Closing::default(),
     });
     let mut config = madsim::Config::default();
@@ -122,9 +125,7 @@ async fn simulate(
     built: Arc<OnceLock<Weak<World>>>,
 ) {
     let mut world = World::build(env, clients, schedule.cluster.clone());
-    // The seller, the buyers, an operator, a reader, and the operators at the door.
-    let doors = if schedule.workload.after_sale_ms > 0 { after_sale::DOORS } else { 0 };
-    let clients = 0..schedule.workload.buyers + 3 + doors;
+    let clients = 0..=cast::roles(&schedule.workload).len() as u32;
     let machines: Vec<NodeHandle> = clients.map(|client| world.add_client(client)).collect();
     world.add_services();
     let world = Arc::new(world);
@@ -159,41 +160,9 @@ async fn work(
     let work = &schedule.workload;
     let on_sale = tickets.clone();
     let mut working = vec![machines[0].spawn(workload::sell(seller, work.clone(), tickets, closing.clone()))];
-    let (operator, reader) = (work.buyers + 1, work.buyers + 2);
-    if work.operator_ms > 0 {
-        let machine = &machines[operator as usize];
-        let (clients, work, closing) = (world.clients.clone(), work.clone(), closing.clone());
-        working.push(machine.spawn(async move {
-            if let Some(operator) = become_operator(operator, "operator@example.com", clients).await {
-                workload::operate(operator, work, closing).await;
-            }
-        }));
-    }
-    if work.reading_ms > 0 {
-        let (clients, work, closing, nodes) = (world.clients.clone(), work.clone(), closing.clone(), schedule.nodes);
-        working.push(machines[reader as usize].spawn(async move {
-            let client = Client::new(reader, clients).await;
-            workload::look(client, work, nodes, on_sale, closing).await;
-        }));
-    }
-    for (number, machine) in (1..operator).zip(&machines[1..]) {
-        let (clients, work, closing) = (world.clients.clone(), work.clone(), closing.clone());
-        working.push(machine.spawn(async move {
-            let mut buyer = Client::new(number, clients).await;
-            let email = format!("buyer{number}@example.com");
-            if workload::sign_up(&mut buyer, &email).await {
-                workload::buy(buyer, work, email, closing).await;
-            }
-        }));
-    }
-    for (number, machine) in (reader + 1..).zip(&machines[reader as usize + 1..]) {
-        let (clients, work, closing) = (world.clients.clone(), work.clone(), closing.clone());
-        working.push(machine.spawn(async move {
-            let email = format!("door{number}@example.com");
-            if let Some(operator) = become_operator(number, &email, clients).await {
-                after_sale::attend(operator, work, closing).await;
-            }
-        }));
+    for ((role, number), machine) in cast::roles(work).into_iter().zip(1..).zip(&machines[1..]) {
+        let (clients, schedule) = (world.clients.clone(), schedule.clone());
+        working.push(machine.spawn(cast::play(role, number, clients, schedule, on_sale.clone())));
     }
     let faults = schedule.faults.iter().cloned();
     watching.extend(faults.map(|fault| madsim::task::spawn(world.clone().carry_out(fault, began))));
@@ -238,10 +207,7 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
         evidence.ends.iter().map(|end| end.index).max().unwrap_or(0);
     let survey = linearizability::survey(&evidence);
     *progress.searched.lock().expect("nothing panics while it reports") = (survey.tickets, survey.undecided);
-    for line in checks::judge(&evidence) {
-        let class = if line.starts_with("nothing left open") { Class::Liveness } else { Class::Safety };
-        progress.find(class, line);
-    }
+    progress.add(checks::judge(&evidence));
 }
 
 #[cfg(test)]
@@ -257,7 +223,7 @@ mod tests {
         let faults = vec![ScheduledFault { id: 1, at_ms: 2_000, for_ms: 1_000, what }];
         let schedule = Schedule { faults, founders: 0, ..from_seed(1, Size::default()) };
         let (report, env) = run_apart(&schedule, false);
-        assert!(report.findings[0].starts_with("crash: panic"), "{:?}", report.findings);
+        assert!(report.findings[0].to_string().starts_with("crash: panic"), "{:?}", report.findings);
         assert!(env.upgrade().is_none(), "something still waits");
     }
 }

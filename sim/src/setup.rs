@@ -1,7 +1,7 @@
 //! Prepares a run: its environment, its settings, the sale, and the operator's account.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -15,7 +15,8 @@ use tokio::time::timeout;
 
 use crate::checks::lineages::EndedLineages;
 use crate::clients::client::{Client, Clients};
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::Request;
 use crate::clients::workload;
 use crate::random::stream;
 use crate::schedule::Schedule;
@@ -58,7 +59,7 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
     let mut machines = BTreeMap::new();
     let mut rng = stream(schedule.seed, "clocks");
     for number in 1..=schedule.nodes {
-        let machine = Machine::new(schedule.seed, number);
+        let machine = Machine::new(schedule.seed, number, schedule.cluster.founding_version());
         let offset_ms = rng.random_range(0..=2 * schedule.cluster.clock_offset_ms) as i64;
         machine.clock.jump(offset_ms - schedule.cluster.clock_offset_ms as i64);
         machines.insert(number, machine);
@@ -79,6 +80,7 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         machines,
         given_up: AtomicBool::new(false),
         founded: AtomicBool::new(false),
+        payments_key: AtomicU32::new(0),
         members: Members::new((1..=schedule.nodes).filter(|number| schedule.is_founder(*number))),
         live: Mutex::default(),
         relays: Mutex::default(),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::{Evidence, RequestEnd};
-use crate::clients::history::Request;
+use crate::clients::request::Request;
 
 /// Checks that a ticket is admitted once for its order, and that the ledger keeps the admission. A ticket may be
 /// refused as used only if it may have been.

@@ -2,7 +2,8 @@
 
 use super::evidence::Evidence;
 use super::lineages;
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::Request;
 
 /// Checks that log indexes respect real time: the state behind an answer includes everything that was answered before
 /// the call began.
@@ -56,6 +57,20 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::AskRefund { .. } => &[201, 409],
             // A refund may take the admission back before the answer is written.
             Request::AdmitTicket { .. } => &[201, 404, 409],
+            Request::ListSeat { .. } => &[201, 409],
+            Request::ListSeats { .. }
+            | Request::AddSeats { .. }
+            | Request::PublishShow { .. }
+            | Request::ReadShow { .. } => &[200],
+            // An edit that meets a new lock may be rejected as a change of the price is.
+            Request::MoveSeat { .. } => &[200, 400, 409],
+            Request::SetCapacity { .. } => &[200, 409],
+            // These are rejected below the version with shows.
+            Request::CreateShow { .. } | Request::BeginGuest => &[201, 409],
+            Request::CreateCategory { .. } => &[201],
+            Request::PlaceBest { .. } => &[201, 409],
+            // The check `guests` judges a success.
+            Request::ClaimGuest => &[200, 403, 409],
             Request::ListRequests => &[200],
             Request::RefuseRefund { .. } => &[200, 409],
             Request::Ban { .. } | Request::Unban { .. } => &[200],
@@ -88,8 +103,9 @@ fn names_a_lost_entity(evidence: &Evidence, call: &Call) -> bool {
 /// Returns whether the call is for a ticket that a refund may have taken off sale. A restore may have undone the
 /// refund.
 fn names_a_refunded_ticket(evidence: &Evidence, call: &Call) -> bool {
-    let wants_it = matches!(call.request, Request::ChangePrice { .. } | Request::JoinLine { .. })
-        || !call.request.wants().is_empty();
+    let wants_it =
+        matches!(call.request, Request::ChangePrice { .. } | Request::MoveSeat { .. } | Request::JoinLine { .. })
+            || !call.request.wants().is_empty();
     let names = call.request.names();
     let mut refunded = evidence.orders.values().filter(|order| order.refunded);
     let was_refunded = refunded.any(|order| order.tickets.iter().any(|ticket| names.contains(&ticket.as_str())));
@@ -98,8 +114,7 @@ fn names_a_refunded_ticket(evidence: &Evidence, call: &Call) -> bool {
 
 /// Returns the account that a call has created or found.
 fn account(call: &Call) -> Option<&str> {
-    let is_account = matches!(call.request, Request::SignUp { .. } | Request::SignIn { .. });
-    call.answer.as_ref().filter(|answer| is_account && answer.status < 300)?.id.as_deref()
+    call.answer.as_ref().filter(|answer| call.request.opens_session() && answer.status < 300)?.id.as_deref()
 }
 
 /// Checks that nothing that a restore has undone appears again, in the ledger or in answers, and that its ids are not
@@ -127,7 +142,8 @@ pub fn unavailable(evidence: &Evidence) -> Vec<String> {
         }
         // A restore may have undone the call since.
         let may_be_undone = lineages::is_before(&evidence.ended_lineages, call.invoked_ns);
-        if call.done && !answer.replayed && answer.status == 201 && !call.request.wants().is_empty() && !may_be_undone {
+        let is_order = !call.request.wants().is_empty() || matches!(call.request, Request::PlaceBest { .. });
+        if call.done && !answer.replayed && answer.status == 201 && is_order && !may_be_undone {
             wrong.push(format!("{:?} was answered that it was done, and was done again", call.request));
         }
     }

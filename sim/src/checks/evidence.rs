@@ -6,7 +6,9 @@ use holdfast_events::broker::Message;
 use serde_json::Value;
 
 use super::lineages::{self, EndedLineage, lineage_of_event};
-use crate::clients::history::{Answer, Call, Request};
+use crate::clients::history::{Answer, Call};
+use crate::clients::request::{Place, Request};
+
 use crate::world::bank::Line;
 
 /// The final state of one machine.
@@ -70,6 +72,9 @@ pub struct Evidence {
     pub orders: BTreeMap<String, OrderEnd>,
     /// The bank's charges, by intent.
     pub charges: BTreeMap<String, Line>,
+    /// The intents that the ledger reports to operators, because a restore has lost their orders.
+    pub reported_charges: BTreeSet<String>,
+    pub shows: ShowEvidence,
     /// The events of the run, and the results of programs that follow them.
     pub events: EventEvidence,
     /// Whether so many clocks ever had the same error that a majority may have agreed on a wrong time.
@@ -84,8 +89,7 @@ impl Evidence {
 
     /// Returns the account of each client.
     pub fn users(&self) -> BTreeMap<u32, &str> {
-        let is_account = |request: &Request| matches!(request, Request::SignUp { .. } | Request::SignIn { .. });
-        let signed_in = self.answered().filter(|(call, answer)| is_account(&call.request) && answer.status < 300);
+        let signed_in = self.answered().filter(|(call, answer)| call.request.opens_session() && answer.status < 300);
         signed_in.filter_map(|(call, answer)| Some((call.client, answer.id.as_deref()?))).collect()
     }
 
@@ -119,6 +123,63 @@ pub struct Row {
     /// The reason of a cancellation, the status of a payment, `price` if a ticket's price has changed, or `banned` if
     /// an account is banned.
     pub detail: String,
+    pub subject: Subject,
+}
+
+/// The state of an event's entity after the change, as far as the checks of shows need it.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub enum Subject {
+    #[default]
+    Other,
+    /// A loose ticket with a seat.
+    Listing {
+        place: Place,
+        is_withdrawn: bool,
+    },
+    Order {
+        tickets: Vec<String>,
+        stage: Stage,
+    },
+    /// A standing category.
+    Category {
+        capacity: u32,
+    },
+}
+
+/// The hold of an order on its tickets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Stage {
+    Locked,
+    Sold,
+    Released,
+    Refunded,
+}
+
+/// The final state of shows.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ShowEvidence {
+    /// The tickets of organised shows.
+    pub tickets: BTreeMap<String, ShowTicket>,
+    /// The loose tickets with seats.
+    pub listings: BTreeMap<String, ListingEnd>,
+    /// An index at which the migration had brought all tickets into shows. `None` if it has not.
+    pub migrated_index: Option<u64>,
+}
+
+/// A ticket of an organised show.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ShowTicket {
+    pub category: String,
+    /// The labels of its row and its seat. `None` for a standing ticket.
+    pub seat: Option<(String, String)>,
+}
+
+/// The final state of a loose ticket with a seat.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListingEnd {
+    pub play: u32,
+    pub show: Option<String>,
+    pub version: u64,
 }
 
 /// All events of a run, and the results of the programs that follow them.

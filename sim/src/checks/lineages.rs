@@ -10,9 +10,10 @@
 //! calls may survive a restore although their answer came after the backup. These are calls that were decided before
 //! they were answered, and payments, because the bank forgets nothing. They count as calls without an answer.
 
-use std::sync::Mutex;
+use std::sync::{Mutex, MutexGuard};
 
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::Request;
 
 /// A lineage that has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,30 +22,50 @@ pub struct EndedLineage {
     /// The last entry and the last event of the backup from which the next lineage continued.
     pub index: u64,
     pub event_seq: u64,
-    /// The time at which the next lineage began to answer, since the run began. `None` before that.
+    /// The time at which the next lineage began to answer, since the run began. `u64::MAX` before that.
     pub until_ns: u64,
 }
 
-/// All lineages that have ended, in order.
+/// The lineages of a run.
 #[derive(Debug, Default)]
-pub struct EndedLineages(Mutex<Vec<EndedLineage>>);
+pub struct EndedLineages(Mutex<Lineages>);
+
+#[derive(Debug, Default)]
+struct Lineages {
+    /// Those that have ended, in order.
+    ended: Vec<EndedLineage>,
+    /// The last one that has served clients.
+    current: u16,
+}
 
 impl EndedLineages {
+    fn lineages(&self) -> MutexGuard<'_, Lineages> {
+        self.0.lock().expect("nothing panics while it holds the lineages")
+    }
+
     pub fn all(&self) -> Vec<EndedLineage> {
-        self.0.lock().expect("nothing panics while it looks back").clone()
+        self.lineages().ended.clone()
     }
 
-    /// Ends a lineage: its machines are lost, and the next one continues from this entry and event.
-    pub fn begin(&self, lineage: u16, index: u64, event_seq: u64) {
-        let mut ended = self.0.lock().expect("nothing panics while it looks back");
-        ended.retain(|end| end.lineage != lineage);
-        ended.push(EndedLineage { lineage, index, event_seq, until_ns: u64::MAX });
+    /// Returns the last lineage that has served clients.
+    pub fn current(&self) -> u16 {
+        self.lineages().current
     }
 
-    /// Begins the answers of the next lineage.
-    pub fn end(&self, lineage: u16, until_ns: u64) {
-        let mut ended = self.0.lock().expect("nothing panics while it looks back");
-        ended.iter_mut().filter(|end| end.lineage == lineage).for_each(|end| end.until_ns = until_ns);
+    /// Ends the current lineage: its machines are lost, and the next one continues from this entry and event.
+    pub fn begin(&self, index: u64, event_seq: u64) {
+        let Lineages { ended, current } = &mut *self.lineages();
+        ended.retain(|end| end.until_ns != u64::MAX);
+        ended.push(EndedLineage { lineage: *current, index, event_seq, until_ns: u64::MAX });
+    }
+
+    /// Records that the lineage `next` serves clients from now on.
+    pub fn end(&self, next: u16, now_ns: u64) {
+        let Lineages { ended, current } = &mut *self.lineages();
+        *current = next;
+        if let Some(last) = ended.last_mut() {
+            last.until_ns = now_ns;
+        }
     }
 }
 

@@ -1,19 +1,22 @@
 //! The checks: each compares the evidence of a run with one promise, and each has a test with evidence that must fail.
 //!
 //! The evidence consists of the clients' answers, the final state of every machine, and the bank's records. The checks
-//! share no code with the ledger.
+//! share no code with the ledger, except `invariants`, which reports the ledger's own full scan.
 //!
 //! The checks do not look inside a running node. The [observer](crate::world::observer) compares states at the same
 //! index, the leaders of a term and ledger time during the run.
 
 mod after_sale;
 mod answers;
+mod charges;
 mod events;
 pub mod evidence;
 pub mod lineages;
 pub mod linearizability;
+mod listings;
 mod locks;
 mod sales;
+mod shows;
 #[cfg(test)]
 mod tests;
 mod time;
@@ -22,47 +25,72 @@ use std::collections::BTreeMap;
 
 use evidence::{End, Evidence};
 
+use crate::finding::{Class, Finding};
+
 /// One promise and its check, which returns violations as sentences.
 pub struct Check {
     pub name: &'static str,
-    pub judge: fn(&Evidence) -> Vec<String>,
+    /// The class of its findings.
+    pub class: Class,
+    pub judge: Judge,
+}
+
+type Judge = fn(&Evidence) -> Vec<String>;
+
+impl Check {
+    const fn safety(name: &'static str, judge: Judge) -> Check {
+        Check { name, class: Class::Safety, judge }
+    }
+
+    const fn liveness(name: &'static str, judge: Judge) -> Check {
+        Check { name, class: Class::Liveness, judge }
+    }
 }
 
 /// All checks.
 pub const CHECKS: &[Check] = &[
-    Check { name: "invariants", judge: invariants },
-    Check { name: "replicas", judge: replicas },
-    Check { name: "purchases", judge: sales::purchases },
-    Check { name: "sold once", judge: sales::sold_once },
-    Check { name: "charges", judge: sales::charges },
-    Check { name: "at most once", judge: sales::at_most_once },
-    Check { name: "leases", judge: locks::leases },
-    Check { name: "real time", judge: answers::real_time },
-    Check { name: "answers", judge: answers::answers },
-    Check { name: "503 codes", judge: answers::unavailable },
-    Check { name: "refusals", judge: sales::refusals },
-    Check { name: "nothing left open", judge: nothing_left_open },
-    Check { name: "releases", judge: sales::releases },
-    Check { name: "admissions", judge: after_sale::admissions },
-    Check { name: "refund requests", judge: after_sale::refund_requests },
-    Check { name: "offers", judge: locks::offers },
-    Check { name: "events", judge: events::events },
-    Check { name: "stream", judge: events::stream },
-    Check { name: "listeners", judge: events::listeners },
-    Check { name: "mails", judge: events::mails },
-    Check { name: "mirror", judge: events::mirror },
-    Check { name: "bans", judge: events::bans },
-    Check { name: "ledger time", judge: time::ledger_time },
-    Check { name: "pace", judge: time::pace },
-    Check { name: "one order", judge: linearizability::linearizable },
-    Check { name: "restores", judge: answers::restores },
+    Check::safety("invariants", invariants),
+    Check::safety("replicas", replicas),
+    Check::safety("purchases", sales::purchases),
+    Check::safety("sold once", sales::sold_once),
+    Check::safety("charges", charges::charges),
+    Check::safety("at most once", sales::at_most_once),
+    Check::safety("leases", locks::leases),
+    Check::safety("real time", answers::real_time),
+    Check::safety("answers", answers::answers),
+    Check::safety("503 codes", answers::unavailable),
+    Check::safety("refusals", sales::refusals),
+    Check::liveness("nothing left open", nothing_left_open),
+    Check::safety("releases", sales::releases),
+    Check::safety("admissions", after_sale::admissions),
+    Check::safety("refund requests", after_sale::refund_requests),
+    Check::safety("offers", locks::offers),
+    Check::safety("events", events::events),
+    Check::safety("stream", events::stream),
+    Check::safety("listeners", events::listeners),
+    Check::safety("mails", events::mails),
+    Check::safety("mirror", events::mirror),
+    Check::safety("bans", events::bans),
+    Check::safety("ledger time", time::ledger_time),
+    Check::safety("pace", time::pace),
+    Check::safety("one order", linearizability::linearizable),
+    Check::safety("restores", answers::restores),
+    Check::safety("migration", listings::migration),
+    Check::safety("seats", listings::seats),
+    Check::safety("seen seats", listings::seen_seats),
+    Check::safety("capacity", shows::capacity),
+    Check::safety("stock", shows::stock),
+    Check::safety("best available", shows::best_available),
+    Check::safety("buyer limit", shows::buyer_limit),
+    Check::safety("guests", shows::guests),
 ];
 
-/// Returns all violations, each with the name of its check before it.
-pub fn judge(evidence: &Evidence) -> Vec<String> {
-    let said =
-        |check: &Check| (check.judge)(evidence).into_iter().map(|line| format!("{}: {line}", check.name)).collect();
-    CHECKS.iter().flat_map(|check| -> Vec<String> { said(check) }).collect()
+/// Returns the findings of all checks.
+pub fn judge(evidence: &Evidence) -> Vec<Finding> {
+    let findings = |&Check { name, class, judge }: &Check| {
+        judge(evidence).into_iter().map(move |text| Finding { class, check: Some(name), text })
+    };
+    CHECKS.iter().flat_map(findings).collect()
 }
 
 /// Checks that a full scan of every machine's state finds no violation.

@@ -1,10 +1,11 @@
-//! Checks of sales: purchases, charges, and calls that take effect once.
+//! Checks of sales: purchases, and calls that take effect once.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::Evidence;
 use super::lineages;
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::Request;
 use crate::world::bank::Standing;
 
 /// Checks that every acknowledged purchase exists, at the price that the buyer saw.
@@ -73,81 +74,6 @@ pub fn sold_once(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that money was taken once for every complete order, at the locked price, and for nothing else. It was
-/// refunded where an operator requested this. The bank knows each payment once. The bank may have carried out requests
-/// from before a restore that the ledger no longer knows. Operators settle these, but nobody is charged twice.
-pub fn charges(evidence: &Evidence) -> Vec<String> {
-    let mut taken: BTreeMap<&str, (u32, u64)> = BTreeMap::new();
-    let mut payments = BTreeSet::new();
-    let refund = |call: &Call| match &call.request {
-        Request::Refund { order } => Some((order.clone(), call.answer.as_ref().map(|answer| answer.status))),
-        _ => None,
-    };
-    let refunds: Vec<(String, Option<u16>)> = evidence.calls.iter().filter_map(refund).collect();
-    let lost_refunds: Vec<(String, Option<u16>)> = evidence.lost.iter().filter_map(refund).collect();
-    let is_complete = |order: &str| evidence.orders.get(order).is_some_and(|end| end.complete);
-    let mut let_go = BTreeSet::new();
-    let mut wrong = Vec::new();
-    for (intent, line) in &evidence.charges {
-        if !payments.insert(line.payment) {
-            wrong.push(format!("{intent} of order {}: the bank has another charge for the same payment", line.order));
-        }
-        let is_before = lineages::is_before(&evidence.ended_lineages, line.asked_ns);
-        // The money may belong to an order that was completed in a lost lineage.
-        let was_taken = line.taken_ns.is_some_and(|at_ns| lineages::is_before(&evidence.ended_lineages, at_ns))
-            && line.captures == 1
-            && !is_complete(&line.order);
-        let mut all_refunds = refunds.iter().chain(&lost_refunds);
-        let asked_back = all_refunds.any(|(order, status)| *order == line.order && *status != Some(409));
-        let owed_back = refunds.iter().any(|(order, status)| *order == line.order && *status == Some(202));
-        match line.standing {
-            Standing::Captured | Standing::Refunded if was_taken => {}
-            Standing::Captured if owed_back => {
-                wrong.push(format!("{intent} of order {} was to be given back and was not", line.order));
-            }
-            Standing::Refunded if !asked_back && is_before => _ = let_go.insert(line.order.as_str()),
-            Standing::Refunded if !asked_back => {
-                wrong.push(format!("{intent} of order {} was refunded without a request", line.order));
-            }
-            Standing::Captured | Standing::Refunded => {
-                let (captures, amount_minor) = taken.entry(&line.order).or_default();
-                *captures += line.captures;
-                *amount_minor += line.amount_minor;
-            }
-            // The restored ledger may have ended the payment without knowing of this charge.
-            Standing::Authorized if is_before => {}
-            Standing::Voided if is_before => _ = let_go.insert(line.order.as_str()),
-            Standing::Authorized => {
-                wrong.push(format!("{intent} of order {} was neither captured nor voided", line.order))
-            }
-            Standing::Created | Standing::Declined | Standing::Voided => {}
-        }
-    }
-    wrong.extend(charged_orders(evidence, taken, &let_go));
-    wrong
-}
-
-/// Compares the orders with the money that the bank has `taken` for each: the number of captures, and their sum. The
-/// bank may have returned the money of the orders in `let_go` because of a restore.
-fn charged_orders(evidence: &Evidence, mut taken: BTreeMap<&str, (u32, u64)>, let_go: &BTreeSet<&str>) -> Vec<String> {
-    let mut wrong = Vec::new();
-    for (id, order) in &evidence.orders {
-        match (order.complete, taken.remove(id.as_str())) {
-            (true, Some((1, amount_minor))) if amount_minor == order.total_minor => {}
-            (true, Some((1, amount_minor))) => {
-                wrong.push(format!("order {id} was locked at {} and charged {amount_minor}", order.total_minor));
-            }
-            (true, Some((captures, _))) => wrong.push(format!("order {id} was charged {captures} times")),
-            (true, None) if let_go.contains(id.as_str()) => {}
-            (true, None) => wrong.push(format!("order {id} is complete and was never charged")),
-            (false, Some(_)) => wrong.push(format!("order {id} is not complete and was charged")),
-            (false, None) => {}
-        }
-    }
-    wrong.extend(taken.keys().map(|order| format!("order {order} was charged and does not exist")));
-    wrong
-}
-
 /// Checks that a call took effect at most once, however often it was sent.
 pub fn at_most_once(evidence: &Evidence) -> Vec<String> {
     let users = evidence.users();
@@ -171,16 +97,48 @@ pub fn at_most_once(evidence: &Evidence) -> Vec<String> {
     wrong.extend(
         repeated.map(|(call, _)| format!("{:?} was sent once, and its answer is that of a repetition", call.request)),
     );
+    let mut parties = parties(evidence);
     for (id, order) in &evidence.orders {
-        for ticket in &order.tickets {
-            let left = requested.entry((order.user.as_str(), ticket.as_str())).or_default();
-            *left -= 1;
-            if *left < 0 {
-                wrong.push(format!("order {id} for ticket {ticket} was never requested"));
-            }
+        let is_of_show = order.tickets.iter().all(|ticket| evidence.shows.tickets.contains_key(ticket));
+        let is_party = parties.answered.contains(id.as_str());
+        let user = order.user.as_str();
+        let is_by_id = !is_party && order.tickets.iter().all(|ticket| take_one(&mut requested, (user, ticket)));
+        if !(is_party || is_by_id || is_of_show && take_one(&mut parties.open, (user, order.tickets.len()))) {
+            wrong.push(format!("order {id} for tickets {:?} was never requested", order.tickets));
         }
     }
     wrong
+}
+
+/// Takes one from a count, and returns whether there was one.
+fn take_one<K: Ord>(counts: &mut BTreeMap<K, i64>, key: K) -> bool {
+    let Some(left) = counts.get_mut(&key).filter(|left| **left > 0) else { return false };
+    *left -= 1;
+    true
+}
+
+/// The requests for best available tickets.
+#[derive(Default)]
+struct Parties<'a> {
+    /// The orders that responses named.
+    answered: BTreeSet<&'a str>,
+    /// The number of other requests that may have had an effect, by user and quantity.
+    open: BTreeMap<(&'a str, usize), i64>,
+}
+
+fn parties(evidence: &Evidence) -> Parties<'_> {
+    let users = evidence.users();
+    let mut parties = Parties::default();
+    for call in &evidence.calls {
+        let (Request::PlaceBest { quantity, .. }, Some(user)) = (&call.request, users.get(&call.client)) else {
+            continue;
+        };
+        parties
+            .answered
+            .extend(call.answer.iter().filter(|answer| answer.status == 201).flat_map(|answer| answer.id.as_deref()));
+        *parties.open.entry((user, *quantity as usize)).or_default() += i64::from(call.may_have_happened());
+    }
+    parties
 }
 
 /// Checks that every ticket has a requested seat, and no two have the same.
@@ -194,10 +152,15 @@ fn tickets_at_most_once(evidence: &Evidence) -> Vec<String> {
         Request::CreateTickets { prices_minor, first_seat } if call.answer.is_some() || call.may_have_happened() => {
             *first_seat..first_seat + prices_minor.len() as u64
         }
+        Request::ListSeat { listing } => listing.number..listing.number + 1,
+        Request::ListSeats { listings } => {
+            listings.first().map_or(0..0, |first| first.number..first.number + listings.len() as u64)
+        }
         _ => 0..0,
     };
     let mut requested: BTreeSet<u64> = evidence.calls.iter().flat_map(seats).collect();
-    let surplus = evidence.tickets.iter().filter(|(_, end)| !end.seat.is_some_and(|seat| requested.remove(&seat)));
+    let loose = evidence.tickets.iter().filter(|(id, _)| !evidence.shows.tickets.contains_key(*id));
+    let surplus = loose.filter(|(_, end)| !end.seat.is_some_and(|seat| requested.remove(&seat)));
     surplus.map(|(id, end)| format!("ticket {id} for seat {:?} was requested once less", end.seat)).collect()
 }
 

@@ -53,8 +53,9 @@ pub fn pace(evidence: &Evidence) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::checks::evidence::Row;
-    use crate::clients::history::{Call, Request};
+    use crate::checks::evidence::{Row, Subject};
+    use crate::clients::history::Call;
+    use crate::clients::request::Request;
     use crate::clients::tests::{answer, call};
 
     const AT_MS: u64 = 10_000;
@@ -78,7 +79,9 @@ mod tests {
         let mut evidence = of(vec![made(9, 1_000)]);
         let (id, kind, entity) = (String::new(), String::new(), String::new());
         let (user, detail) = (String::new(), String::new());
-        evidence.events.rows.push(Row { seq: 1, index: 10, time_ms: 999, id, kind, entity, version: 0, user, detail });
+        let subject = Subject::Other;
+        let row = Row { seq: 1, index: 10, time_ms: 999, id, kind, entity, version: 0, user, detail, subject };
+        evidence.events.rows.push(row);
         assert_eq!(ledger_time(&evidence).len(), 1, "an event of a later entry");
         evidence.events.rows[0].index = 8;
         assert_eq!(ledger_time(&evidence), Vec::<String>::new());

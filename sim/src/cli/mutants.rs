@@ -6,10 +6,9 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::planted::Bug;
-use holdfast_sim::report::Class;
 use holdfast_sim::run::run;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
-use holdfast_sim::schedule::{Planted, Schedule};
+use holdfast_sim::schedule::from_seed::Size;
+use holdfast_sim::schedule::planted::with_bug;
 
 use super::median::{Median, bounds};
 use super::pool;
@@ -29,7 +28,7 @@ pub struct Hunt {
 }
 
 /// One series of one bug: the number of seeds until it was caught, and the check; `None` if it was missed.
-type Found = Option<(u64, String)>;
+type Found = Option<(u64, &'static str)>;
 
 /// Looks for all bugs, prints the table, and returns the bugs that were missed in every series.
 pub fn hunt(hunt: &Hunt) -> Vec<Bug> {
@@ -65,24 +64,9 @@ fn first_seed(series: u32) -> u64 {
 
 fn one_series(hunt: &Hunt, bug: Bug, series: u32) -> Found {
     (0..hunt.seeds_max).find_map(|at| {
-        let schedule = Schedule { planted: Some(Planted(bug)), ..from_seed(first_seed(series) + at, hunt.size) };
-        let report = run(&schedule, false);
-        (report.class != Class::Passed).then(|| (at + 1, noticed_by(&report.findings)))
+        let report = run(&with_bug(bug, first_seed(series) + at, hunt.size), false);
+        report.findings.first().map(|finding| (at + 1, finding.source()))
     })
-}
-
-/// Returns the check that noticed a bug: the worst finding's class or, for a broken promise, the name of its check.
-pub fn noticed_by(findings: &[String]) -> String {
-    let Some(finding) = findings.first() else { return "nobody".into() };
-    let mut parts = finding.split(": ");
-    match (parts.next(), parts.next()) {
-        (Some("safety"), Some(check)) if holdfast_sim::checks::CHECKS.iter().any(|known| known.name == check) => {
-            check.to_string()
-        }
-        (Some("safety"), _) => "observer".into(),
-        (Some(class), _) => class.to_string(),
-        _ => "nobody".into(),
-    }
 }
 
 fn print_table(hunt: &Hunt, found: &BTreeMap<Bug, Vec<Found>>) {
@@ -93,7 +77,7 @@ fn print_table(hunt: &Hunt, found: &BTreeMap<Bug, Vec<Found>>) {
         let seeds: Vec<Option<u64>> = series.iter().map(|found| found.as_ref().map(|(seeds, _)| *seeds)).collect();
         let caught = format!("{} of {}", seeds.iter().flatten().count(), series.len());
         let mut by: BTreeMap<&str, u32> = BTreeMap::new();
-        series.iter().flatten().for_each(|(_, name)| *by.entry(name.as_str()).or_default() += 1);
+        series.iter().flatten().for_each(|(_, name)| *by.entry(name).or_default() += 1);
         let by: Vec<String> = by.iter().map(|(name, times)| format!("{name} {times}")).collect();
         println!("| {bug} | {caught} | {} | {} |", Median::of(seeds).in_words(hunt.seeds_max), by.join(", "));
     }

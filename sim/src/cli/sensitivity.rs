@@ -6,11 +6,12 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::planted::Bug;
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
+use holdfast_sim::schedule::Schedule;
 use holdfast_sim::schedule::families::FAMILIES;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
-use holdfast_sim::schedule::{Planted, Schedule};
+use holdfast_sim::schedule::from_seed::Size;
+use holdfast_sim::schedule::planted::with_bug;
 
 use super::pool;
 use super::swarm_log::{CODE, cpu_s};
@@ -69,7 +70,7 @@ pub fn compare(comparison: &Comparison) {
 }
 
 fn one(size: Size, bug: Bug, seed: u64) -> Compared {
-    let schedule = Schedule { planted: Some(Planted(bug)), ..from_seed(seed, size) };
+    let schedule = with_bug(bug, seed, size);
     let caught = |schedule: &Schedule| run(schedule, false).class != Class::Passed;
     let mut compared = Compared { caught: caught(&schedule), needed: Vec::new(), runs: 1 };
     if compared.caught {

@@ -8,7 +8,7 @@
 
 use std::path::Path;
 
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::{Schedule, Workload};
 use holdfast_sim::view;
@@ -91,7 +91,8 @@ impl Shrinker {
 
     /// Removes parts of the workload that the failure does not need.
     fn simpler_work(&mut self) {
-        let simpler: [fn(&mut Workload); 7] = [
+        let simpler: [fn(&mut Workload); 8] = [
+            |work| work.shows = None,
             |work| work.operator_ms = 0,
             |work| work.reading_ms = 0,
             |work| (work.after_sale_ms, work.refund_requests_percent) = (0, 0),

@@ -9,7 +9,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use holdfast_sim::report::{Class, Report};
+use holdfast_sim::finding::{Class, Finding};
+use holdfast_sim::report::Report;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::Schedule;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
@@ -120,7 +121,7 @@ fn one(plan: &Plan, seed: u64) -> Ran {
 
 /// Writes the schedule of a failing run, with its first finding as the story.
 fn keep(folder: &Path, schedule: &Schedule, report: &Report) -> Result<(), String> {
-    let story = report.findings.first().map_or("two runs differ".into(), |finding| kind(finding));
+    let story = report.findings.first().map_or("two runs differ".into(), kind);
     let name = format!("seed-{}-{}-nodes-{}-s.toml", schedule.seed, schedule.nodes, schedule.duration_ms / 1_000);
     write(&folder.join(name), &Schedule { story, ..schedule.clone() }.to_text())
 }
@@ -150,7 +151,8 @@ impl Tally {
 }
 
 /// Returns a finding without its numbers, so that similar ones are grouped.
-fn kind(finding: &str) -> String {
+fn kind(finding: &Finding) -> String {
+    let finding = finding.to_string();
     let mut words: Vec<&str> =
         finding.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit())).collect();
     words.truncate(16);

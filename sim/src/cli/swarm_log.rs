@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use holdfast_events::wire::time::rfc3339;
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::Class;
 use holdfast_sim::schedule::from_seed::Size;
 
 /// The default file.

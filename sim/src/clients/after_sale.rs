@@ -6,7 +6,7 @@ use rand::RngExt;
 use serde_json::Value;
 
 use super::client::Client;
-use super::history::Request;
+use super::request::Request;
 use super::workload::{Closing, id_of, pause};
 use crate::schedule::Workload;
 

@@ -1,21 +1,21 @@
 //! A client: sends a request to one node after the other until it has an answer, under one idempotency key.
 
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use holdfast_events::wire::time::parse_rfc3339;
 use madsim::net::Endpoint;
 use rand::RngExt;
 use rand::rngs::SmallRng;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::time::sleep;
 
-use super::history::{Answer, History, Request};
+use super::history::{Answer, History};
+use super::request::Request;
+use super::wire::read;
 use crate::random::stream;
 use crate::trace::Trace;
-use crate::world::bank::{BAD_TOKEN, GOOD_TOKEN};
 use crate::world::clocks::elapsed;
 use crate::world::members::{Members, http_addr};
 use crate::world::rpc::{HttpAnswer, HttpCall};
@@ -43,8 +43,27 @@ pub struct Clients {
     pub history: History,
     /// The number of requests and answers that are lost, of 1,000.
     pub loss_permille: AtomicU32,
+    /// The number of restores so far, which the shop announces to its buyers.
+    pub restores: AtomicU32,
+    /// The show that is on sale.
+    pub on_sale: Mutex<Option<OnSale>>,
     /// Whether the clients have to finish their work.
     pub closing: Arc<AtomicBool>,
+}
+
+impl Clients {
+    pub fn on_sale(&self) -> MutexGuard<'_, Option<OnSale>> {
+        self.on_sale.lock().expect("nothing panics while it holds the show")
+    }
+}
+
+/// A published show, as its organiser announces it.
+#[derive(Debug, Clone)]
+pub struct OnSale {
+    pub show: String,
+    /// The ids of its categories.
+    pub seated: Option<String>,
+    pub standing: String,
 }
 
 /// One client.
@@ -59,121 +78,8 @@ pub struct Client {
     node: u32,
     token: Option<String>,
     calls: u64,
-}
-
-/// The route and the body of a request.
-struct Wire {
-    method: &'static str,
-    path: String,
-    body: Value,
-    keyed: bool,
-}
-
-fn price(minor: u64) -> String {
-    format!("{}.{:02}", minor / 100, minor % 100)
-}
-
-fn ticket(minor: u64, seat: u64) -> Value {
-    json!({"title": "a seat", "price": price(minor), "seat": seat.to_string()})
-}
-
-impl Request {
-    fn wire(&self) -> Wire {
-        let wire = |method, path: String, body, keyed| Wire { method, path, body, keyed };
-        match self {
-            Request::SignUp { email } => {
-                wire("POST", "/api/users/signup".into(), json!({"email": email, "password": "password"}), false)
-            }
-            Request::SignIn { email } => {
-                wire("POST", "/api/users/signin".into(), json!({"email": email, "password": "password"}), false)
-            }
-            Request::CreateTicket { price_minor, seat } => {
-                wire("POST", "/api/tickets".into(), ticket(*price_minor, *seat), true)
-            }
-            Request::ListTickets => wire("GET", "/api/tickets?limit=100".into(), Value::Null, false),
-            Request::ReadTicket { ticket } => wire("GET", format!("/api/tickets/{ticket}"), Value::Null, false),
-            Request::ChangePrice { ticket, price_minor } => {
-                let body = json!({"title": "a seat", "price": price(*price_minor)});
-                wire("PUT", format!("/api/tickets/{ticket}"), body, true)
-            }
-            Request::PlaceOrder { ticket, price_minor } => {
-                let body = json!({"ticketId": ticket, "price": price(*price_minor)});
-                wire("POST", "/api/orders".into(), body, true)
-            }
-            Request::PlaceTogether { lines } => {
-                let line = |(ticket, minor): &(String, u64)| json!({"ticketId": ticket, "price": price(*minor)});
-                let lines: Vec<Value> = lines.iter().map(line).collect();
-                wire("POST", "/api/orders".into(), json!({"tickets": lines}), true)
-            }
-            Request::ReadOrder { order } => wire("GET", format!("/api/orders/{order}"), Value::Null, false),
-            Request::ExtendLock { order } => wire("POST", format!("/api/orders/{order}/extend"), Value::Null, true),
-            Request::CancelOrder { order } => wire("DELETE", format!("/api/orders/{order}"), Value::Null, false),
-            Request::Pay { order, declined } => {
-                let token = if *declined { BAD_TOKEN } else { GOOD_TOKEN };
-                wire("POST", "/api/payments".into(), json!({"orderId": order, "token": token}), true)
-            }
-            Request::CreateTickets { prices_minor, first_seat } => {
-                let tickets = prices_minor.iter().zip(*first_seat..).map(|(minor, seat)| ticket(*minor, seat));
-                wire("POST", "/api/tickets/bulk".into(), tickets.collect(), true)
-            }
-            Request::JoinLine { ticket } => wire("POST", format!("/api/tickets/{ticket}/line"), Value::Null, true),
-            Request::ReadPlace { ticket } => wire("GET", format!("/api/tickets/{ticket}/line"), Value::Null, false),
-            Request::LeaveLine { ticket } => wire("DELETE", format!("/api/tickets/{ticket}/line"), Value::Null, true),
-            Request::ListLocks => wire("GET", "/api/operator/locks?limit=100".into(), Value::Null, false),
-            Request::ListSold => {
-                wire("GET", "/api/operator/orders?status=complete&limit=20".into(), Value::Null, false)
-            }
-            Request::ReleaseLock { order } => {
-                wire("POST", format!("/api/operator/orders/{order}/release"), Value::Null, true)
-            }
-            Request::Refund { order } => {
-                wire("POST", format!("/api/operator/orders/{order}/refund"), Value::Null, true)
-            }
-            Request::AskRefund { order } => {
-                let body = json!({"reason": "We cannot come"});
-                wire("POST", format!("/api/orders/{order}/refund-request"), body, true)
-            }
-            Request::AdmitTicket { ticket, order } => {
-                wire("POST", format!("/api/tickets/{ticket}/admit"), json!({"orderId": order}), true)
-            }
-            Request::ListRequests => wire("GET", "/api/operator/refund-requests?limit=20".into(), Value::Null, false),
-            Request::RefuseRefund { order } => {
-                let body = json!({"reason": "The event takes place"});
-                wire("POST", format!("/api/operator/orders/{order}/refuse-refund"), body, true)
-            }
-            Request::Ban { user } => wire("POST", format!("/api/operator/users/{user}/ban"), Value::Null, true),
-            Request::Unban { user } => wire("POST", format!("/api/operator/users/{user}/unban"), Value::Null, true),
-        }
-    }
-
-    fn wait(&self) -> Duration {
-        if matches!(self, Request::Pay { .. }) { PAYMENT_WAIT } else { ATTEMPT_WAIT }
-    }
-}
-
-/// Reads the amount, in minor units, of a JSON number such as 19.99, by its digits.
-pub fn minor(value: &Value) -> Option<u64> {
-    let text = value.to_string();
-    let (whole, decimals) = text.split_once('.').unwrap_or((&text, ""));
-    let decimals = format!("{decimals:0<2}");
-    (decimals.len() == 2).then(|| format!("{whole}{decimals}").parse().ok()).flatten()
-}
-
-/// Reads the parts of an answer that the checks need.
-fn read(http: &HttpAnswer, body: &Value) -> Answer {
-    let text = |value: &Value| value.as_str().map(str::to_string);
-    Answer {
-        status: http.status,
-        log_index: http.log_index,
-        replayed: http.replayed,
-        code: text(&body["errors"][0]["code"]),
-        id: text(&body["id"]),
-        ids: body.as_array().into_iter().flatten().map(|row| text(&row["id"])).collect(),
-        price_minor: minor(&body["total"]).or_else(|| minor(&body["price"])),
-        created_ms: body["createdAt"].as_str().and_then(parse_rfc3339),
-        expires_ms: body["expiresAt"].as_str().and_then(parse_rfc3339),
-        offered_until_ms: body["offeredUntil"].as_str().and_then(parse_rfc3339),
-    }
+    /// The address that a guest gives with each payment.
+    pub guest_email: Option<String>,
 }
 
 impl Client {
@@ -183,7 +89,7 @@ impl Client {
         let rng = stream(shared.seed, &format!("client {number}"));
         let after_sale = stream(shared.seed, &format!("client {number} after a sale"));
         let node = shared.members.next(number % shared.members.count() as u32);
-        Client { number, shared, endpoint, rng, after_sale, node, token: None, calls: 0 }
+        Client { number, shared, endpoint, rng, after_sale, node, token: None, calls: 0, guest_email: None }
     }
 
     pub fn rng(&mut self) -> &mut SmallRng {
@@ -193,6 +99,10 @@ impl Client {
     /// Returns the stream for decisions after a sale. It is separate, so that runs without them stay the same.
     pub fn after_sale(&mut self) -> &mut SmallRng {
         &mut self.after_sale
+    }
+
+    pub fn shared(&self) -> &Clients {
+        &self.shared
     }
 
     pub fn is_closing(&self) -> bool {
@@ -211,11 +121,24 @@ impl Client {
 
     /// Asks until there is an answer, and returns it with its body; `None` if the client gives up.
     pub async fn call(&mut self, request: Request) -> Option<(Answer, Value)> {
-        let wire = request.wire();
-        let wait = request.wait();
+        self.send(request, KEYLESS_PERCENT).await
+    }
+
+    /// The same, but never without an idempotency key.
+    pub async fn call_with_key(&mut self, request: Request) -> Option<(Answer, Value)> {
+        self.send(request, 0).await
+    }
+
+    async fn send(&mut self, request: Request, keyless_percent: u32) -> Option<(Answer, Value)> {
+        let mut wire = request.wire();
+        let is_payment = matches!(request, Request::Pay { .. });
+        if let Some(email) = self.guest_email.as_deref().filter(|_| is_payment) {
+            wire.body["email"] = email.into();
+        }
+        let wait = if is_payment { PAYMENT_WAIT } else { ATTEMPT_WAIT };
         let sent = request.clone();
         self.calls += 1;
-        let keyless = wire.keyed && self.rng.random_range(0..100) < KEYLESS_PERCENT;
+        let keyless = wire.keyed && self.rng.random_range(0..100) < keyless_percent;
         let wait = if keyless { KEYLESS_WAIT } else { wait };
         let call = HttpCall {
             method: wire.method.into(),
@@ -287,20 +210,4 @@ impl Client {
 /// Returns whether an answer is a decision of the ledger. A 503 is not one, and neither is a payment's 202.
 fn call_ends(request: &Request, status: u16) -> bool {
     !matches!(status, 408 | 429 | 503) && (status != 202 || !matches!(request, Request::Pay { .. }))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn amounts_are_read_by_their_digits() {
-        let read = |text: &str| minor(&serde_json::from_str(text).expect("JSON"));
-        assert_eq!(read("19.99"), Some(1_999));
-        assert_eq!(read("20"), Some(2_000));
-        assert_eq!(read("20.0"), Some(2_000));
-        assert_eq!(read("0.05"), Some(5));
-        assert_eq!(read("null"), None);
-        assert_eq!(price(1_905), "19.05");
-    }
 }

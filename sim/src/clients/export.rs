@@ -10,7 +10,8 @@ use std::fmt::Write as _;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::history::{Answer, Call, Request};
+use super::history::{Answer, Call};
+use super::request::Request;
 
 /// Distance between successive process numbers of one client.
 const PROCESSES_APART: u32 = 10_000;
@@ -115,6 +116,24 @@ fn name(request: &Request) -> (&'static str, Value) {
         Request::JoinLine { ticket } => ("join-line", json!({"ticket": ticket})),
         Request::ReadPlace { ticket } => ("read-place", json!({"ticket": ticket})),
         Request::LeaveLine { ticket } => ("leave-line", json!({"ticket": ticket})),
+        Request::ListSeat { listing } => ("list-seat", json!({"listing": listing})),
+        Request::ListSeats { listings } => ("list-seats", json!({"listings": listings})),
+        Request::MoveSeat { ticket, listing } => ("move-seat", json!({"ticket": ticket, "listing": listing})),
+        Request::CreateShow { number, limit } => ("create-show", json!({"number": number, "limit": limit})),
+        Request::CreateCategory { show, capacity } => ("create-category", json!({"show": show, "capacity": capacity})),
+        Request::SetCapacity { show, category, capacity } => {
+            ("set-capacity", json!({"show": show, "category": category, "capacity": capacity}))
+        }
+        Request::AddSeats { show, category, segments } => {
+            ("add-seats", json!({"show": show, "category": category, "segments": segments}))
+        }
+        Request::PublishShow { show } => ("publish-show", json!({"show": show})),
+        Request::ReadShow { show } => ("read-show", json!({"show": show})),
+        Request::PlaceBest { show, category, quantity } => {
+            ("place-best", json!({"show": show, "category": category, "quantity": quantity}))
+        }
+        Request::BeginGuest => ("begin-guest", json!({})),
+        Request::ClaimGuest => ("claim-guest", json!({})),
         Request::ListLocks => ("list-locks", json!({})),
         Request::ListSold => ("list-sold", json!({})),
         Request::ReleaseLock { order } => ("release-lock", json!({"order": order})),

@@ -7,129 +7,7 @@ use std::sync::{Mutex, MutexGuard};
 
 use serde::Serialize;
 
-/// A request of a client.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Request {
-    SignUp {
-        email: String,
-    },
-    SignIn {
-        email: String,
-    },
-    /// Every requested ticket has its own seat.
-    CreateTicket {
-        price_minor: u64,
-        seat: u64,
-    },
-    ListTickets,
-    ReadTicket {
-        ticket: String,
-    },
-    ChangePrice {
-        ticket: String,
-        price_minor: u64,
-    },
-    /// With the price that the buyer saw.
-    PlaceOrder {
-        ticket: String,
-        price_minor: u64,
-    },
-    /// One order for several tickets, each with the price that the buyer saw.
-    PlaceTogether {
-        lines: Vec<(String, u64)>,
-    },
-    ReadOrder {
-        order: String,
-    },
-    CancelOrder {
-        order: String,
-    },
-    ExtendLock {
-        order: String,
-    },
-    Pay {
-        order: String,
-        declined: bool,
-    },
-    /// Many tickets at once, on consecutive seats. Each has its own result.
-    CreateTickets {
-        prices_minor: Vec<u64>,
-        first_seat: u64,
-    },
-    /// Joins the line for a ticket that another buyer has.
-    JoinLine {
-        ticket: String,
-    },
-    ReadPlace {
-        ticket: String,
-    },
-    LeaveLine {
-        ticket: String,
-    },
-    /// Asks for the money of an order.
-    AskRefund {
-        order: String,
-    },
-    /// Requests of operators.
-    ListLocks,
-    ListSold,
-    ReleaseLock {
-        order: String,
-    },
-    Refund {
-        order: String,
-    },
-    /// Admits the holder of a ticket, which names its order.
-    AdmitTicket {
-        ticket: String,
-        order: String,
-    },
-    ListRequests,
-    RefuseRefund {
-        order: String,
-    },
-    Ban {
-        user: String,
-    },
-    Unban {
-        user: String,
-    },
-}
-
-impl Request {
-    /// Returns the tickets that the call locks, each with the price that the buyer saw.
-    pub fn wants(&self) -> Vec<(&str, u64)> {
-        match self {
-            Request::PlaceOrder { ticket, price_minor } => vec![(ticket, *price_minor)],
-            Request::PlaceTogether { lines } => lines.iter().map(|(ticket, price)| (ticket.as_str(), *price)).collect(),
-            _ => Vec::new(),
-        }
-    }
-
-    /// Returns the ids in the request.
-    pub fn names(&self) -> Vec<&str> {
-        match self {
-            Request::ReadTicket { ticket: id }
-            | Request::ChangePrice { ticket: id, .. }
-            | Request::JoinLine { ticket: id }
-            | Request::ReadPlace { ticket: id }
-            | Request::LeaveLine { ticket: id }
-            | Request::ReadOrder { order: id }
-            | Request::CancelOrder { order: id }
-            | Request::ExtendLock { order: id }
-            | Request::Pay { order: id, .. }
-            | Request::ReleaseLock { order: id }
-            | Request::Refund { order: id }
-            | Request::AskRefund { order: id }
-            | Request::RefuseRefund { order: id }
-            | Request::Ban { user: id }
-            | Request::Unban { user: id } => vec![id],
-            Request::AdmitTicket { ticket, order } => vec![ticket.as_str(), order.as_str()],
-            _ => self.wants().into_iter().map(|(ticket, _)| ticket).collect(),
-        }
-    }
-}
+use super::request::Request;
 
 /// The final answer to a call.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -152,6 +30,17 @@ pub struct Answer {
     pub expires_ms: Option<u64>,
     /// The end of the caller's offer for the ticket, if there is one.
     pub offered_until_ms: Option<u64>,
+    /// The stock of a show's categories.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub stock: Vec<(String, Stock)>,
+}
+
+/// The numbers of a category's tickets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Stock {
+    pub free: u64,
+    pub locked: u64,
+    pub sold: u64,
 }
 
 /// One call. `--history` writes its fields.
@@ -188,7 +77,15 @@ impl Call {
 }
 
 /// The codes of refused orders that the ledger does not keep under their key, because the buyer may try again.
-const NOT_KEPT: [&str; 2] = ["ticket_reserved", "too_many_locks"];
+const NOT_KEPT: [&str; 7] = [
+    "ticket_reserved",
+    "too_many_locks",
+    "all_held",
+    "sold_out",
+    "no_adjacent_seats",
+    "buyer_limit",
+    "guest_has_order",
+];
 
 const UNAUTHORIZED: u16 = 401;
 const UNAVAILABLE: u16 = 503;

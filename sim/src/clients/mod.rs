@@ -4,6 +4,10 @@ pub mod after_sale;
 pub mod client;
 pub mod export;
 pub mod history;
+pub mod listings;
+pub mod request;
+pub mod shows;
+pub mod wire;
 pub mod workload;
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Answers and calls, for the tests of everything that reads a history.
 
-use super::history::{Answer, Call, Request};
+use super::history::{Answer, Call};
+use super::request::Request;
 
 pub fn answer(status: u16, log_index: u64, id: &str) -> Answer {
     Answer {
@@ -14,6 +15,7 @@ pub fn answer(status: u16, log_index: u64, id: &str) -> Answer {
         created_ms: None,
         expires_ms: None,
         offered_until_ms: None,
+        stock: Vec::new(),
     }
 }
 

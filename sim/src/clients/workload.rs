@@ -9,19 +9,23 @@ use rand::RngExt;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use super::client::{Client, minor};
-use super::history::Request;
+use super::client::Client;
+use super::history::Answer;
+use super::request::Request;
+use super::wire::minor;
 use crate::schedule::Workload;
 
 /// Range of ticket prices, in minor units.
 const PRICES_MINOR: std::ops::Range<u64> = 500..20_000;
-const CREATED: u16 = 201;
-const UNAUTHORIZED: u16 = 401;
+pub(super) const CREATED: u16 = 201;
+pub(super) const UNAUTHORIZED: u16 = 401;
 const DECLINED: u16 = 402;
 /// Maximum number of tickets in an order.
 const TOGETHER_MAX: usize = 4;
 /// The mean pause of a banned buyer between two attempts to sign in, in milliseconds.
 const BANNED_LOOK_MS: u64 = 400;
+/// The number of orders that a buyer reads again after a restore.
+const REVISITED_ORDERS: usize = 4;
 /// Percentage of locks that are extended.
 const EXTENDED_PERCENT: u32 = 25;
 
@@ -93,8 +97,13 @@ pub async fn sell(mut seller: Client, work: Workload, mut tickets: Vec<String>, 
 /// Buys tickets until closing. `email` is the buyer's account.
 pub async fn buy(mut buyer: Client, work: Workload, email: String, closing: Closing) {
     let mut on_sale: Vec<(String, u64)> = Vec::new();
+    let (mut orders, mut restores_seen) = (Vec::new(), 0);
     while !closing.load(Ordering::Relaxed) {
         pause(&mut buyer, work.think_ms).await;
+        let restores = buyer.shared().restores.load(Ordering::Relaxed);
+        if std::mem::replace(&mut restores_seen, restores) < restores {
+            revisit(&mut buyer, &orders).await;
+        }
         // Sometimes the buyer uses an old list, whose prices may have changed.
         if on_sale.is_empty() || buyer.rng().random_range(0..3) > 0 {
             let Some((_, list)) = buyer.call(Request::ListTickets).await else { continue };
@@ -108,12 +117,27 @@ pub async fn buy(mut buyer: Client, work: Workload, email: String, closing: Clos
         let placed = buyer.call(chosen).await;
         let Some((answer, _)) = placed else { continue };
         match (answer.status, answer.id, answer.code.as_deref()) {
-            (CREATED, Some(order), _) => settle(&mut buyer, &work, order).await,
+            (CREATED, Some(order), _) => {
+                orders.push(order.clone());
+                settle(&mut buyer, &work, order).await;
+            }
             (UNAUTHORIZED, ..) => come_back(&mut buyer, &email, &closing).await,
             (_, _, Some("ticket_reserved")) if buyer.rng().random_range(0..100) < work.waiting_percent => {
                 stand_in_line(&mut buyer, &work, on_sale[at].0.clone()).await;
             }
             _ => {}
+        }
+    }
+}
+
+/// Reads the buyer's last orders after a restore. The buyer pays for some of those that are open, perhaps a second
+/// time, and lets the others expire.
+async fn revisit(buyer: &mut Client, orders: &[String]) {
+    for order in orders.iter().rev().take(REVISITED_ORDERS) {
+        let Some((_, read)) = buyer.call(Request::ReadOrder { order: order.clone() }).await else { continue };
+        if read["status"] == "created" && buyer.rng().random() {
+            buyer.shared().trace.note(format_args!("the buyer of {order} pays again after a restore"));
+            pay(buyer, order, false).await;
         }
     }
 }
@@ -131,7 +155,7 @@ fn choice(buyer: &mut Client, work: &Workload, on_sale: &[(String, u64)], at: us
 }
 
 /// Signs a buyer in again after the end of their session. A banned buyer retries until the ban is lifted.
-async fn come_back(buyer: &mut Client, email: &str, closing: &Closing) {
+pub(super) async fn come_back(buyer: &mut Client, email: &str, closing: &Closing) {
     while !closing.load(Ordering::Relaxed) {
         let signed_in = buyer.call(Request::SignIn { email: email.into() }).await;
         if signed_in.is_some_and(|(answer, _)| answer.status == 200) {
@@ -217,7 +241,7 @@ pub(super) fn id_of(row: &Value) -> Option<String> {
 }
 
 /// Pays, cancels or forgets an order. Some buyers ask for their money afterwards.
-async fn settle(buyer: &mut Client, work: &Workload, order: String) {
+pub(super) async fn settle(buyer: &mut Client, work: &Workload, order: String) {
     pause(buyer, work.think_ms).await;
     if buyer.rng().random_range(0..100) < EXTENDED_PERCENT {
         buyer.call(Request::ExtendLock { order: order.clone() }).await;
@@ -228,16 +252,26 @@ async fn settle(buyer: &mut Client, work: &Workload, order: String) {
         buyer.call(Request::CancelOrder { order }).await;
     } else if choice >= work.cancelled_percent + work.abandoned_percent {
         let declined = buyer.rng().random_range(0..100) < work.declined_percent;
-        let paid = buyer.call(Request::Pay { order: order.clone(), declined }).await;
-        if work.payment_attempts > 1 && paid.is_some_and(|(answer, _)| answer.status == DECLINED) {
+        let paid = pay(buyer, &order, declined).await;
+        if work.payment_attempts > 1 && paid.is_some_and(|answer| answer.status == DECLINED) {
             pause(buyer, work.think_ms).await;
-            buyer.call(Request::Pay { order: order.clone(), declined: false }).await;
+            pay(buyer, &order, false).await;
         }
         buyer.call(Request::ReadOrder { order: order.clone() }).await;
         if buyer.after_sale().random_range(0..100) < work.refund_requests_percent {
             buyer.call(Request::AskRefund { order }).await;
         }
     }
+}
+
+/// Pays for an order. A buyer who is shown that a seat has changed accepts that once.
+async fn pay(buyer: &mut Client, order: &str, declined: bool) -> Option<Answer> {
+    let request = Request::Pay { order: order.into(), declined };
+    let (answer, _) = buyer.call(request.clone()).await?;
+    if answer.code.as_deref() != Some("ticket_changed") {
+        return Some(answer);
+    }
+    buyer.call(request).await.map(|(answer, _)| answer)
 }
 
 fn offer(ticket: &Value) -> Option<(String, u64)> {

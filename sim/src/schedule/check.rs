@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_ledger::version::Versions;
+
 use super::{
-    CALLERS_MAX, COPIES, DURATION_MS_MAX, FAULTS_MAX, FaultKind, Invalid, LOSING_NODES_MIN, NODES_MAX, Schedule,
-    ScheduledFault,
+    CALLERS_MAX, COPIES, DURATION_MS_MAX, FAULTS_MAX, FOUNDING_VERSION_MIN, FaultKind, Invalid, LOSING_NODES_MIN,
+    NODES_MAX, Schedule, ScheduledFault, Scope, Shows, Target,
 };
 
 impl Schedule {
@@ -41,6 +43,12 @@ impl Schedule {
             expect(least < most && most <= 60_000_000, format!("cluster.{name}: the first below the second"));
         }
         expect(self.cluster.snapshot_entries > 0, "cluster.snapshot_entries: above 0".into());
+        let versions = FOUNDING_VERSION_MIN..=Versions::SHIPPED.max;
+        expect(
+            versions.contains(&self.cluster.founding_version()),
+            format!("cluster.version: {} to {}", versions.start(), versions.end()),
+        );
+        wrong.extend(work.shows.iter().flat_map(Shows::problems));
         for fault in &self.faults {
             self.check_fault(fault, &mut wrong);
         }
@@ -59,41 +67,88 @@ impl Schedule {
                 self.duration_ms
             ));
         }
-        for number in fault.what.numbers() {
-            if !(1..=self.nodes).contains(&number) {
-                wrong.push(format!("fault {id}: there is no node {number}, only 1 to {}", self.nodes));
+        let problems = self.scope_problem(&fault.what).into_iter().chain(self.value_problem(&fault.what));
+        wrong.extend(problems.map(|problem| format!("fault {id}: {problem}")));
+    }
+
+    /// Describes why the run does not have what the fault strikes.
+    fn scope_problem(&self, what: &FaultKind) -> Option<String> {
+        let unknown = |numbers: &[u32]| {
+            let number = numbers.iter().find(|number| !(1..=self.nodes).contains(number))?;
+            Some(format!("there is no node {number}, only 1 to {}", self.nodes))
+        };
+        match what.describe() {
+            (name, Scope::Member(_)) if self.nodes < LOSING_NODES_MIN => {
+                Some(format!("{name}: nodes: at least {LOSING_NODES_MIN}, so that the others can continue"))
+            }
+            (_, Scope::Node(Target::Node(number)) | Scope::Member(Target::Node(number))) => unknown(&[number]),
+            (_, Scope::Machines(numbers)) => unknown(&numbers),
+            (_, Scope::Service(_, copy)) => {
+                (!(1..=COPIES).contains(&copy)).then(|| format!("there is no copy {copy}, only 1 to {COPIES}"))
+            }
+            (_, Scope::Node(_) | Scope::Member(_) | Scope::Cluster | Scope::Clients | Scope::Bank | Scope::Broker) => {
+                None
             }
         }
-        if fault.what.permille().is_some_and(|permille| !(1..=1_000).contains(&permille)) {
-            wrong.push(format!("fault {id}: permille: 1 to 1000"));
-        }
-        if let Some((_, copy)) = fault.what.service()
-            && !(1..=COPIES).contains(&copy)
-        {
-            wrong.push(format!("fault {id}: there is no copy {copy}, only 1 to {COPIES}"));
-        }
-        match fault.what {
-            FaultKind::OneWay { from, to } if from == to => wrong.push(format!("fault {id}: from and to: two nodes")),
-            FaultKind::WrongPeer { at, reaches } if at == reaches => {
-                wrong.push(format!("fault {id}: at and reaches: two nodes"))
+    }
+
+    /// Describes a value with which the fault would be useless.
+    fn value_problem(&self, what: &FaultKind) -> Option<String> {
+        let unless = |holds: bool, problem: &str| (!holds).then(|| problem.to_string());
+        match *what {
+            FaultKind::Disconnects { permille }
+            | FaultKind::Loss { permille }
+            | FaultKind::Duplicates { permille }
+            | FaultKind::Damaged { permille }
+            | FaultKind::Delays { permille, .. }
+            | FaultKind::ClientLoss { permille }
+            | FaultKind::BrokerFaults { permille } => unless((1..=1_000).contains(&permille), "permille: 1 to 1000"),
+            FaultKind::OneWay { from, to } => unless(from != to, "from and to: two nodes"),
+            FaultKind::WrongPeer { at, reaches } => unless(at != reaches, "at and reaches: two nodes"),
+            FaultKind::Arrive { node } => {
+                unless(!self.is_founder(node), &format!("node {node} exists from the beginning"))
             }
-            FaultKind::Arrive { node } if self.is_founder(node) => {
-                wrong.push(format!("fault {id}: node {node} exists from the beginning"));
+            FaultKind::CrashAt { nth, .. } => unless(nth > 0, "nth: 1 or more"),
+            FaultKind::SlowPeer { max_ms, .. } => unless(max_ms > 0, "max_ms: above 0"),
+            FaultKind::Bandwidth { bytes_per_s } => unless(bytes_per_s > 0, "bytes_per_s: above 0"),
+            FaultKind::SlowBank { by_ms } => unless((1..=20_000).contains(&by_ms), "by_ms: 1 to 20000"),
+            FaultKind::Swizzle { every_ms } => unless(every_ms > 0, "every_ms: above 0"),
+            FaultKind::Overload { callers } => {
+                unless((1..=CALLERS_MAX).contains(&callers), &format!("callers: 1 to {CALLERS_MAX}"))
             }
-            FaultKind::CrashAt { nth: 0, .. } => wrong.push(format!("fault {id}: nth: 1 or more")),
-            FaultKind::SlowPeer { max_ms: 0, .. } => wrong.push(format!("fault {id}: max_ms: above 0")),
-            FaultKind::Bandwidth { bytes_per_s: 0 } => wrong.push(format!("fault {id}: bytes_per_s: above 0")),
-            FaultKind::Overload { callers } if !(1..=CALLERS_MAX).contains(&callers) => {
-                wrong.push(format!("fault {id}: callers: 1 to {CALLERS_MAX}"))
-            }
-            _ if fault.what.loses_a_node() && self.nodes < LOSING_NODES_MIN => {
-                let name = fault.what.name();
-                wrong.push(format!(
-                    "fault {id}: {name}: nodes: at least {LOSING_NODES_MIN}, so that the others can continue"
-                ));
-            }
-            FaultKind::Swizzle { every_ms: 0 } => wrong.push(format!("fault {id}: every_ms: above 0")),
-            _ => {}
+            FaultKind::Crash { .. }
+            | FaultKind::CrashAll { .. }
+            | FaultKind::Pause { .. }
+            | FaultKind::Isolate { .. }
+            | FaultKind::Split { .. }
+            | FaultKind::HalfOpen { .. }
+            | FaultKind::Damage { .. }
+            | FaultKind::Wipe { .. }
+            | FaultKind::Stale { .. }
+            | FaultKind::Leave { .. }
+            | FaultKind::Upgrade { .. }
+            | FaultKind::Downgrade { .. }
+            | FaultKind::Raise {}
+            | FaultKind::Depart { .. }
+            | FaultKind::Restore { .. }
+            | FaultKind::BadBlock { .. }
+            | FaultKind::RestoreAgain {}
+            | FaultKind::StartTwice { .. }
+            | FaultKind::Undo { .. }
+            | FaultKind::ClockJump { .. }
+            | FaultKind::ClockDrift { .. }
+            | FaultKind::SlowDisk { .. }
+            | FaultKind::HungDisk { .. }
+            | FaultKind::FailedSync { .. }
+            | FaultKind::FullDisk { .. }
+            | FaultKind::LyingDisk { .. }
+            | FaultKind::Transfer { .. }
+            | FaultKind::BankOutage {}
+            | FaultKind::BrokerAway {}
+            | FaultKind::BrokerWiped {}
+            | FaultKind::BrokerRestored {}
+            | FaultKind::BrokerLosesEnd { .. }
+            | FaultKind::CrashService { .. } => None,
         }
     }
 
@@ -109,7 +164,7 @@ impl Schedule {
         let mut before: BTreeMap<_, &ScheduledFault> = BTreeMap::new();
         for fault in by_time {
             let (id, what) = (fault.id, &fault.what);
-            let key = (what.name(), what.target(), what.service(), what.numbers());
+            let key = what.describe();
             let last = before.get(&key).copied();
             if let Some(last) = last.filter(|last| fault.at_ms < last.ends_ms()) {
                 let (last, name) = (last.id, what.name());

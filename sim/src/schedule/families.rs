@@ -85,6 +85,14 @@ pub const FAMILIES: &[Family] = &[
         draw: slow_disk,
     },
     Family {
+        name: "hung_disk",
+        kinds: &["hung_disk"],
+        percent: 15,
+        pause_ms: (1_000, 10_000),
+        lasts_ms: (1_500, 6_000),
+        draw: hung_disk,
+    },
+    Family {
         name: "broken_disk",
         kinds: &["failed_sync", "full_disk"],
         percent: 25,
@@ -118,7 +126,7 @@ pub const FAMILIES: &[Family] = &[
     },
     Family {
         name: "losses",
-        kinds: &["damage", "wipe"],
+        kinds: &["damage", "bad_block", "wipe"],
         percent: 30,
         pause_ms: (3_000, 12_000),
         lasts_ms: (100, 3_000),
@@ -133,6 +141,14 @@ pub const FAMILIES: &[Family] = &[
         draw: members,
     },
     Family {
+        name: "undo",
+        kinds: &["undo"],
+        percent: 15,
+        pause_ms: (3_000, 12_000),
+        lasts_ms: (300, 2_000),
+        draw: undo,
+    },
+    Family {
         name: "overload",
         kinds: &["overload"],
         percent: 10,
@@ -142,7 +158,7 @@ pub const FAMILIES: &[Family] = &[
     },
     Family {
         name: "bank",
-        kinds: &["bank_outage"],
+        kinds: &["bank_outage", "slow_bank"],
         percent: 40,
         pause_ms: (3_000, 15_000),
         lasts_ms: (200, 4_000),
@@ -256,6 +272,10 @@ fn slow_disk(rng: &mut SmallRng, nodes: u32) -> FaultKind {
     FaultKind::SlowDisk { node: target(rng, nodes), max_ms: rng.random_range(5..1_000) }
 }
 
+fn hung_disk(rng: &mut SmallRng, nodes: u32) -> FaultKind {
+    FaultKind::HungDisk { node: target(rng, nodes) }
+}
+
 fn broken_disk(rng: &mut SmallRng, nodes: u32) -> FaultKind {
     let node = target(rng, nodes);
     if rng.random() { FaultKind::FailedSync { node } } else { FaultKind::FullDisk { node } }
@@ -319,8 +339,9 @@ fn lines(rng: &mut SmallRng, nodes: u32) -> FaultKind {
 
 fn losses(rng: &mut SmallRng, nodes: u32) -> FaultKind {
     let node = target(rng, nodes);
-    match rng.random_range(0..4) {
+    match rng.random_range(0..5) {
         0 => FaultKind::Wipe { node, keeps_identity: rng.random() },
+        1 => FaultKind::BadBlock { node },
         _ => {
             let part = Part::ALL[rng.random_range(0..Part::ALL.len())];
             FaultKind::Damage { node, part, harm: Harm::ALL[rng.random_range(0..Harm::ALL.len())] }
@@ -332,10 +353,17 @@ fn members(rng: &mut SmallRng, nodes: u32) -> FaultKind {
     FaultKind::Leave { node: target(rng, nodes), returns: rng.random() }
 }
 
+fn undo(rng: &mut SmallRng, nodes: u32) -> FaultKind {
+    FaultKind::Undo { node: target(rng, nodes) }
+}
+
 fn overload(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
     FaultKind::Overload { callers: rng.random_range(5..40) }
 }
 
-fn bank(_rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    FaultKind::BankOutage {}
+fn bank(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
+    match rng.random_range(0..3) {
+        0 => FaultKind::SlowBank { by_ms: rng.random_range(1_000..8_000) },
+        _ => FaultKind::BankOutage {},
+    }
 }

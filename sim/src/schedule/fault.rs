@@ -71,6 +71,9 @@ pub enum FaultKind {
     /// While the node is down, a part of its data folder is damaged. It need not recover, but it must notice the
     /// damage, and an operator replaces it.
     Damage { node: Target, part: Part, harm: Harm },
+    /// While the node is down, a block that its state and its snapshot share is corrupted. The node must recover by
+    /// itself if its log is complete.
+    BadBlock { node: Target },
     /// The node loses its disk. It loses everything and joins as a new node, or keeps its identity and must not come
     /// back.
     Wipe { node: Target, keeps_identity: bool },
@@ -94,8 +97,20 @@ pub enum FaultKind {
     Depart { node: u32 },
     /// A backup is made of some node. When the time is up, all nodes lose their data. One of them creates a new cluster
     /// from the backup, and the others join it. Everything after the backup is lost. Without a backup by then, nothing
-    /// happens.
-    Restore {},
+    /// happens. With `new_key`, the payments service gets a new key.
+    Restore {
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        new_key: bool,
+    },
+    /// All nodes lose their data again, and the backup of the last restore is restored a second time. Everything since
+    /// the first time is lost. `for_ms` only keeps other such faults away.
+    RestoreAgain {},
+    /// An operator starts a copy of the node's data directory on another machine, and stops it when the time is up. The
+    /// copy may vote a second time, so no seed expands to this fault.
+    StartTwice { node: Target },
+    /// An operator begins to demote the node, and the leader dies between the two steps of joint consensus. The
+    /// operator undoes the change, or promotes the node again if it was completed.
+    Undo { node: Target },
     /// This many more callers, without a pause, on the machines of the cluster.
     Overload { callers: u32 },
     /// Of 1,000 requests and answers of clients, this many are lost.
@@ -106,6 +121,8 @@ pub enum FaultKind {
     ClockDrift { node: Target, ppm: i64 },
     /// Each synced write of the node takes up to this long, in milliseconds.
     SlowDisk { node: Target, max_ms: u64 },
+    /// No write to the node's log returns until the time is up.
+    HungDisk { node: Target },
     /// Every sync fails. The node stops, and is started again without its unsynced bytes when the time is up.
     FailedSync { node: Target },
     /// The disk is full. The node stops at its next write, and is started again when there is room.
@@ -117,6 +134,8 @@ pub enum FaultKind {
     Transfer { node: Target },
     /// The bank is unreachable.
     BankOutage {},
+    /// Each authorisation that begins meanwhile takes this much longer, in milliseconds.
+    SlowBank { by_ms: u64 },
     /// The broker is unreachable, and connections to it break.
     BrokerAway {},
     /// The broker loses everything at once, and is unreachable until the time is up.
@@ -174,151 +193,95 @@ impl TryFrom<String> for Target {
     }
 }
 
+/// The part of a run that a fault strikes.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Scope {
+    Node(Target),
+    /// A node that the cluster may have to do without, so there must be enough others.
+    Member(Target),
+    /// Machines by their numbers, or the links between them.
+    Machines(Vec<u32>),
+    /// All nodes, or all links.
+    Cluster,
+    Clients,
+    Bank,
+    Broker,
+    /// One instance of a service.
+    Service(Program, u32),
+}
+
 impl FaultKind {
-    /// Returns the kind's name in schedule files.
-    pub fn name(&self) -> &'static str {
+    /// Returns the kind's name in schedule files, and what it strikes.
+    pub fn describe(&self) -> (&'static str, Scope) {
         match self {
-            FaultKind::Crash { .. } => "crash",
-            FaultKind::CrashAll { .. } => "crash_all",
-            FaultKind::CrashAt { .. } => "crash_at",
-            FaultKind::Pause { .. } => "pause",
-            FaultKind::Isolate { .. } => "isolate",
-            FaultKind::Split { .. } => "split",
-            FaultKind::OneWay { .. } => "one_way",
-            FaultKind::Disconnects { .. } => "disconnects",
-            FaultKind::Loss { .. } => "loss",
-            FaultKind::Duplicates { .. } => "duplicates",
-            FaultKind::Delays { .. } => "delays",
-            FaultKind::Damage { .. } => "damage",
-            FaultKind::Wipe { .. } => "wipe",
-            FaultKind::Stale { .. } => "stale",
-            FaultKind::Leave { .. } => "leave",
-            FaultKind::Upgrade { .. } => "upgrade",
-            FaultKind::Downgrade { .. } => "downgrade",
-            FaultKind::Raise {} => "raise",
-            FaultKind::Arrive { .. } => "arrive",
-            FaultKind::Depart { .. } => "depart",
-            FaultKind::Restore {} => "restore",
-            FaultKind::Overload { .. } => "overload",
-            FaultKind::Damaged { .. } => "damaged",
-            FaultKind::HalfOpen { .. } => "half_open",
-            FaultKind::SlowPeer { .. } => "slow_peer",
-            FaultKind::Bandwidth { .. } => "bandwidth",
-            FaultKind::Swizzle { .. } => "swizzle",
-            FaultKind::WrongPeer { .. } => "wrong_peer",
-            FaultKind::ClientLoss { .. } => "client_loss",
-            FaultKind::ClockJump { .. } => "clock_jump",
-            FaultKind::ClockDrift { .. } => "clock_drift",
-            FaultKind::SlowDisk { .. } => "slow_disk",
-            FaultKind::FailedSync { .. } => "failed_sync",
-            FaultKind::FullDisk { .. } => "full_disk",
-            FaultKind::LyingDisk { .. } => "lying_disk",
-            FaultKind::Transfer { .. } => "transfer",
-            FaultKind::BankOutage {} => "bank_outage",
-            FaultKind::BrokerAway {} => "broker_away",
-            FaultKind::BrokerWiped {} => "broker_wiped",
-            FaultKind::BrokerRestored {} => "broker_restored",
-            FaultKind::BrokerLosesEnd { .. } => "broker_loses_end",
-            FaultKind::BrokerFaults { .. } => "broker_faults",
-            FaultKind::CrashService { .. } => "crash_service",
+            FaultKind::Crash { node, .. } => ("crash", Scope::Node(*node)),
+            FaultKind::CrashAll { .. } => ("crash_all", Scope::Cluster),
+            FaultKind::CrashAt { node, .. } => ("crash_at", Scope::Node(*node)),
+            FaultKind::Pause { node } => ("pause", Scope::Node(*node)),
+            FaultKind::Isolate { node } => ("isolate", Scope::Node(*node)),
+            FaultKind::Split { nodes } => ("split", Scope::Machines(nodes.clone())),
+            FaultKind::OneWay { from, to } => ("one_way", Scope::Machines(vec![*from, *to])),
+            FaultKind::Disconnects { .. } => ("disconnects", Scope::Cluster),
+            FaultKind::Loss { .. } => ("loss", Scope::Cluster),
+            FaultKind::Duplicates { .. } => ("duplicates", Scope::Cluster),
+            FaultKind::Delays { .. } => ("delays", Scope::Cluster),
+            FaultKind::Damaged { .. } => ("damaged", Scope::Cluster),
+            FaultKind::HalfOpen { node } => ("half_open", Scope::Node(*node)),
+            FaultKind::SlowPeer { node, .. } => ("slow_peer", Scope::Node(*node)),
+            FaultKind::Bandwidth { .. } => ("bandwidth", Scope::Cluster),
+            FaultKind::Swizzle { .. } => ("swizzle", Scope::Cluster),
+            FaultKind::WrongPeer { at, reaches } => ("wrong_peer", Scope::Machines(vec![*at, *reaches])),
+            FaultKind::Damage { node, .. } => ("damage", Scope::Member(*node)),
+            FaultKind::BadBlock { node } => ("bad_block", Scope::Member(*node)),
+            FaultKind::Wipe { node, .. } => ("wipe", Scope::Member(*node)),
+            FaultKind::Stale { node } => ("stale", Scope::Member(*node)),
+            FaultKind::Leave { node, .. } => ("leave", Scope::Member(*node)),
+            FaultKind::Upgrade { node } => ("upgrade", Scope::Node(*node)),
+            FaultKind::Downgrade { node } => ("downgrade", Scope::Node(*node)),
+            FaultKind::Raise {} => ("raise", Scope::Cluster),
+            FaultKind::Arrive { node } => ("arrive", Scope::Machines(vec![*node])),
+            FaultKind::Depart { node } => ("depart", Scope::Machines(vec![*node])),
+            FaultKind::Restore { .. } => ("restore", Scope::Cluster),
+            FaultKind::RestoreAgain {} => ("restore_again", Scope::Cluster),
+            FaultKind::StartTwice { node } => ("start_twice", Scope::Member(*node)),
+            FaultKind::Undo { node } => ("undo", Scope::Member(*node)),
+            FaultKind::Overload { .. } => ("overload", Scope::Clients),
+            FaultKind::ClientLoss { .. } => ("client_loss", Scope::Clients),
+            FaultKind::ClockJump { node, .. } => ("clock_jump", Scope::Node(*node)),
+            FaultKind::ClockDrift { node, .. } => ("clock_drift", Scope::Node(*node)),
+            FaultKind::SlowDisk { node, .. } => ("slow_disk", Scope::Node(*node)),
+            FaultKind::HungDisk { node } => ("hung_disk", Scope::Node(*node)),
+            FaultKind::FailedSync { node } => ("failed_sync", Scope::Node(*node)),
+            FaultKind::FullDisk { node } => ("full_disk", Scope::Node(*node)),
+            FaultKind::LyingDisk { node } => ("lying_disk", Scope::Node(*node)),
+            FaultKind::Transfer { node } => ("transfer", Scope::Node(*node)),
+            FaultKind::BankOutage {} => ("bank_outage", Scope::Bank),
+            FaultKind::SlowBank { .. } => ("slow_bank", Scope::Bank),
+            FaultKind::BrokerAway {} => ("broker_away", Scope::Broker),
+            FaultKind::BrokerWiped {} => ("broker_wiped", Scope::Broker),
+            FaultKind::BrokerRestored {} => ("broker_restored", Scope::Broker),
+            FaultKind::BrokerLosesEnd { .. } => ("broker_loses_end", Scope::Broker),
+            FaultKind::BrokerFaults { .. } => ("broker_faults", Scope::Broker),
+            FaultKind::CrashService { service, copy } => ("crash_service", Scope::Service(*service, *copy)),
         }
+    }
+
+    pub fn name(&self) -> &'static str {
+        self.describe().0
+    }
+
+    pub fn scope(&self) -> Scope {
+        self.describe().1
     }
 
     /// Returns the node that it strikes, if it is a single one.
     pub fn target(&self) -> Option<Target> {
-        match self {
-            FaultKind::Crash { node, .. }
-            | FaultKind::CrashAt { node, .. }
-            | FaultKind::HalfOpen { node }
-            | FaultKind::SlowPeer { node, .. }
-            | FaultKind::Damage { node, .. }
-            | FaultKind::Wipe { node, .. }
-            | FaultKind::Stale { node }
-            | FaultKind::Leave { node, .. }
-            | FaultKind::Upgrade { node }
-            | FaultKind::Downgrade { node }
-            | FaultKind::Pause { node }
-            | FaultKind::Isolate { node }
-            | FaultKind::ClockJump { node, .. }
-            | FaultKind::ClockDrift { node, .. }
-            | FaultKind::SlowDisk { node, .. }
-            | FaultKind::FailedSync { node }
-            | FaultKind::FullDisk { node }
-            | FaultKind::LyingDisk { node }
-            | FaultKind::Transfer { node } => Some(*node),
-            _ => None,
-        }
+        if let Scope::Node(target) | Scope::Member(target) = self.scope() { Some(target) } else { None }
     }
 
-    /// Returns the role in reports of a fault that strikes no node.
-    pub fn role(&self) -> &'static str {
-        match self {
-            FaultKind::CrashService { .. } => "service",
-            FaultKind::ClientLoss { .. } | FaultKind::Overload { .. } => "client",
-            FaultKind::BankOutage {} => "bank",
-            FaultKind::BrokerAway {}
-            | FaultKind::BrokerWiped {}
-            | FaultKind::BrokerRestored {}
-            | FaultKind::BrokerLosesEnd { .. }
-            | FaultKind::BrokerFaults { .. } => "broker",
-            _ => "cluster",
-        }
-    }
-
-    /// Returns the copy of a service that it strikes.
-    pub(super) fn service(&self) -> Option<(Program, u32)> {
-        match self {
-            FaultKind::CrashService { service, copy } => Some((*service, *copy)),
-            _ => None,
-        }
-    }
-
-    /// Returns whether the cluster may lose a node for good.
+    /// Returns whether the cluster may have to do without a node.
     pub fn loses_a_node(&self) -> bool {
-        matches!(
-            self,
-            FaultKind::Damage { .. } | FaultKind::Wipe { .. } | FaultKind::Stale { .. } | FaultKind::Leave { .. }
-        )
-    }
-
-    /// Returns whether it concerns single messages between nodes.
-    pub fn is_of_frames(&self) -> bool {
-        matches!(
-            self,
-            FaultKind::Disconnects { .. }
-                | FaultKind::Loss { .. }
-                | FaultKind::Duplicates { .. }
-                | FaultKind::Delays { .. }
-                | FaultKind::Damaged { .. }
-                | FaultKind::HalfOpen { .. }
-                | FaultKind::SlowPeer { .. }
-                | FaultKind::Bandwidth { .. }
-        )
-    }
-
-    pub(super) fn numbers(&self) -> Vec<u32> {
-        match self {
-            FaultKind::Split { nodes } => nodes.clone(),
-            FaultKind::OneWay { from, to } | FaultKind::WrongPeer { at: from, reaches: to } => vec![*from, *to],
-            FaultKind::Arrive { node } | FaultKind::Depart { node } => vec![*node],
-            _ => match self.target() {
-                Some(Target::Node(number)) => vec![number],
-                _ => Vec::new(),
-            },
-        }
-    }
-
-    pub(super) fn permille(&self) -> Option<u32> {
-        match self {
-            FaultKind::Disconnects { permille }
-            | FaultKind::Loss { permille }
-            | FaultKind::Duplicates { permille }
-            | FaultKind::Damaged { permille }
-            | FaultKind::Delays { permille, .. }
-            | FaultKind::ClientLoss { permille }
-            | FaultKind::BrokerFaults { permille } => Some(*permille),
-            _ => None,
-        }
+        matches!(self.scope(), Scope::Member(_))
     }
 }
 

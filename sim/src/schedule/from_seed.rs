@@ -7,7 +7,10 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 
 use super::families::FAMILIES;
-use super::{Cluster, FaultKind, LOSING_NODES_MIN, Schedule, ScheduledFault, VERSION, Workload};
+use super::{
+    Cluster, FOUNDING_VERSION_MIN, FaultKind, LOSING_NODES_MIN, Schedule, ScheduledFault, Shows, Target, VERSION,
+    Workload,
+};
 use crate::random::stream;
 
 /// The size of a run.
@@ -28,6 +31,10 @@ const QUIET_MS: u64 = 1_000;
 const GROWING_EVERY: u32 = 6;
 /// One of this many seeds, the last, has work after the sale. The others play without it.
 const AFTER_SALE_EVERY: u64 = 10;
+/// One of this many seeds, the last, sells shows.
+const SHOWS_EVERY: u64 = 3;
+/// One of this many runs with shows begins at the version before them.
+const MIGRATING_EVERY: u32 = 3;
 
 /// Returns the schedule of a seed.
 pub fn from_seed(seed: u64, size: Size) -> Schedule {
@@ -54,9 +61,7 @@ pub fn from_seed(seed: u64, size: Size) -> Schedule {
     }
     let cluster = cluster(&mut stream(seed, "cluster"));
     let founders = growth(&mut stream(seed, "growth"), size, &mut faults);
-    faults.sort_by_key(|fault| fault.at_ms);
-    faults.iter_mut().zip(1..).for_each(|(fault, id)| fault.id = id);
-    let schedule = Schedule {
+    let mut schedule = Schedule {
         version: VERSION,
         story: String::new(),
         planted: None,
@@ -68,6 +73,11 @@ pub fn from_seed(seed: u64, size: Size) -> Schedule {
         cluster,
         faults,
     };
+    if seed % SHOWS_EVERY == SHOWS_EVERY - 1 {
+        add_shows(&mut stream(seed, "shows"), &mut schedule);
+    }
+    schedule.faults.sort_by_key(|fault| fault.at_ms);
+    schedule.faults.iter_mut().zip(1..).for_each(|(fault, id)| fault.id = id);
     schedule.check().expect("a seed expands to a valid schedule");
     schedule
 }
@@ -118,6 +128,7 @@ fn workload(rng: &mut SmallRng) -> Workload {
         payment_attempts: rng.random_range(1..=3),
         after_sale_ms: 0,
         refund_requests_percent: 0,
+        shows: None,
     }
 }
 
@@ -128,6 +139,25 @@ fn after_sale(seed: u64, workload: Workload) -> Workload {
     }
     let mut rng = stream(seed, "after sale");
     Workload { after_sale_ms: rng.random_range(50..500), refund_requests_percent: rng.random_range(10..60), ..workload }
+}
+
+/// Replaces half of the buyers of plain tickets with buyers of shows. Some clusters get shows only during the run: their
+/// nodes are upgraded in the first quarter of it, and the version is raised as soon as possible.
+fn add_shows(rng: &mut SmallRng, schedule: &mut Schedule) {
+    schedule.workload.buyers = schedule.workload.buyers.div_ceil(2);
+    schedule.workload.shows = Some(Shows::draw(rng));
+    if rng.random_range(0..MIGRATING_EVERY) > 0 || schedule.founders > 0 {
+        return;
+    }
+    schedule.cluster.version = Some(FOUNDING_VERSION_MIN);
+    let Schedule { nodes, duration_ms, faults, .. } = schedule;
+    faults.retain(|fault| !matches!(fault.what, FaultKind::Upgrade { .. } | FaultKind::Raise {}));
+    let step_ms = *duration_ms / 4 / u64::from(*nodes);
+    faults.extend((1..=*nodes).map(|node| {
+        let what = FaultKind::Upgrade { node: Target::Node(node) };
+        ScheduledFault { id: 0, at_ms: u64::from(node) * step_ms, for_ms: step_ms.div_ceil(4), what }
+    }));
+    faults.push(ScheduledFault { id: 0, at_ms: *duration_ms / 4, for_ms: *duration_ms / 2, what: FaultKind::Raise {} });
 }
 
 fn cluster(rng: &mut SmallRng) -> Cluster {
@@ -147,6 +177,7 @@ fn cluster(rng: &mut SmallRng) -> Cluster {
         clock_offset_ms: rng.random_range(0..900),
         // Longer than any outage of the broker, and than the age of any copy that it gets back.
         outbox_retention_ms: if rng.random_range(0..3) == 0 { rng.random_range(15_000..40_000) } else { 0 },
+        version: None,
     }
 }
 
@@ -185,12 +216,19 @@ mod tests {
     }
 
     #[test]
+    fn one_of_three_seeds_sells_shows_and_some_migrate() {
+        let schedules: Vec<Schedule> = (0..60).map(|seed| from_seed(seed, Size::default())).collect();
+        assert_eq!(schedules.iter().filter(|schedule| schedule.workload.shows.is_some()).count(), 20);
+        assert!(schedules.iter().any(|schedule| schedule.cluster.version == Some(FOUNDING_VERSION_MIN)));
+    }
+
+    #[test]
     fn all_kinds_of_faults_occur() {
         let mut kinds: Vec<&str> =
             (0..500).flat_map(|seed| from_seed(seed, Size::default()).faults).map(|fault| fault.what.name()).collect();
         kinds.sort_unstable();
         kinds.dedup();
-        assert_eq!(kinds.len(), 39, "{kinds:?}");
+        assert_eq!(kinds.len(), 43, "{kinds:?}");
         let mut large = (0..50).flat_map(|seed| from_seed(seed, Size { nodes: 5, ..Size::default() }).faults);
         assert!(large.any(|fault| fault.what.name() == "depart"), "some of many machines go again");
         kinds.retain(|kind| *kind != "arrive");

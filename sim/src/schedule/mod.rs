@@ -10,15 +10,19 @@ mod check;
 pub mod families;
 mod fault;
 pub mod from_seed;
+pub mod planted;
+mod shows;
 
 use std::fmt;
 use std::time::Duration;
 
 use holdfast_ledger::planted::Bug;
+use holdfast_ledger::version::{Feature, Version, Versions};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
-pub use fault::{COPIES, FaultKind, Harm, Part, Program, ScheduledFault, Target};
+pub use fault::{COPIES, FaultKind, Harm, Part, Program, ScheduledFault, Scope, Target};
+pub use shows::Shows;
 
 /// The version of the file's format. A file with another one is refused.
 pub const VERSION: u32 = 1;
@@ -32,6 +36,8 @@ pub const CALLERS_MAX: u32 = 1_000;
 pub const LOSING_NODES_MIN: u32 = 3;
 /// The longest run, in milliseconds of virtual time.
 pub const DURATION_MS_MAX: u64 = 24 * 3_600_000;
+/// The oldest version at which a cluster can be founded: the last one without shows.
+pub const FOUNDING_VERSION_MIN: Version = Feature::Shows.since() - 1;
 
 /// A whole run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,6 +131,9 @@ pub struct Workload {
     /// The percentage of buyers who ask for their money after they have paid.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub refund_requests_percent: u32,
+    /// The sale of shows, in addition to that of plain tickets.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shows: Option<Shows>,
 }
 
 impl Workload {
@@ -162,6 +171,16 @@ pub struct Cluster {
     /// How long the ledger keeps events that the broker has, in milliseconds of ledger time. 0 to keep all.
     #[serde(default, skip_serializing_if = "is_none_ms")]
     pub outbox_retention_ms: u64,
+    /// The version at which the cluster is founded; by default the newest that is shipped. The older build knows none
+    /// above it, and the newer build knows the next one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<Version>,
+}
+
+impl Cluster {
+    pub fn founding_version(&self) -> Version {
+        self.version.unwrap_or(Versions::SHIPPED.max)
+    }
 }
 
 /// The errors in a schedule, one a line.
@@ -323,7 +342,7 @@ what = { split = { nodes = [1, 2] } }
             ("{ overload = { callers = 0 } }", "fault 2: callers: 1 to 1000"),
             ("{ arrive = { node = 2 } }", "fault 2: node 2 exists from the beginning"),
             ("{ depart = { node = 4 } }", "fault 2: there is no node 4"),
-            ("{ restore = { node = \"n1\" } }", "unexpected keys in table: node"),
+            ("{ raise = { node = \"n1\" } }", "unexpected keys in table: node"),
         ] {
             let said = refusal(&with(what));
             assert!(said.contains(says), "{what}: {said}");

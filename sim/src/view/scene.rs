@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::Request;
 use crate::report::Report;
 use crate::schedule::Schedule;
 
@@ -91,7 +92,8 @@ pub fn scene(schedule: &Schedule, report: &Report) -> Scene {
     report.trace.lines.iter().for_each(|line| reading.line(line));
     let end_ms = reading.now_ms;
     let (messages, messages_left_out) = thinned(reading.messages);
-    let suspects = suspects(&report.findings);
+    let findings: Vec<String> = report.findings.iter().map(ToString::to_string).collect();
+    let suspects = suspects(&findings);
     let mut nodes: Vec<NodeTrack> = (1..=schedule.nodes)
         .map(|number| {
             let mut node = reading.nodes.remove(&number).unwrap_or_default();
@@ -108,14 +110,14 @@ pub fn scene(schedule: &Schedule, report: &Report) -> Scene {
     let mut faults: Vec<Span> = reading.ended.into_iter().chain(open).collect();
     faults.sort_by(|one, other| one.from_ms.total_cmp(&other.from_ms));
     let calls: Vec<CallBar> = report.calls.iter().map(|call| bar(call, &suspects)).collect();
-    let causes = causes(&report.findings, &nodes, &calls);
+    let causes = causes(&findings, &nodes, &calls);
     Scene {
         title: if schedule.story.is_empty() { format!("seed {}", schedule.seed) } else { schedule.story.clone() },
         seed: schedule.seed,
         schedule_hash: format!("{:016x}", schedule.hash()),
         trace_hash: format!("{:016x}", report.trace.hash),
         verdict: report.class.name().to_string(),
-        findings: report.findings.clone(),
+        findings,
         causes,
         began_ms: reading.began_ms,
         healed_ms: reading.healed_ms,

@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard};
 
 use futures_util::FutureExt;
 use holdfast_ledger::State;
-use holdfast_ledger::entities::{CancelReason, PaymentStatus};
+use holdfast_ledger::entities::{CancelReason, OrderStatus, PaymentStatus};
 use holdfast_ledger::event::{Event, EventBody};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
@@ -15,7 +15,8 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::{Consistency, Node, Status};
 use holdfast_raft::state::StateStore;
 
-use crate::checks::evidence::Row;
+use crate::checks::evidence::{Row, Stage, Subject};
+use crate::clients::request::Listing;
 
 /// Reads the current state of a machine.
 pub fn peek<T>(node: &Node, query: impl FnOnce(&State<StateStore>) -> Result<T, StoreError>) -> Option<T> {
@@ -33,6 +34,8 @@ struct Archived {
     lost: Vec<Row>,
     /// The last index that was read.
     index: u64,
+    /// The first index at which all tickets were seen to be in their shows.
+    migrated_index: Option<u64>,
     /// The cluster of each lineage, as events' ids name it.
     clusters: BTreeMap<u16, String>,
 }
@@ -52,6 +55,10 @@ impl Archive {
         if let Some(lineage) = peek(node, |state| Ok(state.meta().lineage)) {
             archived.clusters.entry(lineage).or_insert_with(|| format!("{:032x}", status.cluster_id));
         }
+        if archived.migrated_index.is_none() {
+            let migrated = peek(node, |state| Ok(query::shows_are_ready(state).then_some(state.meta().index)));
+            archived.migrated_index = migrated.flatten();
+        }
         if let Some(rows) = peek(node, |state| rows(state, after, &archived.clusters)) {
             archived.rows.extend(rows);
             archived.index = status.applied_index;
@@ -64,6 +71,10 @@ impl Archive {
         (archived.rows.clone(), archived.lost.clone(), archived.clusters.clone())
     }
 
+    pub fn migrated_index(&self) -> Option<u64> {
+        self.archived().migrated_index
+    }
+
     /// Continues from this entry and event. Later events are lost.
     pub fn go_back(&self, index: u64, event_seq: u64) {
         let mut archived = self.archived();
@@ -71,6 +82,7 @@ impl Archive {
         archived.rows = left;
         archived.lost.extend::<Vec<Row>>(lost);
         archived.index = index;
+        archived.migrated_index.take_if(|migrated| *migrated > index);
     }
 }
 
@@ -89,6 +101,7 @@ pub fn rows(state: &State<StateStore>, after: u64, clusters: &BTreeMap<u16, Stri
 
 fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
     let cluster = clusters.get(&event.lineage).map_or("", String::as_str);
+    let subject = subject(&event.body);
     let (user, detail) = match event.body {
         EventBody::Ticket { user, price_version, .. } => {
             (user.to_string(), if price_version == event.version { "price" } else { "" })
@@ -101,8 +114,7 @@ fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
         }
         EventBody::User { user, banned, .. } => (user.to_string(), if banned { "banned" } else { "" }),
         EventBody::UserRequest { user, .. } | EventBody::Place { user, .. } => (user.to_string(), ""),
-        EventBody::Show { organiser, .. } => (organiser.to_string(), ""),
-        EventBody::Expiration { .. } | EventBody::Category { .. } => (String::new(), ""),
+        EventBody::Expiration { .. } | EventBody::Show { .. } | EventBody::Category { .. } => (String::new(), ""),
     };
     Row {
         seq: event.seq,
@@ -114,5 +126,24 @@ fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
         version: event.version,
         user,
         detail: detail.into(),
+        subject,
+    }
+}
+
+fn subject(body: &EventBody) -> Subject {
+    match body {
+        EventBody::Ticket { title, withdrawn, .. } => Listing::from_title(title)
+            .map_or(Subject::Other, |listing| Subject::Listing { place: listing.place, is_withdrawn: *withdrawn }),
+        EventBody::Order { status, tickets, .. } => {
+            let stage = match status {
+                OrderStatus::Created | OrderStatus::AwaitingPayment => Stage::Locked,
+                OrderStatus::Complete => Stage::Sold,
+                OrderStatus::Cancelled(_) => Stage::Released,
+                OrderStatus::Refunded => Stage::Refunded,
+            };
+            Subject::Order { tickets: tickets.iter().map(|(ticket, _)| ticket.to_string()).collect(), stage }
+        }
+        EventBody::Category { capacity: Some(capacity), .. } => Subject::Category { capacity: *capacity },
+        _ => Subject::Other,
     }
 }

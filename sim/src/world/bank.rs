@@ -18,7 +18,7 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
-use super::clocks::elapsed;
+use super::clocks::{EPOCH_MS, elapsed};
 use crate::random::stream;
 use crate::trace::Trace;
 
@@ -50,31 +50,32 @@ pub enum Standing {
 /// One charge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line {
-    /// The order, as the key names it.
     pub order: String,
+    /// The name of the ledger that created it, which changes with the payments service's key.
+    pub ledger: String,
     pub payment: PaymentId,
     pub amount_minor: u64,
     pub currency: String,
     pub standing: Standing,
     /// The number of captures. More than one is an error of the caller.
     pub captures: u32,
-    /// The time of the request for the last step, since the run began.
+    /// The times of the requests for its first and its last step, since the run began.
+    pub created_ns: u64,
     pub asked_ns: u64,
-    /// The time of the request for its capture.
-    pub taken_ns: Option<u64>,
 }
 
 impl Line {
-    fn new(key: &str, charge: &Charge, asked_ns: u64) -> Line {
+    fn new(charge: &Charge, asked_ns: u64) -> Line {
         Line {
-            order: order_of(key),
+            order: charge.order.to_string(),
+            ledger: charge.ledger.clone(),
             payment: charge.payment,
             amount_minor: charge.amount_minor,
             currency: charge.currency.to_string(),
             standing: Standing::Created,
             captures: 0,
+            created_ns: asked_ns,
             asked_ns,
-            taken_ns: None,
         }
     }
 
@@ -91,9 +92,9 @@ impl Line {
             id: id.to_string(),
             payment: Some(self.payment),
             order: self.order.parse::<OrderId>().ok(),
-            ledger: None,
-            created_s: None,
-            refunded_minor: 0,
+            ledger: Some(self.ledger.clone()),
+            created_s: Some((EPOCH_MS + self.created_ns / 1_000_000) / 1_000),
+            refunded_minor: if self.standing == Standing::Refunded { self.amount_minor } else { 0 },
             disputed: false,
             amount_minor: self.amount_minor,
             currency: self.currency.clone(),
@@ -115,6 +116,7 @@ pub struct Bank {
 struct Accounts {
     rng: SmallRng,
     outages: u32,
+    authorisation_delay: Duration,
     lines: BTreeMap<String, Line>,
     /// The answer to each key.
     answered: BTreeMap<String, Result<String, String>>,
@@ -122,8 +124,13 @@ struct Accounts {
 
 impl Bank {
     pub fn new(seed: u64, trace: Arc<Trace>) -> Bank {
-        let accounts =
-            Accounts { rng: stream(seed, "bank"), outages: 0, lines: BTreeMap::new(), answered: BTreeMap::new() };
+        let accounts = Accounts {
+            rng: stream(seed, "bank"),
+            outages: 0,
+            authorisation_delay: Duration::ZERO,
+            lines: BTreeMap::new(),
+            answered: BTreeMap::new(),
+        };
         let mut mood = stream(seed, "bank's mood");
         Bank {
             trace,
@@ -141,6 +148,11 @@ impl Bank {
     pub fn outage(&self, begins: bool) {
         let mut accounts = self.accounts();
         accounts.outages = if begins { accounts.outages + 1 } else { accounts.outages - 1 };
+    }
+
+    /// Delays every authorisation that begins from now on.
+    pub fn delay_authorisations(&self, delay: Duration) {
+        self.accounts().authorisation_delay = delay;
     }
 
     /// Returns the charges, by intent.
@@ -191,10 +203,6 @@ impl Bank {
     }
 }
 
-fn order_of(key: &str) -> String {
-    key.split(':').next().unwrap_or_default().to_string()
-}
-
 fn unexpected<T>() -> Result<T, String> {
     Err("payment_intent_unexpected_state".into())
 }
@@ -211,7 +219,6 @@ fn advance(
             line.standing = to;
             line.captures += u32::from(to == Standing::Captured);
             line.asked_ns = asked_ns;
-            line.taken_ns = line.taken_ns.or((to == Standing::Captured).then_some(asked_ns));
             Ok(String::new())
         }
         Some(_) => unexpected(),
@@ -226,8 +233,8 @@ fn done(answer: BoxFuture<'_, Result<String, ProviderError>>) -> BoxFuture<'_, R
 impl PaymentProvider for Bank {
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         self.step(key, move |lines, asked_ns| {
-            let id = format!("pi_{}", lines.len() + 1);
-            let line = Line::new(key, charge, asked_ns);
+            let id = format!("pi_{:08}", lines.len() + 1);
+            let line = Line::new(charge, asked_ns);
             lines.insert(id.clone(), line);
             Ok(id)
         })
@@ -247,7 +254,12 @@ impl PaymentProvider for Bank {
             }
             advance(lines, (intent_id, asked_ns), &[Standing::Created], Standing::Authorized)
         }));
-        step.map(held).boxed()
+        let delay = self.accounts().authorisation_delay;
+        async move {
+            sleep(delay).await;
+            held(step.await)
+        }
+        .boxed()
     }
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
@@ -283,8 +295,9 @@ impl PaymentProvider for Bank {
         async move {
             self.take_time().await?;
             let accounts = self.accounts();
-            let after = after.unwrap_or_default();
-            let lines = accounts.lines.iter().filter(|(id, _)| id.as_str() > after).take(PAGE);
+            // The newest come first, as at Stripe: https://docs.stripe.com/api/pagination
+            let lines = accounts.lines.iter().rev().filter(|(id, _)| after.is_none_or(|after| id.as_str() < after));
+            let lines = lines.take(PAGE);
             Ok(lines.map(|(id, line)| line.intent(id)).collect())
         }
         .boxed()

@@ -3,12 +3,11 @@
 //! It survives every crash.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use holdfast_events::relay::StatusWatch;
-use holdfast_ledger::next::NEXT;
-use holdfast_ledger::version::Versions;
+use holdfast_ledger::version::{Version, Versions};
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::{Node, Options, Start};
 use holdfast_raft::settings::Settings;
@@ -29,22 +28,27 @@ use crate::checks::lineages::EndedLineages;
 use crate::random::number as stream_number;
 use crate::trace::Trace;
 
+/// The time after which a node reports a write that has not returned, in milliseconds.
+pub(super) const STALL_MS: u64 = 2_000;
+
 /// The parts of a machine that survive its crash.
 pub struct Machine {
     disk: Mutex<SimDisk>,
     pub clock: SimClock,
     /// Whether the machine runs the newer of the two builds, from its next start on.
-    pub plays_next: AtomicBool,
+    pub is_upgraded: AtomicBool,
+    /// The highest version that the older build knows.
+    older_version: Version,
     /// The backup from which the machine has to create a new cluster.
     backup: Mutex<Option<Arc<Backup>>>,
 }
 
 impl Machine {
     /// Creates a machine with an empty disk. `seed` is the run's.
-    pub fn new(seed: u64, number: u32) -> Machine {
+    pub fn new(seed: u64, number: u32, older_version: Version) -> Machine {
         let disk = SimDisk::new(stream_number(seed, &format!("disk {number}")));
-        let (clock, plays_next) = (SimClock::default(), AtomicBool::new(false));
-        Machine { disk: Mutex::new(disk), clock, plays_next, backup: Mutex::default() }
+        let (clock, is_upgraded) = (SimClock::default(), AtomicBool::new(false));
+        Machine { disk: Mutex::new(disk), clock, is_upgraded, older_version, backup: Mutex::default() }
     }
 
     /// Makes the machine, from its next start on, the only node of a new cluster from this backup.
@@ -63,8 +67,8 @@ impl Machine {
 
     /// Returns the versions that the machine's build knows.
     pub fn versions(&self) -> Versions {
-        let next = NEXT.filter(|_| self.plays_next.load(Ordering::Relaxed));
-        next.map_or(Versions::SHIPPED, |next| next.versions)
+        let max = self.older_version + Version::from(self.is_upgraded.load(Ordering::Relaxed));
+        Versions { max, ..Versions::SHIPPED }
     }
 
     /// Returns the disk, for the machine's present life.
@@ -100,6 +104,8 @@ pub struct Environment {
     pub given_up: AtomicBool,
     /// Whether a cluster exists. An empty machine then joins it.
     pub founded: AtomicBool,
+    /// How often the payments service has got a new key.
+    pub payments_key: AtomicU32,
     /// The machines that exist now.
     pub members: Members,
     pub live: Mutex<BTreeMap<u32, Node>>,
@@ -141,6 +147,7 @@ pub fn options(env: &Environment, number: u32) -> Options {
         settings: env.settings.clone(),
         storage: StorageSettings {
             state: StateSettings { versions: machine.versions(), ..StateSettings::default() },
+            stall_ms: STALL_MS,
             ..StorageSettings::default()
         },
         start: Start::Continue,

@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_raft::membership_plan::Change;
 use madsim::net::Endpoint;
 use madsim::runtime::Handle;
 use rand::rngs::SmallRng;
@@ -12,15 +13,14 @@ use rand::seq::SliceRandom;
 use tokio::time::sleep;
 
 use super::clocks::elapsed;
-use super::damage;
 use super::members::{http_addr, ip};
 use super::points::{Armed, Reached};
-use super::rpc::{Propose, Transfer};
-use super::{CLIENTS_FROM, LOOK, World, latency, release, service_number, take};
+use super::rpc::Propose;
+use super::{CLIENTS_FROM, LOOK, World, latency, service_number, take};
 use crate::random::stream;
-use crate::schedule::{FaultKind, Harm, Part, ScheduledFault};
+use crate::schedule::{FaultKind, Harm, Part, ScheduledFault, Scope};
 
-/// How long an operator or a caller of an overload waits for an answer.
+/// How long a caller of an overload waits for an answer.
 const ANSWER_WAIT: Duration = Duration::from_secs(2);
 
 impl World {
@@ -72,185 +72,210 @@ impl World {
         let target = fault.what.target().and_then(|target| self.resolve(target));
         self.env.trace.note(format_args!("fault {} begins at {target:?}: {:?}", fault.id, fault.what));
         self.count(&fault, target);
-        self.begin(&fault, target);
+        let is_missed =
+            fault.what.target().is_some() && !target.is_some_and(|number| self.env.members.contains(number));
+        if is_missed {
+            self.env.trace.note(format_args!("fault {} has no target", fault.id));
+        } else {
+            self.begin(&fault, target);
+        }
         sleep(Duration::from_millis(fault.for_ms)).await;
         self.env.trace.note(format_args!("fault {} ends", fault.id));
-        self.end(&fault, target);
+        if !is_missed {
+            self.end(&fault, target);
+        }
+    }
+
+    /// Begins to watch that no other fault interferes with the one that has just begun. Returns `None` if one does.
+    pub(super) fn begin_quiet(&self) -> Option<u32> {
+        let is_healthy = self.has_expected_members();
+        let faults = self.active_faults();
+        (is_healthy && faults.running == 1).then_some(faults.begun)
+    }
+
+    /// Returns whether no other fault has interfered since [`begin_quiet`](World::begin_quiet).
+    pub(super) fn is_still_quiet(&self, quiet: Option<u32>) -> bool {
+        quiet == Some(self.active_faults().begun)
     }
 
     /// Counts the situation that a fault meets.
     fn count(&self, fault: &ScheduledFault, target: Option<u32>) {
         let leader = self.leader();
-        let role = match target {
-            None if fault.what.target().is_some() => "nobody",
-            None => fault.what.role(),
-            Some(number) if Some(number) == leader => "leader",
-            Some(number) if self.env.live().contains_key(&number) => "follower",
-            Some(_) => "down",
+        let role = match fault.what.scope() {
+            Scope::Node(_) | Scope::Member(_) => match target {
+                None => "nobody",
+                Some(number) if Some(number) == leader => "leader",
+                Some(number) if self.env.live().contains_key(&number) => "follower",
+                Some(_) => "down",
+            },
+            Scope::Machines(_) | Scope::Cluster => "cluster",
+            Scope::Clients => "client",
+            Scope::Bank => "bank",
+            Scope::Broker => "broker",
+            Scope::Service(..) => "service",
         };
         let reached = Reached { fault: fault.what.name(), point: "", role, phase: self.phase(&self.statuses()) };
         self.reached.lock().expect("nothing panics while it counts").insert(reached);
     }
 
-    /// Begins a fault. One that needs a leader while there is none does nothing.
+    /// Begins a fault. `target` is the machine that it strikes, if it strikes one.
     fn begin(self: &Arc<World>, fault: &ScheduledFault, target: Option<u32>) {
-        let id = fault.id;
-        if target.is_some_and(|number| !self.env.members.contains(number)) {
-            return self.env.trace.note(format_args!("fault {id} has no target"));
-        }
-        match (&fault.what, target) {
-            (FaultKind::Crash { power, .. }, Some(number)) => self.crash(number, id, *power),
-            (FaultKind::CrashAll { power }, _) => {
-                self.env.machines.keys().for_each(|number| self.crash(*number, id, *power));
+        let (id, ends) = (fault.id, elapsed() + Duration::from_millis(fault.for_ms));
+        let node = || target.expect("a fault without its target does not begin");
+        let machine = || &self.env.machines[&node()];
+        self.active_faults().count_begin();
+        match fault.what {
+            FaultKind::Crash { power, .. } => self.crash(node(), id, power),
+            FaultKind::CrashAll { power } => self.env.machines.keys().for_each(|number| self.crash(*number, id, power)),
+            FaultKind::CrashAt { point, nth, power, .. } => {
+                self.armed().push(Armed { fault: id, number: node(), point, left: nth, power });
             }
-            (FaultKind::Pause { .. }, Some(number)) => self.pause(number, id),
-            (FaultKind::Isolate { .. }, Some(number)) => self.cut(id, &self.links(&[number], true)),
-            (FaultKind::Split { nodes }, _) => self.cut(id, &self.links(nodes, false)),
-            (FaultKind::OneWay { from, to }, _) => self.cut(id, &[(*from, *to)]),
-            (FaultKind::CrashAt { point, nth, power, .. }, Some(number)) => {
-                self.armed().push(Armed { fault: id, number, point: *point, left: *nth, power: *power });
+            FaultKind::Pause { .. } => self.pause(node(), id),
+            FaultKind::Isolate { .. } => self.cut(id, &self.links(&[node()], true)),
+            FaultKind::Split { ref nodes } => self.cut(id, &self.links(nodes, false)),
+            FaultKind::OneWay { from, to } => self.cut(id, &[(from, to)]),
+            FaultKind::Disconnects { .. }
+            | FaultKind::Loss { .. }
+            | FaultKind::Duplicates { .. }
+            | FaultKind::Delays { .. }
+            | FaultKind::Damaged { .. }
+            | FaultKind::HalfOpen { .. }
+            | FaultKind::SlowPeer { .. }
+            | FaultKind::Bandwidth { .. } => self.env.network.begin(id, fault.what.clone(), target.map(ip)),
+            FaultKind::WrongPeer { at, reaches } => self.env.network.detour(id, ip(at), ip(reaches)),
+            FaultKind::Swizzle { every_ms } => self.swizzle(fault, every_ms),
+            FaultKind::ClientLoss { permille } => self.clients.loss_permille.store(permille, Ordering::Relaxed),
+            FaultKind::ClockJump { by_ms, .. } => machine().clock.jump(by_ms),
+            FaultKind::ClockDrift { ppm, .. } => machine().clock.drift(ppm),
+            FaultKind::SlowDisk { max_ms, .. } => {
+                let (least_us, most_us) = self.cluster.sync_us;
+                machine().disk().set_latency(latency((least_us, most_us + max_ms * 1_000)));
             }
-            (what, _) if what.is_of_frames() => self.env.network.begin(id, what.clone(), target.map(ip)),
-            (FaultKind::WrongPeer { at, reaches }, _) => self.env.network.detour(id, ip(*at), ip(*reaches)),
-            (FaultKind::Swizzle { every_ms }, _) => self.swizzle(fault, *every_ms),
-            (FaultKind::ClientLoss { permille }, _) => self.clients.loss_permille.store(*permille, Ordering::Relaxed),
-            (FaultKind::ClockJump { by_ms, .. }, Some(number)) => self.env.machines[&number].clock.jump(*by_ms),
-            (FaultKind::ClockDrift { ppm, .. }, Some(number)) => self.env.machines[&number].clock.drift(*ppm),
-            (FaultKind::SlowDisk { max_ms, .. }, Some(number)) => {
-                let slow = (self.cluster.sync_us.0, self.cluster.sync_us.1 + max_ms * 1_000);
-                self.env.machines[&number].disk().set_latency(latency(slow));
+            FaultKind::HungDisk { .. } => self.operate(self.clone().hang_disk(node(), ends)),
+            FaultKind::FailedSync { .. } => {
+                take(&mut self.active_faults().broken, node(), id);
+                machine().disk().fail_syncs(true);
             }
-            (FaultKind::FailedSync { .. }, Some(number)) => {
-                take(&mut self.active_faults().broken, number, id);
-                self.env.machines[&number].disk().fail_syncs(true);
+            FaultKind::FullDisk { .. } => {
+                take(&mut self.active_faults().broken, node(), id);
+                machine().disk().limit(Some(0));
             }
-            (FaultKind::FullDisk { .. }, Some(number)) => {
-                take(&mut self.active_faults().broken, number, id);
-                self.env.machines[&number].disk().limit(Some(0));
+            FaultKind::LyingDisk { .. } => machine().disk().ignore_syncs(true),
+            FaultKind::Damage { part, harm, .. } => self.damage(node(), id, &[part], harm),
+            FaultKind::BadBlock { .. } => self.damage(node(), id, &[Part::State, Part::Snapshot], Harm::Flip),
+            FaultKind::Wipe { keeps_identity, .. } => self.lose_disk(node(), id, keeps_identity),
+            FaultKind::Stale { .. } => _ = self.records().copies.insert(id, machine().disk().copy()),
+            FaultKind::StartTwice { .. } => self.operate(self.clone().start_twice(node(), id, ends)),
+            FaultKind::Leave { returns, .. } if self.is_safe_to_lose() => {
+                self.operate(self.clone().take_out(node(), id, returns, ends));
             }
-            (FaultKind::LyingDisk { .. }, Some(number)) => self.env.machines[&number].disk().ignore_syncs(true),
-            (FaultKind::Damage { part, harm, .. }, Some(number)) => self.damage(number, id, *part, *harm),
-            (FaultKind::Wipe { keeps_identity, .. }, Some(number)) => self.lose_disk(number, id, *keeps_identity),
-            (FaultKind::Stale { .. }, Some(number)) => {
-                let copy = self.env.machines[&number].disk().copy();
-                self.records().copies.insert(id, copy);
+            FaultKind::Depart { node } if self.env.members.contains(node) => self.operate(self.clone().depart(node)),
+            FaultKind::Leave { .. } | FaultKind::Depart { .. } => {
+                self.env.trace.note(format_args!("fault {id} has no target"));
             }
-            (FaultKind::Leave { returns, .. }, Some(number)) if self.is_safe_to_lose() => {
-                let ends = elapsed() + Duration::from_millis(fault.for_ms);
-                self.operate(self.clone().take_out(number, id, *returns, ends));
+            FaultKind::Undo { .. } => self.operate(self.clone().demote_and_undo(node(), id, ends)),
+            FaultKind::Arrive { node } => self.arrive(node),
+            FaultKind::Upgrade { .. } => self.rebuild(node(), id, true),
+            FaultKind::Downgrade { .. } => self.rebuild(node(), id, false),
+            FaultKind::Raise {} => self.operate(self.clone().raise_version(ends)),
+            FaultKind::Restore { .. } => self.operate(self.clone().back_up(id, ends)),
+            FaultKind::RestoreAgain {} => {
+                let backup = self.records().restored.clone();
+                self.restore_all(id, backup, false);
             }
-            (FaultKind::Upgrade { .. }, Some(number)) => self.rebuild(number, id, true),
-            (FaultKind::Downgrade { .. }, Some(number)) => self.rebuild(number, id, false),
-            (FaultKind::Raise {}, _) => {
-                let ends = elapsed() + Duration::from_millis(fault.for_ms);
-                self.operate(self.clone().raise_version(ends));
-            }
-            (FaultKind::Arrive { node }, _) => self.arrive(*node),
-            (FaultKind::Depart { node }, _) if self.env.members.contains(*node) => {
-                self.operate(self.clone().depart(*node))
-            }
-            (FaultKind::Restore {}, _) => {
-                let ends = elapsed() + Duration::from_millis(fault.for_ms);
-                self.operate(self.clone().back_up(id, ends));
-            }
-            (FaultKind::Overload { callers }, _) => self.overload(fault, *callers),
-            (FaultKind::Transfer { .. }, Some(number)) => self.transfer(number),
-            (FaultKind::BankOutage {}, _) => self.env.bank.outage(true),
-            (FaultKind::BrokerAway {}, _) => self.env.broker.away(true),
-            (FaultKind::BrokerWiped {}, _) => {
+            FaultKind::Overload { callers } => self.overload(ends, callers),
+            FaultKind::Transfer { .. } => self.transfer(node()),
+            FaultKind::BankOutage {} => self.env.bank.outage(true),
+            FaultKind::SlowBank { by_ms } => self.env.bank.delay_authorisations(Duration::from_millis(by_ms)),
+            FaultKind::BrokerAway {} => self.env.broker.away(true),
+            FaultKind::BrokerWiped {} => {
                 self.env.broker.wipe();
                 self.env.broker.away(true);
             }
-            (FaultKind::BrokerRestored {}, _) => self.env.broker.copy(id),
-            (FaultKind::BrokerLosesEnd { messages }, _) => self.env.broker.lose_end(*messages),
-            (FaultKind::BrokerFaults { permille }, _) => self.env.broker.misbehave(*permille),
-            (FaultKind::CrashService { service, copy }, _) => self.crash_service(service_number(*service, *copy), id),
-            _ => self.env.trace.note(format_args!("fault {id} has no target")),
+            FaultKind::BrokerRestored {} => self.env.broker.copy(id),
+            FaultKind::BrokerLosesEnd { messages } => self.env.broker.lose_end(messages),
+            FaultKind::BrokerFaults { permille } => self.env.broker.misbehave(permille),
+            FaultKind::CrashService { service, copy } => self.crash_service(service_number(service, copy), id),
         }
     }
 
     fn end(self: &Arc<World>, fault: &ScheduledFault, target: Option<u32>) {
         let id = fault.id;
-        match (&fault.what, target) {
-            (FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Downgrade { .. }, Some(number)) => {
-                self.recover(number, id)
+        let node = || target.expect("a fault without its target does not end");
+        let machine = || &self.env.machines[&node()];
+        self.active_faults().running -= 1;
+        match fault.what {
+            FaultKind::Crash { .. }
+            | FaultKind::Upgrade { .. }
+            | FaultKind::Downgrade { .. }
+            | FaultKind::Damage { .. }
+            | FaultKind::BadBlock { .. } => self.recover(node(), id),
+            FaultKind::CrashAll { .. } => self.env.machines.keys().for_each(|number| self.recover(*number, id)),
+            FaultKind::CrashAt { .. } => self.disarm(node(), id),
+            FaultKind::Pause { .. } => self.wake(node(), id),
+            FaultKind::Isolate { .. } => self.join(id, &self.links(&[node()], true)),
+            FaultKind::Split { ref nodes } => self.join(id, &self.links(nodes, false)),
+            FaultKind::OneWay { from, to } => self.join(id, &[(from, to)]),
+            FaultKind::Swizzle { .. } => self.join(id, &self.node_links()),
+            FaultKind::Disconnects { .. }
+            | FaultKind::Loss { .. }
+            | FaultKind::Duplicates { .. }
+            | FaultKind::Delays { .. }
+            | FaultKind::Damaged { .. }
+            | FaultKind::HalfOpen { .. }
+            | FaultKind::SlowPeer { .. }
+            | FaultKind::Bandwidth { .. }
+            | FaultKind::WrongPeer { .. } => self.env.network.end(id),
+            FaultKind::ClientLoss { .. } => self.clients.loss_permille.store(0, Ordering::Relaxed),
+            FaultKind::ClockDrift { .. } => machine().clock.drift(0),
+            FaultKind::SlowDisk { .. } => machine().disk().set_latency(latency(self.cluster.sync_us)),
+            FaultKind::FailedSync { .. } | FaultKind::FullDisk { .. } => self.repair_disk(node(), id),
+            FaultKind::LyingDisk { .. } => machine().disk().ignore_syncs(false),
+            FaultKind::Wipe { keeps_identity, .. } => self.recover_without_disk(node(), id, keeps_identity),
+            FaultKind::Stale { .. } => self.put_back(node(), id),
+            FaultKind::Restore { new_key } => {
+                let backup = self.records().backups.remove(&id);
+                self.restore_all(id, backup, new_key);
             }
-            (FaultKind::CrashAll { .. }, _) => self.env.machines.keys().for_each(|number| self.recover(*number, id)),
-            (FaultKind::Pause { .. }, Some(number)) => self.wake(number, id),
-            (FaultKind::Isolate { .. }, Some(number)) => self.join(id, &self.links(&[number], true)),
-            (FaultKind::Split { nodes }, _) => self.join(id, &self.links(nodes, false)),
-            (FaultKind::OneWay { from, to }, _) => self.join(id, &[(*from, *to)]),
-            (FaultKind::CrashAt { .. }, Some(number)) => {
-                self.armed().retain(|armed| armed.fault != id);
-                self.recover(number, id);
-            }
-            (FaultKind::Swizzle { .. }, _) => self.join(id, &self.node_links()),
-            (what, _) if what.is_of_frames() || matches!(what, FaultKind::WrongPeer { .. }) => self.env.network.end(id),
-            (FaultKind::ClientLoss { .. }, _) => self.clients.loss_permille.store(0, Ordering::Relaxed),
-            (FaultKind::ClockDrift { .. }, Some(number)) => self.env.machines[&number].clock.drift(0),
-            (FaultKind::SlowDisk { .. }, Some(number)) => {
-                self.env.machines[&number].disk().set_latency(latency(self.cluster.sync_us));
-            }
-            (FaultKind::FailedSync { .. } | FaultKind::FullDisk { .. }, Some(number)) => self.mend(number, id),
-            (FaultKind::LyingDisk { .. }, Some(number)) => self.env.machines[&number].disk().ignore_syncs(false),
-            (FaultKind::Damage { .. }, Some(number)) => self.recover(number, id),
-            (FaultKind::Wipe { keeps_identity, .. }, Some(number)) => {
-                let old = self.node_id(number);
-                self.recover(number, id);
-                let was_lost = self.records().copies.remove(&id).is_some();
-                if let (true, false, Some(old)) = (was_lost, *keeps_identity, old) {
-                    let world = self.clone();
-                    self.operate(async move {
-                        world.expel(old).await;
-                        world.end_replacing(number);
-                    });
-                }
-            }
-            (FaultKind::Stale { .. }, Some(number)) => self.put_back(number, id),
-            (FaultKind::Restore {}, _) => self.restore_all(id),
-            (FaultKind::BankOutage {}, _) => self.env.bank.outage(false),
-            (FaultKind::BrokerAway {} | FaultKind::BrokerWiped {}, _) => self.env.broker.away(false),
-            (FaultKind::BrokerRestored {}, _) => self.env.broker.set_back(id),
-            (FaultKind::BrokerFaults { .. }, _) => self.env.broker.misbehave(0),
-            (FaultKind::CrashService { service, copy }, _) => self.recover(service_number(*service, *copy), id),
-            _ => {}
-        }
-    }
-
-    /// Repairs the disk and restarts its machine, which has lost its unsynced writes.
-    fn mend(&self, number: u32, fault: u32) {
-        let disk = self.env.machines[&number].disk();
-        disk.fail_syncs(false);
-        disk.limit(None);
-        let (mended, is_down) = {
-            let mut holds = self.active_faults();
-            (release(&mut holds.broken, number, fault), holds.down.contains_key(&number))
-        };
-        if mended && !is_down {
-            self.kill(number, true);
-            self.start(number);
+            FaultKind::BankOutage {} => self.env.bank.outage(false),
+            FaultKind::SlowBank { .. } => self.env.bank.delay_authorisations(Duration::ZERO),
+            FaultKind::BrokerAway {} | FaultKind::BrokerWiped {} => self.env.broker.away(false),
+            FaultKind::BrokerRestored {} => self.env.broker.set_back(id),
+            FaultKind::BrokerFaults { .. } => self.env.broker.misbehave(0),
+            FaultKind::CrashService { service, copy } => self.recover(service_number(service, copy), id),
+            // These happen at once, or their task ends by itself.
+            FaultKind::ClockJump { .. }
+            | FaultKind::HungDisk { .. }
+            | FaultKind::Leave { .. }
+            | FaultKind::Depart { .. }
+            | FaultKind::StartTwice { .. }
+            | FaultKind::Undo { .. }
+            | FaultKind::Arrive { .. }
+            | FaultKind::Raise {}
+            | FaultKind::RestoreAgain {}
+            | FaultKind::Overload { .. }
+            | FaultKind::Transfer { .. }
+            | FaultKind::BrokerLosesEnd { .. } => {}
         }
     }
 
     /// Stops a machine, which starts with another build when the fault ends.
-    fn rebuild(&self, number: u32, fault: u32, plays_next: bool) {
+    fn rebuild(&self, number: u32, fault: u32, is_upgraded: bool) {
         self.crash(number, fault, false);
-        self.env.machines[&number].plays_next.store(plays_next, Ordering::Relaxed);
+        self.env.machines[&number].is_upgraded.store(is_upgraded, Ordering::Relaxed);
     }
 
     fn transfer(self: &Arc<World>, to: u32) {
         let (Some(leader), Some(to)) = (self.leader(), self.node_id(to)) else { return };
-        let trace = self.env.trace.clone();
+        let world = self.clone();
         self.operate(async move {
-            let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
-            let result = endpoint.call_timeout(http_addr(leader), Transfer(to), ANSWER_WAIT).await;
-            trace.note(format_args!("transfer to node {to}: {result:?}"));
+            let result = world.manage(leader, Change::Transfer { to }).await;
+            world.env.trace.note(format_args!("transfer to node {to}: {result:?}"));
         });
     }
 
     /// Starts callers that propose without a pause, each to one machine.
-    fn overload(self: &Arc<World>, fault: &ScheduledFault, callers: u32) {
-        let ends = elapsed() + Duration::from_millis(fault.for_ms);
+    fn overload(self: &Arc<World>, ends: Duration, callers: u32) {
         let mut to = 0;
         for _ in 0..callers {
             to = self.env.members.next(to);
@@ -267,54 +292,6 @@ impl World {
                 }
             });
         }
-    }
-
-    /// Damages a part of a machine's folder while it is down.
-    fn damage(&self, number: u32, fault: u32, part: Part, harm: Harm) {
-        let mut harmed = self.records().harmed.get(&number).cloned().unwrap_or_default();
-        harmed.insert(part);
-        if damage::is_loss(&harmed) && !self.is_safe_to_lose() {
-            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
-        }
-        self.crash(number, fault, false);
-        let disk = self.env.machines[&number].disk();
-        let mut rng = stream(self.env.seed, &format!("damage {fault}"));
-        let covered = self.records().covered.get(&number).cloned().unwrap_or_default();
-        match damage::inflict(&disk, part, harm, &covered, &mut rng) {
-            Some(what) => {
-                self.env.trace.note(format_args!("n{number}: {what}"));
-                self.records().harmed.entry(number).or_default().insert(part);
-            }
-            None => self.env.trace.note(format_args!("n{number} has nothing to damage")),
-        }
-    }
-
-    /// Deletes the machine's data: everything, or everything but its identity.
-    fn lose_disk(&self, number: u32, fault: u32, keeps_identity: bool) {
-        if !self.is_safe_to_lose() {
-            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
-        }
-        self.crash(number, fault, false);
-        let disk = self.env.machines[&number].disk();
-        let mut records = self.records();
-        if keeps_identity {
-            disk.wipe(&[damage::IDENTITY]);
-            records.harmed.entry(number).or_default().insert(Part::Log);
-        } else {
-            records.copies.insert(fault, disk.copy());
-            records.replaced.insert(number);
-            disk.wipe(&[]);
-        }
-    }
-
-    /// Puts an old copy of the machine's folder in place, and restarts it.
-    fn put_back(self: &Arc<World>, number: u32, fault: u32) {
-        let Some(copy) = self.records().copies.remove(&fault) else { return };
-        self.kill(number, false);
-        self.env.machines[&number].disk().restore(&copy);
-        self.records().stale.insert(number);
-        self.start_unless_down(number);
-        self.operate(self.clone().watch_old(number));
     }
 }
 

@@ -62,7 +62,8 @@ impl World {
         let busy = {
             let records = self.records();
             let lost = records.harmed.keys().any(|number| records.has_lost_promises(*number));
-            lost || !records.stale.is_empty() || !records.replaced.is_empty() || !records.copies.is_empty()
+            let is_worked_on = records.is_changing || !records.replaced.is_empty();
+            lost || !records.stale.is_empty() || is_worked_on || !records.copies.is_empty()
         };
         !busy && self.has_expected_members() && self.env.members.count() >= LOSING_NODES_MIN as usize
     }

@@ -85,6 +85,11 @@ impl SentMail {
     }
 }
 
+/// Removes the token of a guest's link, which is signed anew for each attempt to send a mail.
+fn without_guest_link(text: &str) -> String {
+    text.split_inclusive(char::is_whitespace).filter(|word| !word.contains("/auth/guest?token=")).collect()
+}
+
 impl Post for SentMail {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
@@ -97,7 +102,7 @@ impl Post for SentMail {
                 return Err(DeliveryError::Later("the server is busy".into()));
             }
             self.trace.note(format_args!("mail {} to {}", mail.name(), mail.reader()));
-            let (name, reader, text) = (mail.name().into(), mail.reader().into(), mail.text().into());
+            let (name, reader, text) = (mail.name().into(), mail.reader().into(), without_guest_link(mail.text()));
             self.inside().mails.push(PostedMail { name, reader, text });
             if draw < LATER_PERCENT + LOST_ANSWERS_PERCENT {
                 return Err(DeliveryError::Later("the connection broke after the mail".into()));

@@ -88,7 +88,7 @@ async fn admission(env: &Environment, number: u32, instance: u128) -> Place {
                 // The operator who sets up the machine reads the refusal, and installs the newer build.
                 Ok(Err(ManageError::Refused(ChangeRefusal::NewcomerTooOld { .. }))) => {
                     env.trace.note(format_args!("operator of n{number} hears that its build is too old"));
-                    env.machines[&number].plays_next.store(true, Ordering::Relaxed);
+                    env.machines[&number].is_upgraded.store(true, Ordering::Relaxed);
                 }
                 _ => {}
             }

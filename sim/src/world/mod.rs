@@ -11,6 +11,8 @@ pub mod bank;
 pub mod broker;
 pub mod clocks;
 mod damage;
+mod disaster;
+mod disks;
 pub mod environment;
 mod faults;
 mod health;
@@ -26,6 +28,8 @@ mod restore;
 pub mod rpc;
 mod service_client;
 pub mod services;
+mod started_twice;
+mod undo;
 mod watch;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -93,6 +97,16 @@ struct ActiveFaults {
     cut: BTreeMap<(u32, u32), BTreeSet<u32>>,
     /// Machines with a failing disk, which are expected to stop.
     broken: BTreeMap<u32, BTreeSet<u32>>,
+    /// The number of faults that have begun, and of those among them that have not ended.
+    begun: u32,
+    running: u32,
+}
+
+impl ActiveFaults {
+    fn count_begin(&mut self) {
+        self.begun += 1;
+        self.running += 1;
+    }
 }
 
 /// Adds a fault to the holders of `what`, and returns whether it is the first.
@@ -282,6 +296,7 @@ impl World {
     /// Ends everything after the run, so that its memory is free. Waiting tasks would keep themselves alive.
     pub async fn end_all(&self) {
         self.handles.values().for_each(|handle| Handle::current().kill(handle.id()));
+        self.records().spares.iter().for_each(|spare| Handle::current().kill(spare));
         self.env.live().clear();
         self.dead_nodes().clear();
         failpoint::watch(None);

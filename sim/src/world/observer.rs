@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_raft::types::NodeId;
 
+use crate::finding::{Class, Finding};
+
 /// A node that stopped by itself.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stop {
@@ -20,8 +22,7 @@ pub struct Observed {
     leaders: BTreeMap<(u128, u64), u64>,
     /// The data folder of each node id.
     folders: BTreeMap<NodeId, u128>,
-    /// Violations, as sentences.
-    pub violations: BTreeSet<String>,
+    pub violations: BTreeSet<Finding>,
     pub stops: Vec<Stop>,
     /// Whether a majority of clocks may have agreed on a wrong time.
     pub clocks_misled: bool,
@@ -42,6 +43,11 @@ struct Observation {
 }
 
 impl Observed {
+    /// Records a violation of safety.
+    pub fn violate(&mut self, text: String) {
+        self.violations.insert(Finding::new(Class::Safety, text));
+    }
+
     /// Records the state of machine `number` at a place in the log, which is a lineage and an index. All machines must
     /// have the same one there, and time must not go back.
     pub fn state(&mut self, number: u32, place: (u16, u64), hash: u128, time_ms: u64) {
@@ -49,12 +55,12 @@ impl Observed {
         let seen = *self.states.entry(place).or_insert(Observation { hash, time_ms, number });
         if seen.hash != hash {
             let other = seen.number;
-            self.violations.insert(format!("at index {index}, n{number} and n{other} have different states"));
+            self.violate(format!("at index {index}, n{number} and n{other} have different states"));
         }
         let before = self.states.range((lineage, 0)..place).next_back().map_or(0, |(_, seen)| seen.time_ms);
         let after = self.states.range((lineage, index + 1)..=(lineage, u64::MAX)).next();
         if time_ms < before || time_ms > after.map_or(u64::MAX, |(_, seen)| seen.time_ms) {
-            self.violations.insert(format!("ledger time goes back around index {index}"));
+            self.violate(format!("ledger time goes back around index {index}"));
         }
     }
 
@@ -62,7 +68,7 @@ impl Observed {
     pub fn leader(&mut self, cluster_id: u128, term: u64, node_id: u64) {
         let leader = *self.leaders.entry((cluster_id, term)).or_insert(node_id);
         if leader != node_id {
-            self.violations.insert(format!("term {term} has two leaders, nodes {leader} and {node_id}"));
+            self.violate(format!("term {term} has two leaders, nodes {leader} and {node_id}"));
         }
     }
 
@@ -70,7 +76,7 @@ impl Observed {
     pub fn member(&mut self, node_id: NodeId, instance: u128) {
         let folder = *self.folders.entry(node_id).or_insert(instance);
         if folder != instance {
-            self.violations.insert(format!("node id {node_id} was given to two data folders"));
+            self.violate(format!("node id {node_id} was given to two data folders"));
         }
     }
 

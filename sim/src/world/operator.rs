@@ -6,24 +6,22 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_raft::membership_plan::ChangeRefusal;
+use holdfast_raft::membership_plan::{Change, ChangeRefusal};
 use holdfast_raft::node::ManageError;
 use holdfast_raft::types::NodeId;
 use madsim::net::Endpoint;
 use tokio::time::sleep;
 
 use super::World;
-use super::backup::Backup;
 use super::clocks::elapsed;
-use super::environment::Machine;
 use super::members::http_addr;
-use super::rpc::{BackUp, RaiseVersion, Remove, Transfer};
+use super::rpc::{Manage, RaiseVersion};
 
 /// How long the operator waits for an answer.
-const ANSWER_WAIT: Duration = Duration::from_secs(5);
-const TRY_AGAIN: Duration = Duration::from_millis(300);
+pub(super) const ANSWER_WAIT: Duration = Duration::from_secs(5);
+pub(super) const TRY_AGAIN: Duration = Duration::from_millis(300);
 /// How long the operator takes to notice that a machine has stopped.
-const NOTICED_AFTER: Duration = Duration::from_millis(1_000);
+pub(super) const NOTICED_AFTER: Duration = Duration::from_millis(1_000);
 /// The time within which a stopped relay looks again.
 const RELAY_LOOKED_AFTER: Duration = Duration::from_millis(4_000);
 /// How long the operator watches a machine that came back with an old folder.
@@ -95,9 +93,10 @@ impl World {
     /// Raises the cluster's version, with retries until `ends`.
     pub async fn raise_version(self: Arc<World>, ends: Duration) {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
+        let to = self.cluster.founding_version() + 1;
         while elapsed() < ends {
             if let Some(leader) = self.leader() {
-                let asked = endpoint.call_timeout(http_addr(leader), RaiseVersion, ANSWER_WAIT).await;
+                let asked = endpoint.call_timeout(http_addr(leader), RaiseVersion(to), ANSWER_WAIT).await;
                 self.env.trace.note(format_args!("operator raises the version: {asked:?}"));
                 match asked {
                     Ok(Ok(_)) | Ok(Err(ManageError::Refused(ChangeRefusal::VersionReached { .. }))) => return,
@@ -126,40 +125,14 @@ impl World {
         self.env.machines.values().for_each(|machine| machine.clock.catch_up(ledger_ms));
     }
 
-    /// Makes a backup of any member that allows it, followers first, with retries until `ends`.
-    pub async fn back_up(self: Arc<World>, fault: u32, ends: Duration) {
+    /// Sends a change to a machine once, and returns the response if there is one.
+    pub async fn manage(&self, number: u32, change: Change) -> Option<Result<(), ManageError>> {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
-        let mut number = self.leader().unwrap_or(0);
-        while elapsed() < ends {
-            number = self.env.members.next(number);
-            match endpoint.call_timeout(http_addr(number), BackUp, ANSWER_WAIT).await {
-                Ok(Ok(kept)) => {
-                    self.env.trace.note(format_args!("operator has a backup of n{number} up to {}", kept.index));
-                    return self.keep(fault, kept);
-                }
-                Ok(Err(why)) => self.env.trace.note(format_args!("operator gets no backup of n{number}: {why}")),
-                Err(_) => {}
-            }
-            sleep(TRY_AGAIN).await;
-        }
-    }
-
-    /// Deletes all machines' data, and restores the backup that `fault` made.
-    pub fn restore_all(self: &Arc<World>, fault: u32) {
-        let Some(numbers) = self.lose_everything(fault) else {
-            return self.env.trace.note(format_args!("fault {fault} has no backup to restore"));
-        };
-        self.env.trace.note(format_args!("operator restores a backup on n{}", numbers[0]));
-        let world = self.clone();
-        self.operate(async move {
-            sleep(NOTICED_AFTER).await;
-            numbers.iter().for_each(|number| world.bring_back(*number, fault));
-        });
+        endpoint.call_timeout(http_addr(number), Manage(change), ANSWER_WAIT).await.ok()
     }
 
     /// Asks until no leader has this node as a member. A leader first hands over its leadership.
     pub async fn expel(&self, node_id: NodeId) {
-        let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
         loop {
             let (leader, members) = match self.members() {
                 Some((leader, members)) if members.iter().any(|(id, _)| *id == node_id) => (leader, members),
@@ -173,40 +146,17 @@ impl World {
             let heir = members.iter().find(|(id, votes)| *votes && *id != node_id && self.is_live(*id));
             match (leads, heir) {
                 (true, Some((heir, _))) => {
-                    let asked = endpoint.call_timeout(http_addr(leader), Transfer(*heir), ANSWER_WAIT).await;
+                    let asked = self.manage(leader, Change::Transfer { to: *heir }).await;
                     self.env.trace.note(format_args!("operator hands over to node {heir}: {asked:?}"));
                 }
                 (true, None) => {}
                 (false, _) => {
-                    let asked = endpoint.call_timeout(http_addr(leader), Remove(node_id), ANSWER_WAIT).await;
+                    let asked = self.manage(leader, Change::Remove { node_id }).await;
                     self.env.trace.note(format_args!("operator removes node {node_id}: {asked:?}"));
                 }
             }
             sleep(TRY_AGAIN).await;
         }
-    }
-
-    /// Keeps a backup, which `fault` restores later.
-    pub fn keep(&self, fault: u32, kept: Backup) {
-        self.records().backups.insert(fault, kept);
-    }
-
-    /// Deletes the data of all machines. One of them will create a new cluster from the backup, and the others will
-    /// join it. Returns the machines, which are down.
-    pub fn lose_everything(&self, fault: u32) -> Option<Vec<u32>> {
-        let kept = self.records().backups.remove(&fault)?;
-        // This archives all events up to now.
-        self.archive_events(&self.statuses());
-        let numbers = self.env.members.all();
-        numbers.iter().for_each(|number| self.crash(*number, fault, false));
-        numbers.iter().for_each(|number| self.wipe(*number));
-        self.records().copies.clear();
-        self.env.ended_lineages.begin(kept.lineage, kept.index, kept.event_seq);
-        self.env.archive.go_back(kept.index, kept.event_seq);
-        // A machine that still has an earlier backup to restore drops it.
-        self.env.machines.values().for_each(Machine::restored);
-        self.env.machines[numbers.first()?].is_to_restore(Arc::new(kept));
-        Some(numbers)
     }
 
     /// Begins an operator's work on a machine, and returns its node id. `None` if an operator already works on it.
@@ -232,6 +182,7 @@ impl World {
         let mut records = self.records();
         records.harmed.remove(&number);
         records.stale.remove(&number);
+        records.purged.remove(&number);
     }
 
     pub fn take_down(&self, number: u32, fault: u32) {

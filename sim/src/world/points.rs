@@ -39,6 +39,12 @@ impl World {
         })));
     }
 
+    /// Ends a fault that kills a machine at a point, and restarts the machine if it has died there.
+    pub(super) fn disarm(&self, number: u32, fault: u32) {
+        self.armed().retain(|armed| armed.fault != fault);
+        self.recover(number, fault);
+    }
+
     /// Handles a node that has reached a point. If the machine is to die there, it does so at once: its disk takes no
     /// more writes and none of its tasks runs again. A node may repair only damage that a fault has caused; otherwise
     /// it hides that it lost data.
@@ -51,7 +57,10 @@ impl World {
         self.passed.lock().expect("nothing panics while it counts").insert((point, leads));
         if !self.records().may_find_damage(number, point) {
             let what = format!("n{number} is at {} on an undamaged disk", point.name());
-            self.env.observed().violations.insert(what);
+            self.env.observed().violate(what);
+        }
+        if matches!(point, Point::BeforePurge | Point::BeforeSnapshotInstall) {
+            self.records().purged.insert(number);
         }
         if point == Point::AfterSnapshotInstall {
             self.env.trace.note(format_args!("n{number} has installed a snapshot"));

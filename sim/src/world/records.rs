@@ -1,6 +1,7 @@
 //! The simulator's records of each machine: its node id, its damage, and work on it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use holdfast_raft::disk::FolderCopy;
 use holdfast_raft::failpoint::Point;
@@ -20,7 +21,15 @@ pub(super) struct MachineRecords {
     /// Old copies of data folders, by the fault that took them.
     pub(super) copies: BTreeMap<u32, FolderCopy>,
     /// Backups, by the fault that will restore them.
-    pub(super) backups: BTreeMap<u32, Backup>,
+    pub(super) backups: BTreeMap<u32, Arc<Backup>>,
+    /// The backup that was restored last.
+    pub(super) restored: Option<Arc<Backup>>,
+    /// Machines whose log may no longer begin with the first entry.
+    pub(super) purged: BTreeSet<u32>,
+    /// The spare machines that run a copy of a node.
+    pub(super) spares: Vec<madsim::task::NodeId>,
+    /// Whether an operator is demoting a node, and undoing that.
+    pub(super) is_changing: bool,
     /// Machines with damage, until they are replaced.
     pub(super) harmed: BTreeMap<u32, BTreeSet<Part>>,
     /// Machines that run on an old copy of their folder.
@@ -32,9 +41,11 @@ pub(super) struct MachineRecords {
 }
 
 impl MachineRecords {
-    /// Returns whether the machine may stop by itself, because it lacks data that it needs.
+    /// Returns whether the machine may stop by itself, because it lacks data that it needs. A complete log replaces both
+    /// state and snapshot.
     pub(super) fn may_stop(&self, number: u32) -> bool {
-        self.stale.contains(&number) || self.harmed.get(&number).is_some_and(damage::is_loss)
+        let has_lost_state = self.purged.contains(&number) && self.harmed.get(&number).is_some_and(damage::is_loss);
+        self.stale.contains(&number) || self.has_lost_promises(number) || has_lost_state
     }
 
     /// Returns whether the machine may find damage at this point, because a fault has caused it.

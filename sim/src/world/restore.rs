@@ -28,25 +28,27 @@ pub async fn restore(env: &Arc<Environment>, number: u32) -> Result<(), String> 
     unpack(&*disk, &kept).map_err(|error| format!("restoring: {error}"))?;
     let options = Options { peer_listen: any_port(number), start: Start::Continue, ..options(env, number) };
     let peer_addr = peer_addr(number).to_string();
-    let founded = new_cluster::from_state(disk, peer_addr.clone(), options.http_addr.clone()).await;
+    let previous = env.ended_lineages.current();
+    let lineage = new_cluster::next_lineage(kept.lineage, previous).ok_or("no lineage is left")?;
+    let founded = new_cluster::from_state(disk, lineage, peer_addr.clone(), options.http_addr.clone()).await;
     let founded = founded.map_err(|error| error.to_string())?;
     {
         let mut observed = env.observed();
         let held = founded.held;
         if (held.index, held.state_hash, held.event_seq) != (kept.index, kept.state_hash, kept.event_seq) {
-            observed.violations.insert(format!("the restored state is not the one that was backed up: {held:?}"));
+            observed.violate(format!("the restored state is not the one that was backed up: {held:?}"));
         }
         observed.state(number, (kept.lineage, kept.index), kept.state_hash, kept.time_ms);
     }
     let options = Options { peer_addr: Some(peer_addr), ..options };
-    let lineage = new_cluster::raise_lineage(options).await.map_err(|error| error.to_string())?;
+    new_cluster::raise_lineage(options, lineage).await.map_err(|error| error.to_string())?;
     env.trace.note(format_args!("n{number} is restored from entry {}, lineage {lineage}", kept.index));
-    if lineage != kept.lineage + 1 {
-        env.observed().violations.insert(format!("lineage {} is followed by {lineage}", kept.lineage));
+    if lineage <= previous {
+        env.observed().violate(format!("lineage {previous} is followed by {lineage}, so ids are given twice"));
     }
     // Nothing in the new lineage is earlier than the backup.
     env.observed().state(number, (lineage, kept.index), kept.state_hash, kept.time_ms);
-    env.ended_lineages.end(kept.lineage, elapsed().as_nanos() as u64);
+    env.ended_lineages.end(lineage, elapsed().as_nanos() as u64);
     machine.restored();
     Ok(())
 }

@@ -6,11 +6,10 @@
 use axum::Router;
 use axum::body::Body;
 use holdfast_ledger::command::Submitted;
-use holdfast_ledger::next::NEXT;
 use holdfast_ledger::version::Version;
 use holdfast_raft::identity::Place;
+use holdfast_raft::membership_plan::Change;
 use holdfast_raft::node::{Answer, JoinRequest, ManageError, Node, Unavailable};
-use holdfast_raft::types::NodeId;
 use http::{HeaderMap, Request, Response};
 use http_body_util::BodyExt;
 use madsim::net::Endpoint;
@@ -52,17 +51,13 @@ pub struct Admit(pub JoinRequest);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Propose(pub Submitted);
 
-/// An operator takes this node out of the cluster.
+/// An operator changes the membership, or transfers leadership.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Remove(pub NodeId);
-
-/// An operator hands leadership to this node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Transfer(pub NodeId);
+pub struct Manage(pub Change);
 
 /// An operator raises the cluster's version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RaiseVersion;
+pub struct RaiseVersion(pub Version);
 
 /// An operator makes a backup of this node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,14 +88,9 @@ impl madsim::net::rpc::Request for Propose {
     const ID: u64 = 3;
 }
 
-impl madsim::net::rpc::Request for Remove {
+impl madsim::net::rpc::Request for Manage {
     type Response = Result<(), ManageError>;
     const ID: u64 = 4;
-}
-
-impl madsim::net::rpc::Request for Transfer {
-    type Response = Result<(), ManageError>;
-    const ID: u64 = 5;
 }
 
 /// Answers the calls to `endpoint` while this node of the simulation lives.
@@ -112,19 +102,14 @@ pub fn serve(endpoint: &Endpoint, node: Node, router: Router) {
         async move { member.admit(request).await }
     });
     let member = node.clone();
-    endpoint.add_rpc_handler(move |Remove(node_id)| {
+    endpoint.add_rpc_handler(move |Manage(change)| {
         let member = member.clone();
-        async move { member.remove(node_id).await }
+        async move { member.change(change, None).await }
     });
     let member = node.clone();
-    endpoint.add_rpc_handler(move |Transfer(to)| {
+    endpoint.add_rpc_handler(move |RaiseVersion(to)| {
         let member = member.clone();
-        async move { member.transfer_leader(to).await }
-    });
-    let member = node.clone();
-    endpoint.add_rpc_handler(move |RaiseVersion| {
-        let member = member.clone();
-        async move { member.raise(NEXT.map(|next| next.versions.max), None).await.map(|plan| plan.version) }
+        async move { member.raise(Some(to), None).await.map(|plan| plan.version) }
     });
     let member = node.clone();
     endpoint.add_rpc_handler(move |BackUp| {

@@ -4,6 +4,7 @@
 //! Payments and notifications are the real services. A copy loses its memory when it dies. The bank's records, the sent
 //! mails, the mirror's copy and the heard events survive.
 
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -26,7 +27,7 @@ use tokio::time::sleep;
 use super::environment::{Environment, key_seed};
 use super::service_client::ServiceClient;
 use crate::checks::evidence::{CopiedTicket, HeardEvent};
-use crate::clients::client::minor;
+use crate::clients::wire::minor;
 use crate::random::stream;
 use crate::schedule::{COPIES, Program};
 
@@ -59,13 +60,19 @@ pub fn all() -> impl Iterator<Item = (Program, u32)> {
     Program::ALL.into_iter().flat_map(|program| (1..=COPIES).map(move |copy| (program, copy)))
 }
 
-fn key(seed: u64, service: LedgerService) -> ServiceKey {
-    ServiceKey::from_seed(service, &key_seed(seed, &format!("{service:?}'s key")))
+/// Returns a service's key after it has been replaced `generation` times.
+fn key(seed: u64, service: LedgerService, generation: u32) -> ServiceKey {
+    ServiceKey::from_seed(service, &key_seed(seed, &format!("{service:?}'s key {generation}")))
+}
+
+/// Returns the current key of the payments service.
+pub fn payments_key(env: &Environment) -> ServiceKey {
+    key(env.seed, LedgerService::Payments, env.payments_key.load(Ordering::Relaxed))
 }
 
 /// Returns the commands that make the services known to the ledger.
 pub fn registrations(seed: u64) -> Vec<Command> {
-    [LedgerService::Payments, LedgerService::Notifications].map(|service| key(seed, service).register()).to_vec()
+    [LedgerService::Payments, LedgerService::Notifications].map(|service| key(seed, service, 0).register()).to_vec()
 }
 
 /// Runs one copy of a program until it is killed.
@@ -78,11 +85,11 @@ pub async fn run(env: Arc<Environment>, program: Program, copy: u32) {
     }
 }
 
-async fn signed(env: &Arc<Environment>, service: LedgerService, copy: u32) -> Signed {
+async fn signed(env: &Arc<Environment>, key: ServiceKey, copy: u32) -> Signed {
     let remote = ServiceClient::new(env, copy).await;
     let clock = remote.clock(env);
     let audience = holdfast_api::Settings::default().issuer;
-    Signed::new(Arc::new(remote), key(env.seed, service), audience, clock)
+    Signed::new(Arc::new(remote), key, audience, clock)
 }
 
 fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
@@ -93,12 +100,12 @@ fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
 }
 
 async fn carry_payments(env: Arc<Environment>, copy: u32) {
-    let api = signed(&env, LedgerService::Payments, copy).await;
+    let api = signed(&env, payments_key(&env), copy).await;
     let pauses = payments::Pauses { longest: RETRY_MAX, ..payments::Pauses::default() };
     let saga_settings = payments::Settings { sweep_age_ms: SWEEP_AGE_MS, pauses, ..payments::Settings::default() };
-    let saga = Saga::new(api.clone(), env.bank.clone(), saga_settings);
+    let saga = Saga::new(api, env.bank.clone(), saga_settings);
     let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
-    let follow = Follow { saga: saga.clone(), api, provider: env.bank.clone() };
+    let follow = Follow { saga: saga.clone() };
     let settings = settings(PAYMENTS, Some(wire::filter("payment")));
     let consumer = Consumer::new(env.broker.broker(), settings, inbox, follow);
     let (_never, stop) = watch::channel(false);
@@ -106,7 +113,7 @@ async fn carry_payments(env: Arc<Environment>, copy: u32) {
 }
 
 async fn notify(env: Arc<Environment>, copy: u32) {
-    let api = signed(&env, LedgerService::Notifications, copy).await;
+    let api = signed(&env, key(env.seed, LedgerService::Notifications, 0), copy).await;
     let settings = Settings {
         public_url: "https://tickets.example.org".into(),
         sender: "tickets@example.org".parse().expect("an address"),
@@ -116,7 +123,8 @@ async fn notify(env: Arc<Environment>, copy: u32) {
     let post = env.sent_mail.clone();
     let service = Notifications::new(api, env.broker.broker(), post, SentLog::memory(NAMES_MAX), settings);
     let (_never, stop) = watch::channel(false);
-    service.patience(patience).run(stop).await;
+    // The check of emails expects every one, whatever the limit for unconfirmed addresses.
+    service.unconfirmed_per_day(0).patience(patience).run(stop).await;
 }
 
 async fn mirror(env: Arc<Environment>, copy: u32) {

@@ -15,6 +15,7 @@ use super::environment::Machine;
 use super::health::leader_of;
 use super::observer::Stop;
 use super::{LOOK, LastLook, World};
+use crate::finding::{Class, Finding};
 
 /// CPU time limit of a run, in seconds, beyond one for each second of virtual time. A run that exceeds it is
 /// busy-looping. The only limit that is not deterministic.
@@ -34,7 +35,7 @@ impl World {
         for (number, status) in statuses {
             let old = records.ids.insert(*number, status.node_id);
             if records.has_lost_promises(*number) && old == Some(status.node_id) {
-                observed.violations.insert(format!("n{number} has lost its promises, and still takes part"));
+                observed.violate(format!("n{number} has lost its promises, and still takes part"));
             }
             status.members.iter().for_each(|(id, record, _)| observed.member(*id, record.instance));
         }
@@ -97,7 +98,7 @@ impl World {
 
     /// Returns whether the machine stopped because its older build does not know the cluster's version.
     fn runs_too_old_a_build(&self, stop: &Stop) -> bool {
-        let is_older = !self.env.machines[&stop.number].plays_next.load(Ordering::Relaxed);
+        let is_older = !self.env.machines[&stop.number].is_upgraded.load(Ordering::Relaxed);
         is_older && stop.reason.contains("start a build that knows it")
     }
 
@@ -118,14 +119,15 @@ impl World {
         }
         if self.runs_too_old_a_build(&stop) {
             self.env.trace.note(format_args!("operator puts the newer build back on n{number}"));
-            self.env.machines[&number].plays_next.store(true, Ordering::Relaxed);
+            self.env.machines[&number].is_upgraded.store(true, Ordering::Relaxed);
             self.kill(number, false);
             return self.start(number);
         }
         if self.records().may_stop(number) {
             return self.operate(self.clone().replace(number));
         }
-        self.env.observed().violations.insert(format!("n{number} stopped by itself: {}", stop.reason));
+        let stopped = Finding::new(Class::Crash, format!("n{number} stopped by itself: {}", stop.reason));
+        self.env.observed().violations.insert(stopped);
         let world = self.clone();
         madsim::task::spawn(async move {
             sleep(RESTART_AFTER).await;

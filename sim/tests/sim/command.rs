@@ -5,12 +5,13 @@ use std::path::PathBuf;
 use std::process::{Command, Output};
 
 use holdfast_ledger::planted::Bug;
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 use holdfast_sim::schedule::{Planted, Schedule};
 
-const SEEDS: u64 = 8;
+/// The seeds within which a bug must show. A search ends at the first that does.
+const SEEDS: u64 = 30;
 
 fn sim(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_sim")).args(arguments).output().expect("the command starts")
@@ -116,7 +117,7 @@ fn swarms_add_up_and_keep_failures() {
 #[test]
 fn mutants_names_the_first_seed_that_shows_a_bug() {
     let bug = Bug::ReadFromFollower;
-    let output = sim(&["mutants", "--only", bug.name(), "--series", "1", "--seeds-max", "8"]);
+    let output = sim(&["mutants", "--only", bug.name(), "--series", "1", "--seeds-max", &SEEDS.to_string()]);
     let said = String::from_utf8_lossy(&output.stderr);
     let line = said.lines().find_map(|line| line.strip_prefix(&format!("{bug}: ")));
     let seed = line.and_then(|line| line.rsplit(' ').next()?.parse::<u64>().ok());

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 

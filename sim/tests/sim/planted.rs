@@ -1,12 +1,23 @@
 //! Planted bugs must not pass, such as disks that lie about their syncs when the power fails.
 
 use holdfast_ledger::planted::{Bug, at_work, plant};
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::{Class, Finding};
 use holdfast_sim::run::run;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
+use holdfast_sim::schedule::from_seed::Size;
+use holdfast_sim::schedule::planted::{TRAPS, with_bug};
 use holdfast_sim::schedule::{FaultKind, Planted, Schedule, ScheduledFault, Target};
 
+use crate::plain;
+
 const SEEDS: u64 = 5;
+/// The seeds within which a bug must show. Every change of the code changes all runs, so this is several times what the
+/// bugs need. A search ends at the first seed that shows its bug.
+const SEARCH_SEEDS: u64 = 30;
+
+/// Returns whether one of the schedules has a finding that `is_wanted`.
+fn is_found(mut schedules: impl Iterator<Item = Schedule>, is_wanted: impl Fn(&Finding) -> bool) -> bool {
+    schedules.any(|schedule| run(&schedule, false).findings.iter().any(&is_wanted))
+}
 
 /// Returns a schedule in which all machines lose their power. With `lies`, their disks have only claimed to sync.
 fn power_loss(seed: u64, lies: bool) -> Schedule {
@@ -22,7 +33,7 @@ fn power_loss(seed: u64, lies: bool) -> Schedule {
             what: lying(node),
         }));
     }
-    Schedule { faults, founders: 0, ..from_seed(seed, size) }
+    Schedule { faults, founders: 0, ..plain(seed, size) }
 }
 
 #[test]
@@ -39,7 +50,7 @@ fn the_same_power_loss_is_survived_by_honest_disks() {
     }
 }
 
-/// Bugs that a few seeds reveal, each with the lowest class that its first failing run may have. An order with an old
+/// Bugs that a few seeds reveal, each with the lowest class that its finding may have. An order with an old
 /// grant may fail an assertion of the ledger before a check.
 const QUICK: [(Bug, Class); 14] = [
     (Bug::AcknowledgeBeforeSync, Class::Crash),
@@ -57,33 +68,34 @@ const QUICK: [(Bug, Class); 14] = [
     (Bug::PublishBeforeCommit, Class::Safety),
     (Bug::AckBeforeHandled, Class::Safety),
 ];
-const QUICK_SEEDS: u64 = 8;
 
 #[test]
 fn planted_bugs_are_noticed_within_a_few_seeds() {
-    for (bug, class) in QUICK {
-        let failed = (0..QUICK_SEEDS).find_map(|seed| {
-            let schedule = Schedule { planted: Some(Planted(bug)), ..from_seed(seed, Size::default()) };
-            let report = run(&schedule, false);
-            (report.class != Class::Passed).then_some(report)
-        });
-        let report = failed.unwrap_or_else(|| panic!("{bug} was not noticed in {QUICK_SEEDS} seeds"));
-        assert!(report.class >= class, "{bug}: {:#?}", report.findings);
-    }
+    let is_missed = |(bug, class): &(Bug, Class)| {
+        let schedules = (0..SEARCH_SEEDS).map(|seed| with_bug(*bug, seed, Size::default()));
+        !is_found(schedules, |finding| finding.class >= *class)
+    };
+    assert_eq!(QUICK.into_iter().filter(is_missed).collect::<Vec<_>>(), [], "missed by {SEARCH_SEEDS} seeds");
+}
+
+#[test]
+fn scenarios_reveal_their_planted_bugs() {
+    let missed = TRAPS.iter().filter(|trap| {
+        let schedules = (0..SEARCH_SEEDS).map(|seed| with_bug(trap.bug, seed, Size::default()));
+        !is_found(schedules, |finding| finding.source() == trap.noticed_by)
+    });
+    assert_eq!(missed.map(|trap| trap.bug).collect::<Vec<_>>(), [], "missed by {SEARCH_SEEDS} seeds");
 }
 
 /// Bugs in the work after a sale, each with the check that notices it.
-const AFTER_SALE: [(Bug, &str); 2] = [(Bug::AdmitTwice, "admissions: "), (Bug::AskAgain, "refund requests: ")];
+const AFTER_SALE: [(Bug, &str); 2] = [(Bug::AdmitTwice, "admissions"), (Bug::AskAgain, "refund requests")];
 
 #[test]
 fn planted_bugs_after_a_sale_are_noticed() {
     for (bug, check) in AFTER_SALE {
         // Only seeds that end in 9 have this work.
-        let is_noticed = (0..SEEDS).map(|number| 10 * number + 9).any(|seed| {
-            let schedule = Schedule { planted: Some(Planted(bug)), ..from_seed(seed, Size::default()) };
-            run(&schedule, false).findings.iter().any(|found| found.contains(check))
-        });
-        assert!(is_noticed, "{bug} was not noticed in {SEEDS} seeds");
+        let schedules = (0..SEARCH_SEEDS).map(|number| with_bug(bug, 10 * number + 9, Size::default()));
+        assert!(is_found(schedules, |finding| finding.check == Some(check)), "{bug} was not noticed");
     }
 }
 
@@ -91,11 +103,11 @@ fn planted_bugs_after_a_sale_are_noticed() {
 fn rows_above_the_clusters_version_are_noticed() {
     let upgrade = FaultKind::Upgrade { node: Target::Node(2) };
     let faults = vec![ScheduledFault { id: 1, at_ms: 1_500, for_ms: 200, what: upgrade }];
-    let quiet = Schedule { faults, ..from_seed(3, Size { nodes: 3, duration_ms: 6_000 }) };
+    let quiet = Schedule { faults, ..plain(3, Size { nodes: 3, duration_ms: 6_000 }) };
     let report = run(&quiet, false);
     assert_eq!(report.class, Class::Passed, "{:#?}", report.findings);
     let report = run(&Schedule { planted: Some(Planted(Bug::EncodeByBuild)), ..quiet }, false);
-    assert!(report.findings.iter().any(|found| found.contains("have different states")), "{:#?}", report.findings);
+    assert!(report.findings.iter().any(|found| found.text.contains("have different states")), "{:#?}", report.findings);
 }
 
 /// Returns a schedule in which buyers have many requests under way each time the leader dies. They cancel every order,
@@ -105,7 +117,7 @@ fn dying_leaders(seed: u64) -> Schedule {
         let what = FaultKind::Crash { node: Target::Leader, power: false };
         ScheduledFault { id: number, at_ms: 4_500 * u64::from(number), for_ms: 2_000, what }
     };
-    let mut schedule = from_seed(seed, Size { nodes: 3, duration_ms: 40_000 });
+    let mut schedule = plain(seed, Size { nodes: 3, duration_ms: 40_000 });
     schedule.founders = 0;
     schedule.faults = (1..=8).map(crash).collect();
     schedule.workload.buyers = 12;
@@ -119,14 +131,12 @@ fn dying_leaders(seed: u64) -> Schedule {
 
 #[test]
 fn a_write_reported_as_not_done_is_noticed() {
-    let is_noticed = |planted| {
-        (0..SEEDS).any(|seed| {
-            let report = run(&Schedule { planted, ..dying_leaders(seed) }, false);
-            report.findings.iter().any(|found| found.contains("503 codes: ") || found.contains("at most once: "))
-        })
+    let is_noticed = |planted, seeds| {
+        let schedules = (0..seeds).map(|seed| Schedule { planted, ..dying_leaders(seed) });
+        is_found(schedules, |finding| matches!(finding.check, Some("503 codes" | "at most once")))
     };
-    assert!(is_noticed(Some(Planted(Bug::AskAfterWrite))), "no client was told that its write was not done");
-    assert!(!is_noticed(None), "without the bug, every answer is true");
+    assert!(is_noticed(Some(Planted(Bug::AskAfterWrite)), SEARCH_SEEDS), "no write was reported as not done");
+    assert!(!is_noticed(None, SEEDS), "without the bug, every answer is true");
 }
 
 #[test]

@@ -43,14 +43,15 @@ fn functions(folder: &Path, found: &mut BTreeSet<String>) {
 
 /// Returns everything that the tables may name.
 fn known() -> BTreeSet<String> {
-    let mut known: BTreeSet<String> = ["stale", "depart", "arrive", "restore", "raft/tests"].map(String::from).into();
+    let mut known: BTreeSet<String> =
+        ["stale", "depart", "arrive", "restore", "restore_again", "start_twice", "raft/tests"].map(String::from).into();
     known.extend(FAMILIES.iter().flat_map(|family| family.kinds).map(|kind| kind.to_string()));
     known.extend(CHECKS.iter().map(|check| check.name.to_string()));
     known.extend(Bug::ALL.iter().map(|bug| bug.name().to_string()));
     let scenarios = fs::read_dir(repository().join("sim/scenarios")).expect("the folder of scenarios");
     let stem = |entry: fs::DirEntry| Some(entry.path().file_stem()?.to_str()?.to_string());
     known.extend(scenarios.filter_map(|entry| stem(entry.expect("a file"))));
-    ["sim/src", "sim/tests", "raft/src", "raft/tests", "ledger/src", "cli/tests"]
+    ["sim/src", "sim/tests", "raft/src", "raft/tests", "ledger/src", "cli/tests", "system-tests/tests"]
         .iter()
         .for_each(|folder| functions(&repository().join(folder), &mut known));
     known

@@ -4,12 +4,23 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::Schedule;
 
 /// Texts that the traces of scenarios must contain, so that each scenario shows its subject.
-const TELL: [(&str, &[&str]); 30] = [
+const TELL: &[(&str, &[&str])] = &[
+    ("buyers-pay-again-after-a-restore", &["lineage 1", "pays again after a restore"]),
+    ("restore-with-a-new-payments-key", &["lineage 1", "gives the payments service a new key"]),
+    ("one-backup-restored-twice", &["lineage 1", "lineage 2"]),
+    ("disk-hangs-on-the-leader", &["HungDisk", "leader Some(1)"]),
+    ("state-and-snapshot-corrupt-together", &["of state-", "of snapshots/"]),
+    ("node-started-twice", &["a copy of n2 starts"]),
+    ("membership-change-is-undone", &["at before_membership_apply", "operator requests Undo: Some(Ok(()))"]),
+    ("shows-sell-while-leaders-die", &["all_held", "buyer_limit", "no_adjacent_seats", "asks ClaimGuest"]),
+    ("seats-are-edited-while-locked", &["seat_taken", "ticket_changed"]),
+    ("late-payments-for-a-full-show", &["asks SetCapacity", "all_held"]),
+    ("tickets-become-shows-while-leaders-die", &["operator raises the version: Ok(Ok(6))", "asks PlaceBest"]),
     ("wiped-node-comes-back-with-its-old-id", &["its log is gone", "operator replaces", "operator removes node"]),
     ("wiped-leader-joins-as-somebody-new", &["operator removes node"]),
     ("old-copy-of-a-folder-put-back", &["a peer has seen more of this folder than it holds", "operator replaces"]),
@@ -41,12 +52,12 @@ const TELL: [(&str, &[&str]); 30] = [
     ("broker-loses-what-is-past-its-day", &["operator removes LEDGER"]),
     (
         "newcomer-of-an-older-build",
-        &["operator raises the version: Ok(Ok(6))", "operator of n3 hears that its build is too old"],
+        &["operator raises the version: Ok(Ok(7))", "operator of n3 hears that its build is too old"],
     ),
     (
         "newcomer-goes-back-to-an-older-build",
         &[
-            "n3 stops: the cluster is at version 6, and this build knows versions 1 to 5",
+            "n3 stops: the cluster is at version 7, and this build knows versions 1 to 6",
             "puts the newer build back on n3",
         ],
     ),
@@ -56,19 +67,20 @@ const TELL: [(&str, &[&str]); 30] = [
     ),
     ("bits-flip-on-the-wire", &[" damaged"]),
     ("half-open-connections", &[" lost"]),
-    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(6))"]),
+    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(7))"]),
     (
         "downgrade-after-the-raise",
         &[
-            "operator raises the version: Ok(Ok(6))",
-            "is at version 6, and this build knows versions 1 to 5",
+            "operator raises the version: Ok(Ok(7))",
+            "is at version 7, and this build knows versions 1 to 6",
             "puts the newer build back",
         ],
     ),
 ];
 
-/// Seeds that are tried for a scenario whose own seed no longer shows its story. Changed code changes all runs.
-const OTHER_SEEDS: u64 = 100;
+/// The seeds, from its own on, within which a scenario must show its subject. Changed code changes all runs, so no
+/// single seed can be relied on. Every run that is tried must pass.
+const SEEDS: usize = 20;
 
 fn read_step(line: &str) -> Option<(&str, u64, &str, bool)> {
     let (told, is_written) = match line.split_once("mirror has ") {
@@ -84,64 +96,56 @@ fn mirrored(lines: &[String]) -> Vec<(&str, u64, &str, bool)> {
     lines.iter().filter_map(|line| read_step(line)).collect()
 }
 
-fn run_named(name: &str) -> Vec<String> {
-    let file = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(format!("{name}.toml"));
-    let schedule = Schedule::parse(&fs::read_to_string(file).expect("a readable file")).expect("a good schedule");
-    run(&schedule, true).trace.lines
+/// Returns whether the trace of a scenario `shows` its subject under one of its seeds.
+fn shows_subject(name: &str, shows: impl Fn(&[String]) -> bool) -> bool {
+    let text = fs::read_to_string(directory().join(format!("{name}.toml"))).expect("a readable file");
+    let schedule = Schedule::parse(&text).unwrap_or_else(|invalid| panic!("{name}: {invalid}"));
+    assert!(!schedule.story.is_empty(), "{name} has no story");
+    (schedule.seed..).take(SEEDS).any(|seed| {
+        let report = run(&Schedule { seed, ..schedule.clone() }, true);
+        assert_eq!(report.class, Class::Passed, "{name}, seed {seed}: {:#?}", report.findings);
+        shows(&report.trace.lines)
+    })
+}
+
+fn directory() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("scenarios")
 }
 
 #[test]
 fn a_late_first_version_does_not_overwrite_the_third() {
-    let lines = run_named("first-version-fails-and-comes-after-the-third");
-    let steps = mirrored(&lines);
-    let is_late = |(at, (ticket, first, _, is_written)): (usize, &(&str, u64, &str, bool))| {
-        let has = |version| steps[at..].contains(&(*ticket, version, "available", true));
-        let locked = |version| steps[at..].contains(&(*ticket, version, "locked", true));
-        let either = |version| has(version) || locked(version);
-        !is_written && either(first + 1) && either(first + 2)
-    };
-    assert!(steps.iter().enumerate().any(is_late), "{steps:?}");
+    assert!(shows_subject("first-version-fails-and-comes-after-the-third", |lines| {
+        let steps = mirrored(lines);
+        steps.iter().enumerate().any(|(at, (ticket, first, _, is_written))| {
+            let has = |version, status| steps[at..].contains(&(*ticket, version, status, true));
+            let either = |version| has(version, "available") || has(version, "locked");
+            !is_written && either(first + 1) && either(first + 2)
+        })
+    }));
 }
 
 #[test]
 fn a_sale_may_be_written_before_its_lock() {
-    let lines = run_named("what-was-taken-is-heard-before-what-was-given");
-    let steps = mirrored(&lines);
-    let is_early = |(at, (ticket, version, status, is_written)): (usize, &(&str, u64, &str, bool))| {
-        !is_written && *status == "locked" && steps[at..].contains(&(*ticket, version + 1, "sold", true))
-    };
-    assert!(steps.iter().enumerate().any(is_early), "{steps:?}");
+    assert!(shows_subject("what-was-taken-is-heard-before-what-was-given", |lines| {
+        let steps = mirrored(lines);
+        steps.iter().enumerate().any(|(at, (ticket, version, status, is_written))| {
+            !is_written && *status == "locked" && steps[at..].contains(&(*ticket, version + 1, "sold", true))
+        })
+    }));
 }
 
 #[test]
 fn every_named_scenario_passes() {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("scenarios");
-    let mut files: Vec<PathBuf> =
-        fs::read_dir(folder).expect("the folder of scenarios").map(|entry| entry.expect("a file").path()).collect();
-    files.sort();
-    assert!(!files.is_empty());
-    let (mut told, mut silent) = (BTreeSet::new(), Vec::new());
-    for file in files {
-        let name = file.display();
-        let text = fs::read_to_string(&file).expect("a readable file");
-        let schedule = Schedule::parse(&text).unwrap_or_else(|invalid| panic!("{name}: {invalid}"));
-        assert!(!schedule.story.is_empty(), "{name} has no story");
-        let stem = file.file_stem().unwrap_or_default().to_string_lossy();
-        let words: Vec<&str> =
-            TELL.iter().filter(|(scenario, _)| *scenario == stem).flat_map(|(_, words)| *words).copied().collect();
-        let missing = |seed| {
-            let report = run(&Schedule { seed, ..schedule.clone() }, true);
-            assert_eq!(report.class, Class::Passed, "{name}, seed {seed}: {:#?}", report.findings);
-            words.iter().copied().find(|word| !report.trace.lines.iter().any(|line| line.contains(word)))
-        };
-        if let Some(word) = missing(schedule.seed) {
-            let better = (0..OTHER_SEEDS).find(|seed| missing(*seed).is_none());
-            silent.push(format!("{name}: nothing of {word:?}; a seed that has it: {better:?}"));
-        }
-        told.insert(stem.into_owned());
-    }
-    assert!(silent.is_empty(), "{silent:#?}");
+    let files = fs::read_dir(directory()).expect("the directory of scenarios");
+    let stem = |file: fs::DirEntry| file.path().file_stem().unwrap_or_default().to_string_lossy().into_owned();
+    let names: BTreeSet<String> = files.map(|file| stem(file.expect("a file"))).collect();
     for (scenario, _) in TELL {
-        assert!(told.contains(scenario), "there is no scenario {scenario}");
+        assert!(names.contains(*scenario), "there is no scenario {scenario}");
     }
+    let is_silent = |name: &&String| {
+        let words = TELL.iter().find(|(scenario, _)| scenario == name).map_or(&[][..], |(_, words)| words);
+        !shows_subject(name, |lines| words.iter().all(|word| lines.iter().any(|line| line.contains(word))))
+    };
+    let silent: Vec<&String> = names.iter().filter(is_silent).collect();
+    assert!(silent.is_empty(), "these show their subject in none of {SEEDS} seeds: {silent:#?}");
 }

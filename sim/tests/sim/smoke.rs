@@ -1,6 +1,7 @@
 //! Twenty seeds of the whole cluster under faults, each run twice. All promises hold, and both runs are the same.
 
-use holdfast_sim::report::{Class, Report};
+use holdfast_sim::finding::Class;
+use holdfast_sim::report::Report;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault, Target};

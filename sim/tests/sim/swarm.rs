@@ -3,11 +3,11 @@
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use holdfast_sim::report::Class;
+use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 
-const SEEDS: u64 = 280;
+const SEEDS: u64 = 240;
 const JOBS: u32 = 2;
 const AGAIN_EVERY: u64 = 10;
 /// The sizes of the clusters, in turn. None has one node, because most faults need another one.

@@ -9,6 +9,7 @@ use axum::response::{IntoResponse, Response};
 use holdfast_ledger::command::{Actor, Command};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
@@ -163,7 +164,7 @@ pub async fn claim(
         return Err(ApiError::conflict("not_a_guest", "You have an account already").log_index(seen.index));
     };
     // The ledger checks this too. Here it keeps an unproven guest from learning whether the address has an account.
-    if guest.proven != Some(caller.signed_in.session) {
+    if guest.proven != Some(caller.signed_in.session) && !at_work(Bug::ClaimWithoutProof) {
         return Err(refused(&Refusal::EmailNotProven, seen.now_ms).log_index(seen.index));
     }
     let mut password_hash = None;

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Evidence, HeardEvent, PostedMail, Row};
+use super::evidence::{Evidence, HeardEvent, PostedMail, Row, Subject};
 use super::lineages::lineage_of_event;
-use crate::clients::history::Request;
+use crate::clients::request::Request;
 
 /// The event that repeats the version of the cancellation beside it. It is no separate change.
 const BESIDE: &str = "expiration:complete";
@@ -123,6 +123,7 @@ fn possible_letter(row: &Row) -> Option<&'static str> {
         ("order:created", _) => Some("locked"),
         ("order:completed" | "order:reinstated", _) => Some("sale"),
         ("order:refunded", _) => Some("sale-refunded"),
+        ("order:cancelled", _) => Some("unavailable"),
         ("order:updated", _) => Some("refund-refused"),
         ("payment:updated", _) => Some("refund-failed"),
         ("line:offered", _) => Some("offer"),
@@ -133,26 +134,49 @@ fn possible_letter(row: &Row) -> Option<&'static str> {
     }
 }
 
-/// Checks that every required mail was sent to the right reader, and no other mail was sent. Repeated mails must be
-/// identical.
-pub fn mails(evidence: &Evidence) -> Vec<String> {
+/// Returns the names of the mails that must be sent, each with its event, and of those that may be.
+fn expected_mails(evidence: &Evidence) -> (BTreeMap<String, &Row>, BTreeSet<String>) {
     let seen = &evidence.events;
+    let edits = evidence.calls.iter().chain(&evidence.lost).map(|call| &call.request);
+    let moved: BTreeSet<&str> =
+        edits.filter(|edit| matches!(edit, Request::MoveSeat { .. })).flat_map(Request::names).collect();
     let name = |letter: &str, row: &Row| format!("{letter}.{}.{}", row.entity, row.version);
-    let banned: BTreeSet<&str> =
-        seen.rows.iter().filter(|row| row.kind == "user:banned").map(|row| row.user.as_str()).collect();
+    let begun = evidence.answered().filter(|(call, _)| call.request == Request::BeginGuest);
+    let guests: BTreeSet<&str> = begun.filter_map(|(_, answer)| answer.id.as_deref()).collect();
+    // A guest who has not paid may have no address.
+    let is_due = |row: &Row| seen.is_due(row) && !(row.detail == "expired" && guests.contains(row.user.as_str()));
     let mut due: BTreeMap<String, &Row> = BTreeMap::new();
     let mut possible: BTreeSet<String> = BTreeSet::new();
     for row in &seen.rows {
         // An event requires no mail if no consumer could receive it in time. Its lineage has ended, or a broker has
         // lost it for good.
-        due.extend(letter(row).filter(|_| seen.is_due(row)).map(|letter| (name(letter, row), row)));
+        due.extend(letter(row).filter(|_| is_due(row)).map(|letter| (name(letter, row), row)));
         possible.extend(possible_letter(row).map(|letter| name(letter, row)));
-        possible.extend(letter(row).filter(|_| !seen.is_due(row)).map(|letter| name(letter, row)));
+        possible.extend(letter(row).filter(|_| !is_due(row)).map(|letter| name(letter, row)));
+    }
+    for row in seen.rows.iter().chain(&seen.lost) {
+        if let Subject::Order { tickets, .. } = &row.subject
+            && tickets.iter().any(|ticket| moved.contains(ticket.as_str()))
+        {
+            possible.insert(format!("corrected.{}", row.entity));
+            // A repeated mail names the seat as it is by then.
+            possible.extend(letter(row).map(|letter| name(letter, row)));
+        }
     }
     for row in &seen.lost {
         // A lost event has happened, and may happen again with other content.
         possible.extend(letter(row).into_iter().chain(possible_letter(row)).map(|letter| name(letter, row)));
     }
+    (due, possible)
+}
+
+/// Checks that every required mail was sent to the right reader, and no other mail was sent. Repeated mails must be
+/// identical.
+pub fn mails(evidence: &Evidence) -> Vec<String> {
+    let seen = &evidence.events;
+    let banned: BTreeSet<&str> =
+        seen.rows.iter().filter(|row| row.kind == "user:banned").map(|row| row.user.as_str()).collect();
+    let (due, possible) = expected_mails(evidence);
     let mut wrong = Vec::new();
     let mut posted: BTreeMap<&str, &PostedMail> = BTreeMap::new();
     for mail in &seen.mails {
@@ -166,7 +190,7 @@ pub fn mails(evidence: &Evidence) -> Vec<String> {
                     wrong.push(format!("mail {} went to {}", mail.name, mail.reader));
                 }
             }
-            // The name of a mail to a user who watches a ticket ends with the reader.
+            // The name of a mail to a user who watches a ticket ends with the reader, that of a correction with a hash.
             None if possible.contains(&mail.name) => {}
             None if mail.name.rsplit_once('.').is_some_and(|(event, _)| possible.contains(event)) => {}
             None => wrong.push(format!("mail {} was posted, and nothing asks for it", mail.name)),

@@ -1,13 +1,13 @@
 //! Each check of events notices the evidence that breaks its promise.
 
 use super::*;
-use crate::checks::evidence::{CopiedTicket, EventEvidence};
+use crate::checks::evidence::{CopiedTicket, EventEvidence, Subject};
 use crate::checks::judge;
 
 fn row(seq: u64, kind: &str, entity: &str, version: u64, detail: &str) -> Row {
     let (kind, entity, detail) = (kind.into(), entity.into(), detail.into());
     let (id, user) = (format!("c:1:{seq}"), "ua".into());
-    Row { seq, index: seq, time_ms: 1_000 + seq, id, kind, entity, version, user, detail }
+    Row { seq, index: seq, time_ms: 1_000 + seq, id, kind, entity, version, user, detail, subject: Subject::Other }
 }
 
 fn heard(row: &Row) -> HeardEvent {
@@ -55,15 +55,14 @@ fn good() -> Evidence {
 fn objections(change: impl FnOnce(&mut EventEvidence)) -> Vec<String> {
     let mut evidence = good();
     change(&mut evidence.events);
-    let mut names: Vec<String> =
-        judge(&evidence).iter().map(|line| line.split(':').next().expect("a name").to_string()).collect();
+    let mut names: Vec<String> = judge(&evidence).iter().map(|finding| finding.source().to_string()).collect();
     names.dedup();
     names
 }
 
 #[test]
 fn a_complete_run_passes() {
-    assert_eq!(judge(&good()), Vec::<String>::new());
+    assert_eq!(judge(&good()), []);
 }
 
 #[test]

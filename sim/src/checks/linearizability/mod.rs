@@ -18,7 +18,8 @@ use model::{Made, Opinion, Step, Steps, opinion};
 
 use super::evidence::Evidence;
 use super::time;
-use crate::clients::history::{Call, Request};
+use crate::clients::history::Call;
+use crate::clients::request::Request;
 
 pub use model::STEPS_MAX;
 

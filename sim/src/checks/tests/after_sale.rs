@@ -2,7 +2,8 @@ use std::collections::BTreeSet;
 
 use super::example::{answer, call, objections, only};
 use crate::checks::evidence::{Evidence, RequestEnd};
-use crate::clients::history::{Answer, Call, Request};
+use crate::clients::history::{Answer, Call};
+use crate::clients::request::Request;
 use crate::world::bank::Standing;
 
 /// Returns an answered attempt to admit the sold ticket.

@@ -6,7 +6,8 @@ use holdfast_ledger::id::{Id, PaymentId};
 
 use crate::checks::evidence::{End, Evidence, OrderEnd, TicketEnd};
 use crate::checks::judge;
-use crate::clients::history::{Answer, Request};
+use crate::clients::history::Answer;
+use crate::clients::request::Request;
 pub use crate::clients::tests::{answer, call};
 use crate::world::bank::{Line, Standing};
 
@@ -46,13 +47,14 @@ fn payment_of(order: &str) -> PaymentId {
 pub fn line(order: &str, standing: Standing) -> Line {
     Line {
         order: order.into(),
+        ledger: "key".into(),
         payment: payment_of(order),
         amount_minor: 500,
         currency: "USD".into(),
         standing,
         captures: u32::from(standing == Standing::Captured),
+        created_ns: 42,
         asked_ns: 45,
-        taken_ns: (standing == Standing::Captured).then_some(45),
     }
 }
 
@@ -86,7 +88,7 @@ pub fn good() -> Evidence {
 pub fn objections(change: impl FnOnce(&mut Evidence)) -> BTreeSet<String> {
     let mut evidence = good();
     change(&mut evidence);
-    judge(&evidence).iter().map(|line| line.split(':').next().expect("a name").to_string()).collect()
+    judge(&evidence).iter().map(|finding| finding.source().to_string()).collect()
 }
 
 pub fn only(name: &str) -> BTreeSet<String> {

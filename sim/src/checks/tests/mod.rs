@@ -7,7 +7,8 @@ use self::example::{answer, both, call, create, free, good, line, objections, on
 use super::evidence::{Evidence, OrderEnd};
 use super::judge;
 use super::lineages::{self, EndedLineage};
-use crate::clients::history::{Answer, Call, Request};
+use crate::clients::history::{Answer, Call};
+use crate::clients::request::Request;
 use crate::world::bank::{Line, Standing};
 use crate::world::clocks::EPOCH_MS;
 
@@ -28,19 +29,7 @@ fn restored(run: &mut Evidence) {
 
 #[test]
 fn a_restore_may_lose_only_later_changes() {
-    let unsold = |run: &mut Evidence| {
-        restored(run);
-        run.orders.get_mut("o1").unwrap().complete = false;
-        run.tickets.get_mut("t1").unwrap().sold_to = None;
-    };
     assert_eq!(objections(restored), BTreeSet::new(), "the payment continues");
-    assert_eq!(objections(unsold), BTreeSet::new(), "it was decided at 13, and the bank was asked before");
-    let late = |run: &mut Evidence| {
-        unsold(run);
-        let line = run.charges.get_mut("pi_1").unwrap();
-        (line.asked_ns, line.taken_ns) = (100, Some(100));
-    };
-    assert_eq!(objections(late), only("charges"));
     let twice = |run: &mut Evidence| {
         restored(run);
         run.charges.get_mut("pi_1").unwrap().captures = 2;
@@ -51,6 +40,46 @@ fn a_restore_may_lose_only_later_changes() {
         run.orders.remove("o2");
     };
     assert_eq!(objections(gone), only("purchases"), "it was decided at 11");
+}
+
+#[test]
+fn a_restore_excuses_no_money() {
+    let expired = |standing| {
+        objections(move |run| {
+            restored(run);
+            run.orders.get_mut("o1").unwrap().complete = false;
+            run.tickets.get_mut("t1").unwrap().sold_to = None;
+            run.charges.get_mut("pi_1").unwrap().standing = standing;
+        })
+    };
+    assert_eq!(expired(Standing::Captured), only("charges"), "the money was kept");
+    assert_eq!(expired(Standing::Authorized), only("charges"));
+    assert_eq!(expired(Standing::Refunded), BTreeSet::new());
+    let paid_again = |first, second| {
+        objections(move |run| {
+            restored(run);
+            let refunded_ns = 120;
+            run.charges.insert("pi_1".into(), Line { captures: 1, asked_ns: refunded_ns, ..line("o1", first) });
+            run.charges.insert("pi_2".into(), Line { created_ns: 110, asked_ns: 115, ..line("o1", second) });
+        })
+    };
+    assert_eq!(paid_again(Standing::Captured, Standing::Captured), only("charges"));
+    assert_eq!(paid_again(Standing::Refunded, Standing::Captured), BTreeSet::new());
+    assert_eq!(paid_again(Standing::Refunded, Standing::Voided), only("charges"), "nothing has paid for it");
+}
+
+#[test]
+fn money_of_a_lost_order_must_be_reported() {
+    let lost = |run: &mut Evidence| {
+        restored(run);
+        run.charges.insert("pi_2".into(), line(&format!("0000{:012x}00000001", 13), Standing::Captured));
+    };
+    assert_eq!(objections(lost), only("charges"));
+    let reported = |run: &mut Evidence| {
+        lost(run);
+        run.reported_charges.insert("pi_2".into());
+    };
+    assert_eq!(objections(reported), BTreeSet::new());
 }
 
 #[test]
@@ -119,7 +148,7 @@ fn refusals_of_users_without_a_ban_are_seen() {
 
 #[test]
 fn a_valid_run_passes() {
-    assert_eq!(judge(&good()), Vec::<String>::new());
+    assert_eq!(judge(&good()), []);
 }
 
 /// Lets buyer 1 lock a third ticket until `expires_ms`, and buyer 2 get it at `created_ms`.

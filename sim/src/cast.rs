@@ -1,0 +1,69 @@
+//! The clients of a run besides the seller, who is client 0, and the start of each one's work.
+
+use std::iter::repeat_n;
+use std::sync::Arc;
+
+use crate::clients::client::{Client, Clients};
+use crate::clients::{after_sale, listings, shows, workload};
+use crate::schedule::{Schedule, Workload};
+use crate::setup::become_operator;
+
+/// The work of a client.
+#[derive(Debug, Clone, Copy)]
+pub enum Role {
+    Buyer,
+    Operator,
+    Reader,
+    Door,
+    /// Sells loose tickets with seats.
+    Lister,
+    Organiser,
+    Fan,
+    Guest,
+}
+
+/// Returns the roles of the clients from number 1 on.
+pub fn roles(work: &Workload) -> Vec<Role> {
+    let shows = work.shows.clone().unwrap_or_default();
+    let counts = [
+        (Role::Buyer, work.buyers),
+        (Role::Operator, u32::from(work.operator_ms > 0)),
+        (Role::Reader, u32::from(work.reading_ms > 0)),
+        (Role::Door, if work.after_sale_ms > 0 { after_sale::DOORS } else { 0 }),
+        (Role::Lister, u32::from(shows.listings > 0)),
+        (Role::Organiser, u32::from(shows.fans + shows.guests > 0)),
+        (Role::Fan, shows.fans),
+        (Role::Guest, shows.guests),
+    ];
+    counts.into_iter().flat_map(|(role, count)| repeat_n(role, count as usize)).collect()
+}
+
+/// Does the work of client `number` until closing. `tickets` are those that were on sale at the start.
+pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Schedule, tickets: Vec<String>) {
+    let email = format!("{role:?}{number}@example.com").to_lowercase();
+    let Some(client) = sign_in(role, number, &email, clients.clone()).await else { return };
+    let (work, closing) = (schedule.workload, clients.closing.clone());
+    let shows = work.shows.clone().unwrap_or_default();
+    match role {
+        Role::Buyer => workload::buy(client, work, email, closing).await,
+        Role::Operator => workload::operate(client, work, closing).await,
+        Role::Reader => workload::look(client, work, schedule.nodes, tickets, closing).await,
+        Role::Door => after_sale::attend(client, work, closing).await,
+        Role::Lister => listings::list_and_move(client, shows).await,
+        Role::Organiser => shows::organise(client, shows).await,
+        Role::Fan => shows::buy_as_fan(client, work, email).await,
+        Role::Guest => shows::buy_as_guest(client, work, email).await,
+    }
+}
+
+/// Returns a client with the account that its role needs. `None` if it gave up.
+async fn sign_in(role: Role, number: u32, email: &str, clients: Arc<Clients>) -> Option<Client> {
+    match role {
+        Role::Operator | Role::Door => become_operator(number, email, clients).await,
+        Role::Reader | Role::Guest => Some(Client::new(number, clients).await),
+        Role::Buyer | Role::Lister | Role::Organiser | Role::Fan => {
+            let mut client = Client::new(number, clients).await;
+            workload::sign_up(&mut client, email).await.then_some(client)
+        }
+    }
+}

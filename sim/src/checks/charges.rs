@@ -1,0 +1,93 @@
+//! The check of the bank's records against the ledger's orders.
+//!
+//! A restore excuses no money. The bank remembers charges that the restored ledger has lost. Each must end as the one
+//! payment of its order, or be returned, or, if the ledger has lost the order too, be reported to operators.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::evidence::{Evidence, OrderEnd};
+use super::lineages;
+use crate::clients::history::Call;
+use crate::clients::request::Request;
+use crate::world::bank::{Line, Standing};
+
+/// Checks that money was taken once for every complete order, at the locked price, and for nothing else. It was
+/// refunded where an operator requested this. The bank knows each payment once.
+pub fn charges(evidence: &Evidence) -> Vec<String> {
+    let mut by_order: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
+    let mut payments = BTreeSet::new();
+    let mut wrong = Vec::new();
+    for (intent, line) in &evidence.charges {
+        // A restored ledger may have lost the id of a payment's charge, and announce another one.
+        let restores_before = evidence.ended_lineages.iter().filter(|end| end.until_ns <= line.created_ns).count();
+        if !payments.insert((line.payment, restores_before)) {
+            wrong.push(format!("{intent} of order {}: the bank has another charge for the same payment", line.order));
+        }
+        let problem = charge_problem(evidence, intent, line);
+        wrong.extend(problem.map(|problem| format!("{intent} of order {} {problem}", line.order)));
+        by_order.entry(&line.order).or_default().push(line);
+    }
+    for (id, order) in &evidence.orders {
+        let lines = by_order.remove(id.as_str()).unwrap_or_default();
+        wrong.extend(order_problem(evidence, order, &lines).map(|problem| format!("order {id} {problem}")));
+    }
+    wrong
+}
+
+/// Returns the statuses with which requests for a refund of the order ended. `None` for one without a response.
+fn refunds<'a>(calls: &'a [Call], order: &'a str) -> impl Iterator<Item = Option<u16>> + 'a {
+    let is_refund = move |call: &&Call| matches!(&call.request, Request::Refund { order: named } if named == order);
+    calls.iter().filter(is_refund).map(|call| call.answer.as_ref().map(|answer| answer.status))
+}
+
+fn may_be_refunded(evidence: &Evidence, order: &str) -> bool {
+    refunds(&evidence.calls, order).chain(refunds(&evidence.lost, order)).any(|status| status != Some(409))
+}
+
+fn is_before_restore(evidence: &Evidence, at_ns: u64) -> bool {
+    lineages::is_before(&evidence.ended_lineages, at_ns)
+}
+
+fn charge_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'static str> {
+    let has_money = matches!(line.standing, Standing::Authorized | Standing::Captured);
+    if has_money && evidence.is_lost(&line.order) {
+        return (!evidence.reported_charges.contains(intent)).then_some("was lost by a restore, and nobody is told");
+    }
+    match line.standing {
+        Standing::Authorized => Some("was neither captured nor voided"),
+        Standing::Captured if !evidence.orders.contains_key(&line.order) => Some("was charged, and there is no order"),
+        Standing::Captured => {
+            let is_owed = refunds(&evidence.calls, &line.order).any(|status| status == Some(202));
+            is_owed.then_some("was to be refunded and was not")
+        }
+        Standing::Refunded => {
+            let has_reason = may_be_refunded(evidence, &line.order) || is_before_restore(evidence, line.created_ns);
+            (!has_reason).then_some("was refunded without a request")
+        }
+        Standing::Created | Standing::Declined | Standing::Voided => None,
+    }
+}
+
+/// Compares an order with all its charges.
+fn order_problem(evidence: &Evidence, order: &OrderEnd, lines: &[&Line]) -> Option<String> {
+    // Money from before a restore that has been returned is no second charge.
+    let is_charged = |line: &&&Line| {
+        line.standing == Standing::Captured
+            || line.standing == Standing::Refunded && !is_before_restore(evidence, line.created_ns)
+    };
+    // It has paid for the order if an operator or a lost lineage returned it, but not if the reconciliation did.
+    let has_paid = |line: &&Line| {
+        line.standing == Standing::Refunded
+            && (may_be_refunded(evidence, &line.order) || is_before_restore(evidence, line.asked_ns))
+    };
+    let captures: u32 = lines.iter().filter(is_charged).map(|line| line.captures).sum();
+    let charged_minor: u64 = lines.iter().filter(is_charged).map(|line| line.amount_minor).sum();
+    match (order.complete, captures) {
+        (false, 0) => None,
+        (false, _) => Some("is not complete, and its money was kept".into()),
+        (true, 0) => (!lines.iter().any(has_paid)).then(|| "is complete and was never charged".into()),
+        (true, 1) if charged_minor == order.total_minor => None,
+        (true, 1) => Some(format!("was locked at {} and charged {charged_minor}", order.total_minor)),
+        (true, _) => Some(format!("was charged {captures} times")),
+    }
+}

@@ -1,0 +1,130 @@
+//! Checks of loose tickets with seats: their open shows, one ticket for a seat, and edits while a buyer holds one.
+//!
+//! A ticket's events tell its seat at every log index. Tickets and orders from before the end of the migration are
+//! exempt from the rules about seats, because the versions before shows do not have them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::evidence::{Evidence, Row, Stage, Subject};
+use crate::clients::request::{Place, Request};
+
+/// Checks that after the migration every ticket is in the one show of its play, with its version unchanged.
+pub fn migration(evidence: &Evidence) -> Vec<String> {
+    if evidence.shows.migrated_index.is_none() {
+        return Vec::new();
+    }
+    let named: BTreeSet<&str> = evidence.calls.iter().flat_map(|call| call.request.names()).collect();
+    let (mut show_of_play, mut play_of_show) = (BTreeMap::new(), BTreeMap::new());
+    let mut wrong = Vec::new();
+    for (ticket, end) in &evidence.shows.listings {
+        let Some(show) = &end.show else {
+            wrong.push(format!("ticket {ticket} is in no show"));
+            continue;
+        };
+        let (usual_show, usual_play) = (show_of_play.entry(end.play), play_of_show.entry(show));
+        if *usual_show.or_insert(show) != show || *usual_play.or_insert(end.play) != end.play {
+            wrong.push(format!("ticket {ticket} of play {} is in show {show}, unlike others", end.play));
+        }
+        if end.version > 0 && !named.contains(ticket.as_str()) {
+            wrong.push(format!("ticket {ticket} is at version {}, and no request has named it", end.version));
+        }
+    }
+    wrong
+}
+
+fn is_migrated(evidence: &Evidence, index: u64) -> bool {
+    evidence.shows.migrated_index.is_some_and(|migrated| index > migrated)
+}
+
+/// Returns the events of loose tickets with seats, each with the seat, which a withdrawn ticket does not occupy.
+fn moves(evidence: &Evidence) -> impl Iterator<Item = (&Row, Option<Place>)> {
+    evidence.events.rows.iter().filter_map(|row| match row.subject {
+        Subject::Listing { place, is_withdrawn } => Some((row, Some(place).filter(|_| !is_withdrawn))),
+        _ => None,
+    })
+}
+
+/// Returns each ticket's seats during the entry `index`: the one before it, and those that it gave the ticket.
+fn places_at(evidence: &Evidence, index: u64) -> BTreeMap<&str, Vec<Place>> {
+    let mut places: BTreeMap<&str, Vec<Place>> = BTreeMap::new();
+    for (row, place) in moves(evidence).take_while(|(row, _)| row.index <= index) {
+        let own = places.entry(&row.entity).or_default();
+        if row.index < index {
+            own.clear();
+        }
+        own.extend(place);
+    }
+    places
+}
+
+/// Checks that no ticket gets a seat that another live ticket has, and that a seat is rejected as taken only if it is.
+pub fn seats(evidence: &Evidence) -> Vec<String> {
+    let mut places: BTreeMap<&str, Option<Place>> = BTreeMap::new();
+    let mut wrong = Vec::new();
+    for (row, place) in moves(evidence) {
+        let has_moved = places.insert(&row.entity, place) != Some(place);
+        let Some(place) = place.filter(|_| has_moved && is_migrated(evidence, row.index)) else { continue };
+        if let Some((other, _)) = places.iter().find(|(other, held)| **other != row.entity && **held == Some(place)) {
+            wrong.push(format!("ticket {} got {place:?} at index {}, which ticket {other} has", row.entity, row.index));
+        }
+    }
+    for (call, answer) in evidence.answered().filter(|(_, answer)| !answer.replayed) {
+        let (ticket, place) = match &call.request {
+            Request::ListSeat { listing } => ("", listing.place),
+            Request::MoveSeat { ticket, listing } => (ticket.as_str(), listing.place),
+            _ => continue,
+        };
+        if let (Some("seat_taken"), Some(index)) = (answer.code.as_deref(), answer.log_index)
+            && !places_at(evidence, index).iter().any(|(other, places)| *other != ticket && places.contains(&place))
+        {
+            wrong.push(format!("{place:?} was rejected as taken at index {index}, and was free"));
+        }
+    }
+    wrong
+}
+
+/// Checks that a buyer gets only seats that they have seen: when they locked them, or when a payment was rejected
+/// because of a change.
+pub fn seen_seats(evidence: &Evidence) -> Vec<String> {
+    let mut places: BTreeMap<&str, Place> = BTreeMap::new();
+    // By order: the index of its lock, and the seats at that moment.
+    let mut locked: BTreeMap<&str, (u64, Vec<Option<Place>>)> = BTreeMap::new();
+    let mut sold = BTreeSet::new();
+    let mut wrong = Vec::new();
+    for row in &evidence.events.rows {
+        let (tickets, stage) = match &row.subject {
+            Subject::Order { tickets, stage } => (tickets, *stage),
+            Subject::Listing { place, .. } => {
+                places.insert(&row.entity, *place);
+                continue;
+            }
+            Subject::Category { .. } | Subject::Other => continue,
+        };
+        let now: Vec<Option<Place>> = tickets.iter().map(|ticket| places.get(ticket.as_str()).copied()).collect();
+        let (locked_index, at_lock) = locked.entry(&row.entity).or_insert_with(|| (row.index, now.clone()));
+        if stage != Stage::Sold || !sold.insert(&row.entity) || !is_migrated(evidence, *locked_index) {
+            continue;
+        }
+        for ((ticket, place), seen) in tickets.iter().zip(now).zip(&*at_lock) {
+            if let Some(place) = place.filter(|_| place != *seen)
+                && !was_shown(evidence, &row.entity, ticket, place)
+            {
+                wrong.push(format!("order {} bought ticket {ticket} for {place:?}, unseen by its buyer", row.entity));
+            }
+        }
+    }
+    wrong
+}
+
+/// Returns whether a rejected payment of the order has shown the ticket with this seat.
+fn was_shown(evidence: &Evidence, order: &str, ticket: &str, place: Place) -> bool {
+    evidence.answered().any(|(call, answer)| {
+        let is_own = matches!(&call.request, Request::Pay { order: paid, .. } if paid == order);
+        // A replayed rejection has a later index than the one at which it was decided.
+        let shows = |index| match answer.replayed {
+            true => moves(evidence).any(|(row, to)| row.index <= index && row.entity == ticket && to == Some(place)),
+            false => places_at(evidence, index).get(ticket).is_some_and(|places| places.contains(&place)),
+        };
+        is_own && answer.code.as_deref() == Some("ticket_changed") && answer.log_index.is_some_and(shows)
+    })
+}

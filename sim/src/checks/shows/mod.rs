@@ -1,0 +1,128 @@
+//! Checks of organised shows: capacity, stock, best available, limits and guests. They compare the responses with a
+//! [model](model).
+
+mod model;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+
+use model::{Model, State};
+
+use super::evidence::{Evidence, Stage, Subject};
+use crate::clients::history::{Answer, Call};
+use crate::clients::request::Request;
+
+/// The rejections that mean that the stock cannot seat a party.
+const SHORTAGES: [&str; 3] = ["all_held", "sold_out", "no_adjacent_seats"];
+
+/// Returns the responses that were decided at their log index, each with that index.
+fn decided(evidence: &Evidence) -> impl Iterator<Item = (&Call, &Answer, u64)> {
+    evidence
+        .answered()
+        .filter_map(|(call, answer)| Some((call, answer, answer.log_index.filter(|_| !answer.replayed)?)))
+}
+
+/// Checks that locked and sold tickets never exceed a category's capacity, and that no ticket is in two orders at once.
+pub fn capacity(evidence: &Evidence) -> Vec<String> {
+    let model = Model::of(evidence);
+    let mut wrong = Vec::new();
+    for (row, after) in model.events.iter().zip(&model.states[1..]) {
+        for category in &model.categories {
+            let stock = category.stock(after);
+            let (taken, size) = (stock.locked + stock.sold, category.size(after));
+            if taken > size {
+                wrong.push(format!("category {} has {taken} of {size} taken at index {}", category.id, row.index));
+            }
+        }
+        let mut seen = BTreeSet::new();
+        let held = after.orders.values().filter(|hold| hold.stage != Stage::Refunded).flat_map(|hold| hold.tickets);
+        for ticket in held.filter(|ticket| !seen.insert(*ticket)) {
+            wrong.push(format!("ticket {ticket} is in two orders at index {}", row.index));
+        }
+    }
+    wrong
+}
+
+/// Checks that a show reports its exact stock, and that nobody is rejected while the stock can seat their party.
+pub fn stock(evidence: &Evidence) -> Vec<String> {
+    let model = Model::of(evidence);
+    let mut wrong = Vec::new();
+    for (call, answer, index) in decided(evidence) {
+        let states = model.states_at(index);
+        for (id, reported) in &answer.stock {
+            let Some(category) = model.categories.iter().find(|category| category.id == id) else { continue };
+            let is_read = matches!(call.request, Request::ReadShow { .. });
+            if is_read && !states.iter().any(|state| category.stock(state) == *reported) {
+                let counted = category.stock(&states[0]);
+                wrong.push(format!("category {id} reports {reported:?} at index {index}, and has {counted:?}"));
+            }
+        }
+        if let (Request::PlaceBest { show, category, quantity }, Some(code)) = (&call.request, answer.code.as_deref()) {
+            let categories = model.candidates(show, category.as_deref());
+            let fits = |state: &State| categories.iter().any(|category| category.fits(state, *quantity as usize));
+            if SHORTAGES.contains(&code) && states.iter().all(fits) {
+                wrong.push(format!("a party of {quantity} at show {show} got {code} at index {index}, and fits"));
+            }
+        }
+    }
+    wrong
+}
+
+/// Checks that an order for the best available tickets gets those that a search of all seats finds in the same state.
+pub fn best_available(evidence: &Evidence) -> Vec<String> {
+    let model = Model::of(evidence);
+    let mut wrong = Vec::new();
+    for (call, answer) in evidence.answered().filter(|(_, answer)| answer.status == 201) {
+        let (Request::PlaceBest { show, category, quantity }, Some(order)) = (&call.request, &answer.id) else {
+            continue;
+        };
+        let (categories, party) = (model.candidates(show, category.as_deref()), *quantity as usize);
+        let Some((row, before)) = model.events.iter().zip(&model.states).find(|(row, _)| row.entity == *order) else {
+            wrong.push(format!("order {order} was acknowledged, and has no tickets of a show"));
+            continue;
+        };
+        let Subject::Order { tickets, .. } = &row.subject else { continue };
+        let problem = match categories.iter().find(|category| category.fits(before, party)) {
+            None if categories.is_empty() => None,
+            None => Some("no free tickets fit its party".to_string()),
+            Some(first) => match first.best_seats(before, party) {
+                Some(best) => (tickets != best).then(|| format!("the best seats are {best:?}")),
+                None => (tickets.len() != party || !tickets.iter().all(|ticket| first.has(ticket)))
+                    .then(|| format!("{party} of category {} are free", first.id)),
+            },
+        };
+        wrong.extend(problem.map(|problem| format!("order {order} got {tickets:?}, but {problem}")));
+    }
+    wrong
+}
+
+/// Checks that no buyer ever has more tickets of a show than its limit, and that only such an order is rejected for it.
+pub fn buyer_limit(evidence: &Evidence) -> Vec<String> {
+    let (model, users) = (Model::of(evidence), evidence.users());
+    let mut wrong = Vec::new();
+    for (row, after) in model.events.iter().zip(&model.states[1..]) {
+        for (show, limit) in &model.limits {
+            let held = model.held_by(after, show, &row.user);
+            if held > *limit {
+                wrong.push(format!("{} has {held} tickets of show {show} at index {}", row.user, row.index));
+            }
+        }
+    }
+    for (call, _, index) in decided(evidence).filter(|(_, answer, _)| answer.code.as_deref() == Some("buyer_limit")) {
+        let Request::PlaceBest { show, quantity, .. } = &call.request else { continue };
+        let (Some(user), Some(limit)) = (users.get(&call.client), model.limits.get(show.as_str())) else { continue };
+        let is_within = |state| model.held_by(state, show, user) + u64::from(*quantity) <= *limit;
+        if !model.candidates(show, None).is_empty() && model.states_at(index).iter().all(is_within) {
+            wrong.push(format!("{user} was rejected at index {index} within the limit of show {show}"));
+        }
+    }
+    wrong
+}
+
+/// Checks that no guest becomes an account, which would own the guest's address: none opens the emailed link.
+pub fn guests(evidence: &Evidence) -> Vec<String> {
+    let claims =
+        evidence.answered().filter(|(call, answer)| call.request == Request::ClaimGuest && answer.status < 300);
+    claims.map(|(call, _)| format!("the guest of client {} was claimed without the link", call.client)).collect()
+}

@@ -1,0 +1,185 @@
+//! A model of organised shows: their plans from the organiser's requests, and their stock from events.
+//!
+//! It has no counters and no index of free runs. Every question is answered by a search of all seats.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::checks::evidence::{Evidence, Row, Stage, Subject};
+use crate::clients::history::Stock;
+use crate::clients::request::{Request, Segment};
+
+/// A category of a show.
+pub struct Category<'a> {
+    pub id: &'a str,
+    pub show: &'a str,
+    is_standing: bool,
+    /// Each segment's rank and tickets, in the order of the plan.
+    segments: Vec<(u32, Vec<&'a str>)>,
+    tickets: BTreeSet<&'a str>,
+}
+
+/// An order that has tickets of a show.
+#[derive(Clone, Copy)]
+pub struct Hold<'a> {
+    pub user: &'a str,
+    pub tickets: &'a [String],
+    pub stage: Stage,
+}
+
+/// The stock of all shows at one moment.
+#[derive(Clone, Default)]
+pub struct State<'a> {
+    /// The orders that keep tickets from other buyers, by id.
+    pub orders: BTreeMap<&'a str, Hold<'a>>,
+    /// The capacities of standing categories, by id.
+    capacities: BTreeMap<&'a str, u64>,
+}
+
+/// The shows of a run, and all states of their stock.
+pub struct Model<'a> {
+    /// The limit for one buyer, by show.
+    pub limits: BTreeMap<&'a str, u64>,
+    /// The categories of the shows whose creation the organiser has seen to its end.
+    pub categories: Vec<Category<'a>>,
+    /// The events that change the stock, in log order.
+    pub events: Vec<&'a Row>,
+    /// The state before each event, and after the last one.
+    pub states: Vec<State<'a>>,
+}
+
+impl<'a> Model<'a> {
+    pub fn of(evidence: &'a Evidence) -> Model<'a> {
+        let mut model =
+            Model { limits: BTreeMap::new(), categories: Vec::new(), events: Vec::new(), states: Vec::new() };
+        model.read_plans(evidence);
+        let mut state = State::default();
+        for row in &evidence.events.rows {
+            let before = match &row.subject {
+                Subject::Category { capacity } => {
+                    let before = state.clone();
+                    state.capacities.insert(&row.entity, u64::from(*capacity));
+                    before
+                }
+                Subject::Order { tickets, stage }
+                    if tickets.iter().any(|id| evidence.shows.tickets.contains_key(id)) =>
+                {
+                    let before = state.clone();
+                    match *stage {
+                        Stage::Released => state.orders.remove(row.entity.as_str()),
+                        stage => state.orders.insert(&row.entity, Hold { user: &row.user, tickets, stage }),
+                    };
+                    before
+                }
+                Subject::Order { .. } | Subject::Listing { .. } | Subject::Other => continue,
+            };
+            model.events.push(row);
+            model.states.push(before);
+        }
+        model.states.push(state);
+        model
+    }
+
+    fn read_plans(&mut self, evidence: &'a Evidence) {
+        let mut published = BTreeSet::new();
+        for (call, answer) in evidence.answered().filter(|(_, answer)| answer.status < 300) {
+            match (&call.request, answer.id.as_deref()) {
+                (Request::CreateShow { limit, .. }, Some(show)) => _ = self.limits.insert(show, u64::from(*limit)),
+                (Request::CreateCategory { show, capacity }, Some(id)) => {
+                    let own = evidence.shows.tickets.iter().filter(|(_, ticket)| ticket.category == id);
+                    let tickets = own.map(|(ticket, _)| ticket.as_str()).collect();
+                    let is_standing = capacity.is_some();
+                    self.categories.push(Category { id, show, is_standing, segments: Vec::new(), tickets });
+                }
+                (Request::AddSeats { category, segments, .. }, _) => {
+                    for seated in self.categories.iter_mut().filter(|seated| seated.id == category) {
+                        seated.segments = segments.iter().map(|segment| seated.find(evidence, segment)).collect();
+                    }
+                }
+                (Request::PublishShow { show }, _) => _ = published.insert(show.as_str()),
+                _ => {}
+            }
+        }
+        self.categories.retain(|category| published.contains(category.show));
+    }
+
+    /// Returns the categories that a request tries, in order: the one that it names, or seats before standing tickets.
+    pub fn candidates(&self, show: &str, named: Option<&str>) -> Vec<&Category<'a>> {
+        let is_wanted = |category: &&Category| category.show == show && named.is_none_or(|id| id == category.id);
+        let mut categories: Vec<&Category> = self.categories.iter().filter(is_wanted).collect();
+        categories.sort_by_key(|category| category.is_standing);
+        categories
+    }
+
+    /// Returns the states during the entry `index`: before it, between its commands, and after it.
+    pub fn states_at(&self, index: u64) -> &[State<'a>] {
+        let first = self.events.partition_point(|row| row.index < index);
+        &self.states[first..=self.events.partition_point(|row| row.index <= index)]
+    }
+
+    /// Returns the number of a show's tickets that a user has locked or bought.
+    pub fn held_by(&self, state: &State, show: &str, user: &str) -> u64 {
+        let own = state.orders.values().filter(|hold| hold.user == user && hold.stage != Stage::Refunded);
+        let categories = self.candidates(show, None);
+        let is_of_show = |ticket: &&String| categories.iter().any(|category| category.has(ticket));
+        own.flat_map(|hold| hold.tickets).filter(is_of_show).count() as u64
+    }
+}
+
+impl<'a> Category<'a> {
+    /// Returns a segment's rank, and the tickets with its labels.
+    fn find(&self, evidence: &'a Evidence, segment: &Segment) -> (u32, Vec<&'a str>) {
+        let ticket_of = |label: &String| {
+            let seat = Some((segment.row.clone(), label.clone()));
+            self.tickets.iter().copied().find(|ticket| evidence.shows.tickets[*ticket].seat == seat)
+        };
+        (segment.rank, segment.seats.iter().map(|label| ticket_of(label).unwrap_or("a missing ticket")).collect())
+    }
+
+    pub fn has(&self, ticket: &str) -> bool {
+        self.tickets.contains(ticket)
+    }
+
+    /// Returns its capacity, or the number of its seats.
+    pub fn size(&self, state: &State) -> u64 {
+        let seats = || self.segments.iter().map(|(_, seats)| seats.len() as u64).sum();
+        state.capacities.get(self.id).copied().unwrap_or_else(seats)
+    }
+
+    /// Counts its tickets. A refunded seat stays off sale; a refunded standing ticket leaves room for another.
+    pub fn stock(&self, state: &State) -> Stock {
+        let count = |stage| {
+            let tickets = state.orders.values().filter(|hold| hold.stage == stage).flat_map(|hold| hold.tickets);
+            tickets.filter(|ticket| self.has(ticket)).count() as u64
+        };
+        let (locked, sold) = (count(Stage::Locked), count(Stage::Sold));
+        let off_sale = if self.is_standing { 0 } else { count(Stage::Refunded) };
+        Stock { free: self.size(state).saturating_sub(locked + sold + off_sale), locked, sold }
+    }
+
+    /// Returns whether a party of this size gets tickets, side by side if they have seats.
+    pub fn fits(&self, state: &State, party: usize) -> bool {
+        match self.is_standing {
+            true => self.stock(state).free >= party as u64,
+            false => self.best_seats(state, party).is_some(),
+        }
+    }
+
+    /// Tries every window of adjacent seats, and returns the best free one. It leaves no single seat if that can be
+    /// avoided. Then it has the best rank, is in the first run of free seats, and is nearest to its segment's middle.
+    pub fn best_seats(&self, state: &State, party: usize) -> Option<&[&'a str]> {
+        let taken: BTreeSet<&str> = state.orders.values().flat_map(|hold| hold.tickets).map(String::as_str).collect();
+        let is_free = |ticket: &&&str| !taken.contains(**ticket);
+        let mut windows = Vec::new();
+        for (number, (rank, seats)) in self.segments.iter().enumerate() {
+            for (first, window) in seats.windows(party).enumerate() {
+                let left = seats[..first].iter().rev().take_while(is_free).count();
+                let right = seats[first + party..].iter().take_while(is_free).count();
+                let distance = (2 * first + party).abs_diff(seats.len());
+                if window.iter().all(|ticket| is_free(&ticket)) {
+                    windows.push(((left == 1 || right == 1, *rank, number, first - left, distance, first), window));
+                }
+            }
+        }
+        windows.into_iter().min().map(|(_, window)| window)
+    }
+}

@@ -1,0 +1,233 @@
+//! The requests of clients, as the history records them.
+
+use std::fmt;
+
+use serde::Serialize;
+
+/// A request of a client.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Request {
+    SignUp {
+        email: String,
+    },
+    SignIn {
+        email: String,
+    },
+    /// Every requested ticket has its own seat.
+    CreateTicket {
+        price_minor: u64,
+        seat: u64,
+    },
+    ListTickets,
+    ReadTicket {
+        ticket: String,
+    },
+    ChangePrice {
+        ticket: String,
+        price_minor: u64,
+    },
+    /// With the price that the buyer saw.
+    PlaceOrder {
+        ticket: String,
+        price_minor: u64,
+    },
+    /// One order for several tickets, each with the price that the buyer saw.
+    PlaceTogether {
+        lines: Vec<(String, u64)>,
+    },
+    ReadOrder {
+        order: String,
+    },
+    CancelOrder {
+        order: String,
+    },
+    ExtendLock {
+        order: String,
+    },
+    Pay {
+        order: String,
+        declined: bool,
+    },
+    /// Many tickets at once, on consecutive seats. Each has its own result.
+    CreateTickets {
+        prices_minor: Vec<u64>,
+        first_seat: u64,
+    },
+    /// Joins the line for a ticket that another buyer has.
+    JoinLine {
+        ticket: String,
+    },
+    ReadPlace {
+        ticket: String,
+    },
+    LeaveLine {
+        ticket: String,
+    },
+    /// Asks for the money of an order.
+    AskRefund {
+        order: String,
+    },
+    /// Requests of the seller of loose tickets with seats.
+    ListSeat {
+        listing: Listing,
+    },
+    ListSeats {
+        listings: Vec<Listing>,
+    },
+    MoveSeat {
+        ticket: String,
+        listing: Listing,
+    },
+    /// Requests of the organiser. `number` makes the show's name unique.
+    CreateShow {
+        number: u64,
+        limit: u32,
+    },
+    /// A standing category has a capacity.
+    CreateCategory {
+        show: String,
+        capacity: Option<u32>,
+    },
+    SetCapacity {
+        show: String,
+        category: String,
+        capacity: u32,
+    },
+    AddSeats {
+        show: String,
+        category: String,
+        segments: Vec<Segment>,
+    },
+    PublishShow {
+        show: String,
+    },
+    ReadShow {
+        show: String,
+    },
+    /// Orders the best available tickets of a category, or of any.
+    PlaceBest {
+        show: String,
+        category: Option<String>,
+        quantity: u32,
+    },
+    BeginGuest,
+    /// Turns the guest into an account.
+    ClaimGuest,
+    /// Requests of operators.
+    ListLocks,
+    ListSold,
+    ReleaseLock {
+        order: String,
+    },
+    Refund {
+        order: String,
+    },
+    /// Admits the holder of a ticket, which names its order.
+    AdmitTicket {
+        ticket: String,
+        order: String,
+    },
+    ListRequests,
+    RefuseRefund {
+        order: String,
+    },
+    Ban {
+        user: String,
+    },
+    Unban {
+        user: String,
+    },
+}
+
+impl Request {
+    /// Returns the tickets that the call locks, each with the price that the buyer saw.
+    pub fn wants(&self) -> Vec<(&str, u64)> {
+        match self {
+            Request::PlaceOrder { ticket, price_minor } => vec![(ticket, *price_minor)],
+            Request::PlaceTogether { lines } => lines.iter().map(|(ticket, price)| (ticket.as_str(), *price)).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns whether a successful response names the client's account.
+    pub fn opens_session(&self) -> bool {
+        matches!(self, Request::SignUp { .. } | Request::SignIn { .. } | Request::BeginGuest)
+    }
+
+    /// Returns the ids in the request.
+    pub fn names(&self) -> Vec<&str> {
+        match self {
+            Request::ReadTicket { ticket: id }
+            | Request::ChangePrice { ticket: id, .. }
+            | Request::JoinLine { ticket: id }
+            | Request::ReadPlace { ticket: id }
+            | Request::LeaveLine { ticket: id }
+            | Request::ReadOrder { order: id }
+            | Request::CancelOrder { order: id }
+            | Request::ExtendLock { order: id }
+            | Request::Pay { order: id, .. }
+            | Request::ReleaseLock { order: id }
+            | Request::Refund { order: id }
+            | Request::AskRefund { order: id }
+            | Request::RefuseRefund { order: id }
+            | Request::MoveSeat { ticket: id, .. }
+            | Request::CreateCategory { show: id, .. }
+            | Request::PublishShow { show: id }
+            | Request::ReadShow { show: id }
+            | Request::PlaceBest { show: id, category: None, .. }
+            | Request::Ban { user: id }
+            | Request::Unban { user: id } => vec![id],
+            Request::AdmitTicket { ticket, order } => vec![ticket.as_str(), order.as_str()],
+            Request::AddSeats { show, category, .. }
+            | Request::SetCapacity { show, category, .. }
+            | Request::PlaceBest { show, category: Some(category), .. } => {
+                vec![show.as_str(), category.as_str()]
+            }
+            _ => self.wants().into_iter().map(|(ticket, _)| ticket).collect(),
+        }
+    }
+}
+
+/// The seat of a loose ticket. Its seller repeats it in the title, because events contain no other details.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Place {
+    /// The number of the play, which is an open show.
+    pub play: u32,
+    pub seat: u32,
+}
+
+/// A loose ticket with a seat.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Listing {
+    /// No other ticket is requested with this number.
+    pub number: u64,
+    pub place: Place,
+}
+
+impl Listing {
+    /// Reads the title that [`Display`](fmt::Display) writes.
+    pub fn from_title(title: &str) -> Option<Listing> {
+        let ["listing", number, "play", play, "seat", seat] = title.split(' ').collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        let place = Place { play: play.parse().ok()?, seat: seat.parse().ok()? };
+        Some(Listing { number: number.parse().ok()?, place })
+    }
+}
+
+impl fmt::Display for Listing {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "listing {} play {} seat {}", self.number, self.place.play, self.place.seat)
+    }
+}
+
+/// Adjacent seats of a seating plan. Their number is odd, so the best one is the middle one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Segment {
+    pub row: String,
+    /// The labels, in physical order.
+    pub seats: Vec<String>,
+    /// The lowest rank is the best.
+    pub rank: u32,
+}

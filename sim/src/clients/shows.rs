@@ -1,0 +1,149 @@
+//! The clients of organised shows. The organiser publishes one show after the other. Fans and guests compete for the
+//! best available tickets of the newest one.
+
+use rand::RngExt;
+
+use super::client::{Client, OnSale};
+use super::request::{Request, Segment};
+use super::wire::SHOW_PRICE_MINOR;
+use super::workload::{CREATED, UNAUTHORIZED, come_back, id_of, pause, settle};
+use crate::schedule::{Shows, Workload};
+
+/// The mean pause of the organiser between two reads of the stock, in milliseconds.
+const WATCH_MS: u64 = 300;
+/// The organiser publishes the next show when fewer tickets than this are unsold.
+const UNSOLD_MIN: u64 = 3;
+/// Percentage of the organiser's reads after which the standing capacity changes.
+const RESIZES_PERCENT: u32 = 50;
+/// The lengths of segments, in turn. One is longer than the longest class of runs.
+const SEGMENT_SEATS: [u32; 4] = [5, 7, 13, 3];
+const PARTY_MAX: u32 = 4;
+/// Percentage of orders that name one seat by its id.
+const BY_ID_PERCENT: u32 = 15;
+/// Percentage of a guest's orders after which the guest tries to become an account.
+const CLAIMS_PERCENT: u32 = 30;
+
+/// Publishes shows and reads their stock until closing.
+pub async fn organise(mut organiser: Client, shows: Shows) {
+    while !organiser.is_closing() {
+        match publish(&mut organiser, &shows).await {
+            Some(on_sale) => {
+                *organiser.shared().on_sale() = Some(on_sale.clone());
+                watch(&mut organiser, on_sale, shows.standing).await;
+            }
+            // The cluster's version has no shows yet, or a response was lost.
+            None => pause(&mut organiser, WATCH_MS).await,
+        }
+    }
+}
+
+async fn publish(organiser: &mut Client, shows: &Shows) -> Option<OnSale> {
+    let number = organiser.next_seat();
+    let show = succeed(organiser, Request::CreateShow { number, limit: shows.limit }).await??;
+    let category = |capacity| Request::CreateCategory { show: show.clone(), capacity };
+    let standing = succeed(organiser, category(Some(shows.standing))).await??;
+    let mut seated = None;
+    if shows.rows > 0 {
+        let category = succeed(organiser, category(None)).await??;
+        let segments = plan(organiser, shows.rows);
+        succeed(organiser, Request::AddSeats { show: show.clone(), category: category.clone(), segments }).await?;
+        seated = Some(category);
+    }
+    succeed(organiser, Request::PublishShow { show: show.clone() }).await?;
+    Some(OnSale { show, seated, standing })
+}
+
+/// Sends a request. If it succeeds, returns the id in the response.
+async fn succeed(client: &mut Client, request: Request) -> Option<Option<String>> {
+    let (answer, _) = client.call_with_key(request).await?;
+    (answer.status < 300).then_some(answer.id)
+}
+
+/// Returns rows of two segments, whose labels continue across the aisle. Some segments share a rank.
+fn plan(organiser: &mut Client, rows: u32) -> Vec<Segment> {
+    let mut lengths = SEGMENT_SEATS.into_iter().cycle();
+    let mut segments = Vec::new();
+    for row in 1..=rows {
+        let mut labels = (1u32..).map(|seat| seat.to_string());
+        for length in lengths.by_ref().take(2) {
+            let seats = labels.by_ref().take(length as usize).collect();
+            segments.push(Segment { row: row.to_string(), seats, rank: organiser.rng().random_range(0..=rows) });
+        }
+    }
+    segments
+}
+
+/// Reads a show's stock until it is nearly sold out, or lost. Now and then the organiser lowers the standing capacity to
+/// what is taken, so that a late payment finds no room, or raises it to `capacity_max` again.
+async fn watch(organiser: &mut Client, OnSale { show, standing, .. }: OnSale, capacity_max: u32) {
+    while !organiser.is_closing() {
+        pause(organiser, WATCH_MS).await;
+        let Some((answer, _)) = organiser.call(Request::ReadShow { show: show.clone() }).await else { continue };
+        let (stands, seats): (Vec<_>, Vec<_>) = answer.stock.iter().partition(|(id, _)| *id == standing);
+        let Some((_, stock)) = stands.first() else { return };
+        let unsold_seats: u64 = seats.iter().map(|(_, stock)| stock.free + stock.locked).sum();
+        if unsold_seats + u64::from(capacity_max).saturating_sub(stock.sold) < UNSOLD_MIN {
+            return;
+        }
+        if organiser.rng().random_range(0..100) < RESIZES_PERCENT {
+            let capacity = if organiser.rng().random() { capacity_max } else { (stock.locked + stock.sold) as u32 };
+            organiser.call(Request::SetCapacity { show: show.clone(), category: standing.clone(), capacity }).await;
+        }
+    }
+}
+
+/// Buys tickets with the account `email` until closing.
+pub async fn buy_as_fan(mut fan: Client, work: Workload, email: String) {
+    let mut known_seats = Vec::new();
+    while !fan.is_closing() {
+        if order(&mut fan, &work, &mut known_seats).await == Some(UNAUTHORIZED) {
+            let closing = fan.shared().closing.clone();
+            come_back(&mut fan, &email, &closing).await;
+        }
+    }
+}
+
+/// Buys tickets as a guest until closing, or until the session ends. The guest never opens the emailed link, and still
+/// tries to become an account.
+pub async fn buy_as_guest(mut guest: Client, work: Workload, email: String) {
+    while guest.call(Request::BeginGuest).await.is_none_or(|(answer, _)| answer.status != CREATED) {
+        pause(&mut guest, WATCH_MS).await;
+        if guest.is_closing() {
+            return;
+        }
+    }
+    guest.guest_email = Some(email);
+    let mut known_seats = Vec::new();
+    while !guest.is_closing() {
+        match order(&mut guest, &work, &mut known_seats).await {
+            Some(UNAUTHORIZED) => return,
+            Some(CREATED) if guest.rng().random_range(0..100) < CLAIMS_PERCENT => {
+                guest.call(Request::ClaimGuest).await;
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Places one order, and pays, cancels or abandons it. Returns the status of the response. `known_seats` are the
+/// tickets with a seat that the buyer has had.
+async fn order(buyer: &mut Client, work: &Workload, known_seats: &mut Vec<String>) -> Option<u16> {
+    pause(buyer, work.think_ms).await;
+    let OnSale { show, seated, standing } = buyer.shared().on_sale().clone()?;
+    let category = match buyer.rng().random_range(0..6) {
+        0 => None,
+        1 | 2 => Some(standing),
+        _ => seated.clone(),
+    };
+    let is_seated = category.is_some() && category == seated;
+    let request = match known_seats.pop_if(|_| buyer.rng().random_range(0..100) < BY_ID_PERCENT) {
+        Some(ticket) => Request::PlaceOrder { ticket, price_minor: SHOW_PRICE_MINOR },
+        None => Request::PlaceBest { show, category, quantity: buyer.rng().random_range(1..=PARTY_MAX) },
+    };
+    let (answer, body) = buyer.call(request).await?;
+    if let (CREATED, Some(order)) = (answer.status, answer.id) {
+        known_seats.extend(body["tickets"].as_array().into_iter().flatten().filter(|_| is_seated).filter_map(id_of));
+        settle(buyer, work, order).await;
+    }
+    Some(answer.status)
+}

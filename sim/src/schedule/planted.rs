@@ -1,0 +1,57 @@
+//! The schedules in which planted bugs are looked for.
+//!
+//! Most bugs show in the schedules of seeds. Others need a situation that seeds draw rarely or never, such as a
+//! restore. Each of these has a scenario that forces it.
+
+use holdfast_ledger::planted::Bug;
+
+use super::from_seed::{Size, from_seed};
+use super::{Planted, Schedule};
+
+/// A scenario that reveals a bug.
+pub struct Trap {
+    pub bug: Bug,
+    pub scenario: &'static str,
+    /// The [source](crate::finding::Finding::source) of the finding that it must cause.
+    pub noticed_by: &'static str,
+    text: &'static str,
+}
+
+macro_rules! traps {
+    ($($bug:ident in $scenario:literal by $noticed_by:literal,)+) => {
+        /// All bugs that have a scenario.
+        pub const TRAPS: &[Trap] = &[$(Trap {
+            bug: Bug::$bug,
+            scenario: $scenario,
+            noticed_by: $noticed_by,
+            text: include_str!(concat!("../../scenarios/", $scenario, ".toml")),
+        }),+];
+    };
+}
+
+traps! {
+    SkipReconciliation in "buyers-pay-again-after-a-restore" by "charges",
+    ReconcileOwnKeyOnly in "restore-with-a-new-payments-key" by "charges",
+    ReuseLineage in "one-backup-restored-twice" by "observer",
+    IgnoreHungDisk in "disk-hangs-on-the-leader" by "observer",
+    TrustSnapshot in "state-and-snapshot-corrupt-together" by "crash",
+    AcceptSecondProcess in "node-started-twice" by "crash",
+    AdoptSkipsAtCursor in "tickets-become-shows-while-leaders-die" by "migration",
+    SeatIndexSkipsEdit in "seats-are-edited-while-locked" by "seats",
+    PayAfterUnseenEdit in "seats-are-edited-while-locked" by "seen seats",
+    ReinstateBeyondCapacity in "late-payments-for-a-full-show" by "capacity",
+    ReleaseCountsTwice in "shows-sell-while-leaders-die" by "stock",
+    RunsNotMerged in "shows-sell-while-leaders-die" by "best available",
+    RunAcrossAisle in "shows-sell-while-leaders-die" by "best available",
+    LimitIgnoresLocks in "shows-sell-while-leaders-die" by "buyer limit",
+    ClaimWithoutProof in "shows-sell-while-leaders-die" by "guests",
+}
+
+/// Returns a run with the bug: its scenario under `seed` if it has one, and otherwise the schedule of `seed`.
+pub fn with_bug(bug: Bug, seed: u64, size: Size) -> Schedule {
+    let schedule = match TRAPS.iter().find(|trap| trap.bug == bug) {
+        Some(trap) => Schedule::parse(trap.text).expect("the tests run every scenario"),
+        None => from_seed(seed, size),
+    };
+    Schedule { planted: Some(Planted(bug)), seed, ..schedule }
+}

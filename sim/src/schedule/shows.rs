@@ -1,0 +1,60 @@
+//! The part of a workload that sells shows.
+
+use rand::RngExt;
+use rand::rngs::SmallRng;
+use serde::{Deserialize, Serialize};
+
+/// The sale of organised shows, and of loose tickets with seats. Fans and guests pay, cancel and abandon their orders
+/// as the other buyers do.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Shows {
+    /// The numbers of buyers of organised shows, with an account and without one. Without any, nobody organises a show.
+    pub fans: u32,
+    pub guests: u32,
+    /// The rows of seats in each show. A row has two segments, with an aisle between them.
+    pub rows: u32,
+    /// The capacity of each show's standing category.
+    pub standing: u32,
+    /// The most tickets of one show that a buyer may have.
+    pub limit: u32,
+    /// The number of loose tickets with a seat at the start. The buyers of plain tickets buy them too.
+    pub listings: u32,
+    /// The mean pause of their seller between two edits, in milliseconds.
+    pub edit_ms: u64,
+}
+
+impl Default for Shows {
+    fn default() -> Shows {
+        Shows { fans: 0, guests: 0, rows: 0, standing: 1, limit: 8, listings: 0, edit_ms: 500 }
+    }
+}
+
+impl Shows {
+    pub(super) fn draw(rng: &mut SmallRng) -> Shows {
+        Shows {
+            fans: rng.random_range(2..4),
+            guests: rng.random_range(0..2),
+            rows: rng.random_range(1..3),
+            standing: rng.random_range(3..10),
+            limit: rng.random_range(4..10),
+            listings: rng.random_range(3..10),
+            edit_ms: rng.random_range(150..800),
+        }
+    }
+
+    /// Describes the values that are out of their range.
+    pub(super) fn problems(&self) -> Vec<String> {
+        let ranges = [
+            ("fans", u64::from(self.fans), 0..=1_000),
+            ("guests", self.guests.into(), 0..=1_000),
+            ("rows", self.rows.into(), 0..=50),
+            ("standing", self.standing.into(), 1..=10_000),
+            ("limit", self.limit.into(), 1..=100),
+            ("listings", self.listings.into(), 0..=1_000),
+            ("edit_ms", self.edit_ms, 1..=3_600_000),
+        ];
+        let wrong = ranges.into_iter().filter(|(_, value, range)| !range.contains(value));
+        wrong.map(|(name, _, range)| format!("workload.shows.{name}: {} to {}", range.start(), range.end())).collect()
+    }
+}

@@ -1,0 +1,103 @@
+//! The operator's work around a restore: a backup, the loss of all machines, and a new key for the payments service.
+//!
+//! [`restore`](super::restore) has the part that runs on the first machine of the new cluster.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use holdfast_ledger::command::{Actor, Submitted};
+use madsim::net::Endpoint;
+use tokio::time::sleep;
+
+use super::backup::Backup;
+use super::clocks::elapsed;
+use super::environment::Machine;
+use super::members::http_addr;
+use super::operator::{ANSWER_WAIT, NOTICED_AFTER, TRY_AGAIN};
+use super::rpc::{BackUp, Propose};
+use super::{World, service_number, services};
+use crate::schedule::{COPIES, Program};
+
+impl World {
+    /// Makes a backup of any member that allows it, followers first, with retries until `ends`.
+    pub(super) async fn back_up(self: Arc<World>, fault: u32, ends: Duration) {
+        let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
+        let mut number = self.leader().unwrap_or(0);
+        while elapsed() < ends {
+            number = self.env.members.next(number);
+            match endpoint.call_timeout(http_addr(number), BackUp, ANSWER_WAIT).await {
+                Ok(Ok(backup)) => {
+                    self.env.trace.note(format_args!("operator has a backup of n{number} up to {}", backup.index));
+                    self.records().backups.insert(fault, Arc::new(backup));
+                    return;
+                }
+                Ok(Err(why)) => self.env.trace.note(format_args!("operator gets no backup of n{number}: {why}")),
+                Err(_) => {}
+            }
+            sleep(TRY_AGAIN).await;
+        }
+    }
+
+    /// Deletes all machines' data, and restores `backup`. With `new_key`, the payments service gets a new key.
+    pub(super) fn restore_all(self: &Arc<World>, fault: u32, backup: Option<Arc<Backup>>, new_key: bool) {
+        let Some(backup) = backup else {
+            return self.env.trace.note(format_args!("fault {fault} has no backup to restore"));
+        };
+        let numbers = self.lose_everything(fault, backup);
+        self.env.trace.note(format_args!("operator restores a backup on n{}", numbers[0]));
+        self.clients.restores.fetch_add(1, Ordering::Relaxed);
+        if new_key {
+            self.replace_payments_key();
+        }
+        let world = self.clone();
+        self.operate(async move {
+            sleep(NOTICED_AFTER).await;
+            numbers.iter().for_each(|number| world.bring_back(*number, fault));
+            world.register_payments_key().await;
+        });
+    }
+
+    /// Deletes the data of all machines. The first will create a new cluster from the backup, and the others will join
+    /// it. Returns the machines, which are down.
+    fn lose_everything(&self, fault: u32, backup: Arc<Backup>) -> Vec<u32> {
+        self.archive_events(&self.statuses());
+        let numbers = self.env.members.all();
+        numbers.iter().for_each(|number| self.crash(*number, fault, false));
+        numbers.iter().for_each(|number| self.wipe(*number));
+        {
+            let mut records = self.records();
+            records.copies.clear();
+            records.purged.insert(numbers[0]);
+            records.restored = Some(backup.clone());
+        }
+        self.env.ended_lineages.begin(backup.index, backup.event_seq);
+        self.env.archive.go_back(backup.index, backup.event_seq);
+        // A machine that still has an earlier backup to restore drops it.
+        self.env.machines.values().for_each(Machine::restored);
+        self.env.machines[&numbers[0]].is_to_restore(backup);
+        numbers
+    }
+
+    /// Restarts the payments service with a key that the ledger does not know yet.
+    fn replace_payments_key(&self) {
+        self.env.trace.note(format_args!("operator gives the payments service a new key"));
+        self.env.payments_key.fetch_add(1, Ordering::Relaxed);
+        (1..=COPIES).for_each(|copy| self.start_unless_down(service_number(Program::Payments, copy)));
+    }
+
+    /// Registers the payments service's key, which the backup may lack, with retries until it is done.
+    async fn register_payments_key(&self) {
+        let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
+        let mut number = 0;
+        loop {
+            number = self.env.members.next(number);
+            let command = services::payments_key(&self.env).register();
+            let request = Propose(Submitted { actor: Actor::System, idempotency: None, command });
+            if let Ok(Ok(_)) = endpoint.call_timeout(http_addr(number), request, ANSWER_WAIT).await {
+                return;
+            }
+            sleep(TRY_AGAIN).await;
+        }
+    }
+}

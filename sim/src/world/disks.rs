@@ -1,0 +1,121 @@
+//! Faults of a machine's disk: it hangs, fails, is corrupted, is lost, or is replaced by an old copy.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_raft::disk::Latency;
+use tokio::time::sleep;
+
+use super::clocks::elapsed;
+use super::environment::STALL_MS;
+use super::{LOOK, World, damage, latency, release};
+use crate::random::stream;
+use crate::schedule::{Harm, Part};
+
+/// The time for which a write may hang before its node must have reported that, and must have given up leadership.
+const HUNG_UNNOTICED_MAX: Duration = Duration::from_millis(STALL_MS + 3_000);
+
+impl World {
+    /// Makes every write to the machine's log last until `ends`. If no other fault interferes, the node must notice.
+    pub(super) async fn hang_disk(self: Arc<World>, number: u32, ends: Duration) {
+        let status = || self.env.live().get(&number).map(|node| node.status());
+        let first_index = status().map(|status| status.last_log_index);
+        let quiet = self.begin_quiet();
+        let mut hung_since = None;
+        while elapsed() < ends {
+            let left_us = (ends - elapsed()).as_micros() as u64;
+            let hung = Latency { synced_us: left_us..left_us + 1, unsynced_us: left_us..left_us + 1 };
+            self.env.machines[&number].disk().set_latency(hung);
+            if let Some(status) = status().filter(|status| Some(status.last_log_index) > first_index) {
+                let is_due = *hung_since.get_or_insert_with(elapsed) + HUNG_UNNOTICED_MAX < elapsed();
+                let keeps_leading = status.leader == Some(status.node_id) && self.env.members.count() > 2;
+                if is_due && self.is_still_quiet(quiet) && (status.ready || keeps_leading) {
+                    let claim = if keeps_leading { "leads" } else { "is ready" };
+                    self.env.observed().violate(format!("n{number} {claim} although its disk hangs"));
+                }
+            }
+            sleep(LOOK).await;
+        }
+        self.env.machines[&number].disk().set_latency(latency(self.cluster.sync_us));
+    }
+
+    /// Repairs the disk and restarts its machine, which has lost its unsynced writes.
+    pub(super) fn repair_disk(&self, number: u32, fault: u32) {
+        let disk = self.env.machines[&number].disk();
+        disk.fail_syncs(false);
+        disk.limit(None);
+        let (is_repaired, is_down) = {
+            let mut holds = self.active_faults();
+            (release(&mut holds.broken, number, fault), holds.down.contains_key(&number))
+        };
+        if is_repaired && !is_down {
+            self.kill(number, true);
+            self.start(number);
+        }
+    }
+
+    /// Damages parts of a machine's data directory while it is down.
+    pub(super) fn damage(&self, number: u32, fault: u32, parts: &[Part], harm: Harm) {
+        let mut harmed = self.records().harmed.get(&number).cloned().unwrap_or_default();
+        harmed.extend(parts);
+        if damage::is_loss(&harmed) && !self.is_safe_to_lose() {
+            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
+        }
+        self.crash(number, fault, false);
+        let disk = self.env.machines[&number].disk();
+        let mut rng = stream(self.env.seed, &format!("damage {fault}"));
+        let covered = self.records().covered.get(&number).cloned().unwrap_or_default();
+        for part in parts {
+            match damage::inflict(&disk, *part, harm, &covered, &mut rng) {
+                Some(what) => {
+                    self.env.trace.note(format_args!("n{number}: {what}"));
+                    self.records().harmed.entry(number).or_default().insert(*part);
+                }
+                None => self.env.trace.note(format_args!("n{number} has nothing to damage")),
+            }
+        }
+    }
+
+    /// Deletes the machine's data: everything, or everything but its identity.
+    pub(super) fn lose_disk(&self, number: u32, fault: u32, keeps_identity: bool) {
+        if !self.is_safe_to_lose() {
+            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
+        }
+        self.crash(number, fault, false);
+        let disk = self.env.machines[&number].disk();
+        let mut records = self.records();
+        if keeps_identity {
+            disk.wipe(&[damage::IDENTITY]);
+            records.harmed.entry(number).or_default().insert(Part::Log);
+        } else {
+            records.copies.insert(fault, disk.copy());
+            records.replaced.insert(number);
+            records.purged.remove(&number);
+            disk.wipe(&[]);
+        }
+    }
+
+    /// Starts a machine that has lost its disk. If it joins as a new node, the operator removes its former one.
+    pub(super) fn recover_without_disk(self: &Arc<World>, number: u32, fault: u32, keeps_identity: bool) {
+        let old = self.node_id(number);
+        self.recover(number, fault);
+        let was_lost = self.records().copies.remove(&fault).is_some();
+        if let (true, false, Some(old)) = (was_lost, keeps_identity, old) {
+            let world = self.clone();
+            self.operate(async move {
+                world.expel(old).await;
+                world.end_replacing(number);
+            });
+        }
+    }
+
+    /// Puts an old copy of the machine's folder in place, and restarts it.
+    pub(super) fn put_back(self: &Arc<World>, number: u32, fault: u32) {
+        let Some(copy) = self.records().copies.remove(&fault) else { return };
+        self.kill(number, false);
+        self.env.machines[&number].disk().restore(&copy);
+        self.records().stale.insert(number);
+        self.start_unless_down(number);
+        self.operate(self.clone().watch_old(number));
+    }
+}

@@ -1,0 +1,78 @@
+//! A membership change that is interrupted between the two steps of joint consensus, and undone by the operator.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_raft::failpoint::Point;
+use holdfast_raft::membership_plan::{Change, ChangeRefusal};
+use holdfast_raft::node::ManageError;
+use holdfast_raft::types::NodeId;
+use tokio::time::sleep;
+
+use super::clocks::elapsed;
+use super::operator::TRY_AGAIN;
+use super::points::Armed;
+use super::{LOOK, World};
+
+impl World {
+    /// Begins to demote a machine's node, and kills the leader once the joint configuration is committed. The leader
+    /// stays down until `ends`. Afterwards the node is a voter again.
+    pub(super) async fn demote_and_undo(self: Arc<World>, number: u32, fault: u32, ends: Duration) {
+        let Some(node_id) = self.node_id(number).filter(|_| self.is_safe_to_lose()) else {
+            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
+        };
+        self.records().is_changing = true;
+        if let Some(leader) = self.leader_other_than(number).await {
+            let point = Point::BeforeMembershipApply;
+            self.armed().push(Armed { fault, number: leader, point, left: 1, power: false });
+            let world = self.clone();
+            self.operate(async move {
+                sleep(ends.saturating_sub(elapsed())).await;
+                world.disarm(leader, fault);
+            });
+            // The operator does not wait for the response of a leader that has died.
+            let died = self.wait_until(Duration::MAX, |world| !world.env.live().contains_key(&leader));
+            tokio::select! {
+                biased;
+                _ = self.manage(leader, Change::Demote { node_id }) => {}
+                _ = died => {}
+            }
+            self.restore_voter(node_id).await;
+        }
+        self.records().is_changing = false;
+    }
+
+    /// Returns the leader. If that is the machine `number`, leadership is transferred first.
+    async fn leader_other_than(&self, number: u32) -> Option<u32> {
+        let leader = self.leader()?;
+        if leader != number {
+            return Some(leader);
+        }
+        let heir = self.env.members.next(number);
+        self.manage(leader, Change::Transfer { to: self.node_id(heir)? }).await?.ok().map(|()| heir)
+    }
+
+    /// Undoes the demotion, or promotes the node if the demotion was completed. The operator retries quickly, so that
+    /// the request often meets a leader that has not committed an entry yet.
+    async fn restore_voter(&self, node_id: NodeId) {
+        let mut change = Change::Undo;
+        loop {
+            let Some(leader) = self.leader() else {
+                sleep(LOOK).await;
+                continue;
+            };
+            let response = self.manage(leader, change.clone()).await;
+            self.env.trace.note(format_args!("operator requests {change:?}: {response:?}"));
+            match response {
+                Some(Ok(())) => return,
+                Some(Err(ManageError::Refused(refusal))) => match refusal {
+                    ChangeRefusal::VotesAlready { .. } | ChangeRefusal::NotAMember { .. } => return,
+                    ChangeRefusal::NothingUnfinished => change = Change::Promote { node_id },
+                    ChangeRefusal::Unfinished => change = Change::Undo,
+                    _ => sleep(TRY_AGAIN).await,
+                },
+                Some(Err(_)) | None => sleep(LOOK).await,
+            }
+        }
+    }
+}
