@@ -89,7 +89,7 @@ mod watched {
     use std::cell::RefCell;
     use std::sync::Arc;
 
-    use super::Point;
+    use crate::failpoint::Point;
 
     /// Receives every point that is reached on its thread, on the simulated machine that reaches it.
     pub type Watcher = Arc<dyn Fn(Point)>;
@@ -114,7 +114,7 @@ mod watched {
 
 #[cfg(not(madsim))]
 mod watched {
-    use super::Point;
+    use crate::failpoint::Point;
 
     /// Does nothing in this build.
     #[inline(always)]

@@ -15,7 +15,7 @@ use openraft::{RaftMetrics, ReadPolicy, ServerState};
 use openraft_rt::Instant as _;
 use openraft_rt::WatchReceiver as _;
 
-use super::health::Sought;
+use super::problem::{Problem, Sought};
 use super::receive_snapshot::PartialSnapshot;
 use crate::answer::Unavailable;
 use crate::clock::ClockGuard;
@@ -76,7 +76,7 @@ pub(crate) struct Core {
     /// The last call of another cluster that looks for one of its members at this address.
     pub(super) sought: Mutex<Option<Sought>>,
     /// The problems that the node's owner has reported.
-    pub(super) reported: Mutex<Vec<super::Problem>>,
+    pub(super) reported: Mutex<Vec<Problem>>,
     /// The node is not ready until this time by the monotonic clock, in milliseconds, because it drains.
     pub(super) draining_until_ms: AtomicU64,
     /// All entries of the log with a lower index are synced.

@@ -2,14 +2,13 @@
 //!
 //! Each node knows its own. Any member collects those of all for `cluster status`.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use openraft::type_config::TypeConfigExt;
-use serde::{Deserialize, Serialize};
 
+use super::problem::{Health, Problem, ProblemKind, Sought};
 use super::start::{self, FIRST_NODE_ID};
 use super::{Core, Node, Unavailable};
 use crate::format;
@@ -20,70 +19,6 @@ use crate::types::{NodeId, NodeRecord, TypeConfig};
 
 /// Another cluster's leader calls several times a second. After this silence it has given up, in milliseconds.
 const SOUGHT_FOR_MS: u64 = 10_000;
-
-/// The kinds of problems. They are sent between nodes, so variants are only appended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ProblemKind {
-    /// A call to the node's disk does not return.
-    DiskHangs,
-    /// The leader's snapshot does not reach the node.
-    SnapshotFails,
-    /// The node has begun a cluster at an address where another cluster has a member.
-    SecondCluster,
-    /// The node's scheduled backups fail or hang.
-    BackupsFail,
-    /// Another running cluster uses the node's backup store.
-    BackupStoreShared,
-}
-
-impl ProblemKind {
-    const ALL: [ProblemKind; 5] = [
-        ProblemKind::DiskHangs,
-        ProblemKind::SnapshotFails,
-        ProblemKind::SecondCluster,
-        ProblemKind::BackupsFail,
-        ProblemKind::BackupStoreShared,
-    ];
-
-    /// Returns the kind's name in metrics.
-    fn name(self) -> &'static str {
-        match self {
-            ProblemKind::DiskHangs => "disk_hangs",
-            ProblemKind::SnapshotFails => "snapshot_fails",
-            ProblemKind::SecondCluster => "second_cluster",
-            ProblemKind::BackupsFail => "backups_fail",
-            ProblemKind::BackupStoreShared => "backup_store_shared",
-        }
-    }
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Problem {
-    /// The member that has it.
-    pub node_id: NodeId,
-    pub kind: ProblemKind,
-    /// The cause and what to do, for operators.
-    pub message: String,
-}
-
-/// The cluster's health, as one member finds it.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Health {
-    /// The problems that this node and the members that respond know of.
-    pub problems: Vec<Problem>,
-    /// The round trip to each member that responds, in milliseconds.
-    pub round_trip_ms: BTreeMap<NodeId, u64>,
-}
-
-/// A call of another cluster that looks for one of its members at this node's address.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Sought {
-    cluster_id: u128,
-    node_id: NodeId,
-    /// Its time by the monotonic clock, in milliseconds.
-    at_ms: u64,
-}
 
 impl Node {
     /// Returns the problems that this node knows of.

@@ -8,6 +8,7 @@ mod drain;
 mod figures;
 mod health;
 mod membership;
+mod problem;
 mod receive_snapshot;
 mod serve;
 mod start;
@@ -16,7 +17,7 @@ mod validate;
 
 pub(crate) use self::core::Core;
 pub use self::figures::{Figures, Readiness};
-pub use self::health::{Health, Problem, ProblemKind};
+pub use self::problem::{Health, Problem, ProblemKind};
 pub use crate::answer::{Answer, JoinRequest, ManageError, Unavailable};
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -6,7 +6,7 @@
 use openraft::raft::AppendEntriesRequest;
 use openraft_rt::WatchReceiver as _;
 
-use super::Core;
+use super::core::Core;
 use crate::format::{LogIdRecord, VoteRecord};
 use crate::types::{LogId, NodeId, TypeConfig};
 

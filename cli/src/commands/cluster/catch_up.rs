@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use holdfast_raft::membership_plan::{ChangeRefusal, Plan};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::planned;
+use super::leader::planned;
 use crate::failure::Failure;
 use crate::operator_client::Operators;
 

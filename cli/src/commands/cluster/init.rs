@@ -8,8 +8,9 @@ use holdfast_raft::types::Intent;
 use serde_json::{Value, json};
 
 use super::catch_up::Bar;
+use super::leader::planned;
 use super::node_name::NodeName;
-use super::{planned, refused, show, token};
+use super::{refused, show, token};
 use crate::failure::{ErrorCode, Failure};
 use crate::node::operator::{Order, StatusView, WaitingView};
 use crate::operator_client::{NOT_AN_OPERATOR, Operators, Reach};

@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::{leaderless, planned, show};
+use super::leader::planned;
+use super::{leaderless, show};
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::{StatusView, Whereabout, Whereabouts};
 use crate::operator_client::{Operators, Reach};

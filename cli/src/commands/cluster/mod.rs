@@ -10,6 +10,7 @@ mod catch_up;
 mod claim_token;
 mod follow;
 mod init;
+mod leader;
 mod leaderless;
 mod meet;
 mod node_name;
@@ -29,6 +30,7 @@ use serde_json::json;
 use crate::failure::Failure;
 use crate::node::operator::{Asked, Drain, Draining};
 use crate::operator_client::{Operators, Reach};
+use leader::planned;
 use node_name::NodeName;
 
 /// Look at the cluster's members and change them
@@ -164,11 +166,6 @@ pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
             say!("{}", problem.json());
         }
     })
-}
-
-/// Asks the leader to plan a change.
-async fn planned(operators: &Operators, change: Option<Change>) -> Result<Plan, Failure> {
-    operators.look("/cluster/plan", &Asked { change, basis: None }).await
 }
 
 /// Ends a change that was left unfinished, or shows whether there is one.

@@ -5,7 +5,8 @@ use std::str::FromStr;
 
 use holdfast_raft::membership_plan::Plan;
 
-use super::{planned, show};
+use super::leader::planned;
+use super::show;
 use crate::addresses::ListenAddress;
 use crate::failure::Failure;
 use crate::operator_client::Operators;

@@ -15,7 +15,8 @@ use holdfast_raft::membership_plan::{ChangeRefusal, Plan};
 use holdfast_raft::types::Intent;
 use serde_json::json;
 
-use super::{planned, refused, show, token};
+use super::leader::planned;
+use super::{refused, show, token};
 use crate::data_dir::leftovers::Leftovers;
 use crate::data_dir::{KEPT, LOST_AND_FOUND};
 use crate::failure::{ErrorCode, Exit, Failure};

@@ -7,7 +7,8 @@ use holdfast_raft::membership_plan::Plan;
 use holdfast_raft::node::{Health, Problem};
 use serde_json::{Value, json};
 
-use super::{leaderless, planned, show};
+use super::leader::planned;
+use super::{leaderless, show};
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::operator_client::{Operators, Reach};
 

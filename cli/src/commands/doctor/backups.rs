@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Finding;
+use super::finding::Finding;
 use crate::backup::Store;
 use crate::backup::catalog::Catalog;
 use crate::backup::store::{bucket, directory};

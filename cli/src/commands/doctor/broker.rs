@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Finding;
+use super::finding::Finding;
 use crate::node::event_broker::EventBroker;
 use crate::node::settings::Resolved;
 

@@ -4,7 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::server::Certificate;
 
-use super::Finding;
+use super::finding::Finding;
 use crate::failure::{Exit, Failure};
 use crate::node::settings::Resolved;
 use crate::tls;

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use super::Finding;
+use super::finding::Finding;
 use crate::failure::Exit;
 use crate::node::settings::Resolved;
 use crate::tls;

@@ -8,7 +8,7 @@ use holdfast_raft::disk;
 use holdfast_raft::identity::Identity;
 use rustix::fs::{Access, access, statfs, statvfs};
 
-use super::Finding;
+use super::finding::Finding;
 use crate::data_dir;
 use crate::data_dir::offline;
 use crate::failure::Exit;

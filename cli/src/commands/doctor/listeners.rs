@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::net::{SocketAddr, TcpListener, ToSocketAddrs};
 
-use super::Finding;
+use super::finding::Finding;
 use crate::failure::Exit;
 use crate::node::settings::Resolved;
 

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::Finding;
+use super::finding::Finding;
 use crate::node::open_files::OpenFiles;
 
 const FILES: &str = "open files";

@@ -8,6 +8,7 @@ mod backups;
 mod broker;
 mod certificates;
 mod cluster;
+mod finding;
 mod folder;
 mod listeners;
 mod machine;
@@ -17,11 +18,11 @@ use std::io::IsTerminal;
 
 use clap::Args;
 use comfy_table::{Table, presets};
-use serde::Serialize;
 
 use crate::commands::serve::ServeArgs;
 use crate::failure::{Exit, Failure};
 use crate::node::settings::Resolved;
+use finding::{Finding, State};
 
 /// The width of the table where no terminal gives one, in columns.
 const PIPED_WIDTH: u16 = 120;
@@ -37,48 +38,6 @@ pub struct DoctorArgs {
     /// Print one JSON object
     #[arg(long)]
     json: bool,
-}
-
-/// How bad a finding is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "lowercase")]
-enum State {
-    Good,
-    /// The node works, but perhaps not for long or not for everybody.
-    Warning,
-    /// The node does not start or does not serve.
-    Bad,
-}
-
-/// The result of one check.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-struct Finding {
-    check: &'static str,
-    state: State,
-    found: String,
-    #[serde(skip_serializing_if = "String::is_empty")]
-    mend: String,
-    #[serde(skip)]
-    exit: Option<Exit>,
-}
-
-impl Finding {
-    fn good(check: &'static str, found: impl Into<String>) -> Finding {
-        Finding { check, state: State::Good, found: found.into(), mend: String::new(), exit: None }
-    }
-
-    fn warning(check: &'static str, found: impl Into<String>, mend: impl Into<String>) -> Finding {
-        Finding { state: State::Warning, mend: mend.into(), ..Finding::good(check, found) }
-    }
-
-    fn bad(check: &'static str, exit: Exit, found: impl Into<String>, mend: impl Into<String>) -> Finding {
-        Finding { state: State::Bad, mend: mend.into(), exit: Some(exit), ..Finding::good(check, found) }
-    }
-
-    /// Reports a failure that would end the node.
-    fn failed(check: &'static str, failure: &Failure, mend: impl Into<String>) -> Finding {
-        Finding::bad(check, failure.exit, &failure.message, mend)
-    }
 }
 
 pub async fn run(args: DoctorArgs) -> Result<(), Failure> {

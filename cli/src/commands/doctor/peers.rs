@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use holdfast_raft::node::Health;
 use serde_json::Value;
 
-use super::Finding;
+use super::finding::Finding;
 use crate::failure::Exit;
 use crate::node::reachable;
 use crate::node::settings::Resolved;
@@ -79,7 +79,7 @@ fn judge(to: &str, round_trip_ms: u64, heartbeat_ms: u64) -> Finding {
 
 #[cfg(test)]
 mod tests {
-    use super::super::State;
+    use super::super::finding::State;
     use super::*;
 
     #[test]
