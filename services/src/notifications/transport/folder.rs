@@ -12,7 +12,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
 use super::{DeliveryError, Post};
-use crate::notifications::Mail;
+use crate::notifications::mime::Mail;
 
 /// A folder for mails.
 pub struct Folder {

@@ -7,7 +7,7 @@ mod smtp;
 
 use futures_util::future::BoxFuture;
 
-use super::Mail;
+use super::mime::Mail;
 
 #[cfg(not(madsim))]
 pub use folder::Folder;

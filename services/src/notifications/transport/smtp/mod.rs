@@ -20,7 +20,7 @@ use tokio::sync::{Semaphore, oneshot};
 
 use self::conversation::Server;
 use super::{DeliveryError, Post};
-use crate::notifications::Mail;
+use crate::notifications::mime::Mail;
 
 /// The longest that the RFC allows any step: the answer to the final dot.
 const STEP_TIMEOUT: Duration = Duration::from_secs(600);
