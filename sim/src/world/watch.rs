@@ -86,8 +86,11 @@ impl World {
         let live = self.env.live();
         let relays = self.env.relays();
         let troubles = live.keys().filter_map(|number| relays.get(number)?.status().trouble);
-        let named = troubles.filter(|trouble| trouble.contains("remove the stream"));
-        let streams = named.filter_map(|trouble| trouble.split(' ').next().map(str::to_string));
+        // The operator removes no stream that differs from the ledger, because that would hide a violation.
+        let named = |trouble: String| {
+            Some(trouble.split_once("are no longer stored: run `nats stream rm ")?.1.split_once('`')?.0.to_string())
+        };
+        let streams = troubles.filter_map(named);
         let mut records = self.records();
         streams.filter(|stream| records.streams.insert(stream.clone())).collect()
     }
