@@ -75,7 +75,7 @@ async fn the_page_leads_to_the_bank_as_soon_as_it_asks() {
     patient.open(&format!("/orders/{order}?to=bank")).await.has(&to_bank);
     // The buyer comes back, and the bank's answer is on its way.
     let path = format!("/orders/{order}?payment_intent=pi_1&redirect_status=succeeded");
-    patient.open(&path).await.has("Your bank is being asked").has_not(BANK);
+    patient.open(&path).await.has("Waiting for your bank</h2>").has_not(BANK);
 }
 
 #[tokio::test]
