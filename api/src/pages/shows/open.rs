@@ -10,6 +10,7 @@ use holdfast_intake::price::{self, Expected, Price};
 use http::request::Parts;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::groups::{Group, hold_words, kind_of, lines_of, price_minor};
 use super::heading::{Heading, quantities};
@@ -149,6 +150,12 @@ impl OpenPage {
             [first, rest @ ..] if rest.iter().all(|group| group.button() == first.button()) => first.button(),
             _ => hold_words(self.wanted, false),
         }
+    }
+
+    /// Returns a value that changes with the offers, so that an open page replaces their form.
+    fn state(&self) -> u64 {
+        let offers: String = self.groups.iter().map(|group| format!("{} {}\n", group.place(), group.total())).collect();
+        xxh3_64(offers.as_bytes())
     }
 
     /// Returns the filters in use, for the other forms of the page.

@@ -274,15 +274,15 @@ async fn a_changed_list_holds_the_seat_that_it_names() {
     let event = shop.adjacent_seats().await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go(&format!("{event}?tickets=1")).await;
-    browser.wait_for("Seat 11").await;
+    browser.wait_for("seat 11").await;
     let seats = shop.ask(Ask::get("/api/tickets?event=Closing%20night"), 200).await;
     let taken = seats.as_array().expect("a list").iter().find(|seat| seat["seat"] == "11").expect("the seat");
     shop.lock(taken["id"].as_str().expect("an id"), &shop.account("faster@shop.example").await).await;
     browser.run(RESTORE).await;
-    browser.wait_until("the seat is gone", |said| !said.contains("Seat 11")).await;
+    browser.wait_until("the seat is gone", |said| !said.contains("seat 11")).await;
     browser.css("form[action$='/hold'] button").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
-    browser.wait_for("Seat 12").await;
+    browser.wait_for("seat 12").await;
     browser.close().await;
 }
 
