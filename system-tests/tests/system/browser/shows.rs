@@ -41,8 +41,8 @@ async fn two_seats_in_row_c_are_held_in_five_taps_without_scripts() {
     let taps = [
         (".show-card > a", "Which ones?"),
         ("a[href$='/seats']", "Taken"),
-        ("[aria-label='Row C'] input[aria-label^='Seat 8,']", "Taken"),
-        ("[aria-label='Row C'] input[aria-label^='Seat 9,']", "Taken"),
+        ("[aria-label='Row C'] label:has([aria-label^='Seat 8,'])", "Taken"),
+        ("[aria-label='Row C'] label:has([aria-label^='Seat 9,'])", "Taken"),
         ("#hold", "Stalls, row C, seat 9"),
     ];
     tap(&browser, &taps).await;
