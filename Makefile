@@ -41,10 +41,9 @@ unexport MAKEFLAGS
 run: tools-run build
 	"$(PROGRAM)" demo
 
-# Tests are built without optimising our own crates, which would take longer than it saves.
-check test unit unit-build upgrade-test: export CARGO_PROFILE_QUICK_OPT_LEVEL := 0
-
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
+# Our own crates are not optimised here, because compiling takes longer than these tests.
+check: export CARGO_PROFILE_QUICK_OPT_LEVEL := 0
 check: tools-check
 	@$(STAGE) format cargo fmt --all --check
 	@$(STAGE) build $(THIS) unit-build
@@ -108,7 +107,7 @@ sim: setup
 sim-build: setup
 	$(SIM_TESTS) --no-run
 
-# Takes pictures of every page. Six are in docs/screens, and all of them in screens/ of the target folder.
+# Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target folder.
 screens: tools-tests
 	cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 
