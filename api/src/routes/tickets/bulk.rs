@@ -11,7 +11,7 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Ticket, Timing};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::BULK_TICKETS_MAX;
-use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -160,16 +160,23 @@ async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<Answ
             Some(external_id) => query::ticket_by_external_id(state, seller, external_id),
             None => Ok(None),
         };
-        good.iter().map(known).collect()
+        let with_seat = |listing: &NewListing| -> Result<_, StoreError> {
+            Ok((known(listing)?, query::ticket_at_seat(state, &listing.new.details)?))
+        };
+        good.iter().map(with_seat).collect()
     };
     let seen = app.read(Consistency::Linearizable, find).await?;
     let views = Views::now(app).await;
-    let lines = good.iter().zip(seen.value).map(|(listing, known)| match known {
-        None => {
+    let lines = good.iter().zip(seen.value).map(|(listing, found)| match found {
+        (None, Some((other, ticket))) => {
+            let taken = Refusal::SeatTaken { ticket: (ticket.seller == seller).then_some(other) };
+            Line::Refused { errors: vec![complaint(&taken)] }
+        }
+        (None, None) => {
             let sale_ended = would_have_ended(&views, listing);
             Line::Good { checked: true, id: None, changes: Vec::new(), status: None, sale_ended }
         }
-        Some((id, ticket)) => {
+        (Some((id, ticket)), _) => {
             let status = Some(convert::ticket_status(ticket.holding, ticket.withdrawn).0);
             let sale_ended = views.has_ended(&ticket).then_some(true);
             let changes = Wanted::new(listing, &ticket, is_second).changes(&ticket);
