@@ -26,23 +26,26 @@ const DEFAULT_PASSWORD: &str = "holdfast-development";
 
 /// Imports the file; fails if a line was rejected.
 pub async fn run(args: ImportArgs) -> Result<(), Failure> {
+    let client = Client::new(&args.url, SIGN_IN_PATIENCE)?;
     let bytes = bounded(&args.file)?;
     if let Some(show) = args.plan.show {
-        return signed_in(&args, async |client, account| plan::import(&args, show, &bytes, client, account).await)
-            .await;
+        return signed_in(&args, &client, async |client, account| {
+            plan::import(&args, show, &bytes, client, account).await
+        })
+        .await;
     }
     let listing = args.read_tickets(&bytes)?;
-    signed_in(&args, async |client, account| tickets::import(&args, &listing, client, account).await).await
+    signed_in(&args, &client, async |client, account| tickets::import(&args, &listing, client, account).await).await
 }
 
 /// Runs an import in a session of its own. One that left its session behind would in time end the seller's others.
 async fn signed_in(
     args: &ImportArgs,
+    client: &Client,
     import: impl AsyncFnOnce(&Client, &Account) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     let email = args.email.as_deref().unwrap_or(DEFAULT_EMAIL);
     let password = args.password.as_deref().unwrap_or(DEFAULT_PASSWORD);
-    let client = Client::new(&args.url, SIGN_IN_PATIENCE)?;
     let account = client.account(email, password, 0).await?;
     let result = import(&Client::new(&args.url, PATIENCE)?, &account).await;
     // The result of the import does not depend on this response.
