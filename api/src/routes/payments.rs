@@ -324,6 +324,11 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
         }
         let undecided = || Ok(undecided(id, &payment, &order, index));
         let left = deadline.saturating_duration_since(Instant::now());
+        // Entries without commands, such as a change of the members, raise the applied index but not the state's.
+        // While one is the last, the wait below ends at once, so its timers alone would never fire.
+        if left.is_zero() || app.node.is_removed() {
+            return undecided();
+        }
         tokio::select! {
             biased;
             _ = app.node.applied_beyond(index) => {}
