@@ -7,7 +7,7 @@ use holdfast_ledger::version::FIRST;
 use holdfast_raft::node::Unavailable;
 
 /// The codes of all refusals of the ledger. A test compares them with the ledger's sources.
-const REFUSALS: [&str; 60] = [
+const REFUSALS: &[&str] = &[
     "not_signed_in",
     "banned",
     "forbidden",
@@ -32,6 +32,11 @@ const REFUSALS: [&str; 60] = [
     "line_full",
     "too_many_places",
     "too_many_api_keys",
+    "too_many_listings",
+    "too_many_shows",
+    "too_many_categories",
+    "too_many_seats",
+    "too_many_guest_orders",
     "version_mismatch",
     "ticket_reserved",
     "ticket_reserved_by_you",
@@ -68,6 +73,31 @@ const REFUSALS: [&str; 60] = [
     "refund_refused",
     "refund_not_asked",
     "already_admitted",
+    "show_not_found",
+    "category_not_found",
+    "seat_taken",
+    "show_is_organised",
+    "show_exists",
+    "category_exists",
+    "organiser_not_approved",
+    "capacity_too_low",
+    "managed_by_show",
+    "show_not_published",
+    "sale_not_started",
+    "all_held",
+    "sold_out",
+    "no_adjacent_seats",
+    "above_max_price",
+    "buyer_limit",
+    "stock_available",
+    "ticket_changed",
+    "nothing_to_pay",
+    "payment_required",
+    "account_required",
+    "verified_account_required",
+    "email_required",
+    "email_not_proven",
+    "guest_has_order",
 ];
 
 /// Makes the counters, without counting anything.
@@ -75,7 +105,7 @@ pub fn begin() {
     for outcome in ["done", "refused", "unavailable"] {
         metrics::counter!("holdfast_commands_total", "outcome" => outcome).increment(0);
     }
-    for code in REFUSALS {
+    for &code in REFUSALS {
         metrics::counter!("holdfast_refusals_total", "code" => code).increment(0);
     }
     let version = Unavailable::Version { needs: FIRST, version: FIRST };
