@@ -33,6 +33,9 @@ const SLOW_ONE_IN: [u32; 3] = [40, 20, 6];
 /// The longest time for a step. A slow one takes much longer than a lock and its grace.
 const STEP_MS_MAX: u64 = 60;
 const SLOW_STEP_MS_MAX: u64 = 9_000;
+/// The start of a charge's id, as at the sandbox. Below version 6 the payments service takes any other id for Stripe's,
+/// and then takes no more steps at a bank with play money.
+const INTENT_PREFIX: &str = "pi_sandbox_";
 /// The number of charges in one page of a list.
 const PAGE: usize = 100;
 
@@ -233,7 +236,7 @@ fn done(answer: BoxFuture<'_, Result<String, ProviderError>>) -> BoxFuture<'_, R
 impl PaymentProvider for Bank {
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         self.step(key, move |lines, asked_ns| {
-            let id = format!("pi_{:08}", lines.len() + 1);
+            let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);
             let line = Line::new(charge, asked_ns);
             lines.insert(id.clone(), line);
             Ok(id)
