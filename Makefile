@@ -21,7 +21,8 @@ PROGRAM := $(CARGO_TARGET_DIR)/quick/holdfast
 CARGO_FLAGS := --workspace --all-targets --locked
 # Tests are linted while they are compiled, which is quicker than both one after the other.
 LINTED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/deploy/setup/lint-and-compile.sh"
-SIM_TESTS := RUSTFLAGS="--cfg madsim" CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" $(LINTED) \
+# Line tables would only slow the build down: a panic names its place without them.
+SIM_TESTS := CARGO_PROFILE_SIM_DEBUG=0 RUSTFLAGS="--cfg madsim" CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" $(LINTED) \
 	cargo test --profile sim --locked -p holdfast-sim -p holdfast-raft --lib --tests
 DENY_ENV := $(CARGO_TARGET_DIR)/deny
 # `make -n` would start a step that names `$(MAKE)`.

@@ -36,7 +36,7 @@ fn sources(folder: &Path) -> String {
 }
 
 fn code() -> String {
-    let crates = ["ledger", "raft", "events", "api", "services", "cli", "sim", "intake", "system-tests"];
+    let crates = ["ledger", "raft", "events", "api", "services", "cli", "sim", "intake", "fuzz", "system-tests"];
     crates.iter().map(|name| sources(&root().join(name))).collect()
 }
 
