@@ -144,6 +144,21 @@ fn placed<'a>(call: &'a Call, orders: &Orders<'a>) -> (Vec<(&'a str, Step)>, boo
     }
 }
 
+/// Returns the release of an order whose payment did not succeed while the seller moved one of its seats. Such a payment
+/// is voided, which ends the order if it was the last attempt.
+fn voided_by_a_move<'a>(payment: &Call, orders: &Orders<'a>, calls: &[Call]) -> Vec<(&'a str, Step)> {
+    let Request::Pay { order, declined: false } = &payment.request else { return Vec::new() };
+    let steps = orders.each(order, |order| Step::GiveUp { order });
+    let moves_a_seat = |edit: &Call| {
+        let Request::MoveSeat { ticket, .. } = &edit.request else { return false };
+        edit.returned_ns.is_none_or(|at_ns| at_ns > payment.invoked_ns)
+            && payment.returned_ns.is_none_or(|at_ns| at_ns > edit.invoked_ns)
+            && steps.iter().any(|(held, _)| *held == ticket.as_str())
+    };
+    let is_paid = payment.answer.as_ref().is_some_and(|answer| answer.status == 201);
+    if !is_paid && calls.iter().any(moves_a_seat) { steps } else { Vec::new() }
+}
+
 fn by_ticket(evidence: &Evidence) -> BTreeMap<&str, Steps> {
     let (orders, users) = (Orders::of(&evidence.calls), evidence.users());
     let mut tickets: BTreeMap<&str, Steps> = BTreeMap::new();
@@ -153,6 +168,9 @@ fn by_ticket(evidence: &Evidence) -> BTreeMap<&str, Steps> {
             let ended_ns = call.returned_ns.filter(|_| is_sure).unwrap_or(u64::MAX);
             let step = if is_sure { step } else { Step::Perhaps(Box::new(step)) };
             tickets.entry(ticket).or_default().push(((call.invoked_ns, ended_ns), step));
+        }
+        for (ticket, step) in voided_by_a_move(call, &orders, &evidence.calls) {
+            tickets.entry(ticket).or_default().push(((call.invoked_ns, u64::MAX), Step::Perhaps(Box::new(step))));
         }
     }
     // The price of a ticket is unknown if its creation was not answered.
