@@ -12,12 +12,16 @@
 //! This crate decides nothing. Whether a ticket is free, a price has changed or a caller may act is decided by the
 //! ledger when it applies the command.
 
+// The simulator requests no pages, so its build leaves them out, and with them the only callers of some functions.
+#![cfg_attr(madsim, allow(dead_code, unused_imports))]
+
 pub mod app;
 mod cors;
 mod extract;
 mod middleware;
 mod openapi;
 mod operator;
+#[cfg(not(madsim))]
 mod pages;
 mod router;
 mod routes;

@@ -15,7 +15,7 @@ use crate::routes::{
     tickets, users, waitlist, watch,
 };
 use crate::wire::error::ApiError;
-use crate::{middleware, openapi, operator, pages, services};
+use crate::{middleware, openapi, operator, services};
 
 /// Returns all routes, each with its description.
 fn routes() -> OpenApiRouter<App> {
@@ -65,7 +65,10 @@ pub fn router(app: App) -> Router {
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
         .with_state(app.clone());
     // One table for the interface and the pages: a request is looked up once.
-    let site = pages::around(api.clone(), app.clone()).merge(api.reset_fallback());
+    #[cfg(not(madsim))]
+    let site = crate::pages::around(api.clone(), app.clone()).merge(api.reset_fallback());
+    #[cfg(madsim)]
+    let site = api;
     // A path that is not in it is looked up again without the slash at its end.
     let trimmed = NormalizePathLayer::trim_trailing_slash().layer(site.clone());
     let site = site.reset_fallback().fallback_service(trimmed);
