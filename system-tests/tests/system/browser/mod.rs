@@ -10,6 +10,8 @@ mod races;
 mod screens;
 mod selling;
 mod shows;
+#[allow(dead_code)]
+mod taps;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 

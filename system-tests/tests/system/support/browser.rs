@@ -111,7 +111,8 @@ impl WebDriverCompatibleCommand for Chromium {
 }
 
 impl Browser {
-    async fn pretend(&self, device: Device) {
+    /// Makes the browser behave as this device, from the next page on.
+    pub async fn pretend(&self, device: Device) {
         let scheme = if device.dark { "dark" } else { "light" };
         let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         self.tell("Emulation.setEmulatedMedia", media).await;
@@ -123,7 +124,8 @@ impl Browser {
         }
     }
 
-    async fn tell(&self, command: &'static str, parameters: Value) {
+    /// Sends a command of Chromium's own protocol.
+    pub async fn tell(&self, command: &'static str, parameters: Value) {
         self.client.issue_cmd(Chromium { command, parameters }).await.expect(command);
     }
 
@@ -243,12 +245,21 @@ impl Browser {
             "//button[normalize-space()='{name}'] | //a[normalize-space()='{name}'] | //summary[normalize-space()='{name}'] \
              | //a[.//*[normalize-space()='{name}']] | //*[@aria-label='{name}']"
         );
+        self.click_on(Locator::XPath(&search)).await;
+    }
+
+    /// Clicks the first visible element that matches a selector.
+    pub async fn click(&self, selector: &str) {
+        self.click_on(Locator::Css(selector)).await;
+    }
+
+    async fn click_on(&self, search: Locator<'_>) {
         let started = Instant::now();
         loop {
-            match self.find(Locator::XPath(&search)).await.click().await {
+            match self.find(search).await.click().await {
                 Ok(()) => return,
                 // The element was replaced, or another one covered it, between the search and the click.
-                Err(error) => assert!(started.elapsed() < PATIENCE, "{name}: {error}"),
+                Err(error) => assert!(started.elapsed() < PATIENCE, "{search:?}: {error}"),
             }
             tokio::time::sleep(LOOK_INTERVAL).await;
         }
