@@ -43,7 +43,7 @@ const ABSENCES: &[Absence] = &[
         except: &["ledger/src/planted.rs"],
     },
     Absence {
-        name: "the readers of people's texts have no clock, no network and no files",
+        name: "the parsers of user input have no clock, no network and no files",
         folders: &["intake/src"],
         words: &["std::time", "SystemTime", "Instant", "now", "std::fs", "std::net", "async", "tokio"],
         except: &[],
@@ -79,7 +79,7 @@ const ABSENCES: &[Absence] = &[
         except: &[],
     },
     Absence {
-        name: "the NATS client is named in one folder",
+        name: "the NATS client is named in one directory",
         folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "cli/src", "sim/src"],
         words: &["async_nats"],
         except: &[

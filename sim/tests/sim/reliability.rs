@@ -70,7 +70,7 @@ fn tables_name_only_existing_things() {
 
 #[test]
 fn every_check_and_every_planted_bug_has_a_row() {
-    let promises = section("Promises").join("\n");
+    let promises = section("Guarantees").join("\n");
     for check in CHECKS {
         assert!(names(&promises).contains(&check.name), "no promise names the check {}", check.name);
     }
