@@ -1,9 +1,9 @@
 //! A client of the HTTP API that knows several nodes of one cluster.
 //!
-//! A request goes to one node. If that node cannot be reached, or answers 503 or 429, the same request goes to the next
-//! one, with the same idempotency key. This repeats until there is an answer or the time is over. That is all that a
-//! client needs to survive a fail-over: the key makes the ledger answer a repeated request with its first decision. A
-//! node that lets a request run into its time-out is skipped for a while. So a halted node costs one time-out, and not
+//! A request goes to one node. If that node cannot be reached, or returns 503 or 429, the same request goes to the next
+//! one, with the same idempotency key. This repeats until there is a response or the time is over. That is all that a
+//! client needs to survive a failover: the key makes the ledger return its first decision to a retry. A
+//! node that lets a request run into its timeout is skipped for a while. So a halted node costs one timeout, and not
 //! one for each request.
 //!
 //! The client does not repeat requests that have no key and are not repeatable by nature. Callers mark repeatable
@@ -17,14 +17,14 @@ use serde_json::{Value, json};
 
 use crate::failure::Failure;
 
-/// Time limit for one answer of one node. Payments wait up to 10 s.
+/// Time limit for one response of one node. Payments wait up to 10 s.
 const TRY_TIMEOUT: Duration = Duration::from_secs(15);
 /// Shortest wait between tries. It grows …
 const BACKOFF_MIN: Duration = Duration::from_millis(10);
 /// … up to this.
 const BACKOFF_MAX: Duration = Duration::from_millis(250);
-/// Time for which a node that gave no answer in time is asked only after the others. If it hangs once, the next request
-/// would hang too.
+/// Time for which a node that gave no response in time is asked only after the others. If it hangs once, the next
+/// request would hang too.
 const REST: Duration = Duration::from_secs(20);
 /// Longest `Retry-After` that is honoured.
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(5);
@@ -34,12 +34,12 @@ const RETRY_AFTER_MAX: Duration = Duration::from_secs(5);
 pub struct Client {
     http: reqwest::Client,
     urls: Arc<[String]>,
-    /// The time until which each node is skipped, because it did not answer in time.
+    /// The time until which each node is skipped, because a request to it timed out.
     resting: Arc<Mutex<Vec<Option<Instant>>>>,
     patience: Duration,
 }
 
-/// A signed-in user. Every answer with a new cookie renews the session.
+/// A signed-in user. Every response with a new cookie renews the session.
 pub struct Account {
     pub id: String,
     pub email: String,
@@ -56,19 +56,19 @@ pub struct Ask<'a> {
     first_node: usize,
 }
 
-/// An answer, whatever its status.
+/// A response, whatever its status.
 #[derive(Debug, Clone)]
 pub struct Reply {
     pub status: u16,
     pub body: Value,
     /// The cursor of the next page.
     pub next_cursor: Option<String>,
-    /// How often the request was sent before this answer came.
+    /// How often the request was sent before this response came.
     pub resent: u32,
     cookie: Option<String>,
 }
 
-/// No node answered in time.
+/// No node responded in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NoAnswer {
     pub request: String,
@@ -176,7 +176,7 @@ impl Client {
         self.urls.len()
     }
 
-    /// Sends a request until a node answers it with anything but 429 and 503.
+    /// Retries a request until a node returns anything but 429 and 503.
     pub async fn send(&self, ask: Ask<'_>) -> Result<Reply, NoAnswer> {
         let started = Instant::now();
         let mut backoff = BACKOFF_MIN;

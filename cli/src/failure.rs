@@ -9,20 +9,20 @@ use serde_json::{Value, json};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Exit {
-    /// The command did its work, and the result is negative: lines were refused, or an invariant is broken.
+    /// The command did its work, and the result is negative: lines were rejected, or an invariant is broken.
     Failed = 1,
     /// A flag, a variable or a setting is wrong. The same code as clap's own.
     Usage = 2,
-    /// The machine does not allow it: an address or a folder is in use, a folder cannot be written, a backup is
+    /// The machine does not allow it: an address or a directory is in use, a directory cannot be written, a backup is
     /// missing.
     CannotStart = 3,
-    /// No server answered, or there is no leader with a quorum.
+    /// No server responded, or there is no leader with a quorum.
     Unreachable = 4,
     /// The storage failed while the node was running. Nothing acknowledged is lost. The node must not continue.
     Storage = 5,
-    /// The stored data is damaged. The node must not vote.
+    /// The stored data is corrupt. The node must not vote.
     Damaged = 6,
-    /// The cluster or the broker refuses the request. Nothing was done.
+    /// The cluster or the broker rejects the request. Nothing was done.
     Refused = 7,
     /// The change may or may not have been made.
     Unknown = 8,

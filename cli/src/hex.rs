@@ -1,4 +1,4 @@
-//! Reads and writes bytes as hex digits: ids of clusters and data folders, checksums, and public keys.
+//! Reads and writes bytes as hex digits: ids of clusters and data directories, checksums, and public keys.
 
 use data_encoding::HEXLOWER_PERMISSIVE;
 

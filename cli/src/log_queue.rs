@@ -1,4 +1,4 @@
-//! Log lines on their way to standard error. No caller waits for the reader of the log.
+//! The queue of log lines for standard error. No caller waits for the reader of the log.
 //!
 //! One thread writes the lines. If it falls behind by [`QUEUED_BYTES_MAX`], because nobody reads the pipe, further lines
 //! are dropped and counted.

@@ -1,4 +1,4 @@
-//! The `holdfast` program. All its functions are in the library beside it, so that tests and examples can use them too.
+//! The `holdfast` binary. All its functions are in the crate's library, so that tests and examples can use them too.
 
 /// A node allocates a lot, from many threads.
 #[cfg(not(madsim))]

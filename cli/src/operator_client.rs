@@ -19,7 +19,7 @@ use tokio::sync::OnceCell;
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::tls::{self, OperatorClient};
 
-/// Time limit for one answer. A leader that is to leave hands leadership over first.
+/// Time limit for one response. A leader that is to leave hands leadership over first.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
 /// Time for which a command looks for a leader, and waits for the end of another change.
 const LOOK_WAIT: Duration = Duration::from_secs(15);
@@ -43,7 +43,7 @@ pub struct Addresses {
     pub operator: Vec<String>,
 }
 
-/// The operator addresses of a cluster, which are asked one after the other, and the format of the answer.
+/// The operator addresses of a cluster, which are asked one after the other, and the format of the response.
 #[derive(Debug, Clone, Args)]
 pub struct Reach {
     #[command(flatten)]
@@ -86,7 +86,7 @@ impl Operators {
         Operators::patient(reach, ANSWER_WAIT)
     }
 
-    /// Makes a client that waits for `answer_wait` for one answer.
+    /// Makes a client that waits for `answer_wait` for one response.
     pub fn patient(reach: &Reach, answer_wait: Duration) -> Result<Operators, Failure> {
         Operators::at(&reach.at.operator, answer_wait)
     }
@@ -177,7 +177,7 @@ impl Operators {
         Err(declined(address, status, &answer))
     }
 
-    /// Sends one request to one address and returns the answer, whatever its status.
+    /// Sends one request to one address and returns the response, whatever its status.
     pub async fn exchange(
         &self,
         method: Method,
@@ -209,7 +209,7 @@ impl Operators {
         Ok((status, serde_json::from_slice(&answer).map_err(strange)?))
     }
 
-    /// Asks each address once, until one answers. Returns that address and its answer.
+    /// Asks each address once, until one responses. Returns that address and its response.
     pub async fn ask_first<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -238,13 +238,13 @@ impl Operators {
         response.bytes().await.map_err(unreachable)
     }
 
-    /// Asks one address after the other, again and again for a limited time. Returns the first answer that is not "not
-    /// now".
+    /// Asks one address after the other, again and again for a limited time. Returns the first response that is not
+    /// "not now".
     pub async fn ask<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
         self.ask_while(path, body, true).await
     }
 
-    /// Does the same for a request that changes nothing, so it also skips a node whose answer is lost.
+    /// Does the same for a request that changes nothing, so it also skips a node whose response is lost.
     pub async fn look<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
         self.ask_while(path, body, false).await
     }
@@ -262,7 +262,7 @@ impl Operators {
             let mut last: Option<Failure> = None;
             for address in &self.addresses {
                 match self.answer_at(address, path, Some(body), changes).await {
-                    // An answer is more important than another node's absence.
+                    // A response is more important than another node's absence.
                     Err(error) if is_retryable(&error) => {
                         last = last.filter(|last| last.code != ErrorCode::Unreachable).or(Some(error));
                     }
@@ -279,7 +279,7 @@ impl Operators {
     }
 }
 
-/// Converts the loss of an answer into an error. `changes`: whether the request may have changed something.
+/// Converts the loss of a response into an error. `changes`: whether the request may have changed something.
 fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
     if causes(error).any(|cause| matches!(tls_error(cause), Some(rustls::Error::InvalidMessage(_)))) {
         let hint = "it speaks no TLS; is this the address for clients?";
@@ -328,13 +328,13 @@ fn unread(error: &reqwest::Error) -> Option<String> {
     })
 }
 
-/// Returns why there is no answer. A cluster whose certificates have ended looks like one without nodes otherwise.
+/// Returns why there is no response. A cluster whose certificates have ended looks like one without nodes otherwise.
 fn reason(error: &reqwest::Error) -> String {
     let innermost = causes(error).last().map(|cause| cause.to_string());
     unread(error).or(innermost).unwrap_or_else(|| error.to_string())
 }
 
-/// Converts an unsuccessful answer into an error.
+/// Converts an error response into a failure.
 fn declined(address: &str, status: StatusCode, answer: &Value) -> Failure {
     let message = match answer["error"].as_str() {
         Some(message) => message.to_string(),
@@ -369,7 +369,7 @@ mod tests {
 
     use super::*;
 
-    /// Starts a listener that gives this answer to every request. Returns its address.
+    /// Starts a listener that gives this response to every request. Returns its address.
     async fn answers(status: StatusCode, answer: Value) -> String {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap().to_string();

@@ -13,7 +13,8 @@ use holdfast_raft::transport::tls::{Tls, TlsFiles};
 use crate::data_dir::offline;
 use crate::failure::Failure;
 
-/// Time limit for a connection to a listener. A machine that is cut off does not answer, and the next address is asked.
+/// Time limit for a connection to a listener. A machine that is cut off does not respond, and the next address is
+/// tried.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The files that were named.
@@ -86,7 +87,8 @@ pub fn own_client(timeout: Duration) -> Result<OperatorClient, Failure> {
     client(own()?.as_ref(), timeout)
 }
 
-/// Refuses a certificate that belongs to another node than the folder, because no peer would accept this node with it.
+/// Rejects a certificate that belongs to another node than the directory, because no peer would accept this node with
+/// it.
 pub fn check(tls: &Tls, data: &Path) -> Result<(), Failure> {
     let complain = |error: std::io::Error| offline::unreadable(data, &error);
     let identity = Identity::open(&disk::Folder::open(data).map_err(complain)?).map_err(complain)?;

@@ -16,19 +16,19 @@ pub struct Answer {
     pub index: u64,
     /// Ledger time after that entry.
     pub time_ms: u64,
-    /// The entity that the command made or changed, if another node has answered. This node may not have applied the
+    /// The entity that the command made or changed, if another node has responded. This node may not have applied the
     /// entry yet.
     #[serde(skip)]
     pub shown: Option<Box<Shown>>,
 }
 
-/// Why there is no answer. Never a decision of the ledger.
+/// Why a request has no result. Never a decision of the ledger.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Unavailable {
     /// Nothing was done: no leader that a quorum follows is in reach. Try again.
     #[error("no leader with a quorum is in reach")]
     NoLeader,
-    /// The command may or may not have been applied. Ask again with the same idempotency key.
+    /// The command may or may not have been applied. Retry with the same idempotency key.
     #[error("the outcome is not known")]
     Unknown,
     /// Nothing was done: too much is waiting already.
@@ -63,14 +63,14 @@ impl Unavailable {
     }
 }
 
-/// A data folder that asks for a place in the cluster.
+/// A node that requests to join the cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoinRequest {
-    /// From [`Identity::open`](crate::identity::Identity::open). A folder that asks again gets the same node id.
+    /// From [`Identity::open`](crate::identity::Identity::open). A retry with the same id gets the same node id.
     pub instance: u128,
     pub peer_addr: String,
     pub http_addr: String,
-    /// The role that it asks for. A known folder keeps its recorded role.
+    /// The requested role. A known node keeps its recorded role.
     pub intent: Intent,
     /// The versions that its build knows.
     pub versions: Versions,

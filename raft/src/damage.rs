@@ -1,4 +1,4 @@
-//! Faults that stop a node: disk errors, damaged data, and broken invariants.
+//! Faults that stop a node: disk errors, corrupt data, and broken invariants.
 //!
 //! The code that meets a fault first latches it in [`Fatal`]. All later calls of the storage fail with it, so nothing
 //! is acknowledged on top of it. The node's owner waits on the latch, and ends the process with one line. Only a
@@ -13,7 +13,7 @@ use openraft_rt::{WatchReceiver as _, WatchSender as _};
 use crate::runtime::{WatchReceiver, WatchSender, watch_channel};
 
 /// Stored data that differs from the written data, found when it was opened or read. A node that finds this has lost
-/// acknowledged data. It must neither vote nor serve, and joins again with an empty folder.
+/// acknowledged data. It must neither vote nor serve, and joins again with an empty directory.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Damage {
     #[error("the log ends at entry {last}, but entry {watermark} was acknowledged")]

@@ -1,8 +1,8 @@
 //! The stages of an entry on this node: into its log, to the disk, to a majority, into the state.
 //!
-//! The log's writer and apply record when they reach an entry. Its proposer reads these times after the answer, for the
+//! The log's writer and apply record when they reach an entry. Its proposer reads these times after responding, for the
 //! metrics and for the log of slow operations. Only the newest [`SLOTS`] entries are recorded. If this number of others
-//! follows an entry before its answer, it is reported as slow without its stages.
+//! follows an entry before its response, it is reported as slow without its stages.
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -89,7 +89,7 @@ impl Stages {
     }
 }
 
-/// The time that an entry spent in each stage, from the first proposal in it to its answers.
+/// The time that an entry spent in each stage, from the first proposal in it to its responses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Spent {
     /// Waiting until its batch could start.

@@ -2,7 +2,7 @@
 //!
 //! The simulator [watches](watch) the points of its thread, and counts them. As soon as a machine reaches the chosen
 //! one, the simulator kills it. Writes before the point have reached the disk, later ones have not, and nobody gets an
-//! answer. In any other build a point does nothing.
+//! response. In any other build a point does nothing.
 //!
 //! A failpoint does not make calls fail. The simulated disk does that.
 
@@ -52,11 +52,11 @@ points! {
     AfterPurge = "after_purge",
     /// An entry is about to be applied.
     BeforeApply = "before_apply",
-    /// An entry is applied, but its proposer has no answer yet.
+    /// An entry is applied, but its proposer has no result yet.
     AfterApply = "after_apply",
-    /// A change of the members is about to be applied.
+    /// A membership change is about to be applied.
     BeforeMembershipApply = "before_membership_apply",
-    /// A change of the members is applied.
+    /// A membership change is applied.
     AfterMembershipApply = "after_membership_apply",
     /// Changes of the state are about to be written to its database.
     BeforeFlush = "before_flush",
@@ -70,13 +70,13 @@ points! {
     AfterSnapshotRename = "after_snapshot_rename",
     /// A snapshot that was received is about to be installed.
     BeforeSnapshotInstall = "before_snapshot_install",
-    /// Its copy is complete; the folder still names the old state.
+    /// Its copy is complete; the directory still names the old state.
     SnapshotCopied = "snapshot_copied",
-    /// The folder names the new state; the old one is still there.
+    /// The directory names the new state; the old one is still there.
     AfterSnapshotInstall = "after_snapshot_install",
-    /// A snapshot is found damaged when the folder is opened, and is about to be removed.
+    /// A snapshot is found corrupt when the directory is opened, and is about to be removed.
     SnapshotGivenUp = "snapshot_given_up",
-    /// The state is found damaged when the folder is opened, and is about to be rebuilt.
+    /// The state is found corrupt when the directory is opened, and is about to be rebuilt.
     StateGivenUp = "state_given_up",
     /// The relay is about to record how far the broker has come.
     BeforeOutboxAcknowledgement = "before_outbox_acknowledgement",

@@ -1,7 +1,7 @@
-//! The identity of a data folder: its random id and, once it belongs to a cluster, its place there.
+//! The identity of a data directory: its random id and, once it has joined a cluster, its cluster and node id.
 //!
-//! The instance id is made when a folder is first opened, before anything else. A node that asks to join may die before
-//! it gets the answer. It then asks again with the same instance id, and gets the same node id.
+//! The instance id is made when a directory is first opened, before anything else. A joining node may crash before
+//! it gets the response. It then retries with the same instance id, and gets the same node id.
 
 use std::io;
 
@@ -23,17 +23,17 @@ pub struct Place {
     pub node_id: NodeId,
 }
 
-/// The identity that a data folder contains.
+/// The identity that a data directory contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
-    /// The folder's random id.
+    /// The directory's random id.
     pub instance: u128,
     /// `None` until it has bootstrapped or joined a cluster.
     pub place: Option<Place>,
 }
 
 impl Identity {
-    /// Reads the folder's identity, and makes an instance id if it has none. Blocks on the disk.
+    /// Reads the directory's identity, and makes an instance id if it has none. Blocks on the disk.
     pub fn open(disk: &dyn Disk) -> io::Result<Identity> {
         if let Some(identity) = Identity::read(disk)? {
             return Ok(identity);
@@ -46,17 +46,17 @@ impl Identity {
         Ok(identity)
     }
 
-    /// Reads the folder's identity, if it has one. Blocks on the disk.
+    /// Reads the directory's identity, if it has one. Blocks on the disk.
     pub fn read(disk: &dyn Disk) -> io::Result<Option<Identity>> {
         disk.read(FILE)?.map(|content| Identity::decode(&content)).transpose()
     }
 
-    /// Gives a folder that has no place yet the one that a member gave it. Blocks on the disk.
+    /// Stores the cluster and node id that a member has assigned, in a directory that has none yet. Blocks on the disk.
     pub fn join(self, disk: &dyn Disk, place: Place) -> io::Result<()> {
         self.settle(disk, place).map(|_| ())
     }
 
-    /// Gives the folder its place, for good. Blocks on the disk.
+    /// Stores the cluster and node id permanently. Blocks on the disk.
     pub(crate) fn settle(self, disk: &dyn Disk, place: Place) -> io::Result<Identity> {
         assert!(self.place.is_none_or(|old| old == place), "a folder never changes its place");
         let identity = Identity { place: Some(place), ..self };
@@ -82,7 +82,7 @@ impl Identity {
     /// Stores the identity, and replaces an earlier one. Blocks on the disk.
     pub(crate) fn write(&self, disk: &dyn Disk) -> io::Result<()> {
         if self.place.is_some() {
-            // The order matters: a folder that has its place and no log has lost the log.
+            // The order matters: a directory that has a node id and no log has lost the log.
             LogStore::begin(disk)?;
         }
         let mut content = format::encode(self).to_vec();

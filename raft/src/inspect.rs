@@ -146,8 +146,8 @@ impl Inspection {
         }
     }
 
-    /// Returns the last entry that the folder holds, in its log or its state. Of two folders of one cluster, the one
-    /// whose last entry has the higher term holds more. The index decides only within a term.
+    /// Returns the last entry that the directory holds, in its log or its state. Of two directories of one cluster, the
+    /// one whose last entry has the higher term holds more. The index decides only within a term.
     pub fn end(&self) -> Option<LogIdRecord> {
         self.end
     }

@@ -8,12 +8,12 @@
 //!
 //! - **Storage.** An [`EngineError`](engine::EngineError) or an error of the disk becomes a
 //!   [`StorageFault`](damage::StorageFault), which stops the node.
-//! - **Sessions.** A peer that refuses a connection sends a [`SessionRefusal`](session::SessionRefusal), and one that
-//!   cannot answer a request sends a [`PeerFailure`](session::PeerFailure). The other side gets them in an
+//! - **Sessions.** A peer that rejects a connection sends a [`SessionRefusal`](session::SessionRefusal), and one that
+//!   cannot serve a request sends a [`PeerFailure`](session::PeerFailure). The other side gets them in an
 //!   [`OpenError`](session::OpenError) or a [`RequestError`](session::RequestError).
-//! - **Links.** `LinkError` covers both, and time-outs. The network turns it into the errors that openraft expects.
+//! - **Links.** `LinkError` covers both, and timeouts. The network turns it into the errors that openraft expects.
 //! - **The node.** Callers get [`Unavailable`](node::Unavailable), which says whether the request may have been carried
-//!   out. A change of the members that is not safe gets a [`ChangeRefusal`](membership_plan::ChangeRefusal). A
+//!   out. An unsafe membership change gets a [`ChangeRefusal`](membership_plan::ChangeRefusal). A
 //!   [`ManageError`](node::ManageError) is either of them.
 //!
 //! The ledger's [`Refusal`](holdfast_ledger::outcome::Refusal) is no error here: it is part of an

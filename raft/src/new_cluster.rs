@@ -1,9 +1,9 @@
 //! Makes a new cluster from the remains of another: a backup, or the one member that is left of a quorum.
 //!
-//! Both turn a data folder into a new cluster, whose only voter is this node. The new cluster has another id, so this
-//! node and those of the old cluster refuse each other. Acknowledged writes that are not in the folder are lost. The
-//! caller raises the ledger's lineage before anything else, so that no lost id or event number is used again. The
-//! identity is written last: an unfinished folder does not count as a node's.
+//! Both turn a data directory into a new cluster, whose only voter is this node. The new cluster has another id, so
+//! this node and those of the old cluster reject each other. Acknowledged writes that are not in the directory are
+//! lost. The caller raises the ledger's lineage before anything else, so that no lost id or event number is used again.
+//! The identity is written last: an unfinished directory does not count as a node's.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -30,14 +30,14 @@ use crate::storage::all_released;
 use crate::types::{Entry, Intent, LogId, NodeId, NodeRecord, StoredMembership, TypeConfig, Vote};
 use crate::version::readable;
 
-/// The directory for the files of a backed-up state, in a folder that is to become a node's.
+/// The directory for the files of a backed-up state, in a directory that is to become a node's.
 pub const STATE_DIRECTORY: &str = "state-0";
 
 /// Time limit for closing a database.
 const RELEASE_WAIT: Duration = Duration::from_secs(10);
 /// Tick interval of a node that only raises the lineage, in milliseconds. The node ends long before its first tick.
 const NO_TICK_MS: u64 = 24 * 3_600_000;
-/// Memory for the folder's entries and for its rows while they are read, in bytes each.
+/// Memory for the log entries and for the rows while they are read, in bytes each.
 const MEMORY_BYTES_MAX: usize = 16 << 20;
 
 /// A node that now forms its own cluster.

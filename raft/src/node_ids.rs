@@ -1,8 +1,9 @@
 //! The ids of nodes, and their records in the membership.
 //!
 //! A node id consists of the ledger's lineage and the log index of an entry that was written for this purpose. So no
-//! other node ever gets it, not even after a restore. A data folder that asks again gets the same id. Members join as
-//! learners, and the leader makes them voters when they have caught up, as the [`plan`](crate::membership_plan) allows.
+//! other node ever gets it, not even after a restore. A retry from the same data directory gets the same id. Members
+//! join as learners, and the leader makes them voters when they have caught up, as the [`plan`](crate::membership_plan)
+//! allows.
 
 use crate::answer::JoinRequest;
 use crate::types::{NodeId, NodeRecord};
@@ -21,7 +22,7 @@ pub fn was_given_before(id: NodeId, index: u64) -> bool {
     id & ((1 << INDEX_BITS) - 1) < index
 }
 
-/// Makes the record of a data folder that joins.
+/// Makes the record of a joining node.
 pub fn record(request: &JoinRequest) -> NodeRecord {
     NodeRecord {
         peer_addr: request.peer_addr.clone(),

@@ -1,7 +1,7 @@
-//! Raises the cluster's version: planned first, like a change of the members, and then written into the log.
+//! Raises the cluster's version: planned first, like a membership change, and then written into the log.
 //!
-//! A version is raised only when every member, voter or learner, answers now and runs a build that knows it. Later
-//! newcomers with an older build are refused. A raise cannot be undone, so none is made automatically.
+//! A version is raised only when every member, voter or learner, is reachable and runs a build that knows it. Later,
+//! joining nodes with an older build are rejected. A raise cannot be undone, so none is made automatically.
 
 use holdfast_ledger::version::Version;
 use serde::{Deserialize, Serialize};
@@ -33,7 +33,7 @@ pub struct RaiseMessage {
     pub certificate: Option<[u8; 32]>,
 }
 
-/// Describes the effect of raising the version to `to`. `view.live` contains the nodes that answer now.
+/// Describes the effect of raising the version to `to`. `view.live` contains the nodes that are reachable now.
 pub fn plan(view: &View, own: Build, to: Option<Version>) -> RaisePlan {
     let to = to.unwrap_or(own.versions.max);
     let members = view.plan(None, u64::MAX).members;

@@ -91,7 +91,7 @@ async fn run<S: IndexSource>(source: Arc<S>, mut queue: mpsc::Receiver<Waiting>,
     }
 }
 
-/// Answers all requests in `waiting` with one index, or with the reason why there is none.
+/// Completes all requests in `waiting` with one index, or with the reason why there is none.
 async fn round<S: IndexSource>(source: &S, mut waiting: Vec<Waiting>, settings: &Settings) {
     let look_until = TypeConfig::now() + settings.leader_wait();
     loop {
@@ -130,7 +130,7 @@ async fn ask<S: IndexSource>(source: &S, to: NodeId, record: &NodeRecord) -> Car
     }
 }
 
-/// Answers the requests for which `whom` returns true, and returns the others.
+/// Completes the requests for which `whom` returns true, and returns the others.
 fn answer(waiting: Vec<Waiting>, result: Result<u64, Unavailable>, whom: impl Fn(&Waiting) -> bool) -> Vec<Waiting> {
     let (answered, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(whom);
     for one in answered {

@@ -10,13 +10,13 @@ pub struct Settings {
     /// Interval of a leader's heartbeats, in milliseconds. It is also their timeout, so it must exceed the round trip
     /// between two nodes.
     pub heartbeat_ms: u64,
-    /// Range of the random election time-out, in milliseconds. A follower asks for votes after it has heard nothing for
+    /// Range of the random election timeout, in milliseconds. A follower asks for votes after it has heard nothing for
     /// the leader's lease plus this time. The lease is the longer of the two values. So a dead leader is replaced after
     /// one and a half to two times the lease.
     pub election_min_ms: u64,
     pub election_max_ms: u64,
-    /// Time limit for the answer to an append, in milliseconds. Longer than a heartbeat, because a follower with a
-    /// stalled disk answers late, and sending everything again would not help.
+    /// Time limit for the response to an append, in milliseconds. Longer than a heartbeat, because a follower with a
+    /// stalled disk responds late, and sending everything again would not help.
     pub append_timeout_ms: u64,
     /// Time limit for connecting and the handshake, in milliseconds.
     pub connect_timeout_ms: u64,
@@ -36,22 +36,22 @@ pub struct Settings {
     pub append_entries_max: u64,
     /// Maximum size of the entries in one append, in bytes. A larger entry is sent alone.
     pub append_bytes_max: usize,
-    /// Maximum number of appends under way to one follower.
+    /// Maximum number of appends in flight to one follower.
     pub appends_in_flight_max: usize,
 
-    /// Maximum number of proposals that wait at one node. More are refused as [`Overloaded`]. A quarter is kept for
+    /// Maximum number of proposals that wait at one node. More are rejected as [`Overloaded`]. A quarter is kept for
     /// commands that begin nothing new.
     ///
     /// [`Overloaded`]: crate::node::Unavailable::Overloaded
     pub proposals_queued_max: usize,
-    /// Maximum number of batches of proposals under way from one node.
+    /// Maximum number of batches of proposals in flight from one node.
     pub batches_in_flight_max: usize,
     /// Maximum number of commands, and of bytes, in one entry.
     pub entry_commands_max: usize,
     pub entry_bytes_max: usize,
     /// Time that a request waits for a leader if it certainly had no effect yet, in milliseconds.
     pub leader_wait_ms: u64,
-    /// Time after which a proposal is answered as unknown, in milliseconds.
+    /// Time after which a proposal's outcome is reported as unknown, in milliseconds.
     pub proposal_timeout_ms: u64,
     /// Time after which an entry counts as slow and is written to the log of slow operations, in milliseconds.
     pub slow_operation_ms: u64,
@@ -163,7 +163,7 @@ impl Settings {
             enable_pre_vote: Some(true),
             // A leader without a quorum falls silent now and then, so that the others can elect.
             quorum_loss_probe_interval: Some(lease_and_election_ms),
-            // A log that went back is refused by the handshake, and never repaired by sending it everything again.
+            // A log that went back is rejected by the handshake, and never repaired by sending it everything again.
             allow_log_reversion: Some(false),
             ..Config::default()
         }

@@ -1,9 +1,9 @@
-//! The rows that a command's answer refers to, as the leader has them right after the command.
+//! The rows that a command's response refers to, as the leader has them right after the command.
 //!
 //! A node that forwards a command may be behind the leader for as long as an election takes. If its disk is full or the
-//! leader cannot reach it, it may stay behind for ever. With these rows it answers its client at once, and its answer
-//! to a write never depends on a second request. Rows are sent in the encoding of the cluster's version, as they are
-//! stored.
+//! leader cannot reach it, it may stay behind for ever. With these rows it responds to its client at once, and its
+//! response to a write never depends on a second request. Rows are sent in the encoding of the cluster's version, as
+//! they are stored.
 
 use bytes::Bytes;
 use holdfast_ledger::State;

@@ -1,4 +1,4 @@
-//! Everything that a node stores, opened from its data folder: the log, the state, and the latch for their faults.
+//! Everything that a node stores, opened from its data directory: the log, the state, and the latch for their faults.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -44,7 +44,7 @@ pub struct Storage {
 }
 
 impl Storage {
-    /// Opens the storage in `disk`, or makes a new one in an empty folder. Must be called inside the runtime.
+    /// Opens the storage in `disk`, or makes a new one in an empty directory. Must be called inside the runtime.
     ///
     /// An error is a fault of the disk, or [`Damage`](crate::damage::Damage): then this node must not vote.
     pub async fn open(disk: SharedDisk, settings: StorageSettings) -> Result<Storage, StorageFault> {

@@ -19,7 +19,7 @@ pub struct NodeRecord {
     pub peer_addr: String,
     /// The address where clients reach it, `host:port`.
     pub http_addr: String,
-    /// The random id of its data folder. Another folder with the same node id is refused.
+    /// The random id of its data directory. Another directory with the same node id is rejected.
     pub instance: u128,
     /// Its intended role, while it is a learner.
     pub intent: Intent,

@@ -1,8 +1,8 @@
-//! Versions in a node: those that its build knows, the one of its data folder, and the faults for those that do not
+//! Versions in a node: those that its build knows, the one of its data directory, and the faults for those that do not
 //! match.
 //!
-//! The cluster's version is a row of the state. Beside the state, a small file in the data folder contains the highest
-//! version of anything in the folder. It is written before the first data of that version, and read before anything
+//! The cluster's version is a row of the state. In addition, a small file in the data directory contains the highest
+//! version of anything in the directory. It is written before the first data of that version, and read before anything
 //! else is opened. A build that does not know the version stops there, and changes nothing.
 
 use std::io;
@@ -46,12 +46,12 @@ pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageF
     if known.contains(found) { Ok(()) } else { Err(StorageFault::Version { what: what.to_string(), found, known }) }
 }
 
-/// Returns a fault if the folder may hold data of an unknown version. Reads one file. Blocks on the disk.
+/// Returns a fault if the directory may hold data of an unknown version. Reads one file. Blocks on the disk.
 pub fn check_folder(disk: &dyn Disk, known: Versions) -> io::Result<()> {
     Ok(check("the data folder", marked(disk)?, known)?)
 }
 
-/// Returns the version that the folder has reached. Blocks on the disk.
+/// Returns the version that the directory has reached. Blocks on the disk.
 pub fn marked(disk: &dyn Disk) -> io::Result<Version> {
     let Some(content) = disk.read(FILE)? else { return Ok(FIRST) };
     let number = String::from_utf8_lossy(&content).trim().parse();
@@ -59,7 +59,7 @@ pub fn marked(disk: &dyn Disk) -> io::Result<Version> {
     Ok(number.map_err(damage)?)
 }
 
-/// Records that the folder has reached a version. Durable when this returns. Blocks on the disk.
+/// Records that the directory has reached a version. Durable when this returns. Blocks on the disk.
 pub fn mark(disk: &dyn Disk, version: Version) -> io::Result<()> {
     if marked(disk)? >= version {
         return Ok(());

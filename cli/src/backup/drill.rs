@@ -1,6 +1,7 @@
 //! Checks that a backup can be restored.
 //!
-//! It restores the backup into a temporary folder, without a listener, scans the whole state, and removes the folder.
+//! It restores the backup into a temporary directory, without a listener, scans the whole state, and removes the
+//! directory.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use super::store::Store;
 use crate::data_dir::make_private;
 use crate::failure::{Exit, Failure};
 
-/// The drill's folder, which is removed however the drill ends.
+/// The drill's directory, which is removed however the drill ends.
 struct Scratch(PathBuf);
 
 impl Drop for Scratch {

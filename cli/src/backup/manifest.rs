@@ -72,7 +72,7 @@ impl Manifest {
         format!("{:04x}-{:012x}", self.lineage, self.index)
     }
 
-    /// Refuses a backup whose cluster was at an unknown version, because its rows cannot be read.
+    /// Rejects a backup whose cluster was at an unknown version, because its rows cannot be read.
     pub fn check_version(&self, known: Versions) -> Result<(), Failure> {
         let version = self.cluster_version.unwrap_or(FIRST);
         match known.contains(version) {
@@ -92,7 +92,7 @@ impl Manifest {
         self.files.iter().map(|file| file.bytes).fold(0, u64::saturating_add)
     }
 
-    /// Reads a manifest, and refuses a damaged one.
+    /// Reads a manifest, and rejects a corrupt one.
     pub fn read(name: &str, json: &[u8]) -> Result<Manifest, Failure> {
         let damaged = |reason: String| Failure::new(Exit::Damaged, format!("backup {name}: {reason}"));
         let unreadable = |error: serde_json::Error| damaged(format!("its manifest cannot be read: {error}"));

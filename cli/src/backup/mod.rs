@@ -5,7 +5,7 @@
 //! ids and event numbers that the old cluster gave after the backup are not given again. Followers of the events see
 //! the new lineage, and read everything again.
 //!
-//! Keys are deliberately not backed up. The signing keys of a node stay in its folder, and a restored node makes new
+//! Keys are deliberately not backed up. The signing keys of a node stay in its directory, and a restored node makes new
 //! ones.
 
 pub mod catalog;

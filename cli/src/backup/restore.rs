@@ -19,14 +19,14 @@ use crate::data_dir::{KEPT, LOST_AND_FOUND};
 use crate::failure::{Exit, Failure};
 use crate::versions;
 
-/// The file with the identity of a node, in its data folder.
+/// The file with the identity of a node, in its data directory.
 pub const IDENTITY: &str = "identity";
 
 /// What an operator must know about the money of a new cluster.
 pub const RECONCILE: &str = "Before you let visitors in, start the payments service and run `holdfast payments \
                              reconcile`: the provider may have charges that this ledger lacks.";
 
-/// Refuses a folder that holds more than a new volume, the machine's keys, and the random id of a node that only
+/// Rejects a directory that holds more than a new volume, the machine's keys, and the random id of a node that only
 /// waited.
 pub fn check_empty(data: &Path) -> Result<(), Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
@@ -43,7 +43,7 @@ pub fn check_empty(data: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Puts a backup's files into a folder and makes a node of it. Fails if the state's hash is not the one in the
+/// Puts a backup's files into a directory and makes a node of it. Fails if the state's hash is not the one in the
 /// manifest.
 pub async fn unpack(store: &Store, manifest: &Manifest, lineage: u16, data: &Path) -> Result<NewCluster, Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));

@@ -33,7 +33,7 @@ pub enum Source {
 }
 
 impl Source {
-    /// Asks the first node that answers to make a snapshot and to keep it.
+    /// Asks the first reachable node to make a snapshot and to keep it.
     pub async fn hold(reach: &Reach) -> Result<Source, Failure> {
         let operators = Operators::new(reach)?;
         let patient = Operators::patient(reach, HOLD_WAIT)?;

@@ -1,7 +1,7 @@
 //! `holdfast audit`: shows the actions of operators, and checks that nobody has changed the log since.
 //!
 //! The rows come from a node's listener. Their hashes are computed here, from the rows themselves, so that nobody has
-//! to trust the node that answers. An operator who keeps the newest hash elsewhere can compare it, and then no row can
+//! to trust the node that responds. An operator who keeps the newest hash elsewhere can compare it, and then no row can
 //! be changed unnoticed.
 
 use clap::{Args, Subcommand};

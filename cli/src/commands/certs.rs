@@ -1,9 +1,9 @@
 //! `holdfast certs`: makes certificates where there is no other authority.
 //!
-//! An authority is a folder with its certificate, its key, and the id of its cluster. The id is chosen here, before
+//! An authority is a directory with its certificate, its key, and the id of its cluster. The id is chosen here, before
 //! there is a cluster, and the node that begins the cluster takes it from its certificate. A cluster that exists
-//! already keeps its id: one that was restored or recovered, or whose authority is replaced. No node needs the folder,
-//! and its key must not be on one.
+//! already keeps its id: one that was restored or recovered, or whose authority is replaced. No node needs the
+//! directory, and its key must not be on one.
 
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -48,13 +48,13 @@ pub enum CertsCommand {
 
 #[derive(Debug, Args)]
 pub struct InitArgs {
-    /// Folder of the authority, created if missing. Keep it off the nodes
+    /// Directory of the certificate authority, created if missing. Keep it off the nodes
     #[arg(long, value_name = "DIR")]
     authority: PathBuf,
     /// Id of the existing cluster that the authority is for. The old authority has it in its file cluster-id
     #[arg(long, value_name = "ID", conflicts_with = "data")]
     cluster_id: Option<String>,
-    /// Data folder of a node of the existing cluster that the authority is for
+    /// Data directory of a node of the existing cluster that the authority is for
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// Days until the authority's own certificate expires
@@ -64,12 +64,12 @@ pub struct InitArgs {
 
 #[derive(Debug, Args)]
 pub struct IssueArgs {
-    /// Folder of the authority
+    /// Directory of the certificate authority
     #[arg(long, value_name = "DIR")]
     authority: PathBuf,
     #[command(flatten)]
     holder: HolderArgs,
-    /// File for the certificate. Its key is written beside it, into a file that ends with -key.pem
+    /// File for the certificate. Its key is written to the same directory, into a file that ends with -key.pem
     #[arg(long, value_name = "FILE.pem")]
     out: PathBuf,
     /// Days until it expires
@@ -84,7 +84,7 @@ pub struct HolderArgs {
     /// For the node with this id; the one that begins a cluster has 1
     #[arg(long, value_name = "ID")]
     node: Option<u64>,
-    /// For the node with this data folder, which is made if it is missing
+    /// For the node with this data directory, which is made if it is missing
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// For nodes that share one certificate
@@ -97,7 +97,7 @@ pub struct HolderArgs {
 
 #[derive(Debug, Args)]
 pub struct RotateArgs {
-    /// Folder of the authority
+    /// Directory of the certificate authority
     #[arg(long, value_name = "DIR")]
     authority: PathBuf,
     /// The certificate. Its key is replaced too
@@ -110,13 +110,13 @@ pub struct RotateArgs {
 
 #[derive(Debug, Args)]
 pub struct PrepareArgs {
-    /// Folder of the authority, created if missing
+    /// Directory of the certificate authority, created if missing
     #[arg(long, value_name = "DIR")]
     authority: PathBuf,
-    /// Folder for node.pem, operator.pem, their keys, and ca.pem
+    /// Directory for node.pem, operator.pem, their keys, and ca.pem
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Data folder of a node. If it belongs to a cluster already, a new authority is for that cluster
+    /// Data directory of a node. If it belongs to a cluster already, a new authority is for that cluster
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// Days until new certificates expire
@@ -221,7 +221,7 @@ pub fn for_new_cluster(cluster_id: &str) -> String {
     )
 }
 
-/// Returns the cluster that a node's folder belongs to, if there is one yet.
+/// Returns the cluster that a node's directory belongs to, if there is one yet.
 fn cluster_of(data: &Path) -> Result<Option<u128>, Failure> {
     let complain = |error: std::io::Error| offline::unreadable(data, &error);
     if !data.is_dir() {
@@ -231,7 +231,7 @@ fn cluster_of(data: &Path) -> Result<Option<u128>, Failure> {
     Ok(identity.and_then(|identity| identity.place).map(|place| place.cluster_id))
 }
 
-/// Returns the random id of a folder, which is made with the folder.
+/// Returns the random id of a directory, which is made with the directory.
 fn instance(data: &Path) -> Result<u128, Failure> {
     let complain = |error: std::io::Error| offline::unreadable(data, &error);
     make_private(data).map_err(complain)?;

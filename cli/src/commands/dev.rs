@@ -15,13 +15,13 @@ use crate::node::notifications::MAIL;
 use crate::node::settings::{Resolved, Settings};
 use crate::testbed::shows::{FREE, SEATED, STANDING};
 
-/// Run a single node; no other program is needed, data stays in the folder
+/// Run a single node; no other program is needed, data stays in the directory
 #[derive(Debug, Args)]
 pub struct DevArgs {
     /// Address that clients use; 0.0.0.0:3000 to allow other machines
     #[arg(long, env = "HOLDFAST_HTTP", default_value = "127.0.0.1:3000", value_name = "ADDR")]
     pub http: ListenAddress,
-    /// Folder of the data; created if missing
+    /// Data directory; created if missing
     #[arg(long, env = "HOLDFAST_DATA", default_value = "holdfast-data", value_name = "DIR")]
     pub data: PathBuf,
     /// Address that operators use [default: any free port]
@@ -32,7 +32,7 @@ pub struct DevArgs {
     pub sample_shows: bool,
 }
 
-/// Runs a node that is a whole cluster. It begins the cluster in a new folder, and continues it in an old one.
+/// Runs a node that is a whole cluster. It begins the cluster in a new directory, and continues it in an old one.
 pub async fn run(args: DevArgs) -> Result<(), Failure> {
     let any_port = ListenAddress::from(SocketAddr::from((Ipv4Addr::LOCALHOST, 0)));
     let http = args.http.resolve("--http")?;

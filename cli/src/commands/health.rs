@@ -14,7 +14,7 @@ const USUAL: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 3000)
 
 /// Ask the node or service on this machine whether it can take requests
 ///
-/// The exit code is 0 if it can, 1 if it cannot, and 4 if nothing answers.
+/// The exit code is 0 if it can, 1 if it cannot, and 4 if nothing responds.
 #[derive(Debug, Args)]
 pub struct HealthArgs {
     /// Address for clients of the node, as in `holdfast serve` [default: 127.0.0.1:3000]

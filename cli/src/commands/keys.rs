@@ -12,7 +12,7 @@ use crate::failure::{Exit, Failure};
 use crate::node::keys::views::KeysView;
 use crate::operator_client::{Operators, Reach};
 
-/// Time limit for an answer of the operator listener, which waits for a change with --now.
+/// Time limit for a response of the operator listener, which waits for a change with --now.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
 
 /// The keys that nodes sign sessions and tickets with
@@ -20,7 +20,7 @@ const ANSWER_WAIT: Duration = Duration::from_secs(20);
 pub enum KeysCommand {
     /// Show the keys of all nodes
     List(ListArgs),
-    /// Replace the signing key of one node: the first address that answers
+    /// Replace the signing key of one node: the first reachable address
     ///
     /// The next key is published first and signs a little later. The old key stays published until none of its sessions
     /// can be refreshed any more, and then is retired. Tickets that it has signed stay valid.
@@ -149,7 +149,7 @@ fn show(view: &KeysView) {
     say!("{table}");
 }
 
-/// Sends a request to the first node that answers: a POST with `body`, or a GET without. Returns its address as well.
+/// Sends a request to the first reachable node: a POST with `body`, or a GET without. Returns its address as well.
 async fn ask(reach: &Reach, path: &str, body: Option<Value>) -> Result<(String, KeysView), Failure> {
     let operators = Operators::at(&reach.at.operator, ANSWER_WAIT)?;
     let (address, view) = operators.ask_first(path, body.as_ref()).await?;

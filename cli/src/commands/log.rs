@@ -31,7 +31,7 @@ pub enum LogCommand {
 
 #[derive(Debug, Args)]
 pub struct LogArgs {
-    /// Folder of the node's data
+    /// The node's data directory
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     pub data: PathBuf,
     /// Index of the entry

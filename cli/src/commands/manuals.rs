@@ -1,4 +1,4 @@
-//! `holdfast completions` and `holdfast man`: the files that packages install beside the program.
+//! `holdfast completions` and `holdfast man`: the files that packages install with the binary.
 
 use std::path::PathBuf;
 
@@ -17,7 +17,7 @@ pub struct CompletionsArgs {
 /// Write a manual page for each command
 #[derive(Debug, Args)]
 pub struct ManArgs {
-    /// Folder of the pages; created if missing
+    /// Directory for the pages; created if missing
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
 }

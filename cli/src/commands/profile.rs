@@ -2,7 +2,7 @@
 //!
 //! The node samples its own stacks for a while, on request of its operator listener. The command writes the result
 //! unchanged, for any tool that reads pprof's profiles, and shows the busiest functions. An idle node has hardly any
-//! samples, because they are taken by processor time, not by the clock.
+//! samples, because they are taken by CPU time, not by the clock.
 //!
 //! It does not profile memory, which needs a special allocator, and it does not draw: `go tool pprof` and speedscope
 //! do.
@@ -21,7 +21,7 @@ use crate::operator_client::{Addresses, Operators, Reach};
 
 /// Number of functions that are shown.
 const SHOWN: usize = 20;
-/// Time that the answer may take beyond the profile itself.
+/// Time that the response may take beyond the profile itself.
 const ANSWER_WAIT: Duration = Duration::from_secs(30);
 
 /// Profile the node at the first address, and show its busiest functions

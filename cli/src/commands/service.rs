@@ -30,7 +30,7 @@ use crate::stop;
 
 /// The broker's name in a service's readiness.
 pub const NATS: &str = "nats";
-/// Interval between two checks whether the broker answers.
+/// Interval between two checks whether the broker is reachable.
 const NATS_INTERVAL: Duration = Duration::from_secs(2);
 /// Interval between two attempts to publish a key while there is no quorum.
 const KEY_INTERVAL: Duration = Duration::from_millis(200);
@@ -38,7 +38,7 @@ const KEY_INTERVAL: Duration = Duration::from_millis(200);
 /// The cluster of a service, and the service's identity.
 #[derive(Debug, Args)]
 pub struct ApiArgs {
-    /// URLs of nodes, separated by commas; a node that does not answer is skipped
+    /// URLs of nodes, separated by commas; an unreachable node is skipped
     #[arg(long, env = "HOLDFAST_API", value_delimiter = ',', value_name = "URL")]
     pub api: Vec<String>,
     /// File of the service's key, made by `holdfast keys service`
@@ -98,7 +98,7 @@ pub async fn listen(
     Ok(tokio::spawn(server::serve(listener, routes, stop::raised(stopping))))
 }
 
-/// Records whether the broker answers, over a separate connection. Never ends.
+/// Records whether the broker is reachable, over a separate connection. Never ends.
 pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
     let mut connection = None;
     loop {

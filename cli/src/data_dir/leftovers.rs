@@ -1,4 +1,4 @@
-//! Removes the files that a failed command has added to a folder.
+//! Removes the files that a failed command has added to a directory.
 
 use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
@@ -8,8 +8,8 @@ use std::{fs, io};
 use crate::data_dir::{Folder, LOCK};
 use crate::failure::Failure;
 
-/// Removes everything that was added to a data folder since this process took it, and the folder itself if it is new.
-/// [`keep`](Leftovers::keep) prevents that. Only the holder of a folder may remove anything in it.
+/// Removes everything that was added to a data directory since this process took it, and the directory itself if it is
+/// new. [`keep`](Leftovers::keep) prevents that. Only the holder of a directory may remove anything in it.
 #[derive(Debug)]
 pub struct Leftovers {
     data: PathBuf,
@@ -18,13 +18,13 @@ pub struct Leftovers {
     keeps: bool,
 }
 
-/// Returns the names of all files in a folder. A part of them is an error, because the others would look new.
+/// Returns the names of all files in a directory. A part of them is an error, because the others would look new.
 fn names(folder: &Path) -> io::Result<BTreeSet<OsString>> {
     fs::read_dir(folder)?.map(|entry| Ok(entry?.file_name())).collect()
 }
 
 impl Leftovers {
-    /// Takes a data folder for this process, as [`Folder::take`] does, and records its content.
+    /// Takes a data directory for this process, as [`Folder::take`] does, and records its content.
     pub fn take(data: &Path) -> Result<(Folder, Leftovers), Failure> {
         let is_new = !data.exists();
         let folder = Folder::take(data)?;

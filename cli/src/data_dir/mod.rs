@@ -1,4 +1,4 @@
-//! The node's folder. One process holds it at a time, and it contains the node's signing key.
+//! The node's directory. One process holds it at a time, and it contains the node's signing key.
 
 pub mod leftovers;
 pub mod offline;
@@ -19,12 +19,12 @@ pub const SEED_BYTES: usize = 32;
 pub const KEY: &str = "signing-key";
 const KEY_NEXT: &str = "signing-key.next";
 const KEYS_OLD: &str = "signing-key.old";
-/// Files of a data folder that belong to the machine and not to the cluster, by the beginning of their names. They
+/// Files of a data directory that belong to the machine and not to the cluster, by the beginning of their names. They
 /// outlive a node's id.
 pub const KEPT: [&str; 5] = [KEY, "payments-key", "notifications-key", "mail", LOCK];
 /// A directory that the system creates in the root of a volume.
 pub const LOST_AND_FOUND: &str = "lost+found";
-/// The process that has locked this file holds the folder.
+/// The process that has locked this file holds the directory.
 pub const LOCK: &str = "in-use";
 /// Size limit of the list of old keys, in bytes.
 const KEYS_OLD_BYTES_MAX: u64 = 64 << 10;
@@ -37,7 +37,7 @@ pub struct Replaced {
     pub replaced_ms: u64,
 }
 
-/// A data folder that this process holds. The process releases it when it ends, however it ends.
+/// A data directory that this process holds. The process releases it when it ends, however it ends.
 #[derive(Debug)]
 pub struct Folder {
     path: PathBuf,
@@ -45,7 +45,7 @@ pub struct Folder {
 }
 
 impl Folder {
-    /// Takes the folder for this process, and makes it if it does not exist.
+    /// Takes the directory for this process, and makes it if it does not exist.
     pub fn take(path: &Path) -> Result<Folder, Failure> {
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
         make_private(path).map_err(complain)?;
@@ -102,22 +102,22 @@ impl Folder {
     }
 
     /// Returns the seed of the node's signing key. It is made at the first use, readable only by its owner, and never
-    /// leaves the folder: the log gets the public half.
+    /// leaves the directory: the log gets the public half.
     pub fn signing_seed(&self) -> Result<[u8; SEED_BYTES], Failure> {
         self.seed_or_new(KEY)
     }
 
-    /// Returns the seed of the key of the payments service that runs beside the node.
+    /// Returns the seed of the key of the payments service that runs in the node's process.
     pub fn payments_seed(&self) -> Result<[u8; SEED_BYTES], Failure> {
         seed_in(&self.path.join("payments-key"))
     }
 
-    /// Returns the seed of the key of the notifications service that runs beside the node.
+    /// Returns the seed of the key of the notifications service that runs in the node's process.
     pub fn notifications_seed(&self) -> Result<[u8; SEED_BYTES], Failure> {
         seed_in(&self.path.join("notifications-key"))
     }
 
-    /// Returns the seed that signs next, if a change of the key is under way.
+    /// Returns the seed that signs next, if a change of the key is in progress.
     pub fn next_seed(&self) -> Result<Option<[u8; SEED_BYTES]>, Failure> {
         self.seed(KEY_NEXT)
     }
@@ -179,14 +179,14 @@ fn check_exists(path: &Path) -> Result<(), Failure> {
     }
 }
 
-/// Makes a folder that only its owner can read, if it does not exist. The ledger has addresses and password hashes.
+/// Makes a directory that only its owner can read, if it does not exist. The ledger has addresses and password hashes.
 pub fn make_private(path: &Path) -> std::io::Result<()> {
-    // The folders above may belong to everybody.
+    // The directories above may belong to everybody.
     fs::create_dir_all(path.parent().unwrap_or(Path::new("")))?;
     DirBuilder::new().recursive(true).mode(0o700).create(path)
 }
 
-/// Returns whether a process holds the folder. Changes nothing.
+/// Returns whether a process holds the directory. Changes nothing.
 pub fn is_used(path: &Path) -> std::io::Result<bool> {
     let lock = File::open(path.join(LOCK))?;
     Ok(flock(&lock, FlockOperation::NonBlockingLockShared) == Err(rustix::io::Errno::WOULDBLOCK))
@@ -222,7 +222,8 @@ pub fn existing_seed(path: &Path) -> Result<Option<[u8; SEED_BYTES]>, Failure> {
 pub fn write_once(path: &Path, content: &[u8]) -> std::io::Result<()> {
     let mut fresh = path.as_os_str().to_owned();
     fresh.push(".new");
-    // A crash may have left this file. It may also be a link, by which the folder's owner leads root to another file.
+    // A crash may have left this file. It may also be a link, by which the directory's owner leads root to another
+    // file.
     let _ = fs::remove_file(&fresh);
     let mut file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&fresh)?;
     file.write_all(content)?;

@@ -45,8 +45,8 @@ pub fn check_identity(data: &Path) -> Result<(), Failure> {
     identity.map(drop).ok_or_else(|| failure(data, &Damage::IdentityMissing.into()))
 }
 
-/// Converts an error of a data folder's own files into the end of a command. Damaged and newer ones have their exit
-/// codes, because a restart does not mend them.
+/// Converts an error of a data directory's own files into the end of a command. Corrupt and newer ones have their exit
+/// codes, because a restart does not fix them.
 pub fn unreadable(data: &Path, error: &io::Error) -> Failure {
     let inner = error.get_ref();
     if let Some(fault) = inner.and_then(|inner| inner.downcast_ref::<StorageFault>()) {

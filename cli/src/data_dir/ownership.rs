@@ -1,6 +1,6 @@
-//! Gives files that root has written to the owner of their folder.
+//! Gives files that root has written to the owner of their directory.
 //!
-//! A node runs as a separate user, who owns its data folder. Operators repair, restore and back up as root. The node
+//! A node runs as a separate user, who owns its data directory. Operators repair, restore and back up as root. The node
 //! could not use root's files afterwards, and would not start.
 
 use std::collections::BTreeSet;
@@ -15,10 +15,10 @@ use rustix::fs::{AtFlags, CWD, Dir, FileType, Gid, Mode, OFlags, Uid, chownat, o
 use rustix::io;
 use rustix::process::geteuid;
 
-/// Maximum number of folders within each other that are searched. Data folders and stores have fewer.
+/// Maximum number of directories within each other that are searched. Data directories and stores have fewer.
 const DEPTH_MAX: usize = 6;
 
-/// A folder of another user, to which this process writes as root.
+/// A directory of another user, to which this process writes as root.
 struct Shared {
     path: PathBuf,
     /// Root's files that were there before. They stay root's.
@@ -28,7 +28,7 @@ struct Shared {
 /// These belong to the process, because storage may write until the process ends.
 static SHARED: Mutex<Vec<Shared>> = Mutex::new(Vec::new());
 
-/// Records root's files in a folder, before this process writes to it.
+/// Records root's files in a directory, before this process writes to it.
 pub fn note(folder: &Path) {
     let mut all = SHARED.lock().unwrap_or_else(PoisonError::into_inner);
     if !geteuid().is_root() || owner(folder).is_none() || all.iter().any(|shared| shared.path == folder) {
@@ -44,7 +44,7 @@ pub fn note(folder: &Path) {
     }
 }
 
-/// Gives everything that root has added to the noted folders to their owners.
+/// Gives everything that root has added to the noted directories to their owners.
 pub fn hand_over() {
     let shared = std::mem::take(&mut *SHARED.lock().unwrap_or_else(PoisonError::into_inner));
     for Shared { path, before } in shared {
@@ -62,19 +62,20 @@ pub fn hand_over() {
     }
 }
 
-/// Returns the owner of a folder, unless that is root.
+/// Returns the owner of a directory, unless that is root.
 fn owner(folder: &Path) -> Option<(Uid, Gid)> {
     let found = std::fs::metadata(folder).ok().filter(|found| found.uid() != 0)?;
     Some((Uid::from_raw(found.uid()), Gid::from_raw(found.gid())))
 }
 
-/// Calls `each` for all files and folders of root's below a folder, with the folder around it, its name and its path.
+/// Calls `each` for all files and directories of root's below a directory, with the directory around it, its name and
+/// its path.
 fn search(folder: &Path, each: &mut impl FnMut(&OwnedFd, &CStr, PathBuf)) -> io::Result<()> {
     let opened = openat(CWD, folder, OFlags::DIRECTORY | OFlags::CLOEXEC, Mode::empty())?;
     search_in(&opened, Path::new(""), DEPTH_MAX, each)
 }
 
-/// Searches an open folder. It follows no link: the folder's owner could lead root to other files by one.
+/// Searches an open directory. It follows no link: the directory's owner could lead root to other files by one.
 fn search_in(
     folder: &OwnedFd,
     path: &Path,

@@ -6,7 +6,7 @@ use holdfast_intake::email;
 /// Length limit of a page's address, in bytes. All browsers take as much.
 const URL_BYTES_MAX: usize = 2_000;
 
-/// Reads an e-mail address, also one with `mailto:` before it, or the address of a page.
+/// Reads an email address, also one with `mailto:` before it, or the address of a page.
 pub fn help_address(text: &str) -> Result<String, String> {
     let text = text.trim();
     if text.contains("://") || !text.contains('@') {

@@ -1,8 +1,8 @@
-//! One node in this process: its folder, its listeners, its start and its end.
+//! One node in this process: its directory, its listeners, its start and its end.
 //!
-//! `serve` and `dev` differ only in their settings. The node takes the folder, binds its listeners and reads the
+//! `serve` and `dev` differ only in their settings. The node takes the directory, binds its listeners and reads the
 //! certificates before it stores anything, so that a wrong flag leaves nothing half-made. A node that stops on request
-//! hands leadership over first, while it still serves, and then answers the requests under way. A node whose storage
+//! transfers leadership first, while it still serves, and then finishes the requests in flight. A node whose storage
 //! failed stops at once, with one line and a separate exit code.
 
 pub mod backups;
@@ -69,7 +69,7 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
     if let Some(tls) = &tls {
         tls::check(tls, folder.path())?;
     }
-    // Until here, a node that cannot start leaves no new folder behind.
+    // Until here, a node that cannot start leaves no new directory behind.
     leftovers.keep();
     let (secrets, folder) = (Secrets::of(&folder)?, Arc::new(folder));
     let mut stopped = std::pin::pin!(asked_to_stop(stop_with_stdin));

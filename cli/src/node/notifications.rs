@@ -20,7 +20,7 @@ use crate::commands::service;
 use crate::data_dir::SEED_BYTES;
 use crate::failure::Failure;
 
-/// The folder of mails, within a node's folder.
+/// The directory of emails, within a node's directory.
 pub const MAIL: &str = "mail";
 
 /// A node's own routes and broker.
@@ -31,7 +31,7 @@ pub struct Inside {
 }
 
 impl Inside {
-    /// Starts the service, with its mails under `data`. It works once the cluster knows its key, until `stopping` is
+    /// Starts the service, with its emails under `data`. It works once the cluster knows its key, until `stopping` is
     /// raised.
     pub fn start(
         self,

@@ -10,7 +10,7 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 /// Minimum number of files that storage needs: tables, logs and lists of two databases.
 const STORAGE_MIN: u64 = 64;
 const STORAGE_MAX: u64 = 1 << 20;
-/// Number of files beside storage and clients: the process's own, connections to peers and to the broker.
+/// Number of files other than those of storage and clients: the process's own, connections to peers and to the broker.
 const OTHERS: u64 = 64;
 /// Maximum number of connections to the operator listener.
 const OPERATORS_MAX: u64 = 512;

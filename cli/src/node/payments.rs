@@ -1,4 +1,4 @@
-//! The service beside a node, in one process: what a single `holdfast dev` needs, and a cluster without a broker.
+//! The payments service in a node's process, for `holdfast dev` and for a cluster without a broker.
 //!
 //! Every node runs one and works on what is open while it leads, over its own routes, without a socket. The book of its
 //! bank is the process's own. It takes no payments in a cluster whose provider is Stripe.
@@ -22,8 +22,8 @@ use crate::data_dir::SEED_BYTES;
 /// The longest pause between two looks at a payment.
 const REST: Duration = Duration::from_millis(500);
 
-/// Payments under way at a time. Each waits for the node a few times, and for longer when the node is busy. With fewer
-/// payments at a time, the buyers of a busy sale would wait for each other.
+/// Payments in progress at a time. Each waits for the node a few times, and for longer when the node is busy. With
+/// fewer payments at a time, the buyers of a busy sale would wait for each other.
 const IN_HAND_MAX: usize = 2_048;
 
 /// Works until dropped.

@@ -26,11 +26,11 @@ const CORS_ORIGINS_MAX: usize = 64;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Payments {
-    /// Beside the node, in its process: no money moves
+    /// In the node's process, with the sandbox provider: no money moves
     Beside,
     /// Elsewhere, by `holdfast payments`
     Elsewhere,
-    /// Elsewhere, with Stripe: a price that Stripe cannot charge is refused when a ticket is put on sale
+    /// Elsewhere, with Stripe: a price that Stripe cannot charge is rejected when a ticket is put on sale
     Stripe,
 }
 
@@ -54,7 +54,7 @@ pub struct Resolved {
     /// Time for which the node is not ready and still serves, before it stops or is removed.
     pub drain: Duration,
     pub cors_origins: Vec<String>,
-    /// Where buyers reach a person: an e-mail address or a page.
+    /// Where buyers reach a person: an email address or a page.
     pub help_address: Option<String>,
     pub terms_url: Option<String>,
     pub bootstrap: bool,
@@ -130,7 +130,7 @@ fn within(flag: &str, value: u32, range: RangeInclusive<u32>) -> Result<(), Fail
     }
 }
 
-/// Refuses a text that no browser sends as `Origin`. An origin has a scheme and a host in lower case, and a port if
+/// Rejects a text that no browser sends as `Origin`. An origin has a scheme and a host in lower case, and a port if
 /// that is not the scheme's own.
 fn is_origin(flag: &str, text: &str) -> Result<(), Failure> {
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
@@ -141,7 +141,7 @@ fn is_origin(flag: &str, text: &str) -> Result<(), Failure> {
     }
 }
 
-/// Refuses a text that is not `host:port`.
+/// Rejects a text that is not `host:port`.
 pub fn host_and_port(flag: &str, text: &str) -> Result<(), Failure> {
     let port = text.rsplit_once(':').filter(|(host, _)| !host.is_empty()).map(|(_, port)| port.parse::<u16>());
     match port {

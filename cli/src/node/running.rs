@@ -1,4 +1,4 @@
-//! A started node: its listeners for operators and clients, and the tasks beside them.
+//! A started node: its listeners for operators and clients, and its background tasks.
 
 use std::future::Future;
 use std::io;
@@ -51,10 +51,10 @@ pub enum End {
     Fault(StorageFault),
 }
 
-/// The secret keys in a node's folder.
+/// The secret keys in a node's directory.
 pub struct Secrets {
     pub signing: SigningKey,
-    /// Seeds of the services that may run beside the node.
+    /// Seeds of the services that may run in the node's process.
     payments: [u8; SEED_BYTES],
     notifications: [u8; SEED_BYTES],
 }
@@ -76,7 +76,7 @@ pub struct Running {
     broker: Option<SharedBroker>,
     /// The change of the signing key.
     rotation: Arc<Rotation>,
-    /// The built-in bank, if it is beside the node.
+    /// The sandbox provider, if it runs in the node's process.
     sandbox: Option<Arc<Sandbox>>,
     serving: Serving,
     /// Raised when the listeners are to end.
@@ -182,12 +182,12 @@ impl Running {
         self.node.hand_over().await;
     }
 
-    /// Ends all listeners once they have answered the requests under way.
+    /// Ends all listeners once they have finished the requests in flight.
     pub fn stop_listeners(&self) {
         self.stop.send_replace(true);
     }
 
-    /// Starts the work beside the listeners.
+    /// Starts the background tasks.
     fn start_tasks(
         &self,
         app: &App,

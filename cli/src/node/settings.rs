@@ -30,7 +30,7 @@ pub use crate::node::resolved_settings::{JOIN_ADDRESSES_MAX, Payments, Resolved,
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Settings {
-    /// Folder of the node's data; created if missing
+    /// Data directory; created if missing
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     pub data: Option<PathBuf>,
 
@@ -80,7 +80,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_REQUESTS_PER_VISITOR", value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub requests_per_visitor: Option<u32>,
 
-    /// Sign-ins, sign-ups and mails that the address of one visitor may request in a minute [default: 60]
+    /// Sign-ins, sign-ups and emails that the address of one visitor may request in a minute [default: 60]
     #[arg(long, env = "HOLDFAST_SIGN_INS_PER_VISITOR", value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub sign_ins_per_visitor: Option<u32>,
 
@@ -106,7 +106,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_CORS_ORIGINS", value_delimiter = ',', value_name = "ORIGIN")]
     pub cors_origins: Option<Vec<String>>,
 
-    /// E-mail address or https:// page where buyers reach a person; all pages name it
+    /// Email address or https:// page where buyers reach a person; all pages name it
     #[arg(long, env = "HOLDFAST_HELP_ADDRESS", value_name = "ADDRESS")]
     pub help_address: Option<String>,
 
@@ -114,12 +114,13 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_TERMS_URL", value_name = "URL")]
     pub terms_url: Option<String>,
 
-    /// Begin a new cluster with this node alone; ignored if the folder belongs to a cluster. Without this and --join, a
-    /// new node waits for `holdfast cluster init` or `add`
+    /// Begin a new cluster with this node alone; ignored if the directory belongs to a cluster. Without this and
+    /// --join, a new node waits for `holdfast cluster init` or `add`
     #[arg(long, env = "HOLDFAST_BOOTSTRAP", num_args = 0..=1, default_missing_value = "true", value_name = "BOOL")]
     pub bootstrap: Option<bool>,
 
-    /// Join the cluster that answers at one of these operator addresses; ignored if the folder belongs to a cluster
+    /// Join the cluster that responds at one of these operator addresses; ignored if the data directory belongs to a
+    /// cluster
     #[arg(long, env = "HOLDFAST_JOIN", value_delimiter = ',', value_name = "OPERATOR_ADDR")]
     pub join: Option<Vec<String>>,
 
@@ -182,7 +183,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_NATS_CA", value_name = "FILE")]
     pub nats_ca: Option<PathBuf>,
 
-    /// Back the state up to this folder or s3://bucket/prefix regularly, while this node leads
+    /// Back the state up to this directory or s3://bucket/prefix regularly, while this node leads
     #[arg(long, env = "HOLDFAST_BACKUP_TO", value_name = "STORE")]
     pub backup_to: Option<String>,
 
@@ -194,7 +195,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_BACKUP_KEEP", value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub backup_keep: Option<u32>,
 
-    /// Process payments beside this node, with the sandbox bank, or leave them to `holdfast payments` [default: beside;
+    /// Process payments in this node, with the sandbox provider, or leave them to `holdfast payments` [default: beside;
     /// with --nats: stripe]
     #[arg(long, env = "HOLDFAST_PAYMENTS", value_enum, value_name = "WHERE")]
     pub payments: Option<Payments>,

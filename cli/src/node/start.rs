@@ -1,4 +1,4 @@
-//! Starts a node: it continues on its folder, begins a cluster or joins one. A new node may have to wait for an
+//! Starts a node: it continues on its directory, begins a cluster or joins one. A new node may have to wait for an
 //! operator's order first.
 
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use crate::node::service_manager;
 use crate::node::settings::Resolved;
 use crate::versions;
 
-/// Completes the settings with an operator's order. If they do not tell how a new folder begins, the node waits for
+/// Completes the settings with an operator's order. If they do not tell how a new directory begins, the node waits for
 /// `holdfast cluster init` or `add`. `listeners`: the public one and the operators'.
 pub async fn told(
     mut settings: Resolved,

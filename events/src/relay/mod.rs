@@ -11,7 +11,7 @@
 //! numbers. The ledger gets a report first, so that it keeps these rows until the stream has them. The relay never
 //! guesses: if a stream is ahead of the ledger, or has other events, it stops until an operator has looked.
 //!
-//! The relay never stops sales. While the broker is away the outbox grows, and the ledger's policy bounds it.
+//! The relay never stops sales. While the broker is down the outbox grows, and the ledger's policy bounds it.
 
 mod ownership;
 mod session;

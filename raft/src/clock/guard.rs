@@ -68,7 +68,7 @@ impl ClockGuard {
         self.clock.monotonic_ms()
     }
 
-    /// Records `peer`'s wall clock from an answer that arrived now, to a question from `asked_ms` (both by our
+    /// Records `peer`'s wall clock from a response that arrived now, to a request sent at `asked_ms` (both by our
     /// monotonic clock).
     pub fn learn(&self, peer: NodeId, peer_wall_ms: u64, asked_ms: u64) {
         let now_ms = self.clock.monotonic_ms();

@@ -1,4 +1,4 @@
-//! A data folder on a real file system, with RocksDB as its engine.
+//! A data directory on a real file system, with RocksDB as its engine.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -24,7 +24,7 @@ pub struct Folder {
 }
 
 impl Folder {
-    /// Opens the folder `root`, and makes it if it does not exist.
+    /// Opens the directory `root`, and makes it if it does not exist.
     pub fn open(root: impl Into<PathBuf>) -> io::Result<Folder> {
         let root = root.into();
         fs::create_dir_all(&root)?;
@@ -158,7 +158,7 @@ impl Disk for Folder {
         found(fs::remove_dir_all(self.path(dir))).map(|_| ())
     }
 
-    /// Copies a folder. Table files are linked, because RocksDB never changes them. The other files are small.
+    /// Copies a directory. Table files are linked, because RocksDB never changes them. The other files are small.
     fn copy_dir(&self, from: &str, to: &str) -> io::Result<()> {
         fs::create_dir_all(self.path(to))?;
         for name in self.list(from)? {

@@ -1,7 +1,7 @@
-//! A node's data folder: databases, small files and directories of files, on a real disk or a simulated one.
+//! A node's data directory: databases, small files and subdirectories, on a real disk or a simulated one.
 //!
 //! All data of a node goes through [`Disk`], so that a simulated power loss loses exactly what a real one may. Each
-//! operation documents what survives. Paths are relative to the folder, with `/` between parts. Calls block;
+//! operation documents what survives. Paths are relative to the directory, with `/` between parts. Calls block;
 //! [`engine`](crate::engine) names the tasks that make them.
 //!
 //! There are no partial overwrites. Files are appended to, replaced or overwritten as a whole, or removed.
@@ -25,7 +25,7 @@ pub use folder::Folder;
 pub use simulated::{FolderCopy, Latency, SimDisk};
 pub use watchdog::{STALL_MS, Stall, Watchdog};
 
-/// A node's data folder.
+/// A node's data directory.
 pub trait Disk: Debug + Send + Sync + 'static {
     /// Opens the database in the directory `path`, and makes it if it does not exist. At most one handle is open at a
     /// time.
@@ -81,12 +81,12 @@ pub trait Disk: Debug + Send + Sync + 'static {
     fn copy_dir(&self, from: &str, to: &str) -> io::Result<()>;
 }
 
-/// A file that stays open: writing it needs no file descriptor, and no new name in the folder.
+/// A file that stays open: writing it needs no file descriptor, and no new name in the directory.
 pub trait OpenFile: Debug + Send {
     /// Overwrites the file with `content`, which is as long as the file. Durable when this returns; a crash may leave
     /// the old content, the new one, or a part of both.
     fn overwrite(&self, content: &[u8]) -> io::Result<()>;
 }
 
-/// A data folder that several tasks use.
+/// A data directory that several tasks use.
 pub type SharedDisk = Arc<dyn Disk>;

@@ -38,7 +38,7 @@ pub enum Purpose {
 /// Why an operation of the engine failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum EngineError {
-    /// The disk or the operating system refused. The operation may or may not have happened.
+    /// The disk or the operating system reported an error. The operation may or may not have happened.
     #[error("{doing}: {reason}")]
     Io { doing: &'static str, reason: String },
     /// The stored data differs from the written data.
@@ -131,7 +131,7 @@ pub trait Engine: Debug + Send + Sync + 'static {
     /// Makes all earlier writes survive a power loss.
     fn sync(&self) -> Result<(), EngineError>;
 
-    /// Copies all earlier writes into the directory `path` (relative to the data folder), which must not exist. The
+    /// Copies all earlier writes into the directory `path` (relative to the data directory), which must not exist. The
     /// copy is complete and synced when this returns, but its name is not synced (see [`Disk`](crate::disk::Disk)).
     fn checkpoint(&self, path: &str) -> Result<(), EngineError>;
 

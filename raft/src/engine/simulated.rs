@@ -2,7 +2,7 @@
 //! batches since then.
 //!
 //! It recovers as RocksDB does: the image first, then the journal's batches in order, up to the first incomplete one.
-//! So a torn tail is dropped. Damage in the middle silently loses everything after it, which the log's watermark
+//! So a torn tail is dropped. Corruption in the middle silently loses everything after it, which the log's watermark
 //! reveals. An image with a wrong checksum is an error. So is a missing image if the journal was begun on top of one.
 //! RocksDB notices a missing file too, by its manifest.
 //!

@@ -64,7 +64,7 @@ pub fn claimed(index: u64, row: &Bytes) -> Result<u32, Damage> {
 }
 
 /// Checks that the row at `index` follows from `chain`, and returns its entry and the chain's value at it. An entry in
-/// a newer form is not damage.
+/// a newer format is not corruption.
 pub fn verify(chain: u32, index: u64, row: Bytes) -> Result<(Entry, u32), StorageFault> {
     let found = claimed(index, &row)?;
     let encoded = row.slice(CHECKSUM_BYTES..);

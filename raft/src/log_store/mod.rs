@@ -5,7 +5,7 @@
 //! [chain](chain) that links every entry to the one before it. A [watermark](watermark) outside the database records
 //! how far the log has come. So the loss of its end is noticed when the log is [opened](open).
 //!
-//! openraft decides what to purge, up to a snapshot. The log only refuses to purge beyond the durable state.
+//! openraft decides what to purge, up to a snapshot. The log only rejects a purge beyond the durable state.
 
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -97,7 +97,7 @@ impl LogStore {
     /// memory.
     ///
     /// Fails at a fault of the disk, at [`Damage`](crate::damage::Damage), or at an entry of a version that is not
-    /// `known`. After damage this node must not vote.
+    /// `known`. After corruption this node must not vote.
     pub async fn open(
         disk: SharedDisk,
         fatal: Fatal,
@@ -170,7 +170,7 @@ impl LogStore {
         Ok(disk.read(watermark::FILE)?.is_some())
     }
 
-    /// Begins a log in a folder that has none. Blocks.
+    /// Begins a log in a directory that has none. Blocks.
     pub fn begin(disk: &dyn Disk) -> io::Result<()> {
         if !LogStore::was_opened(disk)? {
             Watermark::begin(disk)?;

@@ -5,7 +5,7 @@
 //! first: opening for writing deletes everything after a corrupt record, which may be the only copy.
 //!
 //! Entries of a version that this build does not
-//! know are not damage. Nothing is changed then, and a build that knows the version continues with them.
+//! know are not corruption. Nothing is changed then, and a build that knows the version continues with them.
 
 use bytes::Bytes;
 use holdfast_ledger::storage::codec;
@@ -141,7 +141,7 @@ fn check_entries(found: &mut OpenedLog, known: Versions) -> Result<(), StorageFa
     }
 }
 
-/// Rejects entries of an unknown version when the log is opened. The folder's version file normally does this first.
+/// Rejects entries of an unknown version when the log is opened. The directory's version file normally does this first.
 /// This check covers a missing or outdated file. Without it, a node that already serves and votes would fail when it
 /// applies the entry.
 fn check_version(entry: &Entry, known: Versions) -> Result<(), StorageFault> {

@@ -36,7 +36,7 @@ fn writing(error: io::Error) -> StorageFault {
 }
 
 impl Watermark {
-    /// Reads the folder's watermark; `None` in a new folder.
+    /// Reads the directory's watermark; `None` in a new directory.
     pub fn read(disk: &SharedDisk) -> Result<Option<Watermark>, StorageFault> {
         let read = |path| {
             disk.read(path)
@@ -67,7 +67,7 @@ impl Watermark {
         content
     }
 
-    /// Makes the file in a folder that has none. Durable when this returns.
+    /// Makes the file in a directory that has none. Durable when this returns.
     pub fn begin(disk: &dyn Disk) -> io::Result<()> {
         disk.replace(FILE, &Watermark::default().encode())
     }

@@ -2,7 +2,7 @@
 //!
 //! It takes all waiting operations, writes them as one batch with one sync, and only then completes the callbacks, in
 //! order. This gives group commit, and nothing is acknowledged before it is durable. After a failed write or sync the
-//! fault is latched, and all later operations fail. A sync is never tried again. Truncating and purging need the
+//! fault is latched, and all later operations fail. A sync is never retried. Truncating and purging need the
 //! chain's value at a stored entry, so they are written separately, between batches.
 //!
 //! The watermark follows the log's end once a second. Another thread writes it, so that appends do not wait for its two
@@ -128,7 +128,7 @@ impl Writer {
                         self.write(std::mem::take(&mut gathered)).await;
                         self.finish_raising().await;
                         let result = self.attempt(Writer::advance_watermark);
-                        // The queue and the database are closed before the caller gets the answer.
+                        // The queue and the database are closed before the call returns.
                         drop((queue, self));
                         return Callback::Done(done).complete(result);
                     }

@@ -1,11 +1,11 @@
-//! Plans for changes of the members.
+//! Plans for membership changes.
 //!
 //! A [`Plan`] describes the effect of a change: the members and voters before and after, and how many voters may fail
 //! then. It also has the state of the members, and the reason if the change must not be made. The leader makes no
-//! change that its own plan refuses, so operators see the same plan that is carried out. Everything here is a pure
+//! change that its own plan rejects, so operators see the same plan that is carried out. Everything here is a pure
 //! function of a [`View`].
 //!
-//! A safe change is not refused for being unwise. The plan shows its cost.
+//! A safe change is not rejected for being unwise. The plan shows its cost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,7 +35,7 @@ pub enum Change {
     Undo,
 }
 
-/// Why a change of the members or of the version is not made, and what to do instead.
+/// Why a membership change or a version raise is rejected, and what to do instead.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(rename_all = "snake_case")]
 pub enum ChangeRefusal {
@@ -126,12 +126,12 @@ pub struct Standing {
     pub node_id: NodeId,
     pub peer_addr: String,
     pub http_addr: String,
-    /// The random id of its data folder, 32 hex digits.
+    /// The random id of its data directory, 32 hex digits.
     pub instance: String,
     pub intent: Intent,
     pub voter: bool,
     pub leads: bool,
-    /// Whether it has answered the leader within an election time-out.
+    /// Whether it has responded to the leader within an election timeout.
     pub live: bool,
     /// The number of entries that it is behind the leader, if known.
     pub lag_entries: Option<u64>,
@@ -166,7 +166,7 @@ pub struct View {
     /// The voters; two sets while they change.
     pub configs: Vec<BTreeSet<NodeId>>,
     pub nodes: BTreeMap<NodeId, NodeRecord>,
-    /// Members that have answered the leader within an election time-out, and the leader itself.
+    /// Members that have responded to the leader within an election timeout, and the leader itself.
     pub live: BTreeSet<NodeId>,
     /// The number of entries that each member is behind the leader.
     pub lag_entries: BTreeMap<NodeId, u64>,
@@ -203,7 +203,7 @@ impl View {
         }
     }
 
-    /// Returns the member with this data folder.
+    /// Returns the member with this data directory.
     pub fn member_of(&self, instance: u128) -> Option<(NodeId, &NodeRecord)> {
         self.nodes.iter().find(|(_, record)| record.instance == instance).map(|(id, record)| (*id, record))
     }

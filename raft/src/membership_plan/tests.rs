@@ -1,4 +1,4 @@
-//! Tables of allowed and refused changes.
+//! Tables of allowed and rejected changes.
 
 use super::*;
 

@@ -2,8 +2,8 @@
 //!
 //! A restarted node must still have everything that it has acknowledged. If not, its disk went back, because of a
 //! restored image or a sync that lied. Such a node may vote twice, or make a leader believe in lost entries. So each
-//! peer's floor is remembered here, and the handshake refuses a peer that has less. Only acknowledgements raise a
-//! floor: the votes in the peer's answers, and acknowledged entries that are committed. Other entries may still be
+//! peer's floor is remembered here, and the handshake rejects a peer that has less. Only acknowledgements raise a
+//! floor: the votes in the peer's responses, and acknowledged entries that are committed. Other entries may still be
 //! truncated.
 //!
 //! Floors do not outlive this process. A restarted node learns them again.
@@ -24,7 +24,7 @@ pub struct Floors {
 }
 
 impl Floors {
-    /// Records that `peer` has stored this vote, because it answered with it.
+    /// Records that `peer` has stored this vote, because its response contained it.
     pub fn voted(&self, peer: NodeId, vote: VoteRecord) {
         let mut floors = self.lock();
         let floor = floors.entry(peer).or_default();

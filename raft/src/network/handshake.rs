@@ -160,7 +160,7 @@ mod tests {
     use crate::types::LogId;
     use crate::version::Build;
 
-    /// Runs `meanwhile` while a greeting is under way, and then answers it.
+    /// Runs `meanwhile` while a handshake is in progress, and then completes it.
     struct Host<D> {
         meanwhile: D,
         answer: Result<Reach, SessionRefusal>,
@@ -192,7 +192,8 @@ mod tests {
         Some(LogId::new_term_index(1, index))
     }
 
-    /// Lets node 1 report 5 entries and greet node 2, which answers as `host` says. By then node 1 has `own` entries.
+    /// Lets node 1 report 5 entries in a handshake with node 2, which responds as `host` says. By then node 1 has `own`
+    /// entries.
     async fn greeted(
         links: &Arc<Links>,
         network: &MemoryNetwork,

@@ -24,7 +24,7 @@ use crate::transport::Transport;
 use crate::types::{NodeId, NodeRecord, TypeConfig};
 use crate::version::Build;
 
-/// Why a peer did not answer. The network turns it into an error of openraft, and the node into
+/// Why a request to a peer failed. The network turns it into an error of openraft, and the node into
 /// [`Unavailable`](crate::answer::Unavailable).
 #[derive(Debug, thiserror::Error)]
 pub enum LinkError {
@@ -214,7 +214,7 @@ impl Links {
         idle.for_each(|slot| slot.iter().for_each(Session::close));
     }
 
-    /// Sends one request to a peer, and returns its answer. `timeout` limits all of it.
+    /// Sends one request to a peer, and returns its response. `timeout` limits all of it.
     pub async fn call(
         self: &Arc<Self>,
         to: NodeId,
@@ -233,7 +233,7 @@ impl Links {
         self.within(&session, timeout, session.call(method, body)).await
     }
 
-    /// Waits for an answer on `session`. After a time-out it ends a silent session, so that the next request opens
+    /// Waits for a response on `session`. After a timeout it ends a silent session, so that the next request opens
     /// another one.
     pub async fn within<T>(
         &self,

@@ -35,7 +35,7 @@ pub mod method {
     pub const PROGRESS: u8 = 12;
     pub const PLAN: u8 = 13;
     pub const RAISE: u8 = 14;
-    /// Like [`PROPOSE`], but the answer also contains the entity that each command left behind.
+    /// Like [`PROPOSE`], but the response also contains the entity that each command left behind.
     pub const PROPOSE_SHOWN: u8 = 15;
     /// Exchanges the addresses of nodes that have moved.
     pub const ADDRESSES: u8 = 16;
@@ -48,11 +48,11 @@ pub mod method {
     pub const DRAIN: u8 = 19;
 }
 
-/// Answers to forwarded groups, with the entity that each command left behind.
+/// Responses to forwarded groups, with the entity that each command left behind.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct ShownAnswers {
     answers: Vec<Result<Vec<Answer>, Unavailable>>,
-    /// One for each answered command, in their order. Empty from a node that no longer has a state.
+    /// One for each command with a result, in their order. Empty from a node that no longer has a state.
     shown: Vec<Option<ShownRecord>>,
 }
 
@@ -70,7 +70,7 @@ impl ShownAnswers {
         ShownAnswers { answers, shown }
     }
 
-    /// Returns the answers, each with the entity that its command left behind.
+    /// Returns the responses, each with the entity that its command left behind.
     pub fn read(self) -> Result<Vec<Result<Vec<Answer>, Unavailable>>, FormatError> {
         let ShownAnswers { mut answers, shown } = self;
         for (answer, shown) in answers.iter_mut().flatten().flatten().zip(shown) {
@@ -108,7 +108,7 @@ pub struct BeginMessage {
     pub manifest: Manifest,
 }
 
-/// The leader's vote in a request to install, and the follower's in its answer.
+/// The leader's vote in a request to install, and the follower's in its response.
 #[derive(Serialize, Deserialize)]
 pub struct VoteOnly {
     pub vote: VoteRecord,
@@ -273,7 +273,7 @@ impl From<VoteMessage> for VoteRequest<TypeConfig> {
     }
 }
 
-/// The answer to a [`VoteMessage`].
+/// The response to a [`VoteMessage`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteAnswer {
     pub vote: VoteRecord,
@@ -322,7 +322,7 @@ impl From<TransferMessage> for TransferLeaderRequest<TypeConfig> {
     }
 }
 
-/// Why a node did not take leadership over, as it answers to a [`TransferMessage`].
+/// Why a node did not take over leadership, in its response to a [`TransferMessage`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TransferRefusal {
     VoteChanged { expected: VoteRecord, actual: VoteRecord },
@@ -340,7 +340,7 @@ pub enum ManageMessage {
     },
 }
 
-/// The answer to a [`ManageMessage`]: the admitted node's id, else 0.
+/// The response to a [`ManageMessage`]: the admitted node's id, else 0.
 pub type ManageAnswer = Result<NodeId, ManageError>;
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! openraft's network over sessions: the requests of a leader, a candidate or a snapshot's sender to a peer.
 //!
-//! Appends are pipelined: they are sent as openraft makes them, several at once. The answers are returned in the order
-//! of the requests. The receiver processes appends independently, in the order of arrival. So the appends after a lost
-//! one conflict, and are never applied.
+//! Appends are pipelined: they are sent as openraft makes them, several at once. The responses are returned in the
+//! order of the requests. The receiver processes appends independently, in the order of arrival. So the appends after a
+//! lost one conflict, and are never applied.
 //!
 //! Each of a follower's clients (entries, heartbeats, snapshots) has a separate connection.
 
@@ -78,7 +78,7 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// Sends one urgent request, and waits for its answer within `soft_ttl`.
+    /// Sends one urgent request, and waits for its response within `soft_ttl`.
     async fn ask(
         &self,
         action: RPCTypes,
@@ -103,7 +103,7 @@ impl Peer {
         Timeout { action, id: self.links.place.node_id, target: self.target, timeout }
     }
 
-    /// Reports a malformed answer: this peer's build is incompatible.
+    /// Reports a malformed response: this peer's build is incompatible.
     fn malformed(&self, error: impl std::fmt::Display) -> Unreachable<TypeConfig> {
         Unreachable::from_string(format!("the answer of node {} cannot be read: {error}", self.target))
     }
@@ -169,7 +169,8 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        // The peer stores nothing for this request. So the vote in its answer, which may be hypothetical, is no floor.
+        // The peer stores nothing for this request. So the vote in its response, which may be hypothetical, is no
+        // floor.
         Ok(self.ask_for_vote(method::PRE_VOTE, request, option).await?.into())
     }
 

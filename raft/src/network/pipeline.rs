@@ -1,4 +1,4 @@
-//! Appends to one follower, several under way at once.
+//! Pipelined appends to one follower.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -22,7 +22,7 @@ use crate::types::{Entry, LogId, TypeConfig};
 
 type AppendAnswer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
-/// One append that is under way: a request of openraft, or a part of one that is too long for one frame.
+/// One append that is in flight: a request of openraft, or a part of one that is too long for one frame.
 struct Sent {
     call: Call,
     /// The term in which this node leads.
@@ -49,7 +49,7 @@ enum Step {
     Answered(Sent, Result<bytes::Bytes, LinkError>),
 }
 
-/// Streams the answers to the appends in `input`. The session is opened with the first append, not before. This is
+/// Streams the responses to the appends in `input`. The session is opened with the first append, not before. This is
 /// because openraft waits out its back-off inside `input`. If a stream fails before it has read an append, openraft
 /// calls it again at once.
 pub(super) fn answers<'s, S>(peer: &'s Peer, input: S, option: RPCOption) -> BoxStream<'s, AppendAnswer>
@@ -75,7 +75,8 @@ impl<S> Pipeline<'_, S>
 where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin,
 {
-    /// Returns the next answer, in the order of the requests; `None` when all are answered and no more will come.
+    /// Returns the next response, in the order of the requests; `None` when no request is pending and no more will
+    /// come.
     async fn next_answer(&mut self) -> Option<AppendAnswer> {
         loop {
             match self.step().await? {
@@ -134,7 +135,7 @@ where
         Ok(session)
     }
 
-    /// Reports that a request was not answered in time.
+    /// Reports that a request timed out.
     fn timed_out(&self) -> LinkError {
         if let Some(session) = &self.session {
             self.peer.links.suspect(session);
@@ -172,7 +173,7 @@ where
         planted::counts_a_removed_node(self.peer.links.place.node_id)
     }
 
-    /// Converts an answer for openraft; `None` if it belongs to a part of a request with more parts.
+    /// Converts a response for openraft; `None` if it belongs to a part of a request with more parts.
     fn take(&self, sent: Sent, answer: Result<bytes::Bytes, LinkError>) -> Option<AppendAnswer> {
         let peer = self.peer;
         let body = match answer {

@@ -65,8 +65,8 @@ impl PeerAcceptor {
         let (version, own) = (links.version(), links.build());
         if !own.versions.contains(hello.version) {
             let refused = SessionRefusal::Version { node_id: links.place.node_id, build: own, version: hello.version };
-            // The peer is a member, or the first node that reaches this newcomer. This node cannot work in a cluster
-            // whose version it does not know.
+            // The peer is a member, or the first node that reaches this joining node. This node cannot work in a
+            // cluster whose version it does not know.
             if self.core.record_of(hello.node_id).is_some() || self.core.knows_nobody() {
                 links.too_old(hello.version);
             }

@@ -55,7 +55,7 @@ pub(crate) struct Core {
     pub stop: Stop,
     /// The versions that this build knows.
     pub versions: Versions,
-    /// The id of the data folder.
+    /// The id of the data directory.
     pub instance: u128,
     /// This node's record, as it should be in the membership.
     pub record: NodeRecord,
@@ -70,7 +70,7 @@ pub(crate) struct Core {
     pub committing_ms: AtomicU64,
     /// Bytes of new entries since the last snapshot that they caused.
     pub logged_bytes: AtomicU64,
-    /// Held during a change of the members, so that there is only one at a time.
+    /// Held during a membership change, so that there is only one at a time.
     pub members: tokio::sync::Mutex<()>,
     pub(super) partial_snapshot: PartialSnapshot,
     /// The last call of another cluster that looks for one of its members at this address.
@@ -158,7 +158,7 @@ impl Core {
         }
     }
 
-    /// Returns the leader, if it was heard of within two election time-outs. openraft itself reports a silent leader
+    /// Returns the leader, if it was heard of within two election timeouts. openraft itself reports a silent leader
     /// until there is another one.
     pub fn leader_lately(&self) -> Option<NodeId> {
         let metrics = self.metrics();
@@ -176,7 +176,7 @@ impl Core {
     }
 
     /// Resolves when the leader, the vote or the membership changes. It never resolves once replication has stopped.
-    /// Otherwise callers would ask again at once, until their limited waiting time is over.
+    /// Otherwise callers would retry in a busy loop until their deadline.
     pub async fn leader_changed(&self) {
         let mut metrics = self.raft.server_metrics();
         drop(metrics.borrow_and_update());
@@ -236,7 +236,7 @@ impl Core {
 }
 
 impl Core {
-    /// Forwards groups to a leader of an older build, whose answers contain no rows.
+    /// Forwards groups to a leader of an older build, whose responses contain no rows.
     async fn forward_plainly(
         &self,
         to: NodeId,

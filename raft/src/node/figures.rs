@@ -9,7 +9,7 @@ use super::{Core, Node, READY_LAG_ENTRIES_MAX};
 use crate::damage::StorageFault;
 use crate::types::{LogId, NodeId};
 
-/// Figures of a node at one moment, beside its [`Status`](super::Status).
+/// Statistics of a node at one moment, in addition to its [`Status`](super::Status).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Figures {
     pub leads: bool,

@@ -1,4 +1,4 @@
-//! Changes of the members. Any node takes the request, and the leader makes the change.
+//! Membership changes. Any node accepts the request, and the leader makes the change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -24,7 +24,7 @@ use crate::session::{Lane, RequestError};
 use crate::types::{Intent, LogId, NodeId, NodeRecord, TypeConfig};
 use crate::version::Build;
 
-/// Interval between two attempts at a change while another one is under way.
+/// Interval between retries of a change while another one is in progress.
 const TRY_AGAIN: Duration = Duration::from_millis(50);
 
 type Members = ChangeMembers<NodeId, NodeRecord>;
@@ -146,7 +146,7 @@ impl Core {
         }
         let _one_at_a_time = self.members.lock().await;
         let view = self.answering(self.view().await?).await;
-        // Every node that has answered has reported its current build.
+        // Every node that responded has reported its current build.
         let view = View { builds: self.links.builds(Build::of(self.versions)), ..view };
         let plan = raise::plan(&view, Build::of(self.versions), message.to);
         if !message.make {
@@ -223,7 +223,7 @@ impl Core {
         Ok(id)
     }
 
-    /// Makes a change that its plan allows. If leadership has to move first, this node hands it over. It then answers
+    /// Makes a change that its plan allows. If leadership has to move first, this node transfers it. It then returns
     /// that it does not lead, so that the caller asks the next leader.
     async fn change_here(&self, change: Change, basis: Option<u64>) -> Result<(), ManageError> {
         let (view, at) = self.view_at().await?;
@@ -335,7 +335,7 @@ impl Core {
         self.settings.promotion_lag_entries_max
     }
 
-    /// Returns the view with liveness probed now. Heartbeats from the last election time-out may come from nodes that
+    /// Returns the view with liveness probed now. Heartbeats from the last election timeout may come from nodes that
     /// have died since. A new leader has not heard from every node yet.
     async fn answering(&self, mut view: View) -> View {
         let timeout = Duration::from_millis(self.settings.election_min_ms);

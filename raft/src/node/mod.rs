@@ -52,7 +52,7 @@ const READY_LAG_ENTRIES_MAX: u64 = 1_000;
 
 /// The options of a node.
 pub struct Options {
-    /// Its data folder: [`Folder`](crate::disk::Folder) or [`SimDisk`](crate::disk::SimDisk).
+    /// Its data directory: [`Folder`](crate::disk::Folder) or [`SimDisk`](crate::disk::SimDisk).
     pub disk: SharedDisk,
     /// [`Grpc`](crate::transport::grpc::Grpc), or the simulator's.
     pub transport: Arc<dyn Transport>,
@@ -67,11 +67,11 @@ pub struct Options {
     pub settings: Settings,
     /// Memory limits of the log and the state.
     pub storage: StorageSettings,
-    /// How to treat a folder that belongs to no cluster yet. One that does continues with its own.
+    /// How to treat a data directory that belongs to no cluster yet. One that does continues with its own.
     pub start: Start,
 }
 
-/// How a node with a new folder begins.
+/// How a node with a new directory begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Start {
     /// As the only voter of a new cluster.
@@ -80,7 +80,7 @@ pub enum Start {
     BootstrapAs(u128),
     /// With the place that [`Node::admit`] on a member gave it.
     Joined(Place),
-    /// It starts nothing new: the folder must already belong to a cluster.
+    /// It starts nothing new: the directory must already belong to a cluster.
     Continue,
 }
 
@@ -118,8 +118,8 @@ pub struct Node {
     running: Arc<Running>,
 }
 
-/// Ends the node's tasks when the last handle is dropped. Shut a node down if it should first answer the requests under
-/// way.
+/// Ends the node's tasks when the last handle is dropped. Shut a node down if it should first finish the requests in
+/// flight.
 struct Running {
     core: Arc<Core>,
 }
@@ -154,24 +154,24 @@ pub struct Status {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
     pub leader: NodeId,
-    /// Members that have answered the leader within an election time-out, and the leader itself.
+    /// Members that have responded to the leader within an election timeout, and the leader itself.
     pub live: BTreeSet<NodeId>,
     /// The number of entries that each member is behind the leader, if known.
     pub lag_entries: BTreeMap<NodeId, u64>,
 }
 
 impl Node {
-    /// Starts a node: opens its folder, listens for peers, and continues where it stopped.
+    /// Starts a node: opens its directory, listens for peers, and continues where it stopped.
     pub async fn start(options: Options) -> Result<Node, StartError> {
         let core = start::start(options).await?;
         Ok(Node { running: Arc::new(Running { core }) })
     }
 
-    /// Proposes one command and returns its answer when it has been applied. Proposals that arrive together share one
+    /// Proposes one command and returns its result when it has been applied. Proposals that arrive together share one
     /// entry.
     pub async fn propose(&self, submitted: Submitted) -> Result<Answer, Unavailable> {
         let mut answers = self.propose_many(vec![submitted]).await?;
-        // An answer that does not match the request does not show whether the command was applied.
+        // A response that does not match the request does not show whether the command was applied.
         answers.pop().ok_or(Unavailable::Unknown)
     }
 
@@ -251,7 +251,7 @@ impl Node {
         let metrics = core.metrics();
         let index = |log_id: Option<LogId>| log_id.map_or(0, |log_id| log_id.index());
         let committed_index = index(metrics.cluster_committed).max(index(metrics.local_committed));
-        // Metrics lag a little behind the answers.
+        // Metrics lag a little behind the responses.
         let applied_index = core.state().map_or(index(metrics.last_applied), |state| state.applied_index());
         let committed_index = committed_index.max(applied_index);
         let membership = metrics.membership_config.membership();
@@ -286,7 +286,7 @@ impl Node {
         self.running.core.progress().await
     }
 
-    /// Gives a data folder its place in the cluster, as a learner. It becomes a voter once it has caught up, while
+    /// Adds a node to the cluster, as a learner. It becomes a voter once it has caught up, while
     /// there are fewer voters than `voters_target`. On any member: asks the leader.
     pub async fn admit(&self, request: JoinRequest) -> Result<Place, ManageError> {
         let core = &self.running.core;
@@ -295,12 +295,12 @@ impl Node {
         Ok(Place { cluster_id: core.links.place.cluster_id, node_id })
     }
 
-    /// Plans a change of the members, or describes them if there is none. On any member: asks the leader, once.
+    /// Plans a membership change, or describes them if there is none. On any member: asks the leader, once.
     pub async fn plan(&self, change: Option<Change>) -> Result<Plan, Unavailable> {
         self.running.core.plan(change).await
     }
 
-    /// Makes a change of the members, unless its plan refuses it. With `basis`, only on the membership that the plan
+    /// Makes a membership change, unless its plan rejects it. With `basis`, only on the membership that the plan
     /// was based on. On any member: asks the leader. A leader that is to leave hands leadership over first.
     pub async fn change(&self, change: Change, basis: Option<u64>) -> Result<(), ManageError> {
         self.running.core.manage(ManageMessage::Change { change, basis }).await.map(|_| ())
@@ -311,7 +311,7 @@ impl Node {
         self.running.core.raise(RaiseMessage { to, make: false, certificate: None }).await
     }
 
-    /// Raises the cluster's version, unless the plan refuses it. This cannot be undone. On any member: asks the leader.
+    /// Raises the cluster's version, unless the plan rejects it. This cannot be undone. On any member: asks the leader.
     /// The audit names `certificate`, the SHA-256 of the operator's certificate, or the cluster itself if there is
     /// none.
     pub async fn raise(&self, to: Option<Version>, certificate: Option<[u8; 32]>) -> Result<RaisePlan, ManageError> {
@@ -350,7 +350,7 @@ impl Node {
         start::hand_over(&self.running.core).await;
     }
 
-    /// Hands leadership over if it can, answers the requests under way, flushes, and stops. Later calls return at once.
+    /// Transfers leadership if it can, finishes the requests in flight, flushes, and stops. Later calls return at once.
     pub async fn shutdown(&self) {
         start::stop(&self.running.core).await;
     }

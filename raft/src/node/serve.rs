@@ -23,7 +23,7 @@ use crate::session::{Handler, PeerAnswer, PeerFailure};
 use crate::state::StateStore;
 use crate::types::NodeId;
 
-/// Answers the requests of one session.
+/// Serves the requests of one session.
 pub struct Requests {
     core: Arc<Core>,
     /// The node that sends the requests.
@@ -138,12 +138,12 @@ async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerAnswer {
     Ok(format::encode(&refusal))
 }
 
-/// Proposes the groups that another node forwards, and answers each of them separately.
+/// Proposes the groups that another node forwards, and responds to each of them separately.
 async fn propose(core: Arc<Core>, body: Bytes) -> PeerAnswer {
     Ok(format::encode(&proposed(&core, body).await?))
 }
 
-/// Does the same as [`propose`], and adds to the answer the entity that each command left behind.
+/// Does the same as [`propose`], and adds to the response the entity that each command left behind.
 async fn propose_shown(core: Arc<Core>, body: Bytes) -> PeerAnswer {
     let answers = proposed(&core, body).await?;
     let shown = match core.state() {
@@ -160,7 +160,7 @@ async fn proposed(core: &Core, body: Bytes) -> Result<Vec<GroupAnswer>, PeerFail
     Ok(futures_util::future::join_all(answers).await)
 }
 
-/// Records the addresses of members that have moved, and answers with the known ones.
+/// Records the addresses of members that have moved, and returns the known ones.
 async fn addresses(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
     let learned: Addresses = format::decode(&body).map_err(malformed)?;
     let known = core.addresses();

@@ -33,7 +33,7 @@ use crate::version;
 pub(super) const FIRST_NODE_ID: u64 = 1;
 /// Interval between a founder's attempts to set the version of its cluster.
 const FOUND_AGAIN: Duration = Duration::from_millis(100);
-/// Time limit for a stopping node to answer the requests under way, and to hand leadership over.
+/// Time limit for a stopping node to finish the requests in flight, and to transfer leadership.
 const DRAIN: Duration = Duration::from_secs(2);
 
 pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
@@ -143,13 +143,13 @@ async fn found_at(core: Arc<Core>, version: Version) {
     }
 }
 
-/// Reads the folder's identity, and returns the place that it has or asks for.
+/// Reads the data directory's identity, and returns the cluster and node id that it has or requests.
 async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Result<(Identity, Place), StartError> {
     let opened = runtime::blocking(move || {
         version::check_folder(&*disk, versions)?;
         let identity = Identity::open(&*disk)?;
-        // The log is begun before the place is written. So a folder that has its place and no log has lost the log,
-        // with its votes.
+        // The log is created before the node id is written. So a directory that has a node id and no log has lost the
+        // log, with its votes.
         match identity.place {
             Some(_) if !LogStore::was_opened(&*disk)? => Err(Damage::LogMissing.into()),
             _ => Ok(identity),
@@ -175,7 +175,7 @@ fn disk_error(error: std::io::Error) -> StartError {
 }
 
 /// Persists the node's place. A joining node does so before it stores cluster data, and a node that begins a cluster
-/// does so afterwards. So a folder that has begun a cluster and has no log has lost it, and must not begin another.
+/// does so afterwards. So a directory that has begun a cluster and has no log has lost it, and must not begin another.
 async fn settle(disk: SharedDisk, identity: Identity, place: Place) -> Result<(), StartError> {
     let settled = runtime::blocking(move || identity.settle(&*disk, place)).await;
     settled.map(|_| ()).map_err(StartError::Disk)
@@ -196,7 +196,7 @@ async fn begin(raft: &Raft, start: Start, identity: &Identity, record: &NodeReco
     Ok(())
 }
 
-/// Hands leadership over if a voter can take it, waits for the answers under way, and stops everything.
+/// Transfers leadership if a voter can take it, waits for the requests in flight, and stops everything.
 pub(super) async fn stop(core: &Arc<Core>) {
     if core.stop.is_raised() {
         return;

@@ -135,7 +135,7 @@ async fn ask_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) {
     let others = voters.iter().filter(|(id, _)| *id != core.node_id());
     let mut asked: FuturesUnordered<_> = others
         .map(|(id, record)| async move {
-            // The session may have to be opened first. That time must not count as part of the answer's.
+            // The session may have to be opened first. That time must not count as part of the round trip.
             core.links.session(*id, record, Lane::Control).await.ok()?;
             let asked_ms = core.guard.monotonic_ms();
             let answer = core.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await.ok()?;

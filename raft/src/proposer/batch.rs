@@ -47,7 +47,7 @@ impl Group {
         self.bytes
     }
 
-    /// Returns whether an overloaded node refuses the group first.
+    /// Returns whether an overloaded node sheds the group first.
     pub fn begins(&self) -> bool {
         self.begins
     }

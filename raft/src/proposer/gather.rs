@@ -1,10 +1,10 @@
 //! The batch that is being filled.
 //!
 //! An entry costs each node the same few syncs and wake-ups, however many commands it carries. The commands of an entry
-//! are answered together, and under load their callers soon send the next ones. So the next batch waits for as many
+//! complete together, and under load their callers soon send the next ones. So the next batch waits for as many
 //! commands, for a short time. Without this wait it would begin with the first of them.
 //!
-//! The wait pays off only while the processors are busy. Answers then take longer than the quickest of the last seconds.
+//! The wait pays off only while the CPUs are busy. Latency is then above its minimum of the last seconds.
 //! So a batch never waits longer than this difference, and on an idle machine it does not wait at all.
 
 use std::future::Future;

@@ -1,11 +1,11 @@
-//! Proposals on their way into the log. Those that arrive together share one entry.
+//! Batches proposals into log entries. Those that arrive together share one entry.
 //!
 //! A proposal waits in a bounded queue until a batch can start. A batch takes the waiting proposals in the order of
-//! arrival, and never only a part of a group. [Few](pace) batches are under way at once. On the leader a batch is
+//! arrival, and never only a part of a group. [Few](pace) batches are in flight at once. On the leader a batch is
 //! stamped and written as one entry. Other nodes forward it unchanged to the leader, where it joins the leader's own
 //! queue: one hop, never two.
 //!
-//! A failed batch that was certainly not proposed is tried again for a while, because an election may be under way. If
+//! A failed batch that was certainly not proposed is retried for a while, because an election may be in progress. If
 //! it may have been proposed, it is not repeated, and the caller learns that the outcome is unknown.
 
 pub mod batch;
@@ -43,7 +43,7 @@ const LOOK_AGAIN: Duration = Duration::from_millis(50);
 /// not respond, and must not delay the next proposals. One that has transferred leadership gets more time.
 const LATE_ANSWER: Duration = Duration::from_millis(100);
 
-/// The answers to one group, one for each command.
+/// The responses to one group, one for each command.
 pub type GroupAnswer = Result<Vec<Answer>, Unavailable>;
 
 /// The leader, as far as this node knows.
@@ -92,7 +92,7 @@ pub trait Carrier: Send + Sync + 'static {
         Duration::ZERO
     }
 
-    /// Forwards groups to the leader and waits for an answer to each.
+    /// Forwards groups to the leader and waits for a response to each.
     fn forward(
         &self,
         to: NodeId,
@@ -137,7 +137,7 @@ impl Proposer {
         proposer
     }
 
-    /// Proposes a group and waits for its answer. `forwarded`: another node sent it here because this one leads.
+    /// Proposes a group and waits for its response. `forwarded`: another node sent it here because this one leads.
     pub async fn propose(&self, group: Group, forwarded: bool) -> GroupAnswer {
         let answer = self.ask(group, forwarded).await;
         if let Err(unavailable) = &answer {
@@ -164,7 +164,7 @@ impl Proposer {
         answered.await.unwrap_or(Err(Unavailable::Unknown))
     }
 
-    /// Accepts no more proposals, and resolves when all are answered.
+    /// Accepts no more proposals, and resolves when all have completed.
     pub async fn drained(&self) {
         self.room.closed().await;
     }
@@ -229,7 +229,7 @@ async fn run<C: Carrier>(
     }
 }
 
-/// Carries one batch until it is answered.
+/// Submits one batch, and retries it until it has a result.
 async fn carry<C: Carrier>(carrier: Arc<C>, mut batch: Vec<Proposal>, settings: &Settings, slow: &SlowLog) {
     let begun = TypeConfig::now();
     let mut look_until = begun + settings.leader_wait();
@@ -259,7 +259,7 @@ async fn carry<C: Carrier>(carrier: Arc<C>, mut batch: Vec<Proposal>, settings: 
     }
 }
 
-/// Refuses the proposals that need a higher version than the cluster's. Returns the others.
+/// Rejects the proposals that need a higher version than the cluster's. Returns the others.
 fn refuse_early<C: Carrier>(carrier: &C, batch: Vec<Proposal>) -> Vec<Proposal> {
     let version = carrier.version();
     let (batch, early): (Vec<_>, Vec<_>) = batch.into_iter().partition(|proposal| proposal.group.needs() <= version);
@@ -351,7 +351,7 @@ async fn forward<C: Carrier>(
     }
 }
 
-/// Returns the answer of the leader `to`, or [`Unknown`](Carried::Unknown) if it has not come soon after another node
+/// Returns the response of the leader `to`, or [`Unknown`](Carried::Unknown) if it has not come soon after another node
 /// leads.
 async fn unless_another_leads<C: Carrier, T>(
     carrier: &C,

@@ -1,8 +1,8 @@
-//! The number of batches under way at once: just enough to keep the network busy, so that entries are full.
+//! The number of batches in flight at once: just enough to keep the network busy, so that entries are full.
 //!
 //! An entry costs each node the same few syncs and wake-ups, however many commands it carries. So the next batch
-//! gathers while one is under way. Over a slow network, a single batch would leave the connection idle most of the
-//! time. So there are more, and the shortest recent time to an answer decides how many. The average time would grow
+//! gathers while one is in flight. Over a slow network, a single batch would leave the connection idle most of the
+//! time. So there are more, and the lowest recent latency decides how many. The average latency would grow
 //! with the load.
 
 use std::future::Future;
@@ -15,16 +15,16 @@ use openraft::type_config::alias::InstantOf;
 use crate::types::TypeConfig;
 
 const BATCHES_MIN: usize = 1;
-/// A period, in milliseconds. One more batch may be under way for each such period in the shortest time to an answer.
+/// A period, in milliseconds. One more batch may be in flight for each such period in the lowest latency.
 const BATCH_EVERY_MS: usize = 5;
 /// Time for which a measurement counts.
 const LATELY: Duration = Duration::from_secs(5);
 /// The weight of a new measurement in the average is one part in so many.
 const AVERAGE_OF: u32 = 8;
 
-/// The batches under way.
+/// The batches in flight.
 pub struct InFlight<F> {
-    /// Each resolves to the time that its answer took.
+    /// Each resolves to its latency.
     batches: FuturesUnordered<F>,
     pace: Pace,
 }
@@ -42,17 +42,17 @@ impl<F: Future<Output = Duration>> InFlight<F> {
         self.batches.is_empty()
     }
 
-    /// Returns whether the next batch must wait for an answer. At most `max` batches may be under way.
+    /// Returns whether the next batch must wait for a response. At most `max` batches may be in flight.
     pub fn is_full(&self, max: usize) -> bool {
         self.batches.len() >= self.pace.batches(max)
     }
 
-    /// Returns how much longer answers take now than the quickest of the last seconds.
+    /// Returns how far the current latency is above the lowest of the last seconds.
     pub fn slowdown(&self) -> Duration {
         self.pace.average.saturating_sub(self.pace.shortest())
     }
 
-    /// Waits until one of the batches is answered.
+    /// Waits until one of the batches completes.
     pub async fn answered(&mut self) {
         if let Some(took) = self.batches.next().await {
             self.pace.answered(took);
@@ -60,13 +60,13 @@ impl<F: Future<Output = Duration>> InFlight<F> {
     }
 }
 
-/// Follows the time to an answer.
+/// Tracks the latency of batches.
 struct Pace {
     since: InstantOf<TypeConfig>,
-    /// The shortest time to an answer since `since`, and in the period before.
+    /// The lowest latency since `since`, and in the period before.
     shortest: Option<Duration>,
     shortest_before: Option<Duration>,
-    /// The average time to an answer, in which later answers count more.
+    /// The moving average of the latency.
     average: Duration,
 }
 
@@ -75,7 +75,7 @@ impl Pace {
         Pace { since: TypeConfig::now(), shortest: None, shortest_before: None, average: Duration::ZERO }
     }
 
-    /// Records that a batch was answered after `took`.
+    /// Records that a batch completed after `took`.
     fn answered(&mut self, took: Duration) {
         self.average = (self.average * (AVERAGE_OF - 1) + took) / AVERAGE_OF;
         let now = TypeConfig::now();
@@ -90,7 +90,7 @@ impl Pace {
         self.shortest.into_iter().chain(self.shortest_before).min().unwrap_or_default()
     }
 
-    /// Returns the number of batches that may be under way, at most `max`.
+    /// Returns the number of batches that may be in flight, at most `max`.
     fn batches(&self, max: usize) -> usize {
         (BATCHES_MIN + self.shortest().as_millis() as usize / BATCH_EVERY_MS).min(max)
     }

@@ -1,7 +1,7 @@
-//! The room of the queue, and who gets it while the node is overloaded.
+//! Admission control for the proposal queue.
 //!
-//! A buyer who cannot be served soon is refused at once, and not after a long wait. Only commands that
-//! [begin](holdfast_ledger::command::Command::begins) something new are refused this way. Buyers who hold a lock can
+//! A request that cannot be served soon is shed at once, and not after a long wait. Only commands that
+//! [begin](holdfast_ledger::command::Command::begins) something new are shed. Buyers who hold a lock can
 //! still pay for it or release it, because a part of the room is kept for them.
 //!
 //! A long wait alone is no overload. Proposals also wait for the next leader, and then one entry carries them all. So a

@@ -34,7 +34,7 @@ impl SlowLog {
         SlowLog { slow: Duration::from_millis(slow_ms), recent: Mutex::new(recent) }
     }
 
-    /// Records an entry that was answered after `total`, and logs it if it was slow.
+    /// Records an entry that completed after `total`, and logs it if it was slow.
     pub fn answered(&self, index: u64, commands: usize, total: Duration, spent: &Spent) {
         metrics::histogram!("holdfast_proposal_seconds").record(total.as_secs_f64());
         for (stage, duration) in spent.named() {

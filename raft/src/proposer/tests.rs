@@ -10,7 +10,7 @@ use tokio::sync::Semaphore;
 
 use super::*;
 
-/// A fake cluster that gives prepared answers.
+/// A fake cluster that gives prepared responses.
 struct Fake {
     leader: Mutex<Leader>,
     /// The results of the next writes. An empty list means success.
@@ -20,7 +20,7 @@ struct Fake {
     entries: Mutex<Vec<Batch>>,
     forwards: Mutex<VecDeque<Carried<Vec<GroupAnswer>>>>,
     forwarded: AtomicUsize,
-    /// Whether the leader never answers.
+    /// Whether the leader never responds.
     silent: AtomicBool,
 }
 
@@ -270,7 +270,7 @@ async fn proposals_to_a_silent_leader_fail_on_failover() {
         let proposer = proposer.clone();
         tokio::spawn(async move { proposer.propose(group(&[mark]), false).await })
     };
-    // The batch that is under way, and one that has to wait.
+    // The batch that is in flight, and one that has to wait.
     let stuck = proposed(1);
     while fake.forwarded.load(Ordering::Relaxed) == 0 {
         tokio::task::yield_now().await;

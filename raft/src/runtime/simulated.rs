@@ -103,7 +103,7 @@ impl AsyncRuntime for SimulatedRuntime {
     type JoinError = madsim::task::JoinError;
     type JoinHandle<T: OptionalSend + 'static> = madsim::task::JoinHandle<T>;
     type Sleep = Sleep;
-    /// Virtual time: madsim answers `clock_gettime`.
+    /// Virtual time: madsim intercepts `clock_gettime`.
     type Instant = Instant;
     type TimeoutError = Elapsed;
     type Timeout<R, T: Future<Output = R> + OptionalSend> = Timeout<T>;

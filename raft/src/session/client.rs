@@ -30,7 +30,7 @@ pub enum OpenError {
     TimedOut(Duration),
 }
 
-/// Why a request has no answer. `LinkError` contains it.
+/// Why a request has no response. `LinkError` contains it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
     /// The request never left this node.
@@ -54,7 +54,7 @@ pub struct Session {
 struct Shared {
     outgoing: mpsc::Sender<Bytes>,
     in_flight: Arc<Semaphore>,
-    /// The id of the last request. Held until its frame is on its way, because the peer ignores a request that comes
+    /// The id of the last request. Held until its frame is queued, because the peer ignores a request that comes
     /// after one with a higher id.
     last_id: tokio::sync::Mutex<u64>,
     calls: Mutex<Calls>,
@@ -71,7 +71,7 @@ impl Shared {
         self.calls.lock().expect("no holder of the calls panics")
     }
 
-    /// Ends the session. The waiting callers learn that their answers are lost.
+    /// Ends the session. The waiting callers learn that their responses are lost.
     fn close(&self) {
         let waiting = {
             let mut calls = self.calls();
@@ -140,13 +140,13 @@ impl Session {
         self.shared.close();
     }
 
-    /// Sends a request and waits for its answer. The caller limits the time.
+    /// Sends a request and waits for its response. The caller limits the time.
     pub async fn call(&self, method: u8, body: &[u8]) -> Result<Bytes, RequestError> {
         self.start(method, body.len(), |frame| frame.extend_from_slice(body)).await?.await
     }
 
     /// Sends a request whose body `write` appends (about `capacity` bytes). The returned [`Call`] resolves to the
-    /// answer. Waits while [`IN_FLIGHT_MAX`] requests are under way. Requests are sent in the order of these calls.
+    /// response. Waits while [`IN_FLIGHT_MAX`] requests are in flight. Requests are sent in the order of these calls.
     pub async fn start(
         &self,
         method: u8,
@@ -175,7 +175,7 @@ impl Session {
     }
 }
 
-/// A future answer. Dropping it abandons the request, which the peer may still carry out.
+/// A pending response. Dropping it abandons the request, which the peer may still carry out.
 pub struct Call {
     id: u64,
     answer: oneshot::Receiver<PeerAnswer>,
@@ -204,7 +204,7 @@ impl Drop for Call {
     }
 }
 
-/// Delivers answers until the connection or the session ends.
+/// Delivers responses until the connection or the session ends.
 async fn receive(mut incoming: mpsc::Receiver<Bytes>, shared: Weak<Shared>) {
     while let Some(frame) = incoming.recv().await {
         let Some(shared) = shared.upgrade() else { return };

@@ -1,12 +1,12 @@
-//! Sessions: the identity of both sides, and requests with answers over one connection.
+//! Sessions: the identity of both sides, and multiplexed requests over one connection.
 //!
 //! A connection begins with a handshake. The connecting side identifies itself by its cluster, its node id and the id
-//! of its data folder. It also sends the node that it expects to reach, and how far its vote and log have come. The
-//! other side accepts it with the same facts about itself, or refuses it with a named reason. After that the connecting
-//! side sends requests, several at once. It gets an answer or a failure for each, in the order in which they are ready.
-//! Both sides limit the number of requests under way.
+//! of its data directory. It also sends the node that it expects to reach, and how far its vote and log have come. The
+//! other side accepts it with the same facts about itself, or rejects it with a named reason. After that the connecting
+//! side sends requests, several at once. It gets a response or a failure for each, in the order in which they are
+//! ready. Both sides limit the number of requests in flight.
 //!
-//! When a session ends, the answers to the requests under way are lost. Their callers learn that, and decide what it
+//! When a session ends, the responses to the requests in flight are lost. Their callers learn that, and decide what it
 //! means. There is no retry here, and no order between requests except that of their sending.
 //!
 //! Sessions know nothing of Raft. Methods are numbers and bodies are bytes; `network` gives them meaning.
@@ -26,7 +26,7 @@ use crate::version::Build;
 pub use client::{Call, OpenError, RequestError, Session};
 pub use server::{Acceptor, Admission, Handler, serve};
 
-/// Maximum number of requests under way in one session, on either side.
+/// Maximum number of requests in flight in one session, on either side.
 pub const IN_FLIGHT_MAX: usize = 256;
 
 /// The purpose of a session. Each purpose has a separate connection, so that a snapshot delays no append, and an append
@@ -58,7 +58,7 @@ pub struct Floor {
 
 impl Floor {
     /// Returns the part of `reach` that is below this floor. It is a loss only if `reach` was taken after the floor was
-    /// known. An older `reach` proves nothing, because a node continues to acknowledge while its greeting is under way.
+    /// known. An older `reach` proves nothing, because a node continues to acknowledge during its handshake.
     pub fn missed_by(&self, reach: &Reach) -> Option<&'static str> {
         if reach.vote.map_or(0, |vote| vote.term) < self.term {
             return Some("vote");
@@ -72,7 +72,7 @@ impl Floor {
 pub struct Hello {
     pub cluster_id: u128,
     pub node_id: NodeId,
-    /// The id of its data folder.
+    /// The id of its data directory.
     pub instance: u128,
     pub reach: Reach,
     /// The node that it expects to reach.
@@ -109,7 +109,7 @@ pub struct Welcome {
     pub version: Version,
 }
 
-/// Why a node refuses a session. The connecting side gets it as [`OpenError::Refused`].
+/// Why a node rejects a session. The connecting side gets it as [`OpenError::Refused`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum SessionRefusal {
     #[error("the peers do not speak the same protocol: {0}")]
@@ -138,7 +138,7 @@ pub enum SessionRefusal {
     WentBackAt { node_id: NodeId, what: String, floor: Floor, addr: String },
 }
 
-/// Why a peer does not answer a request, as it reports. The sender gets it as [`RequestError::Failed`].
+/// Why a peer does not serve a request, as it reports. The sender gets it as [`RequestError::Failed`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum PeerFailure {
     #[error("the request cannot be read: {0}")]
@@ -154,7 +154,7 @@ pub enum PeerFailure {
     Removed,
 }
 
-/// The answer to a request, from the node that handles it.
+/// The response to a request, from the node that handles it.
 pub type PeerAnswer = Result<bytes::Bytes, PeerFailure>;
 
 #[cfg(all(test, not(madsim)))]

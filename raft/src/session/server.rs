@@ -16,7 +16,7 @@ use crate::transport::principal::Principal;
 /// Time limit for the hello on a new connection.
 const HELLO_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The answer to a hello, and the handler of the requests if the peer is accepted.
+/// The response to a hello, and the handler of the requests if the peer is accepted.
 pub type Admission = Result<(Welcome, Box<dyn Handler>), SessionRefusal>;
 
 /// Decides which peers are accepted.
@@ -29,7 +29,7 @@ pub trait Acceptor: Send + Sync + 'static {
     }
 }
 
-/// Answers the requests of one session.
+/// Serves the requests of one session.
 pub trait Handler: Send + 'static {
     /// Handles a request. Called in the order of sending. The futures are first polled in that order, and then run
     /// concurrently.

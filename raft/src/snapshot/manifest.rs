@@ -44,7 +44,7 @@ impl Manifest {
         self.files.iter().map(|file| file.bytes).fold(0, u64::saturating_add)
     }
 
-    /// Refuses a manifest with which a peer could write outside the snapshot's directory, or without limit.
+    /// Rejects a manifest with which a peer could write outside the snapshot's directory, or without limit.
     pub fn check(&self) -> io::Result<()> {
         let refused = |reason: String| Err(io::Error::new(io::ErrorKind::InvalidData, reason));
         if self.files.len() > FILES_MAX {
@@ -96,7 +96,7 @@ impl Manifest {
         disk.append(&format!("{path}/{MANIFEST_FILE}"), &content)
     }
 
-    /// Reads the manifest of a directory; `None` if there is none, an error if it is damaged.
+    /// Reads the manifest of a directory; `None` if there is none, an error if it is corrupt.
     pub fn read(disk: &dyn Disk, path: &str) -> io::Result<Option<Manifest>> {
         let Some(content) = disk.read(&format!("{path}/{MANIFEST_FILE}"))? else { return Ok(None) };
         let damaged = |reason: String| Damage::Unreadable { what: format!("the manifest of {path}"), reason };

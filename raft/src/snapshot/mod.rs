@@ -3,7 +3,7 @@
 //! The state's flusher makes a snapshot as a checkpoint. It gets a manifest with a checksum for every file, and is
 //! renamed into place once all of it is durable. It is sent file by file. The receiver writes it into a separate
 //! directory, checks it, and installs it by pointing the state at a copy of it. A crash at any step leaves either the
-//! previous snapshot or this one. Unfinished files are removed when the folder is next opened.
+//! previous snapshot or this one. Unfinished files are removed when the directory is next opened.
 //!
 //! There is only the newest snapshot. An older one stays as long as it is being read. Backups are copied elsewhere.
 
@@ -43,7 +43,7 @@ struct HeldDirectory {
     disk: SharedDisk,
     path: String,
     manifest: Manifest,
-    /// Whether it was found to be damaged. Then the next snapshot replaces it, even an older one.
+    /// Whether it was found to be corrupt. Then the next snapshot replaces it, even an older one.
     condemned: AtomicBool,
 }
 
@@ -60,12 +60,12 @@ impl SnapshotFiles {
         self.held.manifest.meta()
     }
 
-    /// Returns its path, relative to the data folder.
+    /// Returns its path, relative to the data directory.
     pub fn path(&self) -> &str {
         &self.held.path
     }
 
-    /// Returns the data folder that contains it.
+    /// Returns the data directory that contains it.
     pub(crate) fn disk(&self) -> &SharedDisk {
         &self.held.disk
     }

@@ -47,7 +47,7 @@ fn is_damage(error: &io::Error) -> bool {
     matches!(fault, Some(StorageFault::Damage(_))) || error.kind() == io::ErrorKind::InvalidData
 }
 
-/// All snapshots of a data folder.
+/// All snapshots of a data directory.
 #[derive(Debug)]
 pub struct Shelf {
     disk: SharedDisk,
@@ -110,7 +110,7 @@ impl Shelf {
         self.directories().current.clone()
     }
 
-    /// Returns a path below `tmp/` that nothing has used since the folder was opened.
+    /// Returns a path below `tmp/` that nothing has used since the directory was opened.
     pub fn unfinished_path(&self) -> String {
         let mut directories = self.directories();
         directories.next_number += 1;
@@ -136,7 +136,7 @@ impl Shelf {
     }
 
     /// Makes a received snapshot the current one, unless there is a newer one, and returns the current one. Copies a
-    /// snapshot from another data folder. Blocks.
+    /// snapshot from another data directory. Blocks.
     pub fn place(&self, files: SnapshotFiles) -> io::Result<SnapshotFiles> {
         let here = std::ptr::addr_eq(Arc::as_ptr(&self.disk), Arc::as_ptr(&files.held.disk));
         let files = if here { files } else { self.copy_here(&files)? };
@@ -186,7 +186,7 @@ impl Shelf {
         Ok(copy)
     }
 
-    /// Begins to receive a snapshot. Refuses a manifest that no node could have made, and more than a few snapshots at
+    /// Begins to receive a snapshot. Rejects a manifest that no node could have made, and more than a few snapshots at
     /// once. Blocks.
     pub fn receive(self: &Arc<Shelf>, manifest: Manifest) -> io::Result<SnapshotReceiver> {
         manifest.check()?;

@@ -36,7 +36,7 @@ type Done<T> = oneshot::Sender<io::Result<T>>;
 pub enum FlusherOp {
     /// Flush the changes.
     Flush,
-    /// Flush the changes and make a checkpoint. The answer is its path and position.
+    /// Flush the changes and make a checkpoint. The result is its path and position.
     Checkpoint { done: Done<(String, Mark)> },
     /// Replace the state by that of a complete snapshot.
     Install { files: SnapshotFiles, done: Done<()> },
@@ -91,7 +91,7 @@ impl Flusher {
                 }
                 FlusherOp::Close { done } => {
                     let result = self.close(&shared).await;
-                    // The flusher's handle to the database is dropped before the caller gets the answer.
+                    // The flusher's handle to the database is dropped before the call returns.
                     drop((shared, self, ops));
                     return answer(done, result);
                 }

@@ -1,7 +1,8 @@
-//! The directory of the state's database in the data folder, and the position that the database holds.
+//! The directory of the state's database in the data directory, and the position that the database holds.
 //!
 //! Installing a snapshot makes a new directory and then replaces one small file that names the directory in use. That
-//! replacement is the moment of the change. Other directories are leftovers, and are removed when the folder is opened.
+//! replacement is the moment of the change. Other directories are leftovers, and are removed when the directory is
+//! opened.
 //!
 //! A corrupt database is replaced by an empty one, if [`rebuild`] finds that its content is elsewhere. Replication then
 //! installs the snapshot, if there is one, and applies the log.
@@ -70,7 +71,7 @@ pub fn is_position(change: &TableChange) -> bool {
     matches!(change, TableChange::Put { table, .. } if *table == MARKS || *table == Table::Meta as u8)
 }
 
-/// The state of a data folder when it was opened.
+/// The state of a data directory when it was opened.
 pub struct Found {
     pub engine: SharedEngine,
     pub directory: String,
@@ -198,7 +199,7 @@ pub fn load(
 ) -> Result<(State<StateStore>, Mark), StorageFault> {
     let mark = read_mark(&**engine)?;
     let store = StateStore::new(engine.clone(), cache_bytes_max);
-    // A newer form of the first row is not damage.
+    // A newer format of the first row is not corruption.
     let first = store.get(Table::Meta, &[]).map_err(unreadable)?;
     if let Some(form) = first.as_deref().and_then(|row| row.first()) {
         version::check("the state", *form, known)?;

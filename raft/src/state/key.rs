@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// The number of bytes that fit beside the length in four words. A key of two ids has 24.
+/// The number of bytes that fit into four words together with the length. A key of two ids has 24.
 const SHORT_BYTES_MAX: usize = 30;
 /// The places of the words that cover a short key. The last two overlap.
 const WORDS_AT: [usize; 4] = [0, 8, 16, SHORT_BYTES_MAX - 8];

@@ -1,7 +1,7 @@
 //! openraft's state machine over the ledger: apply, build a snapshot, install one.
 //!
-//! Entries come in order. Each is applied once, and its caller is answered at once. An entry cannot be applied if it
-//! cannot be decoded, breaks an invariant of the ledger or meets a failing disk. That is a fault of this node, and
+//! Entries come in order. Each is applied once, and its caller gets the result at once. An entry cannot be applied if
+//! it cannot be decoded, breaks an invariant of the ledger or meets a failing disk. That is a fault of this node, and
 //! stops it at that entry. The entry's changes are undone, so that the state remains consistent for reads.
 
 use std::any::Any;
@@ -151,7 +151,7 @@ fn apply_batch(shared: &Shared, held: &mut Held, log_id: LogId, batch: &Batch) -
         Err(panic) => StorageFault::Invariant { index, invariant: panic_message(&*panic) },
     };
     held.state.store_mut().roll_back();
-    // If the disk fails here as well, the rows are still right. Only apply uses the copies beside them, and it has
+    // If the disk fails here as well, the rows are still right. Only apply uses the cached copies, and it has
     // stopped.
     if let Err(error) = held.state.reload() {
         tracing::warn!(%error, "the state could not be read again after entry {index} was undone");

@@ -55,9 +55,9 @@ pub type Raft = openraft::Raft<TypeConfig, StateMachine>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StateSettings {
     /// Size of the rows changed since the last flush, in bytes. Apply waits when they are more. The same amount again
-    /// may be in the flush under way.
+    /// may be in the flush in progress.
     pub overlay_bytes_max: usize,
-    /// Size of the changed rows at which a flush begins early, in bytes. Small flushes take the processor for a short
+    /// Size of the changed rows at which a flush begins early, in bytes. Small flushes take the CPU for a short
     /// time only, and rows are found sooner among few changes.
     pub flush_bytes: usize,
     /// Size of the unchanged rows in memory, in bytes.
@@ -116,7 +116,7 @@ struct Shared {
 pub type ClusterVersion = Arc<AtomicU8>;
 
 impl Shared {
-    /// Accepts the cluster's `version`, which this node must know. Records it in the folder, before anything of that
+    /// Accepts the cluster's `version`, which this node must know. Records it in the directory, before anything of that
     /// version is stored.
     fn accept_version(&self, version: Version) -> Result<(), StorageFault> {
         if version == self.version.load(Ordering::Acquire) {
@@ -198,7 +198,7 @@ impl StateHandle {
         self.shared.read(|held| held.membership.clone())
     }
 
-    /// Begins to receive a snapshot; see [`Shelf::receive`] for what is refused.
+    /// Begins to receive a snapshot; see [`Shelf::receive`] for what is rejected.
     pub async fn receive_snapshot(&self, manifest: Manifest) -> io::Result<SnapshotReceiver> {
         let shelf = self.shared.shelf.clone();
         runtime::blocking(move || shelf.receive(manifest)).await

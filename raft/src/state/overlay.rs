@@ -9,7 +9,7 @@ use holdfast_ledger::storage::tables::Table;
 use super::key::Key;
 use crate::engine::{self, Batch, ChangedRow, Order};
 
-/// Estimated memory of a row beside its bytes.
+/// Estimated memory overhead of a row, in bytes.
 pub const ROW_OVERHEAD_BYTES: usize = 96;
 
 /// A changed row; `None`: it was deleted.

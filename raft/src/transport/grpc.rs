@@ -1,8 +1,8 @@
 //! Frames over HTTP/2: one bidirectional gRPC stream for each connection, with raw bytes as messages.
 //!
 //! tonic supplies framing, flow control and keep-alive. The codec passes bytes through, so there is no Protocol Buffers
-//! schema beside our format. Each [`Connection`] is a separate TCP connection, so that a snapshot on one does not delay
-//! the heartbeats on another.
+//! schema in addition to our format. Each [`Connection`] is a separate TCP connection, so that a snapshot on one does
+//! not delay the heartbeats on another.
 //!
 //! With [`Tls`] every TCP connection begins with its handshake, in which both sides show a certificate, and tonic sees
 //! the bytes inside. Without it, the peer listener has to stay on loopback or on a trusted network.

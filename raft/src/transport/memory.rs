@@ -32,7 +32,7 @@ struct MemoryListener {
 }
 
 impl MemoryNetwork {
-    /// Refuses new connections to `addr`. Open connections stay.
+    /// Rejects new connections to `addr`. Open connections stay.
     pub fn cut(&self, addr: &str) {
         self.links.lock().expect("no holder panics").cut.insert(addr.to_string());
     }

@@ -1,7 +1,7 @@
 //! Ordered frames of bytes between two addresses, which is all that replication needs of a network.
 //!
 //! A [`Transport`] connects and listens. A [`Connection`] is a pair of bounded queues, one for each direction, which
-//! the transport fills and drains. The content of the frames (handshake, requests, answers) is defined above, in
+//! the transport fills and drains. The content of the frames (handshake, requests, responses) is defined above, in
 //! [`session`](crate::session). So the simulator runs the same code over its own network.
 //!
 //! A transport does not retry or reorder, and gives no reason for the end of a connection. The incoming queue ends, and

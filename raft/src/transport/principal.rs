@@ -1,8 +1,8 @@
 //! The holder of a certificate, by the URI among its names: `holdfast://<cluster>/<who>`.
 //!
 //! The cluster is its id in 32 hex digits. `<who>` is a node's id. For a node that has no id yet, it is `instance-` and
-//! the id of the data folder in 32 hex digits. It is `any` for nodes that share a certificate, and `operator` for an
-//! operator. The membership connects a node's id with its folder, so either identifies it.
+//! the id of the data directory in 32 hex digits. It is `any` for nodes that share a certificate, and `operator` for an
+//! operator. The membership connects a node's id with its directory, so either identifies it.
 
 use std::fmt;
 
@@ -22,7 +22,7 @@ pub struct Principal {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Who {
     Node(NodeId),
-    /// The node with this data folder.
+    /// The node with this data directory.
     Instance(u128),
     AnyNode,
     Operator,

@@ -1,6 +1,6 @@
 //! Frames over the simulator's network, with the faults that the simulator itself does not have.
 //!
-//! madsim supplies latency, partitions and the death of nodes. Its streams neither lose, duplicate, reorder nor damage
+//! madsim supplies latency, partitions and the death of nodes. Its streams neither lose, duplicate, reorder nor corrupt
 //! their data, so a [`FrameFaults`] decides about every frame here. The layers above must keep their guarantees.
 
 use std::any::Any;
@@ -29,8 +29,8 @@ pub enum Fate {
     /// Delivered after this time, and all later frames wait: a slow line, or a peer that reads slowly.
     Held(Duration),
     /// Delivered once for each of these copies, after its delay. This covers duplication, delay and reordering, and
-    /// also damage if a copy has other bytes. Without copies the frame is lost and the connection stays open, which TCP
-    /// never does.
+    /// also corruption if a copy has other bytes. Without copies the frame is lost and the connection stays open, which
+    /// TCP never does.
     Copies(Vec<(Duration, Bytes)>),
 }
 

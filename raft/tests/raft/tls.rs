@@ -16,7 +16,7 @@ use rcgen::{
 const TIMEOUT: Duration = Duration::from_secs(10);
 const CLUSTER: u128 = 0xc1;
 
-/// A certificate authority that writes certificates into a folder.
+/// A certificate authority that writes certificates into a directory.
 struct Authority {
     dir: PathBuf,
     issuer: Issuer<'static, KeyPair>,

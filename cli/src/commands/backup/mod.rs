@@ -21,7 +21,7 @@ use crate::node::backups::serve_steps;
 use crate::operator_client::Reach;
 use crate::versions;
 
-/// The most damaged files that a message lists.
+/// The most corrupt files that a message lists.
 const DAMAGED_SHOWN_MAX: usize = 16;
 
 /// Back a cluster up, and restore one from a backup
@@ -111,7 +111,7 @@ async fn create(args: &CreateArgs) -> Result<(), Failure> {
     let store = Store::open(&args.to, true).await?;
     let source = Source::hold(&args.reach).await.inspect_err(|_| {
         if is_new {
-            // This removes the folder that was just made. It would not remove one with files in it.
+            // This removes the directory that was just made. It would not remove one with files in it.
             let _ = std::fs::remove_dir(&args.to);
         }
     })?;

@@ -1,4 +1,4 @@
-//! The disk beside which a rate is to be read: one 8 kB write and one fdatasync, again and again.
+//! The disk's baseline for a throughput figure: one 8 kB write and one fdatasync, again and again.
 
 use std::fs::File;
 use std::io::{Seek, SeekFrom, Write};

@@ -23,7 +23,7 @@ pub struct Target {
     host: HeaderValue,
 }
 
-/// An answer, read to its end.
+/// A response, read to its end.
 pub struct Answer {
     pub status: StatusCode,
     pub retry_after: Option<Duration>,
@@ -83,7 +83,7 @@ impl Answer {
     }
 }
 
-/// Sends a request and reads its answer.
+/// Sends a request and reads its response.
 pub async fn exchange(sender: &mut Sender, request: Request<Full<Bytes>>) -> Result<Answer, hyper::Error> {
     sender.ready().await?;
     let (head, body) = sender.send_request(request).await?.into_parts();

@@ -76,7 +76,7 @@ pub struct LockArgs {
     /// Send an Idempotency-Key with every lock
     #[arg(long)]
     pub idempotency_keys: bool,
-    /// Also measure writes of 8 kB with fdatasync in this folder, just before the run
+    /// Also measure writes of 8 kB with fdatasync in this directory, just before the run
     #[arg(long, value_name = "DIR")]
     pub fsync_dir: Option<PathBuf>,
 }

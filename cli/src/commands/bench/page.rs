@@ -14,7 +14,7 @@ pub struct Page {
 }
 
 impl Page {
-    /// Finds the markers of `command`. A page without them is refused before the run, not after it.
+    /// Finds the markers of `command`. A page without them is rejected before the run, not after it.
     pub fn open(path: &Path, command: &str) -> Result<Page, Failure> {
         let [begin, end] = ["begin", "end"].map(|place| format!("<!-- {command}: {place} -->"));
         let page = Page { path: path.to_path_buf(), begin: begin + "\n", end };

@@ -1,4 +1,4 @@
-//! The preparations that benchmarks share: a folder for their nodes, users, and tickets on sale.
+//! The preparations that benchmarks share: a directory for their nodes, users, and tickets on sale.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -14,13 +14,13 @@ use crate::testbed::sale::Seller;
 
 /// The price of each ticket, in dollars.
 pub const PRICE: u32 = 20;
-/// How long preparing requests may keep being refused with 503.
+/// How long preparing requests may keep being rejected with 503.
 pub const PATIENCE: Duration = Duration::from_secs(60);
-/// Bulk requests under way at the same time while preparing.
+/// Bulk requests in flight at the same time while preparing.
 const PREPARING_MAX: usize = 4;
 
-/// Lets `measure` use a folder for nodes that are started for it. After a failure the folder stays: their logs are in
-/// it.
+/// Lets `measure` use a directory for nodes that are started for it. After a failure the directory stays: their logs
+/// are in it.
 pub async fn in_own_folder<T>(measure: impl AsyncFnOnce(&Path) -> Result<T, Failure>) -> Result<T, Failure> {
     let dir = std::env::temp_dir().join(format!("holdfast-bench-{}", std::process::id()));
     let measured = tokio::select! {
@@ -31,7 +31,7 @@ pub async fn in_own_folder<T>(measure: impl AsyncFnOnce(&Path) -> Result<T, Fail
     };
     match &measured {
         Some(Err(_)) => say_aside!("The nodes' data and logs are in {}", dir.display()),
-        // Files that cannot be removed are in the folder for temporary files anyway.
+        // Files that cannot be removed are in the directory for temporary files anyway.
         _ => drop(std::fs::remove_dir_all(&dir)),
     }
     measured.unwrap_or_else(|| Err(Failure::failed("stopped before all was measured")))

@@ -1,4 +1,4 @@
-//! `holdfast bench relay`: how fast events reach the broker, beside how fast the ledger makes them.
+//! `holdfast bench relay`: the relay's throughput, compared with the rate at which the ledger emits events.
 //!
 //! Three nodes and a nats-server are started on loopback. Tickets are put on sale in bulk, and each emits an event.
 //! First the broker is up, so ledger and relay share the machine. Then it is down, so all events wait, and the relay

@@ -13,10 +13,10 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(200);
 /// How long to wait for a change that the leader makes by itself.
 const IN_PROGRESS_WAIT: Duration = Duration::from_secs(5);
 
-/// The progress of a newcomer. It is drawn on a terminal only.
+/// The progress of a joining node. It is drawn on a terminal only.
 pub struct Bar {
     bar: ProgressBar,
-    /// The most entries that the newcomer was behind.
+    /// The most entries that the joining node was behind.
     most: u64,
 }
 
@@ -42,7 +42,8 @@ impl Bar {
 
 /// Plans the change again until nothing is in its way, and returns the last plan.
 ///
-/// It waits a moment for another change to end, and at most `wait_s` seconds for a newcomer that is away or behind.
+/// It waits a moment for another change to end, and at most `wait_s` seconds for a joining node that is unavailable or
+/// behind.
 pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan, Failure> {
     let (started, mut plan, mut bar) = (Instant::now(), plan, Bar::new("catching up"));
     let wait = Duration::from_secs(wait_s);

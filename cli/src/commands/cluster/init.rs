@@ -47,7 +47,7 @@ pub struct AddArgs {
     /// The node stays a learner, which serves stale reads and never votes
     #[arg(long, conflicts_with = "in_place_of")]
     learner: bool,
-    /// The node takes this member's place once it has caught up and that member is away
+    /// The node takes this member's place once it has caught up and that member is unavailable
     #[arg(long, value_name = "NODE")]
     in_place_of: Option<NodeName>,
     #[command(flatten)]
@@ -125,7 +125,7 @@ pub async fn add(args: &AddArgs) -> Result<(), Failure> {
     report(args.reach.json, Some(&plan), "The node is a member and has caught up.")
 }
 
-/// Waits until the member with the newcomer's folder answers the leader and is hardly behind.
+/// Waits until the joining node responds to the leader and has nearly caught up.
 async fn caught_up(operators: &Operators, newcomer: &WaitingView, wait_s: u64) -> Result<Plan, Failure> {
     let mut bar = Bar::new("catching up");
     let deadline = Instant::now() + Duration::from_secs(wait_s);
@@ -179,7 +179,7 @@ async fn order(operators: &Operators, address: &str, order: &Order) -> Result<()
     operators.ask_at::<Value>(address, "/cluster/order", Some(order)).await.map(|_| ())
 }
 
-/// Looks at the members until `reached` is true. A node that has just got its order is away for a moment.
+/// Looks at the members until `reached` is true. A node that has just got its order is unavailable for a moment.
 async fn until(
     operators: &Operators,
     deadline: Instant,

@@ -10,7 +10,7 @@ use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::StatusView;
 use crate::operator_client::Operators;
 
-/// Returns the status of each node that answers, with its address.
+/// Returns the status of each reachable node, with its address.
 pub async fn answering(operators: &Operators) -> Vec<(String, StatusView)> {
     let asked = operators.addresses.iter().map(|address| async move {
         let status = operators.ask_at::<StatusView>(address, "/cluster/status", None::<&Value>).await;
@@ -20,7 +20,7 @@ pub async fn answering(operators: &Operators) -> Vec<(String, StatusView)> {
 }
 
 /// Returns why there is no leader, as far as the nodes at the operators' addresses know; otherwise `problem`, a node's
-/// answer.
+/// respond.
 pub async fn look(operators: &Operators, problem: Failure) -> Failure {
     let answering = answering(operators).await;
     let Some((_, known)) = answering.iter().max_by_key(|(_, status)| status.applied_index) else { return problem };

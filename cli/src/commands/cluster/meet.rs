@@ -71,7 +71,7 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
     }
 }
 
-/// Returns the status of the nodes that answer. Waits a while for the others, because a node that gets the list later
+/// Returns the status of the reachable nodes. Waits a while for the others, because a node that gets the list later
 /// may find no other.
 async fn started(operators: &Operators) -> Vec<(String, StatusView)> {
     let started = Instant::now();

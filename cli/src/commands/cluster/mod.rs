@@ -1,7 +1,7 @@
 //! `holdfast cluster`: looks at the members and changes them, through an operator's listener.
 //!
 //! The leader plans every change first, and the plan is shown: the voters before and after, and how many may fail. A
-//! refused plan names the reason and what to do instead. The exit code is 7 then, and nothing was done. A change names
+//! rejected plan names the reason and what to do instead. The exit code is 7 then, and nothing was done. A change names
 //! the membership that it was planned on, so the cluster makes exactly the change that was shown, or none.
 //!
 //! It deliberately makes one change at a time. Several at once would be faster and hard to follow.
@@ -64,7 +64,7 @@ pub enum ClusterCommand {
     Meet(meet::MeetArgs),
     /// Make a token with which one node can join by --join, within an hour
     Token(token::TokenArgs),
-    /// Give a node whose data is damaged or lost a new id, which takes the place of the old one
+    /// Give a node whose data is corrupt or lost a new id, which takes the place of the old one
     Rejoin(rejoin::RejoinArgs),
     /// Begin a new cluster with one member's data, after the quorum is lost for good
     Recover(recover::RecoverArgs),
@@ -97,7 +97,7 @@ pub struct Make {
     /// Only show the plan
     #[arg(long)]
     dry_run: bool,
-    /// Time to wait until the newcomer has caught up, in seconds
+    /// Time to wait until the joining node has caught up, in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=86_400))]
     wait: u64,
     #[command(flatten)]

@@ -1,9 +1,9 @@
 //! `holdfast cluster recover`: begins a new cluster with one member's data, after the quorum is lost for good.
 //!
-//! This is the last resort. Everything that a majority acknowledged and this folder does not have is lost, and nothing
-//! here can tell how much that is. The folder whose last entry has the highest term loses least, and within that term
-//! the one with the highest index. This is the order by which Raft elects. Other folders that can still be read are
-//! compared first.
+//! This is the last resort. Everything that a majority acknowledged and this directory does not have is lost, and
+//! nothing here can tell how much that is. The directory whose last entry has the highest term loses least, and within
+//! that term the one with the highest index. This is the order by which Raft elects. Other directories that can still
+//! be read are compared first.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -24,13 +24,13 @@ use crate::failure::{ErrorCode, Failure};
 
 #[derive(Debug, Args)]
 pub struct RecoverArgs {
-    /// Folder of the stopped node whose data the new cluster gets
+    /// Data directory of the stopped node whose data the new cluster gets
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: PathBuf,
-    /// Folder of another stopped member that can still be read; repeat it for each
+    /// Data directory of another stopped member that can still be read; repeat it for each
     #[arg(long, value_name = "DIR")]
     other: Vec<PathBuf>,
-    /// Confirm that everything is lost that a majority acknowledged and this folder does not have
+    /// Confirm that everything is lost that a majority acknowledged and this directory does not have
     #[arg(long)]
     yes_lose_what_is_missing: bool,
     /// The cluster's backup store, which knows the lineages of earlier restores and records this one
@@ -44,10 +44,10 @@ pub struct RecoverArgs {
     pub json: bool,
 }
 
-/// The end of a folder's log.
+/// The end of a directory's log.
 struct End {
     last: LogIdRecord,
-    /// The last entry that the folder knows to be committed.
+    /// The last entry that the directory knows to be committed.
     committed: u64,
     lineage: u16,
 }

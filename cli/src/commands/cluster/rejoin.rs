@@ -1,9 +1,9 @@
-//! `holdfast cluster rejoin`: brings a node back under a new id after its data was damaged or lost.
+//! `holdfast cluster rejoin`: brings a node back under a new id after its data was corrupt or lost.
 //!
-//! It runs beside the stopped node. It asks the cluster first, and touches nothing of the old data until the cluster
-//! has admitted the newcomer. Then it moves the old data aside without removing it, and leaves the keys in place. The
-//! new id is a learner's. The leader puts it in the old member's place once the node runs and has caught up. The old id
-//! never votes again, because its promises to other nodes are lost with its data.
+//! It runs on the stopped node's machine. It asks the cluster first, and touches nothing of the old data until the
+//! cluster has admitted the new node. Then it moves the old data aside without removing it, and leaves the keys in
+//! place. The new id is a learner's. The leader puts it in the old member's place once the node runs and has caught up.
+//! The old id never votes again, because its promises to other nodes are lost with its data.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
@@ -24,15 +24,15 @@ use crate::node::operator::{self, Join};
 use crate::operator_client::{Operators, Reach};
 use crate::tls;
 
-/// The folder, within the data folder, of the new identity until the cluster has admitted it.
+/// The directory, within the data directory, of the new identity until the cluster has admitted it.
 const NEWCOMER: &str = "rejoining";
 
 #[derive(Debug, Args)]
 pub struct RejoinArgs {
-    /// Folder of the node's data
+    /// The node's data directory
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: PathBuf,
-    /// The member whose place the node takes [default: the one that the folder belongs to]
+    /// The member whose place the node takes [default: the one that the directory belongs to]
     #[arg(long, value_name = "NODE")]
     in_place_of: Option<u64>,
     /// Only check whether it can be done
@@ -61,7 +61,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
     let (identity, place) = match ask(&operators, &newcomer, join).await {
         Ok(admitted) => admitted,
         Err(problem) => {
-            // The newcomer may have been admitted. It keeps its identity, so that another attempt adds no second
+            // The node may have been admitted. It keeps its identity, so that another attempt adds no second
             // member.
             if problem.exit == Exit::Unreachable {
                 leftovers.keep();
@@ -79,7 +79,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
     said(args, old, Some(place.node_id), aside)
 }
 
-/// Returns the member that the folder belongs to; `None` if it has no readable identity.
+/// Returns the member that the directory belongs to; `None` if it has no readable identity.
 fn place(data: &Path) -> Result<Option<u64>, Failure> {
     let disk = disk::Folder::open(data)
         .map_err(|error| Failure::cannot_start(format!("--data {}: {error}", data.display())))?;
@@ -108,7 +108,7 @@ fn allowed(plan: &Plan, old: u64) -> Result<Join, Failure> {
     })
 }
 
-/// Moves everything but the keys into another folder. It is inside the data folder, which may be a separate file
+/// Moves everything but the keys into another directory. It is inside the data directory, which may be a separate file
 /// system.
 fn move_aside(data: &Path) -> Result<Option<PathBuf>, Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
@@ -121,7 +121,7 @@ fn move_aside(data: &Path) -> Result<Option<PathBuf>, Failure> {
     let own = |name: &str| name.starts_with("aside-") || [NEWCOMER, LOST_AND_FOUND].contains(&name);
     let stays = |name: &str| KEPT.iter().any(|kept| name.starts_with(kept)) || own(name);
     names.retain(|name| !stays(&name.to_string_lossy()));
-    // The identity goes first. Without it, the folder belongs to no member, even if other files are still there.
+    // The identity goes first. Without it, the directory belongs to no member, even if other files are still there.
     names.sort_by_key(|name| (name != "identity", name.clone()));
     if names.is_empty() {
         return Ok(None);
@@ -133,8 +133,8 @@ fn move_aside(data: &Path) -> Result<Option<PathBuf>, Failure> {
     Ok(Some(aside))
 }
 
-/// Requests admission with a new identity. The identity is stored in the folder `newcomer`, so a repeated request adds
-/// no second member.
+/// Requests admission with a new identity. The identity is stored in the directory `newcomer`, so a repeated request
+/// adds no second member.
 async fn ask(operators: &Operators, newcomer: &Path, join: Join) -> Result<(Identity, Place), Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", newcomer.display()));
     let identity = Identity::open(&disk::Folder::open(newcomer).map_err(complain)?).map_err(complain)?;

@@ -53,13 +53,13 @@ pub fn tolerance(side: &Side) -> String {
     )
 }
 
-/// Returns how many voters answer the leader, and how many there are.
+/// Returns how many voters respond to the leader, and how many there are.
 pub fn voters(plan: &Plan) -> (usize, usize) {
     let live = plan.members.iter().filter(|member| member.live && plan.before.voters.contains(&member.node_id));
     (live.count(), plan.before.voters.len())
 }
 
-/// Returns whether the voters that answer are a quorum. While the voters change, both sets need one.
+/// Returns whether the reachable voters are a quorum. During joint consensus, both sets need one.
 pub fn has_quorum(plan: &Plan) -> bool {
     let live: BTreeSet<u64> = plan.members.iter().filter(|member| member.live).map(|member| member.node_id).collect();
     let agree = |voters: &BTreeSet<u64>| voters.intersection(&live).count() > voters.len() / 2;
@@ -143,7 +143,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns the state of a cluster whose voters are 1 to `voters`, of which `live` answer node 1. Node 9 is a
+    /// Returns the state of a cluster whose voters are 1 to `voters`, of which `live` respond to node 1. Node 9 is a
     /// learner.
     fn cluster(voters: u64, live: u64) -> Plan {
         let nodes = (1..=voters).chain([9]).map(|node_id| (node_id, NodeRecord::default())).collect();

@@ -23,7 +23,7 @@ pub async fn run(args: &TokenArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Returns a new token of the first node that answers, with that node's address: no other node knows the token.
+/// Returns a new token of the first reachable node, with that node's address: no other node knows the token.
 pub async fn fetch(operators: &Operators) -> Result<(String, TokenView), Failure> {
     let mut last = None;
     for address in &operators.addresses {

@@ -1,7 +1,7 @@
 //! `holdfast demo`: three nodes, a broker and both services, a sale, and the leader killed in the middle of it.
 //!
 //! Every number in the table was observed by a client, or read afterwards from the API, the broker, the bank and the
-//! mails. None comes from inside a node.
+//! emails. None comes from inside a node.
 
 mod report;
 mod setup;
@@ -34,7 +34,7 @@ use setup::Demo;
 const NODES: usize = 3;
 /// Time for which a client repeats a request before it gives up.
 const PATIENCE: Duration = Duration::from_secs(30);
-/// Maximum number of sign-ups under way at once.
+/// Maximum number of sign-ups in progress at once.
 const SIGN_UPS_MAX: usize = 8;
 /// Time limit for the whole sale.
 const SALE_TIMEOUT: Duration = Duration::from_secs(300);
@@ -45,7 +45,7 @@ const THINK_MS: std::ops::Range<u64> = 20..150;
 /// Interval between two price raises, in milliseconds.
 const RAISE_MS: std::ops::Range<u64> = 30..120;
 
-/// Time limit for charges, events and mails to arrive after the sale.
+/// Time limit for charges, events and emails to arrive after the sale.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(120);
 const PASSWORD: &str = "demo-password";
 const SELLER: &str = "seller@demo.example";
@@ -68,7 +68,7 @@ pub struct DemoArgs {
     /// Number of tickets on sale
     #[arg(long, value_name = "N", default_value_t = 300, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub tickets: u32,
-    /// Folder for the nodes' data, which is kept; default: a temporary folder, removed at the end
+    /// Directory for the nodes' data, which is kept; default: a temporary directory, removed at the end
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
 }

@@ -51,7 +51,7 @@ impl Report {
     }
 
     /// Returns whether the result is right. Every ticket was sold once, at the price that the buyer saw. Nothing
-    /// acknowledged was lost. Every order was charged once and confirmed by mail, and every event was published once.
+    /// acknowledged was lost. Every order was charged once and confirmed by email, and every event was published once.
     pub fn holds(&self) -> bool {
         let sold = self.audit.is_clean() && self.audit.sold == self.tickets && self.sold == self.tickets;
         let published = self.settled.scan.gaps + self.settled.scan.doubled == 0;

@@ -34,9 +34,9 @@ pub struct Demo {
 pub struct Settled {
     pub charges: Vec<ChargeView>,
     pub scan: Scan,
-    /// The number of mails, by their files.
+    /// The number of emails, by their files.
     pub mails: u64,
-    /// The number of mails that should have been sent and were not.
+    /// The number of emails that should have been sent and were not.
     pub mails_missing: u64,
 }
 
@@ -73,7 +73,7 @@ impl Demo {
         Ok(Demo { deployment, bank, bank_url, mail, http })
     }
 
-    /// Waits until all held money is charged or released, the stream has every event, and the mails are sent. After
+    /// Waits until all held money is charged or released, the stream has every event, and the emails are sent. After
     /// `patience` it returns the state so far.
     pub async fn wait_until_idle(&self, patience: Duration) -> Result<Settled, Failure> {
         let started = Instant::now();
@@ -82,7 +82,7 @@ impl Demo {
             let settled = self.look().await?;
             let held = settled.charges.iter().filter(|charge| charge.held).count();
             let captured = settled.charges.iter().filter(|charge| charge.captured).count();
-            // Two equal checks mean that nothing is on its way any more.
+            // Two equal checks mean that nothing is in flight any more.
             let now = (settled.scan.events, captured, settled.mails);
             let still = last == Some(now) && held == 0 && settled.mails_missing == 0;
             if still || started.elapsed() > patience {
@@ -123,7 +123,7 @@ impl Demo {
     }
 }
 
-/// Returns the names of the mails in a folder.
+/// Returns the names of the emails in a directory.
 fn mail_names(folder: &Path) -> BTreeSet<String> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let names = entries.map(|entry| entry.file_name().to_string_lossy().into_owned());

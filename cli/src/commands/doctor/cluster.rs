@@ -1,4 +1,4 @@
-//! Checks whether the cluster answers that the node is to join, and whether the clocks agree.
+//! Checks whether the cluster that the node is to join is reachable, and whether the clocks agree.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -12,7 +12,7 @@ const CLOCK: &str = "clock";
 const ANSWER_WAIT: Duration = Duration::from_secs(5);
 /// The clock cannot be earlier than this program: 1 January 2026, in seconds since the Unix epoch.
 const BUILT_AFTER_S: u64 = 1_767_225_600;
-/// The largest difference between two clocks, in seconds. The header `Date` has whole seconds, and the answer takes
+/// The largest difference between two clocks, in seconds. The header `Date` has whole seconds, and the response takes
 /// time.
 const DIFFERENCE_MAX_S: u64 = 2;
 const SET_CLOCK: &str = "set the clock by the network: timedatectl set-ntp true, or run chrony";

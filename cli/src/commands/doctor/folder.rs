@@ -1,4 +1,4 @@
-//! Checks whether the data folder can be written, its kind of disk, its free space, and whether its key and its
+//! Checks whether the data directory can be written, its kind of disk, its free space, and whether its key and its
 //! identity can be read.
 
 use std::os::unix::fs::PermissionsExt;
@@ -33,13 +33,13 @@ const BAD_PLACES: [(u32, &str); 8] = [
     (0x0102_1997, "a folder of the host (9p): what a sync promises is up to the host"),
 ];
 
-/// Returns whether a node is running on the folder.
+/// Returns whether a node is running on the directory.
 pub fn is_used(data: &Path) -> bool {
     data_dir::is_used(data).unwrap_or(false)
 }
 
 pub fn look(data: &Path, runs: bool) -> Vec<Finding> {
-    // A missing folder will have the disk and the rights of the one above it.
+    // A missing directory will have the disk and the rights of the one above it.
     let Some(there) = data
         .ancestors()
         .map(|path| if path.as_os_str().is_empty() { Path::new(".") } else { path })
@@ -106,7 +106,7 @@ fn disk_below(there: &Path) -> Vec<Finding> {
     findings
 }
 
-/// Returns why a node would not start with the folder's identity.
+/// Returns why a node would not start with the directory's identity.
 fn identity(data: &Path) -> Option<Finding> {
     if !data.is_dir() {
         return None;

@@ -1,6 +1,6 @@
 //! `holdfast doctor`: lists everything that would stop a node from starting or serving, and how to fix it.
 //!
-//! It changes nothing: it makes no folder and no key. It also works while the node is running.
+//! It changes nothing: it makes no directory and no key. It also works while the node is running.
 //!
 //! It deliberately does not read the stored ledger: `holdfast verify` does.
 

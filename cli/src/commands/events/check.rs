@@ -18,7 +18,7 @@ pub struct CheckArgs {
     at: Addresses,
 }
 
-/// The outbox, read from the first node that answers. All nodes have the same rows.
+/// The outbox, read from the first reachable node. All nodes have the same rows.
 struct Remote {
     operators: Operators,
     /// Why a page could not be read. It has the exit code, which the comparison does not pass on.

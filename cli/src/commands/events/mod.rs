@@ -15,7 +15,7 @@ use holdfast_events::broker::{Broker, BrokerError, Connection};
 use crate::commands::nats_args::NatsArgs;
 use crate::failure::{Exit, Failure};
 
-/// Time limit for an answer of an operator listener.
+/// Time limit for a response of an operator listener.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
 
 /// Read the events that were relayed to NATS

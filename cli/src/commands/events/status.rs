@@ -36,7 +36,7 @@ pub async fn run(args: StatusArgs) -> Result<(), Failure> {
     }
 }
 
-/// Returns the relay's status at the leader, or at the first node that answers if none of the addresses is the
+/// Returns the relay's status at the leader, or at the first reachable node if none of the addresses is the
 /// leader's. `None`: that node has no broker.
 async fn relaying(operators: &Operators) -> Result<Option<Status>, Failure> {
     let (mut first, mut last) = (None, Failure::usage("--operator: an address is needed"));

@@ -1,4 +1,4 @@
-//! `holdfast notifications`: the service that sends mails and posts events to webhooks.
+//! `holdfast notifications`: the service that sends emails and posts events to webhooks.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -19,38 +19,38 @@ use crate::commands::service::{self, ApiArgs};
 use crate::failure::Failure;
 use crate::stop;
 
-/// Names of sent mails and posts that are remembered.
+/// Names of sent emails and posts that are remembered.
 const SENT_NAMES_MAX: u64 = 100_000;
-/// The sender of mails that go into a folder, or to a mail server on this machine.
+/// The sender of emails that go into a directory, or to a mail server on this machine.
 const LOCAL_SENDER: &str = "Tickets <tickets@localhost>";
 /// The time between two checks of what the service needs.
 const READY_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Send mails to buyers and sellers, and post signed events to webhooks
+/// Send emails to buyers and sellers, and post signed events to webhooks
 ///
 /// Any number of copies may run, because they share the events. The broker keeps the events that are still to be sent.
-/// --data only prevents that mails are sent twice after a restart.
+/// --data only prevents that emails are sent twice after a restart.
 #[derive(Debug, Args)]
 pub struct NotificationsArgs {
     #[command(flatten)]
     api: ApiArgs,
     #[command(flatten)]
     nats: NatsArgs,
-    /// Mail server, such as smtp://localhost:25 or smtps://user:password@mail.example.org; without, mails go to
+    /// Mail server, such as smtp://localhost:25 or smtps://user:password@mail.example.org; without, emails go to
     /// --outbox
     #[arg(long, env = "HOLDFAST_SMTP", hide_env_values = true, conflicts_with = "outbox", value_name = "URL")]
     smtp: Option<String>,
-    /// Folder for mails as .eml files; created if missing
+    /// Directory for emails as .eml files; created if missing
     #[arg(long, env = "HOLDFAST_OUTBOX", default_value = "holdfast-mail", value_name = "DIR")]
     outbox: PathBuf,
-    /// Folder that remembers what was sent; without, only until the process ends
+    /// Directory for the record of what was sent; without, it is kept in memory
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Sender of the mails, such as "Tickets <tickets@example.org>": an address from which the mail server accepts
-    /// mails. Needed with --smtp, unless the server is on this machine
+    /// Sender of the emails, such as "Tickets <tickets@example.org>": an address from which the mail server accepts
+    /// emails. Needed with --smtp, unless the server is on this machine
     #[arg(long, env = "HOLDFAST_FROM", value_name = "ADDRESS")]
     from: Option<Sender>,
-    /// URL of the pages, with which links in mails begin; default: the first --api
+    /// URL of the pages, with which links in emails begin; default: the first --api
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     public_url: Option<String>,
     /// Emails of one kind that an unconfirmed address gets in a day; 0: no limit. Emails about money are never limited
@@ -79,7 +79,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     let sender = sender(args.from, smtp.as_deref())?;
     let broker: SharedBroker = Arc::new(args.nats.servers()?);
     let api = args.api.signed(Service::Notifications)?;
-    // Folders are made last, so that a refused command leaves none behind.
+    // Directories are made last, so that a rejected command leaves none behind.
     let post: Arc<dyn Post> = match &smtp {
         Some(smtp) => smtp.clone(),
         None => Arc::new(folder(&args.outbox)?),
@@ -120,13 +120,13 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
         .await;
     watching.iter().for_each(JoinHandle::abort);
     if let Some(served) = served {
-        // Requests that run are answered, or end with their own time limit.
+        // Requests in flight complete, or end at their own timeout.
         let _ = served.await;
     }
     Ok(())
 }
 
-/// Returns the sender of the mails. Other machines' servers refuse the default one.
+/// Returns the sender of the emails. Other machines' servers reject the default one.
 fn sender(typed: Option<Sender>, smtp: Option<&Smtp>) -> Result<Sender, Failure> {
     match typed {
         Some(sender) => Ok(sender),
@@ -146,7 +146,7 @@ pub fn folder(path: &Path) -> Result<Folder, Failure> {
     Folder::new(path).map_err(|error| Failure::cannot_start(format!("--outbox {}: {error}", path.display())))
 }
 
-/// Opens the log of sent names in `data`; without a folder it is in memory.
+/// Opens the log of sent names in `data`; without a directory it is in memory.
 pub fn sent_log(data: Option<&Path>) -> Result<SentLog, Failure> {
     let Some(data) = data else { return Ok(SentLog::memory(SENT_NAMES_MAX)) };
     let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));

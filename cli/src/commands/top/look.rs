@@ -19,7 +19,7 @@ pub struct Picture {
 /// One node at one moment.
 pub struct NodePicture {
     pub operator: String,
-    /// `None`: it did not answer.
+    /// `None`: it did not respond.
     pub figures: Option<Figures>,
     /// The seconds since the previous figures, and these figures, if there are any.
     before: Option<(f64, Figures)>,
@@ -146,7 +146,7 @@ pub mod tests {
         )
     }
 
-    /// Returns three nodes, of which one does not answer.
+    /// Returns three nodes, of which one does not respond.
     pub fn picture() -> Picture {
         let node = |operator: &str, leads, now, before| NodePicture {
             operator: operator.into(),

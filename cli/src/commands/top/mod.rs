@@ -1,7 +1,7 @@
 //! `holdfast top`: shows the cluster on a terminal, and reads it once a second through the operator listeners.
 //!
 //! It shows what the nodes report in their status and their metrics. It computes nothing that a dashboard could not. A
-//! node that does not answer is shown as such, and the others are still shown.
+//! node that does not respond is shown as such, and the others are still shown.
 //!
 //! It changes nothing, so it is safe to leave open.
 
@@ -24,7 +24,7 @@ use look::{Looker, Picture};
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval at which keys are read.
 const KEY_INTERVAL: Duration = Duration::from_millis(50);
-/// Time limit for a node's answer. After it, the node is shown as away.
+/// Time limit for a node's response. After it, the node is shown as away.
 const ANSWER_WAIT: Duration = Duration::from_secs(2);
 /// Maximum number of nodes that are shown.
 const NODES_MAX: usize = 16;

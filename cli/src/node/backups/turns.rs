@@ -4,7 +4,7 @@
 //! sees the results in the store. If none has come for as long as a backup and its drill take, the next voter drills.
 //!
 //! Two voters may still drill at once, for example when the first one comes back. That costs time and harms nothing:
-//! each restores into a separate folder, and both store the result for the same backup.
+//! each restores into a separate directory, and both store the result for the same backup.
 
 use std::time::{Duration, Instant};
 

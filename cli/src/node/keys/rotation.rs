@@ -2,15 +2,15 @@
 //!
 //! The next key is published before it signs, for longer than other services may cache the list of keys. The old key
 //! stays published as long as its sessions may be refreshed, and then is retired. The progress of the change is stored
-//! in the node's folder, so that a restart continues it:
+//! in the node's directory, so that a restart continues it:
 //!
 //! - `signing-key`: the seed that signs;
 //! - `signing-key.next`: the next seed;
 //! - `signing-key.old`: ids of earlier keys that are not retired yet, with the time when they were replaced. Their
 //!   seeds are deleted.
 //!
-//! No seed ever leaves the folder. It is not in the log, not in the state, and therefore in no backup. Times are from
-//! the node's wall clock: if it is wrong, a key is only used or retired too early or too late.
+//! No seed ever leaves the directory. It is not in the log, not in the state, and therefore in no backup. Times are
+//! from the node's wall clock: if it is wrong, a key is only used or retired too early or too late.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -67,7 +67,7 @@ pub struct Rotation {
     /// Whether the steps of the current change are made without waiting.
     at_once: AtomicBool,
     wake: Notify,
-    /// Held during a change of the folder, so that there is only one at a time.
+    /// Held during a change of the directory, so that there is only one at a time.
     changing: Mutex<()>,
 }
 
@@ -257,7 +257,7 @@ mod tests {
     use holdfast_raft::node::{Options, Start};
     use holdfast_raft::transport::grpc::Grpc;
 
-    /// A single node, its folder, and the rotation of its key.
+    /// A single node, its directory, and the rotation of its key.
     struct World {
         node: Node,
         folder: Arc<Folder>,

@@ -19,7 +19,7 @@ const NODES_MAX: usize = 64;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Whereabouts {
-    /// 32 hex digits. Nodes of other clusters refuse the request.
+    /// 32 hex digits. Nodes of other clusters reject the request.
     pub cluster_id: String,
     pub nodes: Vec<Whereabout>,
 }

@@ -1,6 +1,6 @@
 //! Writes the operations of this listener into the audit.
 //!
-//! A change of the members writes two rows: the request, without which nothing is changed, and the result. The second
+//! A membership change writes two rows: the request, without which nothing is changed, and the result. The second
 //! may be missing if the change took the node or the quorum with it. The members show what happened then.
 
 use std::convert::Infallible;
@@ -14,7 +14,7 @@ use holdfast_ledger::entities::{Operation, Step};
 use holdfast_raft::membership_plan::Change;
 use holdfast_raft::node::{Node, Unavailable};
 
-/// How long the answer to an operation waits until its result is written.
+/// How long the response to an operation waits until its result is written.
 const OUTCOME_WAIT: Duration = Duration::from_secs(2);
 
 /// The caller, identified by their certificate.

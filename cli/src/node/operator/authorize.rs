@@ -11,7 +11,7 @@ use holdfast_raft::transport::principal::{Principal, Who};
 
 use super::error_answer::ErrorAnswer;
 
-/// Refuses a request that its certificate does not permit. Without TLS, everybody who reaches the listener is an
+/// Rejects a request that its certificate does not permit. Without TLS, everybody who reaches the listener is an
 /// operator.
 pub async fn require_operator(request: Request, next: Next) -> Response {
     let principal = request.extensions().get::<Principal>();

@@ -1,4 +1,4 @@
-//! The errors with which the operators' listener answers.
+//! The error responses of the operators' listener.
 
 use axum::Json;
 use axum::extract::rejection::JsonRejection;
@@ -19,7 +19,7 @@ pub fn retry_after(status: StatusCode) -> Option<[(HeaderName, &'static str); 1]
     Some([(header::RETRY_AFTER, seconds)])
 }
 
-/// The answer to a request that failed: status and one line.
+/// The response to a request that failed: status and one line.
 pub struct ErrorAnswer(pub StatusCode, pub String);
 
 impl IntoResponse for ErrorAnswer {
@@ -43,10 +43,10 @@ impl From<Unavailable> for ErrorAnswer {
 impl From<ManageError> for ErrorAnswer {
     fn from(error: ManageError) -> ErrorAnswer {
         let status = match &error {
-            // Permanent: the newcomer's build is too old. No other refusal of a join has this status, so the newcomer
-            // stops asking.
+            // Permanent: the joining node's build is too old. No other rejection of a join has this status, so that
+            // node stops asking.
             ManageError::Refused(ChangeRefusal::NewcomerTooOld { .. }) => StatusCode::CONFLICT,
-            // Temporary: a joining node asks again.
+            // Temporary: a joining node retries.
             _ => StatusCode::SERVICE_UNAVAILABLE,
         };
         ErrorAnswer(status, error.to_string())
@@ -66,7 +66,7 @@ mod tests {
         assert!(named(ErrorAnswer(StatusCode::TOO_MANY_REQUESTS, String::new()).into_response()));
         assert!(named(Declined::from(Unavailable::NoLeader).into_response()));
         assert_eq!(after(ErrorAnswer(StatusCode::CONFLICT, String::new()).into_response()), None);
-        // This change may have been made, so the answer must not suggest a repeat.
+        // This change may have been made, so the response must not suggest a repeat.
         assert_eq!(after(Declined::from(Unavailable::Unknown).into_response()), None);
     }
 }

@@ -1,4 +1,4 @@
-//! Plans and makes changes of the members.
+//! Plans and makes membership changes.
 
 use axum::Json;
 use axum::extract::State;
@@ -19,7 +19,7 @@ use super::error_answer::retry_after;
 pub struct Asked {
     /// `None`: only the state of the members.
     pub change: Option<Change>,
-    /// The membership that the plan was made for. A change of any other is refused.
+    /// The membership that the plan was made for. A change of any other is rejected.
     pub basis: Option<u64>,
 }
 

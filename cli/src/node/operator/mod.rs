@@ -122,7 +122,7 @@ async fn join(
     let request = JoinRequest { instance, peer_addr, http_addr, intent, versions };
     let known: BTreeSet<_> = node.status().members.into_iter().map(|(id, _, _)| id).collect();
     let admitted = node.admit(request).await?;
-    // A node that missed the answer asks again, and is not added twice.
+    // A node that missed the response retries, and is not added twice.
     if !known.contains(&admitted.node_id) {
         by.ended(&node, Operation::AddMember, Some(admitted.node_id), true).await;
     }

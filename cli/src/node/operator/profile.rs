@@ -1,4 +1,4 @@
-//! A profile of this node's processor time, sampled while the caller waits.
+//! A profile of this node's CPU time, sampled while the caller waits.
 
 use std::time::Duration;
 

@@ -1,7 +1,7 @@
 //! Tokens for joining: each admits one node, once, within an hour.
 //!
 //! Only the node that made a token knows it, in memory and as a hash. When that node stops, its open tokens no longer
-//! work. A token belongs to the first data folder that uses it, which may use it again if it missed the answer.
+//! work. A token belongs to the first data directory that uses it, which may use it again if it missed the response.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -69,7 +69,7 @@ impl JoinTokens {
         Some(token)
     }
 
-    /// Returns whether a data folder may join with the token that it has shown.
+    /// Returns whether a data directory may join with the token that it has shown.
     pub fn lets_in(&self, shown: Option<&str>, instance: u128) -> bool {
         if !self.required {
             return true;

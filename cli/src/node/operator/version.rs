@@ -31,7 +31,7 @@ pub async fn look(State(node): State<Node>) -> Result<Json<RaisePlan>, Declined>
     Ok(Json(node.plan_raise(None).await?))
 }
 
-/// `POST /cluster/raise`: raises the version, unless its plan refuses it.
+/// `POST /cluster/raise`: raises the version, unless its plan rejects it.
 ///
 /// The log entry that raises it also writes the audit, with the caller's certificate. So one row is enough.
 pub async fn raise(

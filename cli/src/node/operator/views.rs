@@ -75,7 +75,7 @@ impl From<Status> for StatusView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Join {
-    /// The random id of its data folder, 32 hex digits.
+    /// The random id of its data directory, 32 hex digits.
     pub instance: String,
     pub peer_addr: String,
     pub http_addr: String,
@@ -109,7 +109,7 @@ pub struct NewServiceKey {
     pub public_key: String,
 }
 
-/// Reads the place of a joining node from the answer.
+/// Reads the place of a joining node from the response.
 pub fn place(joined: Joined) -> Result<Place, Failure> {
     let cluster_id = parse_hex(&joined.cluster_id)
         .ok_or_else(|| Failure::unreachable("--join: the answer's cluster_id is not 32 hex digits"))?;

@@ -28,7 +28,7 @@ use crate::stop::raised;
 /// A node that waits.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WaitingView {
-    /// The random id of its data folder, 32 hex digits.
+    /// The random id of its data directory, 32 hex digits.
     pub instance: String,
     pub peer_addr: String,
     pub http_addr: String,
@@ -40,14 +40,14 @@ pub struct WaitingView {
 pub enum Order {
     /// Begin a cluster, as its only voter.
     Init,
-    /// Join the cluster that answers at one of these operator addresses.
+    /// Join the cluster that responds at one of these operator addresses.
     Welcome { join: Vec<String>, intent: Intent, token: Option<String> },
 }
 
 #[derive(Clone)]
 struct Waiting {
     view: WaitingView,
-    /// It has room for one order. A second one is refused.
+    /// It has room for one order. A second one is rejected.
     orders: mpsc::Sender<Order>,
 }
 
@@ -72,7 +72,7 @@ pub async fn wait(
     let served = tokio::spawn(async move { tokio::join!(operator, public) });
     let order = ordered.recv().await;
     stop.send_replace(true);
-    // The order is answered before the node starts.
+    // The response is sent before the node starts.
     let _ = served.await;
     order.ok_or_else(|| Failure::cannot_start("waiting for an order: the listener has ended"))
 }

@@ -5,7 +5,7 @@
 //! whose exporter sends it. So one trace shows the requests that an entry carried, the entry's stages on the leader,
 //! and the services' work on its events.
 //!
-//! Tracing delays nothing. Spans wait in a bounded queue. If that is full or the collector does not answer, they are
+//! Tracing delays nothing. Spans wait in a bounded queue. If that is full or the collector does not respond, they are
 //! dropped and counted.
 //!
 //! The SDK's tracer and its queue are not used. Our spans are known only once they have ended, in a trace whose id is
@@ -35,7 +35,7 @@ const QUEUED_MAX: usize = 8_192;
 const BATCH_MAX: usize = 512;
 /// Time for which a span waits for others, so that they are sent together.
 const GATHER: Duration = Duration::from_millis(500);
-/// Time limit for the collector's answer.
+/// Time limit for the collector's response.
 const ANSWER_WAIT: Duration = Duration::from_secs(5);
 
 /// The identity of this node, and the lineage of its entries.
@@ -75,7 +75,7 @@ pub fn endpoint(otlp: Option<&str>) -> Option<String> {
     otlp.map(below).or_else(|| usual().filter(|_| !is_off))
 }
 
-/// Returns the time limit for the collector's answer.
+/// Returns the time limit for the collector's response.
 fn answer_wait() -> Duration {
     let names = ["OTEL_EXPORTER_OTLP_TRACES_TIMEOUT", "OTEL_EXPORTER_OTLP_TIMEOUT"];
     let told_ms = names.iter().find_map(|name| std::env::var(name).ok()?.parse().ok());
@@ -94,7 +94,7 @@ pub fn open(url: &str) -> Result<(SpanLayer, Exporter), Failure> {
     let parsed = reqwest::Url::parse(url).map_err(|error| Failure::usage(format!("--otlp {url}: {error}")))?;
     let mut builder = reqwest::Client::builder().timeout(answer_wait()).no_proxy();
     builder = match parsed.scheme() {
-        // A machine without a certificate store can still talk to a collector beside it.
+        // A machine without a certificate store can still talk to a local collector.
         "http" => builder.tls_certs_only([]),
         "https" => builder,
         _ => return Err(Failure::usage(format!("--otlp {url}: not an http:// or https:// URL"))),

@@ -1,6 +1,6 @@
-//! A simulated disk as a data folder, with the simulated engine.
+//! A simulated disk as a data directory, with the simulated engine.
 //!
-//! It is separate from the disk itself, because the engine is built on the disk, and the folder opens engines.
+//! It is separate from the disk itself, because the engine is built on the disk, and the directory opens engines.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -45,7 +45,7 @@ pub fn not_found(path: &str) -> io::Error {
     io::Error::new(io::ErrorKind::NotFound, format!("no file {path}"))
 }
 
-/// Returns the beginning of all paths in a directory. The data folder itself is the empty path.
+/// Returns the beginning of all paths in a directory. The data directory itself is the empty path.
 pub fn prefix(dir: &str) -> String {
     if dir.is_empty() { String::new() } else { format!("{dir}/") }
 }
@@ -53,7 +53,7 @@ pub fn prefix(dir: &str) -> String {
 /// The fate of a change that does not fail.
 pub enum Fate {
     Happens,
-    /// Power fails after the change, before the caller gets an answer.
+    /// Power fails after the change, before the call returns.
     HappensUnseen,
 }
 

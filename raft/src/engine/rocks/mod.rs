@@ -29,7 +29,7 @@ const SUSPECT: &str = "holdfast-suspect";
 /// Size of a change in a batch without its key and row, in bytes.
 const CHANGE_OVERHEAD_BYTES: usize = 12;
 
-/// A RocksDB database in one directory of a data folder.
+/// A RocksDB database in one directory of a data directory.
 pub struct RocksEngine {
     root: PathBuf,
     db: DB,

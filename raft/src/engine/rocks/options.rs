@@ -79,7 +79,7 @@ pub fn options(purpose: Purpose, files_max: Option<u64>) -> Options {
         let share = if purpose == Purpose::Log { files_max / 4 } else { files_max / 4 * 3 };
         options.set_max_open_files(i32::try_from(share).unwrap_or(i32::MAX));
     }
-    // A crash leaves a torn tail. A write-ahead log that is missing as a whole is damage.
+    // A crash leaves a torn tail. A write-ahead log that is missing as a whole is corruption.
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     options.set_track_and_verify_wals_in_manifest(true);
     options

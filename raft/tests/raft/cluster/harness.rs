@@ -43,7 +43,7 @@ pub async fn eventually<F: Future<Output = bool>>(what: &str, mut condition: imp
 
 /// The storage and transport of the test's nodes.
 pub enum Environment {
-    /// RocksDB in a folder that is removed at the end, and gRPC on loopback.
+    /// RocksDB in a directory that is removed at the end, and gRPC on loopback.
     Real(TempDir),
     Simulated(MemoryNetwork, Vec<SimDisk>),
     Filtered(FilteredNetwork, Vec<SimDisk>),
@@ -215,7 +215,7 @@ impl Cluster {
         let asked = self.nodes.iter().rev().flatten().next().expect("some node runs").clone();
         let place = loop {
             match asked.admit(request.clone()).await {
-                // The leader changed meanwhile. A folder that asks again gets the same id.
+                // The leader changed meanwhile. A directory that asks again gets the same id.
                 Err(ManageError::Unavailable(Unavailable::Unknown)) => {}
                 admitted => break admitted.unwrap(),
             }
@@ -308,8 +308,8 @@ pub fn sign_up(name: &str) -> Submitted {
     Submitted { actor: Actor::Anonymous, idempotency: None, command }
 }
 
-/// Returns whether the answer belongs to a completed sign-up, which was made now or by an earlier attempt whose answer
-/// was lost.
+/// Returns whether the response belongs to a completed sign-up, which was made now or by an earlier attempt whose
+/// response was lost.
 pub fn signed_up(answer: &Answer) -> bool {
     matches!(answer.outcome.settled, Ok(Reply::SignedIn { .. }) | Err(Refusal::EmailInUse))
 }

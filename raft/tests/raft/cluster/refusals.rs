@@ -113,7 +113,7 @@ async fn an_old_node_learns_the_clusters_version_in_memory() {
     an_old_node_learns_the_clusters_version(Environment::simulated()).await;
 }
 
-/// The reverse case: a raised node greets one that does not know the version. A stranger is only refused. If a member
+/// The reverse case: a raised node greets one that does not know the version. A stranger is only rejected. If a member
 /// reports the version, the node can do nothing in its cluster any more, and stops.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_old_node_stops_when_a_newer_member_greets_it() {
@@ -125,7 +125,7 @@ async fn an_old_node_stops_when_a_newer_member_greets_it() {
     assert_eq!(refusal(&cluster, raised.clone()).await, Some(refused.clone()));
     assert_eq!(cluster.node(0).fatal().now_or_never(), None, "a stranger stops nobody");
     let (node_id, record, _) = own.members.into_iter().find(|(id, _, _)| *id != own.node_id).expect("a peer");
-    // It reports as much as it had acknowledged, because it would otherwise be refused for that.
+    // It reports as much as it had acknowledged, because it would otherwise be rejected for that.
     let reach = Reach {
         vote: Some(VoteRecord { term: u64::MAX, node: node_id, committed: false }),
         last_log_id: Some(LogIdRecord { term: u64::MAX, index: u64::MAX }),
@@ -138,7 +138,7 @@ async fn an_old_node_stops_when_a_newer_member_greets_it() {
 }
 
 /// A node joins with the newer build and restarts with the previous one before it has learned who the members are. It
-/// cannot tell that a member greets it. Without a rule for this, it would run for ever and refuse the only node that
+/// cannot tell that a member greets it. Without a rule for this, it would run for ever and reject the only node that
 /// can inform it.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_old_newcomer_without_members_stops_at_a_newer_greeting() {
@@ -196,7 +196,7 @@ async fn another_folder_under_a_known_id_takes_no_part() {
     assert_eq!((wiped.last_log_index, wiped.leader), (0, None), "it was sent nothing, and follows nobody");
 }
 
-/// A follower comes back with an older state of its own disk: the same folder, but less than it had acknowledged.
+/// A follower comes back with an older state of its own disk: the same directory, but less than it had acknowledged.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_folder_that_went_back_stops_when_a_peer_remembers_more() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
@@ -221,7 +221,7 @@ async fn a_folder_with_nothing_but_its_identity_does_not_start() {
     let follower = cluster.follower().await;
     put(cluster.node(follower), "anna").await;
     cluster.stop(follower).await;
-    // Only the identity is left of the folder.
+    // Only the identity is left of the directory.
     let Environment::Simulated(_, disks) = &mut cluster.environment else { unreachable!("as it was made") };
     for path in disks[follower].paths() {
         if path != "identity" {

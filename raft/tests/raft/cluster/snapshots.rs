@@ -8,7 +8,7 @@ use holdfast_raft::settings::Settings;
 use super::filtered::{Fate, FilteredNetwork, SNAPSHOT_CHUNK, SNAPSHOT_RESUME};
 use super::harness::{Cluster, Environment, eventually, has, hash, put, quick, sign_up};
 
-/// Checks that a follower that was away while the log was purged gets a snapshot and continues from it.
+/// Checks that a follower that was unavailable while the log was purged gets a snapshot and continues from it.
 async fn a_node_far_behind_gets_a_snapshot(environment: Environment) {
     let settings =
         Settings { snapshot_entries: 20, log_entries_kept: 5, purge_batch_entries: 1, lag_entries_max: 10, ..quick() };

@@ -204,7 +204,7 @@ async fn an_entry_that_cannot_be_decoded_stops_at_its_index() {
     assert_eq!(storage.state.applied_index(), 0, "it stopped before it");
 }
 
-/// Only the entry itself shows its version, because the file beside the log with the folder's version was lost.
+/// Only the entry itself shows its version, because the file beside the log with the directory's version was lost.
 #[tokio::test]
 async fn a_newer_entry_is_refused_when_the_log_is_opened() {
     let newer = Versions { max: Versions::SHIPPED.max + 1, ..Versions::SHIPPED };
@@ -240,7 +240,7 @@ async fn a_broken_invariant_stops_at_its_entry() {
     assert_eq!(storage.state.applied_index(), 5);
 }
 
-/// The second command of an entry meets a damaged row. The effect of the first one is undone, so that nothing is
+/// The second command of an entry meets a corrupt row. The effect of the first one is undone, so that nothing is
 /// half-applied.
 #[tokio::test]
 async fn an_entry_that_fails_halfway_is_undone() {

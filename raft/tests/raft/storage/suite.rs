@@ -16,13 +16,13 @@ use openraft_rt::WatchReceiver as _;
 
 use super::drive;
 
-/// Makes each store in a new folder. The suite applies entries that are in no log and purges entries that are in no
+/// Makes each store in a new directory. The suite applies entries that are in no log and purges entries that are in no
 /// snapshot, so nothing holds either back.
 struct Builder<D> {
     new_disk: fn() -> (D, SharedDisk),
 }
 
-/// Removes the databases of a finished test first, then their folder.
+/// Removes the databases of a finished test first, then their directory.
 struct Guard<D> {
     #[cfg_attr(madsim, expect(dead_code, reason = "a simulated disk has nothing to wait for"))]
     released: Vec<WatchReceiver<()>>,

@@ -1,4 +1,4 @@
-//! The two writers: what they wait for, what waits for them, and the order of their answers.
+//! The two writers: what they wait for, what waits for them, and the order of their responses.
 
 use std::time::Duration;
 

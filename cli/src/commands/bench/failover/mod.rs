@@ -17,7 +17,7 @@
 //! time until the first acknowledgement. The report shows how many rounds exceeded the limit. A round that fails is
 //! counted with its reason, and the next one begins after everything was healed. The streams write as one buyer after
 //! the other, because the ledger bounds the idempotency keys of one user. Only a few figures of each round are stored,
-//! and the nodes purge their logs as usual. So hundreds of rounds need some hundreds of megabytes in the folder for
+//! and the nodes purge their logs as usual. So hundreds of rounds need some hundreds of megabytes in the directory for
 //! temporary files.
 //!
 //! It deliberately does not measure clients that insist on a dead node. Clients ask another one.
@@ -42,7 +42,7 @@ use report::Report;
 use stream::{RequestKind, Stream};
 
 const NODES: usize = 3;
-/// Answers that each stream has had before the leader is harmed.
+/// Responses that each stream has had before the leader fails.
 const STEADY_ANSWERS: usize = 20;
 /// How long streams may take to start, and a healed cluster to acknowledge.
 const HEALED_MAX: Duration = Duration::from_secs(60);
@@ -93,7 +93,7 @@ pub struct Round {
     pub writes: Duration,
     /// The same for linearizable reads.
     pub reads: Duration,
-    /// The slowest request to another node, from its first try to its answer.
+    /// The slowest request to another node, from its first try to its response.
     pub slowest: Duration,
     /// How many terms it took.
     pub terms: u64,

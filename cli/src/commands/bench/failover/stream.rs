@@ -1,4 +1,4 @@
-//! A steady stream of writes and reads to one node. It does not wait for earlier answers.
+//! An open-loop stream of writes and reads to one node. It does not wait for earlier responses.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -17,23 +17,23 @@ use crate::failure::Failure;
 
 /// Between two writes, and between two reads.
 const PACE: Duration = Duration::from_millis(20);
-/// Writes that are under way at once; each has its own ticket.
+/// Writes that are in progress at once; each has its own ticket.
 pub const TICKETS: u64 = 512;
-/// Reads that are under way at once.
+/// Reads that are in progress at once.
 const READS_MAX: usize = 512;
 /// Idempotency keys of one write: the lock's, and the cancellation's.
 const KEYS_EACH: u32 = 2;
 /// No round begins with a buyer whose session is older: nothing renews it while the stream does not flow.
 const BUYER_AGE_MAX: Duration = Duration::from_secs(600);
 
-/// The kind of an answered request.
+/// The kind of a completed request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RequestKind {
     Write,
     Read,
 }
 
-/// One answer.
+/// One response.
 #[derive(Debug, Clone, Copy)]
 pub struct Answer {
     pub what: RequestKind,
@@ -64,7 +64,7 @@ pub struct Flowing {
     task: JoinHandle<Result<(), Failure>>,
 }
 
-/// The answers so far.
+/// The responses so far.
 #[derive(Clone, Default)]
 pub struct Answers(Arc<Mutex<Vec<Answer>>>);
 
@@ -73,7 +73,7 @@ impl Answers {
         self.0.lock().expect("nothing panics while it holds the answers")
     }
 
-    /// Returns the number of answered requests that were sent after `since`.
+    /// Returns the number of completed requests that were sent after `since`.
     pub fn count(&self, what: RequestKind, since: Instant) -> usize {
         self.all().iter().filter(|answer| answer.what == what && answer.sent >= since).count()
     }
@@ -116,7 +116,7 @@ impl Stream {
         self.free.lock().expect("nothing panics while it holds the tickets")
     }
 
-    /// Asks at a steady pace until `ends` is raised, and waits for the answers then.
+    /// Asks at a steady pace until `ends` is raised, and waits for the responses then.
     async fn run(self, seen: Answers, ends: watch::Receiver<bool>) -> Result<(), Failure> {
         let (mut writes, mut reads) = (JoinSet::new(), JoinSet::new());
         let mut pace = tokio::time::interval(PACE);
@@ -189,7 +189,7 @@ fn keys_max() -> u32 {
 }
 
 impl Flowing {
-    /// Ends the stream; all of its answers.
+    /// Ends the stream; all of its responses.
     pub async fn end(mut self) -> Result<Vec<Answer>, Failure> {
         self.over.send_replace(true);
         (&mut self.task).await.map_err(|error| Failure::failed(format!("a stream's task: {error}")))??;
@@ -204,13 +204,13 @@ impl Drop for Flowing {
     }
 }
 
-/// Returns the time from `at` to the first answer to a request that was sent later.
+/// Returns the time from `at` to the first response to a request that was sent later.
 pub fn first_after(seen: &[Answer], what: RequestKind, at: Instant) -> Duration {
     let after = seen.iter().filter(|answer| answer.what == what && answer.sent >= at);
     after.map(|answer| answer.answered - at).min().unwrap_or_default()
 }
 
-/// Returns the longest time between two answers after `at`.
+/// Returns the longest time between two responses after `at`.
 pub fn longest_gap(seen: &[Answer], what: RequestKind, at: Instant) -> Duration {
     let mut answered: Vec<Instant> =
         seen.iter().filter(|answer| answer.what == what && answer.answered >= at).map(|one| one.answered).collect();

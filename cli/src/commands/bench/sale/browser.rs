@@ -1,4 +1,4 @@
-//! One browser of an opening. If the answer is "not now" (429, or 502 to 504), it waits for `Retry-After` and asks
+//! One browser of an opening. If the response is "not now" (429, or 502 to 504), it waits for `Retry-After` and asks
 //! again, with the same idempotency key.
 
 use std::io;
@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::commands::bench::http::{Answer, Sender, Target, exchange};
 
-/// The wait after an answer without `Retry-After`, and between two looks at a payment.
+/// The wait after a response without `Retry-After`, and between two looks at a payment.
 pub const ASK_AGAIN: Duration = Duration::from_secs(1);
 /// The wait after a connection was refused or lost. No other wait is shorter.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(200);
@@ -30,12 +30,12 @@ pub enum Step {
     Release,
 }
 
-/// An answer with a request to try again later.
+/// A response with a request to try again later.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PutOff {
     pub step: Step,
     pub status: u16,
-    /// How long the answer took.
+    /// How long the response took.
     pub after: Duration,
 }
 
@@ -80,7 +80,7 @@ impl Pool {
         None
     }
 
-    /// Keeps a connection for the next buyer. Its last answer must be read to the end.
+    /// Keeps a connection for the next buyer. Its last response must be read to the end.
     pub fn keep(&self, connection: Connection) {
         let mut idle = self.idle();
         if idle.len() < self.idle_max {
@@ -107,7 +107,7 @@ impl Browser {
         Browser { pool, session, key, put_off: Vec::new() }
     }
 
-    /// Sends a request until the answer is not "not now". Returns `None` if there is none by `deadline`.
+    /// Sends a request until the response is not "not now". Returns `None` if there is none by `deadline`.
     pub async fn ask(&mut self, step: Step, deadline: Instant, request: Request<Full<Bytes>>) -> Option<Answer> {
         loop {
             let asked = Instant::now();
@@ -163,7 +163,7 @@ mod tests {
     async fn one_connection_serves_one_buyer_after_the_other() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let target = Target::parse(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
-        // A second connection would get no answer.
+        // A second connection would get no response.
         let serving = tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.unwrap();
             let mut request = [0; 4_096];

@@ -6,7 +6,7 @@
 //! for half of the buyers of the load 1. Buyers who arrive one after the other want the same ticket.
 //!
 //! Buyers who are told to come back later keep to it. They give up when their patience ends ([`visitor::PATIENCE`]).
-//! Connections stay open and serve one buyer after the other, as behind a load balancer. So a refused buyer costs the
+//! Connections stay open and serve one buyer after the other, as behind a load balancer. So a rejected buyer costs the
 //! benchmark and the nodes little.
 //!
 //! Meanwhile other buyers release tickets that they locked before the opening ([`release`]). This must succeed at any
@@ -58,7 +58,7 @@ const ACCOUNTS: u64 = 2_000;
 const MEASURING_BUYERS: usize = 64;
 const MEASURING_TICKETS: u64 = 20_000;
 const MEASURING_MAX: Duration = Duration::from_secs(10);
-/// Buyers under way at a time, most of whom wait until they may come back.
+/// Buyers in progress at a time, most of whom wait until they may come back.
 const BUYERS_MAX: usize = 150_000;
 /// Connections of all buyers. Each needs at most two, and none while they wait after "not now".
 const CONNECTIONS_MAX: u64 = 40_000;
@@ -67,7 +67,7 @@ const CONNECTIONS_MIN: u64 = 200;
 const COMING_BACK: usize = 8;
 /// The share of the connections that stay open while nobody uses them.
 const IDLE: usize = 4;
-/// Open files of the benchmark beside its buyers' connections. The trickle may have a thousand requests under way.
+/// Open files of the benchmark other than its buyers' connections. The trickle may have a thousand requests in flight.
 const OTHER_FILES: u64 = 1_500;
 /// Interval between two releases during an opening, and their maximum number.
 const RELEASE_PACE: Duration = Duration::from_millis(200);
@@ -186,7 +186,7 @@ struct Shelf {
     streams: Arc<Streams>,
 }
 
-/// An opening under way.
+/// An opening in progress.
 struct Opening {
     part: Part,
     visiting: JoinSet<(String, Visit)>,
@@ -205,7 +205,7 @@ impl Opening {
         }
     }
 
-    /// Waits for all visits that are still under way.
+    /// Waits for all visits that are still in progress.
     async fn end(&mut self) -> Result<(), Failure> {
         while let Some(joined) = self.visiting.join_next().await {
             self.note(joined)?;
@@ -381,7 +381,7 @@ impl Site {
             match self.slowest().await {
                 Ok((slowest, _)) if slowest <= self.usual => return Some(again),
                 Ok((_, answered)) => again = answered.saturating_duration_since(last),
-                // A request that nobody answers in a minute is as slow as can be.
+                // A request without a response after a minute counts as the slowest possible.
                 Err(_) => again = last.elapsed(),
             }
         }

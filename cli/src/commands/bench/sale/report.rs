@@ -29,7 +29,7 @@ pub struct Part {
     lost: u64,
     gave_up: BTreeMap<Step, u64>,
     failed: BTreeMap<String, u64>,
-    /// Answers "not now", by step and by status, and how long they took.
+    /// Responses that ask for a retry, by step and by status, and how long they took.
     put_off: BTreeMap<Step, u64>,
     put_off_status: BTreeMap<u16, u64>,
     putting_off: Waits,

@@ -1,6 +1,6 @@
 //! One buyer of an opening: opens the ticket's page, follows the ticket live, tries to buy it, and pays or loses.
 //!
-//! A buyer needs a connection for each request, until its answer is there, and one for the live stream.
+//! A buyer needs a connection for each request, until its response is there, and one for the live stream.
 
 use std::io;
 use std::sync::Arc;
@@ -19,8 +19,8 @@ use super::browser::{ASK_AGAIN, Browser, Pool, PutOff, Step};
 use crate::commands::bench::http::Answer;
 use crate::commands::bench::prepare::PRICE;
 
-/// How long a buyer waits for the page and for the ticket, from their arrival. If the answer is to come back later than
-/// that, they give up at once.
+/// How long a buyer waits for the page and for the ticket, from their arrival. If the response is to come back later
+/// than that, they give up at once.
 pub const PATIENCE: Duration = Duration::from_secs(15);
 /// How long a buyer who holds a ticket tries to pay for it or to release it. They are more patient, because they have
 /// something to lose.
@@ -49,7 +49,7 @@ pub struct Visit {
     pub waited: Duration,
     /// Whether the buyer got the ticket, and so had to pay.
     pub has_locked: bool,
-    /// Answers with a request to try again later.
+    /// Responses that ask for a retry.
     pub put_off: Vec<PutOff>,
 }
 
@@ -79,7 +79,7 @@ impl Visitor {
     }
 }
 
-/// A visit under way.
+/// A visit in progress.
 struct Errand {
     visitor: Visitor,
     page: Option<Duration>,
@@ -136,7 +136,7 @@ impl Errand {
         Err(End::GaveUp(Step::Payment))
     }
 
-    /// Sends a request until the answer is not "not now", or patience ends.
+    /// Sends a request until the response is not "not now", or patience ends.
     async fn ask(&mut self, step: Step, request: Request<Full<Bytes>>) -> Result<Answer, End> {
         let deadline = match step {
             Step::Page | Step::Order => self.visitor.arrives + PATIENCE,
