@@ -1,0 +1,75 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+  schedule:
+    # Advisories appear without a commit.
+    - cron: "17 5 * * 1"
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+env:
+  # Pinned here and not in rust-toolchain.toml, which would make every offline build download a toolchain.
+  RUSTUP_TOOLCHAIN: 1.95.0
+  CARGO_INCREMENTAL: 0
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    # The tests create network and mount namespaces, which needs root and a privileged container.
+    container:
+      image: rust:1.95.0-bookworm
+      options: --privileged
+    timeout-minutes: 90
+    env:
+      CARGO_TARGET_DIR: /var/cache/holdfast
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/cache@v4
+        with:
+          path: /var/cache/holdfast/rocksdb
+          key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'deploy/setup/rocksdb.sh') }}
+      - run: rustup component add clippy rustfmt
+      - run: .ci/run
+      - run: make doc
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: make audit CHECKS="advisories licenses bans sources"
+
+  packages:
+    runs-on: ubuntu-24.04
+    # The binary needs the C library that it was linked against or a newer one, so it is built on Debian 12.
+    container: rust:1.95.0-bookworm
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - run: make package CARGO_TARGET_DIR=target
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: target/packages/holdfast*
+          if-no-files-found: error
+
+  image:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - run: docker build --file deploy/Dockerfile --tag holdfast .
+      - name: Start the image, and wait until it is ready
+        run: |
+          docker run --detach --name holdfast --publish 127.0.0.1:3000:3000 holdfast
+          curl --fail --silent --show-error --retry 30 --retry-delay 1 --retry-all-errors http://127.0.0.1:3000/readyz
