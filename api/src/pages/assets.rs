@@ -34,6 +34,11 @@ const OWN: &str = "/assets/own.js";
 /// The mark in a stylesheet that was sent in place of one of another build.
 const MARK: &str = ":root{--other-build:1}";
 
+/// The display font, under the licence in `assets/fonts/OFL.txt`. The stylesheet names it, so another font needs another
+/// name.
+const FONT_NAME: &str = "bricolage-grotesque-700.woff2";
+const FONT: &[u8] = include_bytes!("../../assets/fonts/bricolage-grotesque-700.woff2");
+
 const CSS: &str = "text/css; charset=utf-8";
 const JS: &str = "text/javascript; charset=utf-8";
 const SVG: &str = "image/svg+xml";
@@ -80,6 +85,9 @@ fn file(name: &str) -> Response {
     let is_own = |asset: &&Asset| asset.path.strip_prefix("/assets/") == Some(name);
     if let Some(asset) = [stylesheet(), script(), icon()].into_iter().find(is_own) {
         return answer(asset.content_type, FOR_EVER, asset.content);
+    }
+    if name == FONT_NAME {
+        return answer("font/woff2", FOR_EVER, FONT);
     }
     let (hash, extension) = name.split_once('.').unwrap_or_default();
     let is_hash = hash.len() == 16 && hash.bytes().all(|byte| byte.is_ascii_hexdigit());

@@ -21,7 +21,7 @@ use crate::extract::csrf;
 /// Allows the files of this site alone, no script or style inside a page, and no frame around it. The page with the
 /// provider's card form has another policy.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; \
-    form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
+    font-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 /// The longest error body that is turned into a page, in bytes.
 const ERROR_BYTES_MAX: usize = 64 << 10;
 
