@@ -156,6 +156,7 @@ pub enum Closed {
     Ended,
     /// The organiser is banned or erased.
     Organiser,
+    Cancelled,
 }
 
 /// The things whose number is bounded.
@@ -527,6 +528,7 @@ impl Refusal {
                 Closed::NotStarted { .. } => "sale_not_started",
                 Closed::Ended => "sale_ended",
                 Closed::Organiser => "seller_banned",
+                Closed::Cancelled => "show_cancelled",
             },
             OwnShow => "own_ticket",
             AllHeld { .. } => "all_held",

@@ -50,7 +50,10 @@ pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
     let checks = [
         (is_name(&show.name, TEXT_LETTERS_MAX), Field::Name),
         (is_name(&show.venue, TEXT_LETTERS_MAX), Field::Venue),
+        (is_text(&show.city, TEXT_LETTERS_MAX), Field::Venue),
+        (is_text(&show.organiser_name, TEXT_LETTERS_MAX), Field::Details),
         (show.starts_ms <= TIME_MS_MAX, Field::Starts),
+        (show.refunds_end_ms.max(show.transfers_end_ms).is_none_or(|ms| ms <= TIME_MS_MAX), Field::Details),
         (show.doors_ms.is_none_or(|doors_ms| doors_ms <= show.starts_ms), Field::Doors),
         (sale_ends_ms <= TIME_MS_MAX, Field::SaleEnds),
         (show.sale_starts_ms.is_none_or(|starts_ms| starts_ms < sale_ends_ms), Field::SaleStarts),

@@ -121,6 +121,7 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("seat_twice", "The plan has a seat twice"),
     ("segment_too_long", "The plan has more than 128 seats side by side"),
     ("seller_banned", "The seller or organiser is banned or erased"),
+    ("show_cancelled", "The show is cancelled"),
     ("show_exists", "Another show has this name, venue and start"),
     ("show_is_organised", "An organised show has this name, venue and start"),
     ("show_not_found", "There is no such show, or it is another user's draft"),
@@ -174,8 +175,8 @@ const MISSING: [(&str, &str); 7] = [
 
 const PRICES: &str = "currency_not_charged price_not_charged price_too_small";
 const LOCKS: &str = "buyer_limit cooling_down guest_has_order outbox_full own_ticket sale_ended sale_not_started \
-    seller_banned show_not_published too_many_guest_orders too_many_locks too_many_locks_from_address too_many_tickets \
-    verified_account_required";
+    seller_banned show_cancelled show_not_published too_many_guest_orders too_many_locks too_many_locks_from_address \
+    too_many_tickets verified_account_required";
 const ENDED_ORDERS: &str = "order_cancelled order_complete order_expired order_refunded payment_in_progress";
 
 /// The further codes of each operation.

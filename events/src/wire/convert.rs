@@ -283,6 +283,7 @@ pub fn show_status(status: entities::ShowStatus) -> ShowStatus {
     match status {
         entities::ShowStatus::Draft => ShowStatus::Draft,
         entities::ShowStatus::Published => ShowStatus::Published,
+        entities::ShowStatus::Cancelled => ShowStatus::Cancelled,
     }
 }
 

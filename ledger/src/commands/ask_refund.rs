@@ -48,16 +48,17 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     }
     let request = RefundRequest { reason, asked_ms: entry.now_ms(), answer: None };
     entry.put_refund_request(id, &mut order, &request)?;
-    if payment.status == PaymentStatus::Captured && is_entitled(entry, &order)? {
+    if payment.status == PaymentStatus::Captured && is_entitled(entry, id, &order)? {
         entry.begin_refund(paid_by, &mut payment, &mut order)?;
     }
     Ok(Reply::Order { order: id, version: order.version })
 }
 
-fn is_entitled<S: Write>(entry: &Entry<S>, order: &Order) -> Result<bool, StoreError> {
+fn is_entitled<S: Write>(entry: &mut Entry<S>, id: OrderId, order: &Order) -> Result<bool, StoreError> {
     for line in &order.lines {
         let is_used = entry.state.store.get(Table::Admissions, line.ticket.as_bytes())?.is_some();
-        if is_used || !entry.ticket_required(line.ticket)?.changed_after_sale {
+        let ticket = entry.ticket_required(line.ticket)?;
+        if is_used || !entry.change_entitles(id, order, &ticket)? {
             return Ok(false);
         }
     }

@@ -19,6 +19,9 @@ use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::check_show;
 
+/// How long payers may return their tickets after a move.
+const MOVE_REFUNDS_DEFAULT_MS: u64 = 14 * 24 * 3_600_000;
+
 pub(super) fn run<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
@@ -30,6 +33,7 @@ pub(super) fn run<S: Write>(
     if version.is_some_and(|version| version != show.version) {
         return Err(Refusal::VersionMismatch { version: show.version }.into());
     }
+    entry.check_not_cancelled(Some(id))?;
     let was = show.details;
     let follow = |times_ms| sale_end_after_move(times_ms, was.starts_ms, details.starts_ms);
     let sale_ends_ms = follow([was.sale_ends_ms, details.sale_ends_ms]);
@@ -40,7 +44,8 @@ pub(super) fn run<S: Write>(
         return Ok(Reply::Show { show: id, version });
     }
     check_unique(entry, &details)?;
-    let moved = Move { id: entry.mint(), name: was.name, venue: was.venue, starts_ms: was.starts_ms };
+    let refunds_end_ms = details.starts_ms.min(entry.now_ms() + MOVE_REFUNDS_DEFAULT_MS);
+    let moved = Move { id: entry.mint(), name: was.name, venue: was.venue, starts_ms: was.starts_ms, refunds_end_ms };
     let version = entry.update_show(id, EventType::ShowMoved, |show| {
         show.details = details;
         show.moved = Some(moved);

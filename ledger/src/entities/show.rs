@@ -5,14 +5,17 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{CategoryId, Id, ShowId, UserId};
+use super::Order;
+use crate::id::{CategoryId, Id, OrderId, ShowId, UserId};
 use crate::money::Currency;
 
-/// The status of a show. An open show is always published.
+/// The status of a show. An open show is never a draft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ShowStatus {
     Draft,
     Published,
+    /// Final. Nothing is sold, transferred or admitted, and every payer is refunded.
+    Cancelled,
 }
 
 /// What an organiser says about a show. An open show has the name, venue, zone and start of its first ticket.
@@ -21,6 +24,10 @@ pub struct ShowDetails {
     pub name: String,
     /// Empty for an open show whose tickets name no venue.
     pub venue: String,
+    /// Empty if the organiser has named none.
+    pub city: String,
+    /// The seller's name as buyers read it. May be empty.
+    pub organiser_name: String,
     /// The IANA name of the venue's time zone. The proposer has checked that it exists.
     pub zone: Option<String>,
     pub starts_ms: u64,
@@ -32,6 +39,11 @@ pub struct ShowDetails {
     /// May have several lines.
     pub description: String,
     pub refund_rule: String,
+    /// Buyers may request a refund until this time. `None`: there is no deadline.
+    pub refunds_end_ms: Option<u64>,
+    /// The end of transfers and resale. `None`: they end when the show starts.
+    pub transfers_end_ms: Option<u64>,
+    pub resale_forbidden: bool,
     /// The most tickets that one user may have locked or bought. `None`:
     /// [`TICKETS_PER_BUYER_DEFAULT`](crate::limits::TICKETS_PER_BUYER_DEFAULT). Open shows have no limit.
     pub tickets_per_buyer_max: Option<u32>,
@@ -89,6 +101,8 @@ pub struct Move {
     pub name: String,
     pub venue: String,
     pub starts_ms: u64,
+    /// Until this time, payers who bought before the move are refunded on request.
+    pub refunds_end_ms: u64,
 }
 
 /// A show.
@@ -122,6 +136,25 @@ impl Show {
     /// Returns whether lists and searches contain the show.
     pub fn is_listed(&self) -> bool {
         self.status == ShowStatus::Published && (self.organiser.is_some() || self.stock.live() > 0)
+    }
+
+    pub fn is_cancelled(&self) -> bool {
+        self.status == ShowStatus::Cancelled
+    }
+
+    /// Returns the time from which tickets can be neither transferred nor resold.
+    pub fn transfers_end_ms(&self) -> u64 {
+        self.details.transfers_end_ms.unwrap_or(self.details.starts_ms)
+    }
+
+    /// Returns the last move, if the buyer of this order paid without having seen it.
+    pub fn move_after(&self, id: OrderId, order: &Order) -> Option<&Move> {
+        self.moved.as_ref().filter(|moved| moved.id > order.move_seen.unwrap_or(id.0))
+    }
+
+    /// Returns whether a move entitles the payer of this order to a refund at `now_ms`.
+    pub fn move_entitles(&self, id: OrderId, order: &Order, now_ms: u64) -> bool {
+        self.move_after(id, order).is_some_and(|moved| now_ms < moved.refunds_end_ms)
     }
 
     /// Returns the time from which no new lock is granted.

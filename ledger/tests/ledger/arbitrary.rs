@@ -382,6 +382,11 @@ fn show_details() -> BoxedStrategy<Box<ShowDetails>> {
                 sale_ends_ms,
                 description,
                 refund_rule,
+                city: String::new(),
+                organiser_name: String::new(),
+                refunds_end_ms: doors_ms,
+                transfers_end_ms: sale_ends_ms,
+                resale_forbidden: verified_only,
                 tickets_per_buyer_max,
                 verified_only,
             })

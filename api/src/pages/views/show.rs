@@ -16,6 +16,7 @@ pub enum Closed {
     NotStarted,
     Ended,
     SellerGone,
+    Cancelled,
 }
 
 /// The paths of a show's picture, 640 and 1,280 pixels wide.
@@ -205,6 +206,7 @@ impl Show {
             (Closed::NotStarted, None) => "Not on sale yet".into(),
             (Closed::Ended, _) => "The sale has ended".into(),
             (Closed::SellerGone, _) => "Not for sale".into(),
+            (Closed::Cancelled, _) => "Cancelled".into(),
         })
     }
 }

@@ -36,6 +36,7 @@ pub(super) fn closed_words(reason: Closed) -> &'static str {
         Closed::NotStarted { .. } => "The sale has not started",
         Closed::Ended => "The sale has ended",
         Closed::Organiser => "The show is not on sale",
+        Closed::Cancelled => "The show is cancelled",
     }
 }
 

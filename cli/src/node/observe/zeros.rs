@@ -83,6 +83,7 @@ const REFUSALS: &[&str] = &[
     "capacity_too_low",
     "managed_by_show",
     "show_not_published",
+    "show_cancelled",
     "sale_not_started",
     "all_held",
     "sold_out",
