@@ -154,4 +154,23 @@ pub enum EventBody {
         /// `None` for a seated category.
         capacity: Option<u32>,
     },
+    Transfer {
+        sender: UserId,
+        /// Each ticket with its issue after the change.
+        tickets: Vec<(TicketId, u32)>,
+        status: crate::entities::TransferStatus,
+        ends_ms: u64,
+        /// Whether the transfer has an address for its link. The sender of the email gets both from the API.
+        by_email: bool,
+    },
+    Resale {
+        reseller: UserId,
+        order: OrderId,
+        ticket: TicketId,
+        listing: TicketId,
+        price_minor: u64,
+        currency: Currency,
+        status: crate::entities::ResaleStatus,
+        ends_ms: u64,
+    },
 }

@@ -67,4 +67,10 @@ event_types! {
     ShowMoved = "show:moved" since Shows,
     CategoryCreated = "category:created" since Shows,
     CategoryUpdated = "category:updated" since Shows,
+    TransferOffered = "transfer:offered" since Transfers,
+    TransferAccepted = "transfer:accepted" since Transfers,
+    TransferCancelled = "transfer:cancelled" since Transfers,
+    ResaleListed = "resale:listed" since Transfers,
+    ResaleSold = "resale:sold" since Transfers,
+    ResaleEnded = "resale:ended" since Transfers,
 }

@@ -174,6 +174,10 @@ typed_id! {
     ApiKeyId,
     /// The id of a show.
     ShowId,
+    /// The id of a transfer of tickets.
+    TransferId,
+    /// The id of a resale. Its listing has a ticket id.
+    ResaleId,
     /// The id of a category of a show.
     CategoryId,
 }

@@ -23,6 +23,7 @@ pub mod planted;
 pub mod query;
 pub mod state;
 pub mod storage;
+pub mod validity;
 pub mod version;
 
 mod apply;
@@ -35,6 +36,7 @@ mod folding;
 mod listing;
 mod meta;
 mod sweep;
+mod transfer_refusal;
 mod validate;
 
 pub use state::State;

@@ -143,6 +143,20 @@ pub const TICKETS_PER_BUYER_DEFAULT: u32 = 8;
 pub const WAITING_LISTS_PER_USER_MAX: usize = 20;
 /// The number of waiting parties that one entry serves or drops.
 pub const PARTIES_PER_SWEEP_MAX: usize = 20;
+/// How long the link of a transfer is valid, in milliseconds.
+pub const TRANSFER_TTL_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+/// The number of tickets in one transfer.
+pub const TRANSFER_TICKETS_MAX: usize = 20;
+/// The number of transfers and resales that are offered for one sold ticket. So its issue fits a byte of its code.
+pub const OFFERS_PER_TICKET_MAX: u32 = 100;
+/// The number of open transfers and resales of one user. A ban ends them in one entry.
+pub const OFFERS_PER_USER_MAX: usize = 50;
+/// The number of expired transfers and resales that one entry ends.
+pub const OFFERS_PER_SWEEP_MAX: usize = 20;
+/// The age from which a charge is not refunded for a resale, in milliseconds.
+pub const RESALE_CHARGE_AGE_MS_MAX: u64 = 180 * 24 * 60 * 60 * 1_000;
+/// The number of tickets that one guest may accept. Joining an account moves them in one entry.
+pub const GUEST_RECEIVED_MAX: u32 = 100;
 /// How long a guest who has not ordered is kept, in milliseconds.
 pub const GUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The number of orders of one guest. Joining an account moves them in one entry.

@@ -7,6 +7,7 @@ use crate::id::{
 };
 use crate::listing::TicketChange;
 use crate::money::Currency;
+pub use crate::transfer_refusal::{Obstacle, TransferRefusal};
 
 /// The decision about a command.
 pub type Settled = Result<Reply, Refusal>;
@@ -85,6 +86,9 @@ pub enum Reply {
     Seats {
         added: u32,
         existing: u32,
+    },
+    Transfer {
+        transfer: crate::id::TransferId,
     },
 }
 
@@ -439,9 +443,15 @@ pub enum Refusal {
     GuestHasOrder {
         order: OrderId,
     },
+    Transfer(TransferRefusal),
 }
 
 impl Refusal {
+    /// Returns the refusal of a ticket that cannot be transferred, resold, changed or used.
+    pub fn of_ticket(ticket: TicketId, obstacle: Obstacle) -> Refusal {
+        Refusal::Transfer(TransferRefusal::Ticket { ticket, obstacle })
+    }
+
     /// Returns the stable code for clients.
     pub fn code(&self) -> &'static str {
         use Refusal::*;
@@ -545,6 +555,7 @@ impl Refusal {
             EmailRequired => "email_required",
             EmailNotProven => "email_not_proven",
             GuestHasOrder { .. } => "guest_has_order",
+            Transfer(refusal) => refusal.code(),
         }
     }
 }

@@ -125,6 +125,10 @@ bugs! {
     LimitIgnoresLocks = "limit-ignores-locks",
     /// A guest is claimed without the link that proves the email address.
     ClaimWithoutProof = "claim-without-proof",
+    /// A ticket's code stays valid after the ticket was transferred.
+    OldIssueAdmits = "old-issue-admits",
+    /// A resold ticket can be put on sale again, although its successor has the seat.
+    RelistResoldTicket = "relist-resold-ticket",
 }
 
 impl fmt::Display for Bug {

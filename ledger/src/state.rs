@@ -39,6 +39,8 @@ pub(crate) struct Fronts {
     pub idempotency_ms: Option<u64>,
     /// The first end of guests who have not ordered.
     pub guest_ms: Option<u64>,
+    /// The first end of open transfers and resales.
+    pub offer_ms: Option<u64>,
     /// The first stored events.
     pub outbox: Option<Front>,
     /// Whether locks on the tickets of a banned or erased seller may be left.
@@ -99,7 +101,7 @@ impl<S: Read> State<S> {
     /// Returns the time before which no lock or offer expires, as ledger time in milliseconds. The leader then proposes
     /// a `Tick`. The time is never late. It may be early if the next lock has ended in another way.
     pub fn next_deadline_ms(&self) -> Option<u64> {
-        self.fronts.deadline_ms
+        self.fronts.deadline_ms.into_iter().chain(self.fronts.offer_ms).min()
     }
 
     /// Returns whether a `Tick` at the present ledger time would reclaim or drop something.
@@ -112,6 +114,7 @@ impl<S: Read> State<S> {
             || self.words_are_due()
             || self.outbox_is_due()
             || self.guest_is_due()
+            || self.offer_is_due()
             || self.migration_is_due()
             || self.meta.shows.moves_due > 0
             || self.meta.shows.waiting_due > 0

@@ -67,6 +67,15 @@ pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
     }
 }
 
+/// Refuses a seller's change of a listing, which belongs to its reseller, and of a resold ticket, which has no seat.
+pub(crate) fn check_in_stock(id: TicketId, ticket: &Ticket) -> Result<(), Refusal> {
+    match ticket.is_resold() {
+        true => Err(Refusal::of_ticket(id, crate::outcome::Obstacle::Resold)),
+        false if ticket.is_listing() => Err(Refusal::of_ticket(id, crate::outcome::Obstacle::IsListing)),
+        false => Ok(()),
+    }
+}
+
 /// Refuses a ticket of an organised show, whose show and category decide about it.
 pub(crate) fn check_loose(id: TicketId, ticket: &Ticket) -> Result<(), Refusal> {
     match ticket.show.filter(|_| ticket.allocation.is_some()) {

@@ -94,6 +94,8 @@ features! {
     StartedTwiceRejections = 6,
     /// Shows, with their categories, seats and buyers.
     Shows = 6,
+    /// Holders transfer tickets, and payers resell them.
+    Transfers = 6,
 }
 
 impl Feature {

@@ -268,7 +268,10 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         &["not_refundable order_refunded refund_asked refund_refused too_many_requests"],
     ),
     ("get /api/orders/{id}/tickets", &["order_not_complete order_refunded"]),
-    ("get /api/orders/{id}/tickets/{file}", &["order_not_complete order_refunded qr_too_long ticket_not_found"]),
+    (
+        "get /api/orders/{id}/tickets/{file}",
+        &["order_not_complete order_refunded qr_too_long ticket_listed ticket_not_found"],
+    ),
     (
         "post /api/payments",
         &[

@@ -83,6 +83,10 @@ impl Verdict {
             Some(Rejection::Forged) => "It was changed, or made elsewhere.",
             Some(Rejection::UnknownOrder | Rejection::NotComplete) => "No paid order belongs to it.",
             Some(Rejection::Admitted) => "It was already used.",
+            Some(Rejection::Cancelled) => "The event is cancelled.",
+            Some(Rejection::Transferred) => "It was given to somebody else, who has a new code.",
+            Some(Rejection::Listed) => "It is listed for resale. Its holder can withdraw the listing.",
+            Some(Rejection::Resold) => "It was resold, and its buyer has a new code.",
             Some(Rejection::Malformed) | None => "This is no ticket of ours. Make sure that the text is complete.",
         }
     }

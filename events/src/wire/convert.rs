@@ -33,6 +33,8 @@ impl Body {
             EventBody::Order { user, status, deadline_ms, currency, tickets, reason } => {
                 Body::Order(order_body(event, *user, *status, *deadline_ms, *currency, tickets, *reason))
             }
+            EventBody::Transfer { .. } => Body::Transfer(super::types::Transfer::of(event)),
+            EventBody::Resale { .. } => Body::Resale(super::types::Resale::of(event)),
             EventBody::Expiration { order } => Body::Expiration(Expiration { order_id: *order }),
             // The fence matters only to the ledger and the payments service.
             EventBody::Payment {

@@ -93,6 +93,12 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::ShowMoved => "A published show has a new name, venue or start. Each sold ticket is updated next.",
         EventType::CategoryCreated => "A show has a new category of seats or standing tickets.",
         EventType::CategoryUpdated => "The name, prices or capacity of a category changed.",
+        EventType::TransferOffered => "A holder offered tickets to whoever has the transfer's link.",
+        EventType::TransferAccepted => "The tickets have a new holder and new codes. The old codes are void.",
+        EventType::TransferCancelled => "A transfer ended without a new holder. The sender's codes are unchanged.",
+        EventType::ResaleListed => "A payer listed a ticket for resale, as a new ticket. The old code is suspended.",
+        EventType::ResaleSold => "The listing has the seat. The old ticket is retired, and its payer is refunded.",
+        EventType::ResaleEnded => "A resale ended without a sale. The old code is no longer suspended.",
         EventType::OrderRefunded => {
             "Money of an order was returned: all of it, or a part while the order stays complete."
         }
@@ -121,6 +127,10 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::LinePassed => of::<Place>(),
         EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => of::<Show>(),
         EventType::CategoryCreated | EventType::CategoryUpdated => of::<Category>(),
+        EventType::TransferOffered | EventType::TransferAccepted | EventType::TransferCancelled => {
+            of::<super::types::Transfer>()
+        }
+        EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => of::<super::types::Resale>(),
     }
 }
 

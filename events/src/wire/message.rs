@@ -46,6 +46,8 @@ pub enum Body {
     Place(Place),
     Show(Show),
     Category(Category),
+    Transfer(super::types::Transfer),
+    Resale(super::types::Resale),
 }
 
 /// One event as a consumer sees it.
@@ -126,6 +128,12 @@ impl Message {
                 Body::Show(json(&envelope, body)?)
             }
             EventType::CategoryCreated | EventType::CategoryUpdated => Body::Category(json(&envelope, body)?),
+            EventType::TransferOffered | EventType::TransferAccepted | EventType::TransferCancelled => {
+                Body::Transfer(json(&envelope, body)?)
+            }
+            EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => {
+                Body::Resale(json(&envelope, body)?)
+            }
         };
         Ok(Message { envelope, body })
     }

@@ -16,6 +16,7 @@ pub mod schema_files;
 mod shows;
 pub mod time;
 pub mod trace;
+mod transfers;
 pub mod types;
 mod typescript;
 mod values;

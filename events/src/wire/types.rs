@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use super::shows::{Category, NamedPrice, Show, ShowStatus};
+pub use super::transfers::{OfferEnd, Resale, ResaleStatus, Transfer, TransferStatus, TransferTicket};
 use super::values::{CurrencyCode, IdText, Price, Time};
 
 /// The status of a ticket.
@@ -341,4 +342,5 @@ macro_rules! entity {
 entity! {
     Ticket by id, Order by id, Expiration by order_id, Payment by id, User by id, UserRequest by id, Place by id,
     Show by id, Category by id,
+    Transfer by id, Resale by id,
 }

@@ -7,6 +7,7 @@ use holdfast_ledger::entities::{
     CancelReason, Fence, Holding, LeftReason, NamedPrice, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus,
     RefundAnswer, ShowStatus,
 };
+use holdfast_ledger::entities::{OfferEnd, ResaleStatus, TransferStatus};
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
 use holdfast_ledger::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
@@ -74,6 +75,18 @@ fn show_event(event_type: EventType) -> Event {
         currency: Currency::USD,
     };
     event(event_type, id(7), body)
+}
+
+fn transfer_event(event_type: EventType, status: TransferStatus) -> Event {
+    let (sender, tickets, ends_ms) = (UserId(id(1)), vec![(TicketId(id(2)), 1)], 1_700_000_900_000);
+    event(event_type, id(10), EventBody::Transfer { sender, tickets, status, ends_ms, by_email: false })
+}
+
+fn resale_event(event_type: EventType, status: ResaleStatus) -> Event {
+    let (reseller, order, ticket, listing) = (UserId(id(1)), OrderId(id(3)), TicketId(id(2)), TicketId(id(12)));
+    let (price_minor, currency, ends_ms) = (1500, Currency::USD, 1_700_000_900_000);
+    let body = EventBody::Resale { reseller, order, ticket, listing, price_minor, currency, status, ends_ms };
+    event(event_type, id(11), body)
 }
 
 fn category_event(event_type: EventType) -> Event {
@@ -148,6 +161,12 @@ pub fn samples() -> Vec<Event> {
         EventType::LinePassed => event(*event_type, id(6), place(PlaceStatus::Passed)),
         EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => show_event(*event_type),
         EventType::CategoryCreated | EventType::CategoryUpdated => category_event(*event_type),
+        EventType::TransferOffered => transfer_event(*event_type, TransferStatus::Offered),
+        EventType::TransferAccepted => transfer_event(*event_type, TransferStatus::Accepted { by: UserId(id(9)) }),
+        EventType::TransferCancelled => transfer_event(*event_type, TransferStatus::Cancelled(OfferEnd::Expired)),
+        EventType::ResaleListed => resale_event(*event_type, ResaleStatus::Listed),
+        EventType::ResaleSold => resale_event(*event_type, ResaleStatus::Sold { refund_minor: 1500 }),
+        EventType::ResaleEnded => resale_event(*event_type, ResaleStatus::Ended(OfferEnd::NotCaptured)),
     };
     wire::ALL.iter().map(one).collect()
 }

@@ -28,6 +28,8 @@ impl Command {
             | Command::JoinLine { .. }
             | Command::WatchTicket { .. }
             | Command::CreateShow { .. }
+            | Command::OfferTransfer { .. }
+            | Command::ListResale { .. }
             | Command::AddSeats { .. }
             | Command::PutPicture { .. }
             | Command::PlaceBestOrder { .. }
@@ -99,6 +101,9 @@ impl Command {
             | Command::DisableWebhook { .. }
             | Command::EnableWebhook { .. }
             | Command::AskRefund { .. }
+            | Command::AcceptTransfer { .. }
+            | Command::CancelTransfer { .. }
+            | Command::WithdrawResale { .. }
             | Command::RefuseRefund { .. }
             | Command::AdmitTicket { .. }
             | Command::ReviseShow { .. }
@@ -198,6 +203,11 @@ impl Command {
             | Command::RecordLostCharge { .. }
             | Command::SettleLostCharge { .. } => Feature::Deployment.since(),
             Command::AdmitTicket { .. } => Feature::DoorAdmissions.since(),
+            Command::OfferTransfer { .. }
+            | Command::AcceptTransfer { .. }
+            | Command::CancelTransfer { .. }
+            | Command::ListResale { .. }
+            | Command::WithdrawResale { .. } => Feature::Transfers.since(),
             Command::CreateShow { .. }
             | Command::AddSeats { .. }
             | Command::PutPicture { .. }

@@ -508,6 +508,32 @@ pub enum Command {
         approved: bool,
         shows_max: Option<u32>,
     },
+    /// Offers tickets to the first user who presents the transfer's link. Replies `Transfer`. Actor: their holder.
+    OfferTransfer {
+        tickets: Vec<TicketId>,
+        /// The address to which the link is sent.
+        email: Option<String>,
+    },
+    /// Makes the caller the holder, with the transfer's link, which the proposer has checked. Replies `Transfer` or
+    /// `Unchanged`. Actor: a user.
+    AcceptTransfer {
+        transfer: crate::id::TransferId,
+    },
+    /// Takes an open transfer back. Replies `Transfer` or `Unchanged`. Actor: its sender.
+    CancelTransfer {
+        transfer: crate::id::TransferId,
+    },
+    /// Lists a ticket for resale. Replies `Ticket`, with the listing. Actor: its payer, while they hold it.
+    ListResale {
+        ticket: TicketId,
+        price: Decimal,
+    },
+    /// Takes a listing off sale, or at its release if it is locked. Replies `Ticket`, with the listing. Actor: the
+    /// reseller.
+    WithdrawResale {
+        /// The reseller's ticket, or the listing.
+        ticket: TicketId,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -31,6 +31,8 @@ impl Command {
             Command::SchedulePrice { ticket, .. }
             | Command::RelistTicket { ticket, .. }
             | Command::WithdrawTicket { ticket }
+            | Command::ListResale { ticket, .. }
+            | Command::WithdrawResale { ticket }
             | Command::JoinLine { ticket }
             | Command::LeaveLine { ticket }
             | Command::WatchTicket { ticket }
@@ -105,6 +107,9 @@ impl Command {
             | Command::DisableWebhook { .. }
             | Command::EnableWebhook { .. }
             | Command::CreateShow { .. }
+            | Command::OfferTransfer { .. }
+            | Command::AcceptTransfer { .. }
+            | Command::CancelTransfer { .. }
             | Command::AddSeats { .. }
             | Command::PlaceBestOrder { .. }
             | Command::PlaceSeatOrder { .. }

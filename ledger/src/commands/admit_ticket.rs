@@ -16,6 +16,7 @@ use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
 use crate::validate::in_one_line;
+use crate::validity::Code;
 
 pub(super) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -42,11 +43,8 @@ pub(super) fn run<S: Write>(
             status => status.refusal(order_id).into(),
         });
     }
-    if let Some(paid_by) = entry.order_required(order_id)?.payments.last()
-        && entry.payment(*paid_by)?.is_some_and(|payment| payment.is_given_back())
-    {
-        return Err(Refusal::OrderRefunded { order: order_id }.into());
-    }
+    let code = Code { ticket: id, order: order_id, issue: 0 };
+    entry.validity(code)?.map_err(|void| void.refusal(&code))?;
     if let Some(Admission { gate, admitted_ms, .. }) = entry.state.row(Table::Admissions, id.as_bytes())? {
         if at_work(Bug::AdmitTwice) {
             return Ok(Reply::Done);

@@ -10,6 +10,7 @@ use crate::id::UserId;
 use crate::outcome::Refusal;
 use crate::storage::store::Write;
 
+mod accept_transfer;
 mod ack_outbox;
 mod add_seats;
 mod admit_ticket;
@@ -18,6 +19,7 @@ mod ban_user;
 mod begin_guest;
 mod begin_payment;
 mod cancel_order;
+mod cancel_transfer;
 mod change_email;
 mod change_password;
 mod claim_guest;
@@ -36,7 +38,9 @@ mod join_line;
 mod join_waiting_list;
 mod leave_line;
 mod leave_waiting_list;
+mod list_resale;
 mod note_operation;
+mod offer_transfer;
 mod place_best_order;
 mod place_order;
 mod publish_show;
@@ -97,6 +101,7 @@ mod unban_user;
 mod unwatch_ticket;
 mod verify_email;
 mod watch_ticket;
+mod withdraw_resale;
 mod withdraw_ticket;
 
 /// Decides `command` of `caller`.
@@ -235,6 +240,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::ConfirmOrder { order } => confirm_order::run(entry, caller, *order),
         Command::JoinWaitingList { category, quantity } => join_waiting_list::run(entry, caller, *category, *quantity),
         Command::LeaveWaitingList { category } => leave_waiting_list::run(entry, caller, *category),
+        Command::OfferTransfer { tickets, email } => offer_transfer::run(entry, caller, tickets, email.as_deref()),
+        Command::AcceptTransfer { transfer } => accept_transfer::run(entry, caller, *transfer),
+        Command::CancelTransfer { transfer } => cancel_transfer::run(entry, caller, *transfer),
+        Command::ListResale { ticket, price } => list_resale::run(entry, caller, *ticket, *price),
+        Command::WithdrawResale { ticket } => withdraw_resale::run(entry, caller, *ticket),
         Command::BeginGuest { agent } => begin_guest::run(entry, agent),
         Command::SetGuestEmail { email } => set_guest_email::run(entry, caller, email),
         Command::ResumeGuest { user, email, agent } => resume_guest::run(entry, *user, email, agent),

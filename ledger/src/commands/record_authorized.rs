@@ -88,14 +88,14 @@ pub(super) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
 
 /// Returns whether a free ticket is still offered at this price.
 fn has_price<S: Write>(entry: &mut Entry<S>, ticket: &Ticket, price_minor: u64) -> Result<bool, StoreError> {
-    let Some(allocation) = ticket.allocation else { return Ok(ticket.price_minor == price_minor) };
+    let Some(allocation) = ticket.stock_allocation() else { return Ok(ticket.price_minor == price_minor) };
     let category = entry.category_required(allocation.category)?;
     Ok(category.price_minor == price_minor || category.prices.iter().any(|price| price.price_minor == price_minor))
 }
 
 /// Returns whether the capacities, waiting lists and limits of organised shows allow the sale of these free tickets.
 fn shows_allow<S: Write>(entry: &mut Entry<S>, buyer: UserId, tickets: &[Ticket]) -> Result<bool, StoreError> {
-    let categories: Vec<_> = tickets.iter().filter_map(|ticket| Some(ticket.allocation?.category)).collect();
+    let categories: Vec<_> = tickets.iter().filter_map(|ticket| Some(ticket.stock_allocation()?.category)).collect();
     for id in &categories {
         let category = entry.category_required(*id)?;
         let wanted = categories.iter().filter(|other| *other == id).count() as u32;

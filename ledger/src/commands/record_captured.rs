@@ -24,5 +24,6 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         payment.next = None;
         payment.failure = None;
     })?;
+    entry.settle_resales(payment.order)?;
     Ok(Reply::Done)
 }

@@ -38,6 +38,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         payment.dispute = Some(status);
         payment.refund = refund;
     })?;
+    if status != Dispute::Won {
+        entry.end_resales_of(payment.order)?;
+    }
     if counts {
         entry.settle_refund(&payment)?;
     }

@@ -21,9 +21,11 @@ mod payment;
 mod place;
 mod policy;
 mod quotas;
+mod resale;
 mod sale;
 mod show;
 mod ticket;
+mod transfer;
 
 pub use crate::listing::{Listing, TicketChange, TicketDetails};
 pub use accounts::{Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
@@ -40,11 +42,13 @@ pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use quotas::Quotas;
+pub use resale::{Resale, ResaleOf, ResaleStatus};
 pub use sale::{RefundCause, Sale, SaleRefund};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;
 pub use ticket::{Holding, Ticket, Timing};
+pub use transfer::{Custody, Offer, OfferEnd, Transfer, TransferStatus};
 
 /// The result of the first command with an idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -170,6 +170,11 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::RevokeApiKey { .. }
         | Command::AskRefund { .. }
         | Command::CreateShow { .. }
+        | Command::OfferTransfer { .. }
+        | Command::AcceptTransfer { .. }
+        | Command::CancelTransfer { .. }
+        | Command::ListResale { .. }
+        | Command::WithdrawResale { .. }
         | Command::AddSeats { .. }
         | Command::PutPicture { .. }
         | Command::PlaceBestOrder { .. }

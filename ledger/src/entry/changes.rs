@@ -9,6 +9,7 @@ use crate::entities::{
     Holding, Order, OrderStatus, Payment, PaymentStatus, Place, PlaceStatus, RefundRequest, Ticket, User,
 };
 use crate::entry::Entry;
+use crate::entry::custody::CustodyRows;
 use crate::entry::emit::{Emitted, order_event, payment_event, place_event, ticket_event, user_event};
 use crate::entry::open_shows::indexed_seat;
 use crate::entry::stock::Footprint;
@@ -100,8 +101,12 @@ impl<S: Write> Entry<'_, S> {
         let (was_available, was_listed, was_sold) = (is_available(ticket), is_listed(ticket), is_sold(ticket));
         let was_withdrawn = ticket.withdrawn;
         let footprint = Footprint::of(id, ticket);
+        let custody = CustodyRows::of(id, ticket);
         ticket.version += 1;
         change(ticket);
+        if was_sold && !is_sold(ticket) {
+            ticket.end_custody();
+        }
         self.follow(footprint, Footprint::of(id, ticket))?;
         if was_withdrawn != ticket.withdrawn && ticket.show.is_some() {
             let seat = indexed_seat(&Ticket { withdrawn: was_withdrawn, ..ticket.clone() });
@@ -127,7 +132,8 @@ impl<S: Write> Entry<'_, S> {
         meta.tickets_withdrawn = meta.tickets_withdrawn + u64::from(withdrawn) - u64::from(was_withdrawn);
         let updated = ticket_event(EventType::TicketUpdated, id, ticket);
         self.emit_before_row(updated, about, &mut ticket.last_changes)?;
-        self.state.put(Table::Tickets, id.as_bytes(), ticket)
+        self.state.put(Table::Tickets, id.as_bytes(), ticket)?;
+        self.follow_custody(custody, id, ticket)
     }
 
     /// Changes title, price or description of a loose ticket; `change` sees its new version. The price changes only
@@ -157,6 +163,7 @@ impl<S: Write> Entry<'_, S> {
         if let (true, Holding::Locked { order }) = (is_other, ticket.holding) {
             self.note_edit(order, id, before.listing(), ticket.listing())?;
         }
+        self.correct_listing(ticket)?;
         if !is_listed(ticket) {
             return Ok(());
         }

@@ -156,6 +156,7 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
             Feature::RetryableRefusals.enabled(version)
         }
         Refusal::LineClosed { .. } => Feature::RetryableLineClosed.enabled(version),
+        Refusal::Transfer(refusal) => refusal.is_temporary(),
         Refusal::NotSignedIn
         | Refusal::Banned
         | Refusal::Forbidden

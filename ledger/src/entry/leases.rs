@@ -101,6 +101,7 @@ impl<S: Write> Entry<'_, S> {
     /// Returns the ticket, after its lock or offer was reclaimed if it was due.
     pub fn ticket_seen(&mut self, id: TicketId) -> Result<Option<Ticket>, StoreError> {
         let Some(ticket) = self.ticket(id)? else { return Ok(None) };
+        let ticket = self.with_offer_reclaimed(id, ticket)?;
         if !self.state.lock_is_due() {
             return Ok(Some(ticket));
         }

@@ -16,7 +16,7 @@ use crate::version::Feature;
 
 /// Returns the seat under which a ticket is indexed. A withdrawn loose ticket gives up its seat; a seat of a plan stays.
 pub(crate) fn indexed_seat(ticket: &Ticket) -> Option<(ShowId, Digest)> {
-    let show = ticket.show?;
+    let show = ticket.show.filter(|_| ticket.is_in_stock())?;
     let seat = match ticket.allocation {
         Some(allocation) => allocation.seat.map(|_| identity::digest(&identity::labels(&ticket.details))),
         None if ticket.withdrawn => None,

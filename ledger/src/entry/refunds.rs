@@ -85,6 +85,7 @@ impl<S: Write> Entry<'_, S> {
     /// tickets, which are no particular seat.
     fn take_tickets_back(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
         for line in &order.lines {
+            self.end_transfer_and_listing(line.ticket)?;
             let mut ticket = self.ticket_required(line.ticket)?;
             assert_eq!(ticket.holding, Holding::Sold { order: id }, "a complete order has its tickets");
             self.change_ticket(line.ticket, &mut ticket, Some(id), |ticket| {

@@ -40,7 +40,10 @@ impl<S: Write> Entry<'_, S> {
     /// gets an offer.
     pub fn free_ticket(&mut self, id: TicketId, ticket: &mut Ticket, about: Option<OrderId>) -> Result<(), StoreError> {
         if let Some(allocation) = ticket.allocation {
-            let (title, price_minor) = self.terms(allocation.category, None)?.expect("a category has a standard price");
+            let (title, price_minor) = match ticket.is_listing() {
+                true => (ticket.title.clone(), ticket.price_minor),
+                false => self.terms(allocation.category, None)?.expect("a category has a standard price"),
+            };
             return self.update_ticket(id, ticket, about, |ticket| {
                 release(ticket, Holding::Free);
                 ticket.allocate(None, &title, price_minor);

@@ -32,6 +32,7 @@ mod record;
 mod sales;
 mod shows;
 mod trade;
+mod transfers;
 mod waitlist;
 
 /// The highest number of violations in a report.
@@ -154,6 +155,10 @@ const INDEXES: &[Table] = &[
     Table::Buyers,
     Table::WaitingLists,
     Table::GuestsByEnd,
+    Table::OffersByEnd,
+    Table::OffersByUser,
+    Table::TicketsReceived,
+    Table::ResaleOffers,
     Table::Sales,
     Table::SaleRefunds,
 ];
@@ -177,6 +182,8 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Orders, Scan::check_order)?;
         self.each(Table::Payments, Scan::check_payment)?;
         self.each(Table::Places, Scan::check_place)?;
+        self.each(Table::Transfers, Scan::check_transfer)?;
+        self.each(Table::Resales, Scan::check_resale)?;
         self.each(Table::RefundRequests, Scan::check_refund_request)?;
         self.each(Table::LostCharges, Scan::check_lost_charge)?;
         self.each(Table::Admissions, Scan::check_admission)?;
@@ -281,6 +288,7 @@ impl<S: Read> Scan<'_, S> {
             (Table::RequestsByEnd, self.state.fronts.request_ms),
             (Table::IdempotencyByAge, self.state.fronts.idempotency_ms),
             (Table::GuestsByEnd, self.state.fronts.guest_ms),
+            (Table::OffersByEnd, self.state.fronts.offer_ms),
         ] {
             let first = self.state.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key));
             let in_time = first.is_none_or(|first_ms| front.is_some_and(|front_ms| front_ms <= first_ms));
@@ -349,7 +357,8 @@ impl<S: Read> Scan<'_, S> {
         let Some(guest) = user.guest else { return Ok(()) };
         let orders = self.count(Table::OrdersByUser, id.as_bytes())?;
         let counted = orders == u64::from(guest.orders) || user.erased;
-        let fits = counted && guest.expires_ms.is_some() == (guest.orders == 0) && user.locks.len() <= 1;
+        let fits =
+            counted && guest.expires_ms.is_some() == (guest.orders + guest.received == 0) && user.locks.len() <= 1;
         self.holds(fits && !user.roles.seller, || format!("guest {id} has {orders} orders: {user:?}"));
         guest.expires_ms.map_or(Ok(()), |end_ms| self.index(Table::GuestsByEnd, &keys::deadline(end_ms, id.0), &()))
     }

@@ -44,11 +44,18 @@ impl<S: Read> Scan<'_, S> {
                 Migration::Orders { .. } | Migration::Done => true,
             };
             let has_none = !is_migrated || identity::show_key(&ticket.details).is_none();
-            self.holds(has_none && ticket.allocation.is_none(), || format!("ticket {id} is in no show"));
+            let fits = !ticket.is_in_stock() || (has_none && ticket.allocation.is_none());
+            self.holds(fits, || format!("ticket {id} is in no show"));
             return Ok(());
         };
         let (key, (table, index_key)) = (footprint.key, footprint.index_row());
         self.index(table, &index_key, &())?;
+        if let Some(buyer) = ticket.allocation.and_then(|allocation| allocation.buyer) {
+            *self.recount.buyers.entry((key.show, buyer)).or_default() += 1;
+        }
+        if !footprint.in_stock {
+            return Ok(());
+        }
         if let Some((show, seat)) = indexed_seat(ticket) {
             self.index(Table::TicketsBySeat, &keys::seat_ticket(show, &seat, id), &())?;
             if self.state.tickets_at_seat(show, &seat, 2)?.len() > 1 {
@@ -77,9 +84,6 @@ impl<S: Read> Scan<'_, S> {
     ) -> Result<(), StoreError> {
         let class = ticket.stock_class();
         *self.recount.categories.entry(it.category).or_default().of(class) += 1;
-        if let Some(buyer) = it.buyer {
-            *self.recount.buyers.entry((show, buyer)).or_default() += 1;
-        }
         let category: Category = self.state.row_required(Table::Categories, it.category.as_bytes())?;
         let fits = category.show == show && category.capacity().is_some() == it.seat.is_none();
         let is_held = matches!(class, StockClass::Locked | StockClass::Sold);

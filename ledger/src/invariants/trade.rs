@@ -17,6 +17,7 @@ impl<S: Read> Scan<'_, S> {
         self.check_versions(id.0, ticket.version, &ticket.last_changes)?;
         self.check_holding(id, ticket)?;
         self.check_line(id, ticket)?;
+        self.check_custody(id, ticket)?;
         self.check_ticket_in_show(id, ticket)?;
         let watchers = self.count(Table::Watchers, key)?;
         self.holds(u64::from(ticket.watchers) == watchers, || {

@@ -21,6 +21,7 @@ mod seating;
 mod services;
 mod shows;
 mod tickets;
+mod transfers;
 mod waitlist;
 
 pub use accounts::{
@@ -36,7 +37,7 @@ pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charg
 pub use operators::{
     audit, locks_live, orders, payments, payments_stuck, payments_troubled, sales_of_seller, users_by_email,
 };
-pub use orders::{HeldTickets, order, orders_of_user, payment, payments_open, tickets_held, unseen_changes};
+pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use pages::{Cursor, CursorError, Page};
 pub use record::{Events, change, events, history};
 pub use sales::{SaleRecord, sale_records, sales_are_recorded};
@@ -52,6 +53,10 @@ pub use shows::{
 pub use tickets::{
     SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, ticket, ticket_by_external_id, tickets_available,
     tickets_of_seller, watchers, watches_of_user,
+};
+pub use transfers::{
+    HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer, valid_code,
+    validity,
 };
 pub use waitlist::{Position, line_position, place, places_of_user};
 

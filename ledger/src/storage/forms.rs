@@ -104,6 +104,7 @@ of_one_form!(
     UserId,
 );
 of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSeats, Show, Stock, WaitingParty);
+of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(u32, Vec<u8>);
 of_several_forms! {
     Event {
@@ -123,7 +124,8 @@ of_several_forms! {
         EXTENDED: refunded_minor, refund, dispute, fault, tries, troubled;
     }
     Ticket {
-        SHOWS: timing, details_version, refunded, last_changes, show, allocation, identity_version, changed_after_sale;
+        SHOWS: timing, details_version, refunded, last_changes, show, allocation, identity_version, changed_after_sale,
+            custody, resale_of;
         INLINE: timing, details_version, refunded, last_changes;
         EXTENDED: timing, details_version, refunded;
     }

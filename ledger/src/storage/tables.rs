@@ -167,6 +167,18 @@ tables! {
     Administrators = 74,
     /// seller → the last ticket that was checked, while the locks on a banned or erased seller's tickets are being ended.
     SellersClosing = 75,
+    /// transfer → [`Transfer`](crate::entities::Transfer), with those that have ended.
+    Transfers = 90,
+    /// resale → [`Resale`](crate::entities::Resale), with those that have ended.
+    Resales = 91,
+    /// end, transfer or resale → `()`, for those that expire.
+    OffersByEnd = 92,
+    /// sender or reseller, transfer or resale → `()`, for open ones.
+    OffersByUser = 93,
+    /// holder, order, ticket → `()`, for sold tickets that were transferred.
+    TicketsReceived = 94,
+    /// show, price, ticket → `()`, for free listings of resales.
+    ResaleOffers = 95,
 }
 
 #[cfg(test)]

@@ -16,6 +16,7 @@ impl<S: Read> State<S> {
         self.read_request_front()?;
         self.read_idempotency_front()?;
         self.read_guest_front()?;
+        self.read_offer_front()?;
         self.read_outbox_front()
     }
 
@@ -60,6 +61,7 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_idempotency(max)?;
         self.sweep_words(max)?;
         self.sweep_guests(max)?;
+        self.sweep_offers(max)?;
         self.sweep_migration(max)?;
         self.sweep_move_notices(max)?;
         self.sweep_waiting_lists(max)?;

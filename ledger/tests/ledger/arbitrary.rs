@@ -456,6 +456,18 @@ pub fn about_shows() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+fn about_transfers() -> BoxedStrategy<Command> {
+    let transfer = || id().prop_map(holdfast_ledger::id::TransferId);
+    prop_oneof![
+        (vec(ticket(), 0..3), maybe(text())).prop_map(|(tickets, email)| Command::OfferTransfer { tickets, email }),
+        transfer().prop_map(|transfer| Command::AcceptTransfer { transfer }),
+        transfer().prop_map(|transfer| Command::CancelTransfer { transfer }),
+        (ticket(), decimal()).prop_map(|(ticket, price)| Command::ListResale { ticket, price }),
+        ticket().prop_map(|ticket| Command::WithdrawResale { ticket }),
+    ]
+    .boxed()
+}
+
 fn about_guests() -> BoxedStrategy<Command> {
     prop_oneof![
         text().prop_map(|agent| Command::BeginGuest { agent }),
@@ -501,7 +513,7 @@ fn command() -> BoxedStrategy<Command> {
         3 => since_version_2(),
         1 => since_version_3(),
         2 => about_shows(),
-        1 => about_guests(),
+        2 => prop_oneof![about_guests(), about_transfers()].boxed(),
         1 => about_settings(),
         3 => accounts(),
         3 => tickets(),

@@ -126,6 +126,12 @@ pub(super) fn of(message: &Message) -> Option<Occasion> {
         | EventType::LinePassed
         | EventType::ShowCreated
         | EventType::ShowUpdated
+        | EventType::TransferOffered
+        | EventType::TransferAccepted
+        | EventType::TransferCancelled
+        | EventType::ResaleListed
+        | EventType::ResaleSold
+        | EventType::ResaleEnded
         | EventType::CategoryCreated
         | EventType::CategoryUpdated => None,
     }

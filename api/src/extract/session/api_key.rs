@@ -53,7 +53,7 @@ impl Need {
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         match (is_safe, parts.as_slice()) {
             (true, ["api", "users", "currentuser"]) => Need::Nothing,
-            (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets"]) => Need::DoorCodes,
+            (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets", ..]) => Need::DoorCodes,
             (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
             (false, ["api", "tickets", "verify"]) => Need::Read,

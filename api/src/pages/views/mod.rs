@@ -109,6 +109,12 @@ impl Change {
             | ShowCreated
             | ShowUpdated
             | ShowMoved
+            | TransferOffered
+            | TransferAccepted
+            | TransferCancelled
+            | ResaleListed
+            | ResaleSold
+            | ResaleEnded
             | CategoryCreated
             | CategoryUpdated => &self.event,
         }

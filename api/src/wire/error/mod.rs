@@ -14,6 +14,7 @@ use serde_json::value::{RawValue, to_raw_value};
 
 mod refusals;
 mod show_refusals;
+mod transfer_refusals;
 
 pub use refusals::{complaint, payment_refused, refused};
 use utoipa::ToSchema;

@@ -90,6 +90,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         EmailRequired => (StatusCode::BAD_REQUEST, "Give an email address for your tickets"),
         EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
+        Transfer(refusal) => super::transfer_refusals::words(refusal),
 
         IdempotencyKeyReused => (StatusCode::UNPROCESSABLE_ENTITY, "This Idempotency-Key was used for another request"),
         TooManyIdempotencyKeys { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many live idempotency keys"),
@@ -175,6 +176,7 @@ pub fn complaint(refusal: &Refusal) -> Complaint {
         Refusal::CategoryExists { .. } => Some("name".into()),
         Refusal::SeatTaken { .. } => Some("seat".into()),
         Refusal::EmailRequired => Some("email".into()),
+        Refusal::Transfer(refusal) => super::transfer_refusals::field(refusal).map(Into::into),
         _ => None,
     };
     let message = shows::message(refusal).unwrap_or_else(|| words(refusal).1.into());
@@ -195,6 +197,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
             until(error, "reservedUntil", *deadline_ms)
         }
         Refusal::TicketReservedByYou { ticket, order } => error.member("ticketId", ticket).member("orderId", order),
+        Refusal::Transfer(refusal) => super::transfer_refusals::with_members(error, refusal),
         Refusal::TicketNotFound { ticket }
         | Refusal::TicketSold { ticket }
         | Refusal::TicketWithdrawn { ticket }

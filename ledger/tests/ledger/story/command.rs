@@ -79,6 +79,9 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         "provider" | "quota" | "reconciled" | "lost_charge" | "settle" => {
             super::deployment::parse(&line.name, &mut arguments, story)?
         }
+        "send" | "accept" | "take_back" | "resell" | "unlist" => {
+            super::transfers::parse(&line.name, &mut arguments, story)?
+        }
         "tick" => Command::Tick,
         "ack" => Command::AckOutbox {
             upto: arguments.next_pos().ok_or("up to what?")?.parse()?,

@@ -114,6 +114,7 @@ impl Names {
                 format!(" {} for {} v{version}", self.of(place.0), self.of(ticket.0))
             }
             Reply::ApiKey { key } => format!(" {}", self.of(key.0)),
+            Reply::Transfer { transfer } => format!(" {}", self.of(transfer.0)),
             Reply::Show { show, version } => format!(" {} v{version}", self.of(show.0)),
             Reply::Category { category, version } => format!(" {} v{version}", self.of(category.0)),
             Reply::Seats { added, existing } => format!(" {added} added, {existing} existing"),
@@ -196,6 +197,9 @@ impl Names {
             EventBody::Show { status, name, starts_ms, sale_ends_ms, .. } => {
                 let (starts, ends) = (time(*starts_ms), time(*sale_ends_ms));
                 format!("v{} {name:?} {}, starts {starts}, sale ends {ends}", event.version, words(status))
+            }
+            EventBody::Transfer { .. } | EventBody::Resale { .. } => {
+                format!("v{} {}", event.version, self.offer(event))
             }
             EventBody::Category { name, price_minor, currency, capacity, .. } => {
                 format!(

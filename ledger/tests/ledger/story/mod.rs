@@ -36,6 +36,7 @@ mod describe;
 mod names;
 mod show_views;
 mod shows;
+mod transfers;
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -210,6 +211,8 @@ impl<S: Write> Story<S> {
             match event.event_type {
                 EventType::TicketCreated => self.names.number("t", event.entity),
                 EventType::OrderCreated => self.names.number("o", event.entity),
+                EventType::TransferOffered => self.names.number("x", event.entity),
+                EventType::ResaleListed => self.names.number("y", event.entity),
                 _ => {}
             }
         }
@@ -251,6 +254,8 @@ impl<S: Write> Story<S> {
                 }
                 told
             }
+            "code" => self.code(arguments)?,
+            "resale_offers" => self.resale_offers(arguments)?,
             "hash" => format!("{:032x}", self.state().state_hash()),
             "history" => self.names.history(self.state(), arguments.next_pos().ok_or("of what?")?)?,
             "search" => {

@@ -53,8 +53,8 @@ impl<S: Write> Story<S> {
                 joined(sales.rows.iter().map(|record| self.sale(record)), "\n")
             }
             "held" => {
-                let orders = query::tickets_held(state, UserId(subject(arguments, self)?), None, 100)?.rows;
-                let tickets = orders.iter().flat_map(|order| &order.tickets);
+                let orders = query::tickets_held(state, UserId(subject(arguments, self)?), now_ms, None, 100)?.rows;
+                let tickets = orders.iter().flat_map(|order| &order.tickets).map(|it| (it.code.ticket, &it.ticket));
                 joined(tickets.map(|(id, row)| format!("{} {}", self.names.of(id.0), listing(&row.listing()))), "\n")
             }
             _ => return Ok(None),
