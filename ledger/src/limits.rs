@@ -13,6 +13,10 @@ pub const TEXT_LETTERS_MAX: usize = 200;
 pub const ZONE_BYTES_MAX: usize = 64;
 /// The length of an email address, in bytes (RFC 5321, 4.5.3.1.3).
 pub const EMAIL_BYTES_MAX: usize = 254;
+/// The number of addresses that one entry indexes after the raise to version 6. Each has about 20 rows.
+pub const EMAILS_INDEXED_PER_ENTRY_MAX: usize = 50;
+/// The length of the shop's name, in characters.
+pub const SHOP_NAME_LETTERS_MAX: usize = 60;
 /// The length of an argon2id hash in PHC format, in bytes.
 pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// The length of a seller's own id of a ticket, in bytes, before version 4 of the cluster.

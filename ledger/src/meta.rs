@@ -66,6 +66,8 @@ pub struct Meta {
 pub struct ShowsMeta {
     pub migration: Migration,
     pub policy: ShowPolicy,
+    /// The last user whose address is in the index of parts, while the sweep adds those from before version 6.
+    pub emails_upto: Option<crate::id::UserId>,
     /// The number of shows, organised and open.
     pub count: u64,
     /// The number of seats with several tickets from before version 6.

@@ -115,6 +115,7 @@ impl<S: Read> State<S> {
             || self.outbox_is_due()
             || self.guest_is_due()
             || self.offer_is_due()
+            || self.meta.shows.emails_upto.is_some()
             || self.migration_is_due()
             || self.meta.shows.moves_due > 0
             || self.meta.shows.waiting_due > 0

@@ -87,6 +87,10 @@ features! {
     UnpaidTimeCoolsDown = 6,
     /// Operators bound the tickets that one account may list.
     Quotas = 6,
+    /// Operators set the shop's name, colour and logo.
+    Branding = 6,
+    /// An index finds users by any part of their address.
+    EmailIndex = 6,
     /// API keys end at a password reset, and locks at their seller's ban. Without an administrator, the role can be
     /// claimed again.
     RightsEnd = 6,

@@ -75,6 +75,7 @@ impl Command {
             | Command::RetireNodeKey { .. }
             | Command::Tick
             | Command::SetQuotas(_)
+            | Command::SetBranding(_)
             | Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
             | Command::RecordLostCharge { .. }
@@ -198,6 +199,7 @@ impl Command {
             Command::CreateApiKey { .. } | Command::RevokeApiKey { .. } => Feature::ApiKeys.since(),
             Command::AskRefund { .. } | Command::RefuseRefund { .. } => Feature::RefundRequests.since(),
             Command::SetQuotas(_) => Feature::Quotas.since(),
+            Command::SetBranding(_) => Feature::Branding.since(),
             Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
             | Command::RecordLostCharge { .. }

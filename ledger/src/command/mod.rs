@@ -502,6 +502,8 @@ pub enum Command {
     },
     /// Sets the rules for organisers. Actor: operator-admin or the system.
     SetShowPolicy(ShowPolicy),
+    /// Sets the shop's name and colour, or its logo. Actor: operator-admin or the system.
+    SetBranding(crate::entities::BrandingChange),
     /// Approves an organiser or ends the approval, and sets their own limit. Actor: operator-admin or the system.
     SetOrganiser {
         user: UserId,

@@ -83,6 +83,7 @@ impl Command {
             | Command::RetireNodeKey { .. }
             | Command::Tick
             | Command::SetQuotas(_)
+            | Command::SetBranding(_)
             | Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
             | Command::RecordLostCharge { .. }

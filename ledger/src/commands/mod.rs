@@ -85,6 +85,7 @@ mod revoke_api_key;
 mod revoke_service_key;
 mod schedule_price;
 mod set_bootstrap_token;
+mod set_branding;
 mod set_deployment;
 mod set_guest_email;
 mod set_organiser;
@@ -212,6 +213,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RevokeApiKey { key } => revoke_api_key::run(entry, caller, *key),
         Command::SetQuotas(quotas) => set_quotas::run(entry, caller, quotas),
+        Command::SetBranding(change) => set_branding::run(entry, caller, change),
         Command::SetDeployment { provider, relays_events } => {
             set_deployment::run(entry, caller, *provider, *relays_events)
         }

@@ -71,6 +71,7 @@ pub enum AuditAction {
     SetDeployment,
     SettleLostCharge,
     SetShowPolicy,
+    SetBranding,
     SetOrganiser,
 }
 
@@ -129,6 +130,7 @@ impl AuditAction {
             AuditAction::SetDeployment => "set_deployment",
             AuditAction::SettleLostCharge => "settle_lost_charge",
             AuditAction::SetShowPolicy => "set_show_policy",
+            AuditAction::SetBranding => "set_branding",
             AuditAction::SetOrganiser => "set_organiser",
         }
     }

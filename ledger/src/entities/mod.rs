@@ -12,6 +12,7 @@ use crate::outcome::Settled;
 mod accounts;
 mod admission;
 mod audit;
+mod branding;
 mod category;
 mod deployment;
 mod keys;
@@ -31,6 +32,7 @@ pub use crate::listing::{Listing, TicketChange, TicketDetails};
 pub use accounts::{Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
 pub use admission::Admission;
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
+pub use branding::{Branding, BrandingChange, LogoInfo};
 pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
 };

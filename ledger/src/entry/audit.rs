@@ -119,6 +119,7 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         Command::RefuseRefund { order, .. } => (AuditAction::RefuseRefund, AuditSubject::Order(*order)),
         Command::AdmitTicket { order, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(*order)),
         Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
+        Command::SetBranding(_) => (AuditAction::SetBranding, AuditSubject::Cluster),
         Command::SetOrganiser { user, .. } => (AuditAction::SetOrganiser, AuditSubject::User(*user)),
         Command::SignUp { .. }
         | Command::SignIn { .. }

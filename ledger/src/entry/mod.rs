@@ -9,6 +9,7 @@ pub(crate) mod changes;
 mod closing_sellers;
 mod cooldown;
 pub(crate) mod custody;
+pub(crate) mod email_index;
 pub(crate) mod emit;
 pub(crate) mod guests;
 pub(crate) mod history;

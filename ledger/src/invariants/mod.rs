@@ -120,6 +120,7 @@ const INDEXES: &[Table] = &[
     Table::LostChargesUnsettled,
     Table::Personal,
     Table::UsersByEmail,
+    Table::UsersByEmailPart,
     Table::TicketsAvailable,
     Table::TicketsBySeller,
     Table::TicketsByExternalId,
@@ -343,6 +344,10 @@ impl<S: Read> Scan<'_, S> {
         }
         let personal: Personal = self.state.row_required(Table::Personal, key)?;
         self.index(Table::Personal, key, &personal)?;
+        if self.state.email_is_indexed(id) {
+            let parts = crate::entry::email_index::index_keys(id, &personal.email);
+            parts.iter().try_for_each(|part| self.index(Table::UsersByEmailPart, part, &()))?;
+        }
         self.holds(personal.password_hash.is_empty() == user.guest.is_some(), || {
             format!("user {id} is a guest with a password, or an account without one")
         });

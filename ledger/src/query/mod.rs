@@ -10,7 +10,9 @@
 mod accounts;
 mod after_sale;
 mod availability;
+mod branding;
 mod contested;
+mod email_search;
 mod lost_charges;
 mod operators;
 mod orders;
@@ -32,7 +34,9 @@ pub use after_sale::{admission, refund_request, refund_requests_open};
 pub use availability::{
     Availability, DuplicateSeat, availability, duplicate_seats, stock_of_seller, ticket_at_seat, tickets_of_show,
 };
+pub use branding::{branding, logo};
 pub use contested::{refusal_of_order, refusal_of_party};
+pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     audit, locks_live, orders, payments, payments_stuck, payments_troubled, sales_of_seller, users_by_email,

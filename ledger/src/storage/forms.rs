@@ -106,6 +106,7 @@ of_one_form!(
 of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSeats, Show, Stock, WaitingParty);
 of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(u32, Vec<u8>);
+of_one_form!(crate::entities::Branding);
 of_several_forms! {
     Event {
         EXTENDED: more;

@@ -179,6 +179,12 @@ tables! {
     TicketsReceived = 94,
     /// show, price, ticket → `()`, for free listings of resales.
     ResaleOffers = 95,
+    /// `()` → [`Branding`](crate::entities::Branding). At most one row.
+    Branding = 130,
+    /// `()` → the shop's logo, a [`Picture`](crate::entities::Picture). At most one row.
+    Logo = 131,
+    /// suffix of the folded email, 0, user → `()`, also for guests. Erased with `Personal`.
+    UsersByEmailPart = 132,
 }
 
 #[cfg(test)]

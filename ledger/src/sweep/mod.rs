@@ -62,6 +62,7 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_words(max)?;
         self.sweep_guests(max)?;
         self.sweep_offers(max)?;
+        self.sweep_emails()?;
         self.sweep_migration(max)?;
         self.sweep_move_notices(max)?;
         self.sweep_waiting_lists(max)?;

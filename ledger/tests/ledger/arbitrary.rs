@@ -478,6 +478,18 @@ fn about_guests() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+fn about_branding() -> BoxedStrategy<Command> {
+    use holdfast_ledger::entities::BrandingChange::{Logo, NameAndColour, RemoveLogo};
+    let picture = vec(any::<u8>(), 0..3).prop_map(Picture);
+    prop_oneof![
+        (maybe(text()), maybe(any::<[u8; 3]>())).prop_map(|(name, colour)| NameAndColour { name, colour }),
+        (picture, small(), small()).prop_map(|(picture, width, height)| Logo { picture, width, height }),
+        Just(RemoveLogo),
+    ]
+    .prop_map(Command::SetBranding)
+    .boxed()
+}
+
 /// Generates the settings of version 6, and the reconciliation of a restored ledger.
 fn about_settings() -> BoxedStrategy<Command> {
     use LostChargeStatus::{Open, Refunded, Refunding};
@@ -498,6 +510,7 @@ fn about_settings() -> BoxedStrategy<Command> {
         (maybe(provider), maybe(any::<bool>()))
             .prop_map(|(provider, relays_events)| Command::SetDeployment { provider, relays_events }),
         (0..3u16).prop_map(|lineage| Command::RecordReconciled { lineage }),
+        about_branding(),
         (name(), order(), amount_minor, currency()).prop_map(|(intent_id, order, amount_minor, currency)| {
             Command::RecordLostCharge { intent_id, order, amount_minor, currency }
         }),

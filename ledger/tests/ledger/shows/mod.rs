@@ -1,6 +1,7 @@
 //! Shows at sizes and in orders that golden scripts cannot cover.
 
 mod best_available;
+mod email_search;
 mod sizes;
 mod walks;
 

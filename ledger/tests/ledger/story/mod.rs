@@ -30,6 +30,7 @@
 //! `UPDATE_GOLDENFILES=1`.
 
 mod arguments;
+mod branding;
 mod command;
 mod deployment;
 mod describe;
