@@ -173,4 +173,16 @@ pub enum EventBody {
         status: crate::entities::ResaleStatus,
         ends_ms: u64,
     },
+    Refund {
+        order: OrderId,
+        /// `None` for an order that cost nothing.
+        payment: Option<PaymentId>,
+        user: UserId,
+        reason: crate::entities::RefundReason,
+        status: crate::entities::RefundStatus,
+        lines: Vec<crate::entities::RefundLine>,
+        currency: Currency,
+        attempt: u32,
+        failure: Option<String>,
+    },
 }

@@ -73,4 +73,6 @@ event_types! {
     ResaleListed = "resale:listed" since Transfers,
     ResaleSold = "resale:sold" since Transfers,
     ResaleEnded = "resale:ended" since Transfers,
+    RefundRequested = "refund:requested" since LineRefunds,
+    RefundUpdated = "refund:updated" since LineRefunds,
 }

@@ -164,6 +164,8 @@ typed_id! {
     SessionId,
     /// The id of one attempt to pay for an order.
     PaymentId,
+    /// The id of a refund of tickets or of an amount.
+    RefundId,
     /// The id of a place in the line for a ticket.
     PlaceId,
     /// The id of a request to set a new password or to verify an address.

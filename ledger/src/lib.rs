@@ -35,7 +35,9 @@ mod event_type;
 mod folding;
 mod listing;
 mod meta;
+mod refund_book;
 mod sweep;
+mod takings;
 mod transfer_refusal;
 mod validate;
 

@@ -73,6 +73,10 @@ pub const KEY_NAME_LETTERS_MAX: usize = 100;
 pub const REASON_LETTERS_MAX: usize = 500;
 /// The number of requests for a refund of one user. An erasure deletes their reasons in one entry.
 pub const REFUND_REQUESTS_PER_USER_MAX: usize = 1_000;
+/// The number of refunds that wait for the payments service at a time.
+pub const REFUNDS_REQUESTED_MAX: u64 = 20;
+/// The number of an order's refunds from which no further amount is refunded. Its tickets still can be.
+pub const REFUNDS_PER_ORDER_MAX: u32 = 50;
 /// The length of a gate's name, in letters.
 pub const GATE_LETTERS_MAX: usize = 40;
 /// The length of a webhook's secret, in bytes.

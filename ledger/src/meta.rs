@@ -72,6 +72,7 @@ pub struct ShowsMeta {
     pub count: u64,
     /// The number of seats with several tickets from before version 6.
     pub duplicate_seats: u64,
+    pub refunds: crate::entities::RefundCounts,
     /// The number of moved shows whose buyers are still being told.
     pub moves_due: u64,
     /// The number of categories whose free stock fits a waiting party.

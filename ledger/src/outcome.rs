@@ -90,6 +90,10 @@ pub enum Reply {
     Transfer {
         transfer: crate::id::TransferId,
     },
+    Refund {
+        refund: crate::id::RefundId,
+        order: OrderId,
+    },
 }
 
 /// The field with the invalid input.
@@ -133,6 +137,7 @@ pub enum Field {
     Segments,
     Quantity,
     Categories,
+    Amount,
 }
 
 /// What is wrong with a segment of a seating plan.
@@ -190,6 +195,8 @@ pub enum Bound {
     Seats,
     /// A guest's orders.
     GuestOrders,
+    /// An order's refunds.
+    Refunds,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -444,6 +451,26 @@ pub enum Refusal {
         order: OrderId,
     },
     Transfer(TransferRefusal),
+
+    RefundNotFound,
+    /// The amount is above what is left of the order's price.
+    RefundTooLarge {
+        left_minor: u64,
+        currency: Currency,
+    },
+    /// The ticket was refunded, or is being refunded.
+    AlreadyRefunded {
+        ticket: TicketId,
+    },
+    /// A failed refund has reserved the money of these and other tickets.
+    RefundFailed {
+        refund: crate::id::RefundId,
+    },
+    /// The ticket's show accepts no more requests for a refund.
+    RefundDeadlinePassed {
+        ticket: TicketId,
+        ended_ms: u64,
+    },
 }
 
 impl Refusal {
@@ -480,6 +507,7 @@ impl Refusal {
                 Bound::Watches => "too_many_watches",
                 Bound::Line => "line_full",
                 Bound::Places => "too_many_places",
+                Bound::Refunds => "too_many_refunds",
                 Bound::ApiKeys => "too_many_api_keys",
                 Bound::Listings => "too_many_listings",
                 Bound::Shows => "too_many_shows",
@@ -522,6 +550,11 @@ impl Refusal {
             RefundAsked => "refund_asked",
             RefundRefused => "refund_refused",
             RefundNotAsked => "refund_not_asked",
+            RefundNotFound => "refund_not_found",
+            RefundTooLarge { .. } => "refund_too_large",
+            AlreadyRefunded { .. } => "already_refunded",
+            RefundFailed { .. } => "refund_failed",
+            RefundDeadlinePassed { .. } => "refund_deadline_passed",
             AlreadyAdmitted { .. } => "already_admitted",
             ShowNotFound => "show_not_found",
             CategoryNotFound => "category_not_found",

@@ -82,6 +82,8 @@ bugs! {
     CaptureBeforeComplete = "capture-before-complete",
     /// The payments service sends a new idempotency key to the provider every time.
     FreshProviderKeys = "fresh-provider-keys",
+    /// The payments service retries a refund under a new key, without looking for it at the provider.
+    RefundRetryPaysAgain = "refund-retry-pays-again",
     /// The relay publishes events without a check of the stream's last one.
     RelayWithoutFence = "relay-without-fence",
     /// A new relay continues with the newest event, not with the one after the stream's last.

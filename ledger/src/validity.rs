@@ -163,7 +163,7 @@ impl Purchase {
     /// Returns whether the payer has the ticket's price back, or is about to get it.
     fn is_given_back<S: Read>(&self, state: &State<S>) -> Result<bool, StoreError> {
         let is_lost = |payment: &Payment| self.counts_lost_dispute && payment.dispute == Some(Dispute::Lost);
-        Ok(self.payment(state)?.is_some_and(|payment| is_lost(&payment) || payment.is_given_back()))
+        Ok(state.is_being_refunded(&self.order, self.id)? || self.payment(state)?.as_ref().is_some_and(is_lost))
     }
 
     /// Checks that the ticket can change hands at `now_ms`: its code is valid and unused, and it is not too late.
@@ -201,7 +201,7 @@ impl Purchase {
         };
         let Some(payment) = self.payment(state)? else { return Ok(Err(Obstacle::NothingPaid)) };
         let too_old_ms = payment.created_ms + RESALE_CHARGE_AGE_MS_MAX;
-        Ok(match self.ticket.price_minor.min(payment.amount_minor - payment.refunded_minor) {
+        Ok(match state.refundable(self.order_id, self.id)? {
             _ if matches!(payment.dispute, Some(Dispute::Opened | Dispute::Lost)) => Err(Obstacle::Disputed),
             0 => Err(Obstacle::NothingPaid),
             _ if payment.status != PaymentStatus::Captured => Err(Obstacle::NotCaptured),

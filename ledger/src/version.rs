@@ -91,6 +91,8 @@ features! {
     Branding = 6,
     /// An index finds users by any part of their address.
     EmailIndex = 6,
+    /// Single tickets and amounts are refunded, each refund under its own id.
+    LineRefunds = 6,
     /// API keys end at a password reset, and locks at their seller's ban. Without an administrator, the role can be
     /// claimed again.
     RightsEnd = 6,

@@ -98,6 +98,7 @@ enum CauseView {
     Chargeback,
     NotCaptured,
     Reversal,
+    Resale,
 }
 
 impl RefundView {
@@ -107,6 +108,7 @@ impl RefundView {
             RefundCause::Chargeback => CauseView::Chargeback,
             RefundCause::NotCaptured => CauseView::NotCaptured,
             RefundCause::Reversal => CauseView::Reversal,
+            RefundCause::Resale => CauseView::Resale,
         };
         let amount = Price::new(refund.amount_minor.unsigned_abs(), currency);
         RefundView { amount, cause, refunded_at: rfc3339(refund.refunded_ms) }

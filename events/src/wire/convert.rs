@@ -36,6 +36,22 @@ impl Body {
             EventBody::Transfer { .. } => Body::Transfer(super::types::Transfer::of(event)),
             EventBody::Resale { .. } => Body::Resale(super::types::Resale::of(event)),
             EventBody::Expiration { order } => Body::Expiration(Expiration { order_id: *order }),
+            EventBody::Refund { order, payment, user, reason, status, lines, currency, attempt, failure } => {
+                Body::Refund(super::refunds::Refund {
+                    id: holdfast_ledger::id::RefundId(event.entity),
+                    version,
+                    order_id: *order,
+                    payment_id: *payment,
+                    user_id: *user,
+                    reason: (*reason).into(),
+                    status: (*status).into(),
+                    amount: Price::new(lines.iter().map(|line| line.amount_minor).sum(), *currency),
+                    currency: *currency,
+                    tickets: lines.iter().map(|line| super::refunds::RefundTicket::of(line, *currency)).collect(),
+                    attempt: *attempt,
+                    failure: failure.clone(),
+                })
+            }
             // The fence matters only to the ledger and the payments service.
             EventBody::Payment {
                 payment,

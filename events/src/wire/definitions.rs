@@ -77,6 +77,8 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::PaymentRequested => "A buyer asked to pay.",
         EventType::PaymentCreated => "A payment was authorised and completed its order. The money is captured next.",
         EventType::PaymentUpdated => "A payment changed its status.",
+        EventType::RefundRequested => "A payer is owed money for tickets or an amount. A free ticket's refund is done.",
+        EventType::RefundUpdated => "A refund changed its status, or its amount shrank.",
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
         EventType::UserApiKeyCreated => "An API key was created for an account.",
@@ -115,6 +117,7 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::OrderReinstated
         | EventType::OrderRefunded => of::<Order>(),
         EventType::ExpirationComplete => of::<Expiration>(),
+        EventType::RefundRequested | EventType::RefundUpdated => of::<super::types::Refund>(),
         EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => of::<Payment>(),
         EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
             of::<User>()

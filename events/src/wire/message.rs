@@ -41,6 +41,7 @@ pub enum Body {
     Order(Order),
     Expiration(Expiration),
     Payment(Payment),
+    Refund(super::types::Refund),
     User(User),
     UserRequest(UserRequest),
     Place(Place),
@@ -109,6 +110,7 @@ impl Message {
             | EventType::OrderCompleted
             | EventType::OrderReinstated
             | EventType::OrderRefunded => Body::Order(json(&envelope, body)?),
+            EventType::RefundRequested | EventType::RefundUpdated => Body::Refund(json(&envelope, body)?),
             EventType::ExpirationComplete => Body::Expiration(json(&envelope, body)?),
             EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => {
                 Body::Payment(json(&envelope, body)?)

@@ -8,6 +8,7 @@ use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use super::refunds::Refund;
 pub use super::shows::{Category, NamedPrice, Show, ShowStatus};
 pub use super::transfers::{OfferEnd, Resale, ResaleStatus, Transfer, TransferStatus, TransferTicket};
 use super::values::{CurrencyCode, IdText, Price, Time};
@@ -343,4 +344,5 @@ entity! {
     Ticket by id, Order by id, Expiration by order_id, Payment by id, User by id, UserRequest by id, Place by id,
     Show by id, Category by id,
     Transfer by id, Resale by id,
+    Refund by id,
 }

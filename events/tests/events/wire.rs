@@ -89,6 +89,22 @@ fn resale_event(event_type: EventType, status: ResaleStatus) -> Event {
     event(event_type, id(11), body)
 }
 
+fn refund_event(event_type: EventType) -> Event {
+    use holdfast_ledger::entities::{RefundLine, RefundReason, RefundStatus};
+    let body = EventBody::Refund {
+        order: OrderId(id(2)),
+        payment: Some(PaymentId(id(3))),
+        user: UserId(id(4)),
+        reason: RefundReason::Request,
+        status: RefundStatus::Failed,
+        lines: vec![RefundLine { ticket: TicketId(id(1)), show: Some(ShowId(id(7))), amount_minor: 1999 }],
+        currency: Currency::USD,
+        attempt: 0,
+        failure: Some("lost_or_stolen_card".into()),
+    };
+    event(event_type, id(80), body)
+}
+
 fn category_event(event_type: EventType) -> Event {
     let body = EventBody::Category {
         show: ShowId(id(7)),
@@ -156,6 +172,7 @@ pub fn samples() -> Vec<Event> {
         EventType::LineOffered => {
             event(*event_type, id(6), place(PlaceStatus::Offered { deadline_ms: 1_700_000_900_000 }))
         }
+        EventType::RefundRequested | EventType::RefundUpdated => refund_event(*event_type),
         EventType::LineTaken => event(*event_type, id(6), place(PlaceStatus::Taken { order })),
         EventType::LineLeft => event(*event_type, id(6), place(PlaceStatus::Left(LeftReason::Closed))),
         EventType::LinePassed => event(*event_type, id(6), place(PlaceStatus::Passed)),

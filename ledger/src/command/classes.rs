@@ -106,6 +106,13 @@ impl Command {
             | Command::CancelTransfer { .. }
             | Command::WithdrawResale { .. }
             | Command::RefuseRefund { .. }
+            | Command::RefundLines { .. }
+            | Command::RetryRefund { .. }
+            | Command::AskTicketRefund { .. }
+            | Command::AnswerRefundRequest { .. }
+            | Command::RecordRefundResult { .. }
+            | Command::RecordLostRefund { .. }
+            | Command::RecordOutsideRefunds { .. }
             | Command::AdmitTicket { .. }
             | Command::ReviseShow { .. }
             | Command::PublishShow { .. }
@@ -198,6 +205,13 @@ impl Command {
             }
             Command::CreateApiKey { .. } | Command::RevokeApiKey { .. } => Feature::ApiKeys.since(),
             Command::AskRefund { .. } | Command::RefuseRefund { .. } => Feature::RefundRequests.since(),
+            Command::RefundLines { .. }
+            | Command::RetryRefund { .. }
+            | Command::AskTicketRefund { .. }
+            | Command::AnswerRefundRequest { .. }
+            | Command::RecordRefundResult { .. }
+            | Command::RecordLostRefund { .. }
+            | Command::RecordOutsideRefunds { .. } => Feature::LineRefunds.since(),
             Command::SetQuotas(_) => Feature::Quotas.since(),
             Command::SetBranding(_) => Feature::Branding.since(),
             Command::SetDeployment { .. }

@@ -7,6 +7,7 @@
 mod actor;
 mod arguments;
 mod classes;
+mod refunds;
 mod shows;
 mod target;
 
@@ -24,6 +25,7 @@ use crate::version::Version;
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
+pub use refunds::{RefundPart, RefundResult};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
 pub use target::Target;
 
@@ -535,6 +537,51 @@ pub enum Command {
     WithdrawResale {
         /// The reseller's ticket, or the listing.
         ticket: TicketId,
+    },
+    /// Refunds an order, some of its tickets, or an amount. Replies `Refund`. Actor: operator-admin or the system.
+    RefundLines {
+        order: OrderId,
+        part: RefundPart,
+    },
+    /// Owes a failed refund again. Replies `Refund`. Actor: operator-admin or the system.
+    RetryRefund {
+        order: OrderId,
+        refund: crate::id::RefundId,
+    },
+    /// Asks for the money of these tickets, or of all that can be refunded. Replies `Order`. Actor: the order's user.
+    AskTicketRefund {
+        order: OrderId,
+        tickets: Option<Vec<TicketId>>,
+        reason: String,
+    },
+    /// Grants or refuses a request. Replies `Order`. Actor: a seller of its tickets, operator-admin or the system.
+    AnswerRefundRequest {
+        order: OrderId,
+        grant: bool,
+        reason: String,
+    },
+    /// Records what became of an attempt of a refund. Actor: payments or the system, as for the next two commands.
+    RecordRefundResult {
+        payment: PaymentId,
+        refund: crate::id::RefundId,
+        attempt: u32,
+        result: RefundResult,
+    },
+    /// Records a refund that the provider has, and that a restore has lost.
+    RecordLostRefund {
+        payment: PaymentId,
+        refund: crate::id::RefundId,
+        reason: crate::entities::RefundReason,
+        /// One for each line of the order, in minor units. `None` for a line that the refund does not concern.
+        amounts: Vec<Option<u64>>,
+    },
+    /// Sets the sum of the refunds that were made at the provider. Refused if the payment has another version.
+    RecordOutsideRefunds {
+        payment: PaymentId,
+        version: u64,
+        outside_minor: u64,
+        /// The provider's code, if one of those refunds has failed.
+        failure: Option<String>,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -43,6 +43,10 @@ impl Command {
             | Command::RequestRefund { order }
             | Command::AskRefund { order, .. }
             | Command::RefuseRefund { order, .. }
+            | Command::RefundLines { order, .. }
+            | Command::RetryRefund { order, .. }
+            | Command::AskTicketRefund { order, .. }
+            | Command::AnswerRefundRequest { order, .. }
             | Command::ConfirmOrder { order }
             | Command::BeginPayment { order, .. } => Target::Order(*order),
             Command::PublishShow { show } | Command::PutPicture { show, .. } => Target::Show(*show),
@@ -100,6 +104,9 @@ impl Command {
             | Command::RecordRefundPending { .. }
             | Command::RecordRefundFailed { .. }
             | Command::RecordExternalRefund { .. }
+            | Command::RecordRefundResult { .. }
+            | Command::RecordLostRefund { .. }
+            | Command::RecordOutsideRefunds { .. }
             | Command::RecordDispute { .. }
             | Command::RecordAuthorizationCancelled { .. }
             | Command::RecordFault { .. }

@@ -14,7 +14,9 @@ mod accept_transfer;
 mod ack_outbox;
 mod add_seats;
 mod admit_ticket;
+mod answer_refund_request;
 mod ask_refund;
+mod ask_ticket_refund;
 mod ban_user;
 mod begin_guest;
 mod begin_payment;
@@ -60,12 +62,16 @@ mod record_external_refund;
 mod record_fault;
 mod record_intent;
 mod record_lost_charge;
+mod record_lost_refund;
+mod record_outside_refunds;
 mod record_reconciled;
 mod record_refund_failed;
 mod record_refund_pending;
+mod record_refund_result;
 mod record_refunded;
 mod record_voided;
 mod refresh_session;
+mod refund_lines;
 mod refuse_refund;
 mod register_node_key;
 mod register_service_key;
@@ -79,6 +85,7 @@ mod reset_password;
 mod resume_guest;
 mod retire_node_key;
 mod retry_capture;
+mod retry_refund;
 mod revise_show;
 mod revise_ticket;
 mod revoke_api_key;
@@ -99,6 +106,7 @@ mod sign_out;
 mod sign_up;
 mod tick;
 mod unban_user;
+mod untagged_refunds;
 mod unwatch_ticket;
 mod verify_email;
 mod watch_ticket;
@@ -227,6 +235,23 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
 
         Command::AskRefund { order, reason } => ask_refund::run(entry, caller, *order, reason),
         Command::RefuseRefund { order, reason } => refuse_refund::run(entry, caller, *order, reason),
+        Command::RefundLines { order, part } => refund_lines::run(entry, caller, *order, part),
+        Command::RetryRefund { order, refund } => retry_refund::run(entry, caller, *order, *refund),
+        Command::AskTicketRefund { order, tickets, reason } => {
+            ask_ticket_refund::run(entry, caller, *order, tickets.as_deref(), reason)
+        }
+        Command::AnswerRefundRequest { order, grant, reason } => {
+            answer_refund_request::run(entry, caller, *order, *grant, reason)
+        }
+        Command::RecordRefundResult { payment, refund, attempt, result } => {
+            record_refund_result::run(entry, caller, *payment, (*refund, *attempt), result)
+        }
+        Command::RecordLostRefund { payment, refund, reason, amounts } => {
+            record_lost_refund::run(entry, caller, *payment, (*refund, *reason), amounts)
+        }
+        Command::RecordOutsideRefunds { payment, version, outside_minor, failure } => {
+            record_outside_refunds::run(entry, caller, (*payment, *version), *outside_minor, failure.as_deref())
+        }
         Command::AdmitTicket { ticket, order, gate } => admit_ticket::run(entry, caller, *ticket, *order, gate),
 
         Command::CreateShow { details, currency } => create_show::run(entry, caller, details, *currency),

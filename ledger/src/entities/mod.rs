@@ -22,6 +22,7 @@ mod payment;
 mod place;
 mod policy;
 mod quotas;
+mod refund;
 mod resale;
 mod sale;
 mod show;
@@ -39,13 +40,17 @@ pub use category::{
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
+pub use money_back::{RequestedTicket, TicketAnswer};
 pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use quotas::Quotas;
+pub use refund::{
+    OrderRefund, OrderRefunds, RefundCounts, RefundLine, RefundReason, RefundStatus, RefundSum, RefundSums,
+};
 pub use resale::{Resale, ResaleOf, ResaleStatus};
-pub use sale::{RefundCause, Sale, SaleRefund};
+pub use sale::{RefundCause, Sale, SaleRefund, Takings};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;

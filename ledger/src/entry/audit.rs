@@ -117,6 +117,14 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         Command::DisableWebhook { webhook, .. } => (AuditAction::DisableWebhook, AuditSubject::Webhook(*webhook)),
         Command::EnableWebhook { webhook } => (AuditAction::EnableWebhook, AuditSubject::Webhook(*webhook)),
         Command::RefuseRefund { order, .. } => (AuditAction::RefuseRefund, AuditSubject::Order(*order)),
+        Command::RefundLines { order, .. } | Command::RetryRefund { order, .. } => {
+            (AuditAction::RequestRefund, AuditSubject::Order(*order))
+        }
+        // Sellers who answer for their own tickets do not act as operators.
+        Command::AnswerRefundRequest { .. } if caller.operator().is_err() => return None,
+        Command::AnswerRefundRequest { order, grant, .. } => {
+            (if *grant { AuditAction::RequestRefund } else { AuditAction::RefuseRefund }, AuditSubject::Order(*order))
+        }
         Command::AdmitTicket { order, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(*order)),
         Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
         Command::SetBranding(_) => (AuditAction::SetBranding, AuditSubject::Cluster),
@@ -164,6 +172,10 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::RecordRefundPending { .. }
         | Command::RecordRefundFailed { .. }
         | Command::RecordExternalRefund { .. }
+        | Command::RecordRefundResult { .. }
+        | Command::RecordLostRefund { .. }
+        | Command::RecordOutsideRefunds { .. }
+        | Command::AskTicketRefund { .. }
         | Command::RecordDispute { .. }
         | Command::RecordAuthorizationCancelled { .. }
         | Command::RecordFault { .. }

@@ -119,6 +119,7 @@ impl<S: Write> Entry<'_, S> {
             shows: count_by_show(picks.iter().map(|pick| &pick.ticket)).into_keys().collect(),
             unseen: Vec::new(),
             move_seen: None,
+            refunds: Default::default(),
         };
         self.create_order(id, order)?;
         for Pick { id: ticket, ticket: mut row, title, price_minor } in picks {

@@ -166,8 +166,11 @@ impl<S: Write> Entry<'_, S> {
     pub fn sell_resale(&mut self, id: ResaleId, refund: bool) -> Result<(), StoreError> {
         let resale = self.resale_required(id)?;
         self.hand_seat_over(&resale)?;
-        let refund_minor = if refund { resale.price_minor } else { 0 };
-        self.end_resale(id, resale, ResaleStatus::Sold { refund_minor })
+        let refund_minor =
+            if refund { resale.price_minor.min(self.state.refundable(resale.order, resale.ticket)?) } else { 0 };
+        let (order, amounts) = (resale.order, [(resale.ticket, refund_minor)]);
+        self.end_resale(id, resale, ResaleStatus::Sold { refund_minor })?;
+        self.owe_refund(order, &amounts, crate::entities::RefundReason::Resale).map(drop)
     }
 
     /// The listing enters the stock before the old ticket leaves it, so that the seat never looks free.

@@ -158,6 +158,7 @@ impl<S: Write> Entry<'_, S> {
             self.list_seller(&lot)?;
         }
         self.cached.buyers.flush(self.state, |tickets| *tickets == 0)?;
+        self.cached.takings.flush(self.state, |_| false)?;
         self.cached.segments.flush(self.state, |_| false)?;
         self.cached.categories.flush(self.state, |_| false)?;
         self.cached.shows.flush(self.state, |_| false).map(drop)

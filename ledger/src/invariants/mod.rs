@@ -29,6 +29,7 @@ use crate::storage::tables::Table;
 
 mod after_sale;
 mod record;
+mod refunds;
 mod sales;
 mod shows;
 mod trade;
@@ -53,6 +54,7 @@ pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
         events: 0,
         chain: (0, [0; 32]),
         recount: shows::Recount::default(),
+        money: refunds::MoneyRecount::default(),
     };
     if let Err(error) = scan.run() {
         scan.violation(error.to_string());
@@ -73,6 +75,7 @@ struct Scan<'a, S> {
     /// The number and hash of the last checked row of the audit.
     chain: (u64, [u8; 32]),
     recount: shows::Recount,
+    money: refunds::MoneyRecount,
 }
 
 /// The counters of the meta row, recounted.
@@ -131,6 +134,11 @@ const INDEXES: &[Table] = &[
     Table::PaymentsOpen,
     Table::PaymentsTroubled,
     Table::RefundRequestsOpen,
+    Table::RefundRequestsBySeller,
+    Table::Refunds,
+    Table::RefundQueue,
+    Table::RefundSums,
+    Table::Takings,
     Table::IdempotencyByAge,
     Table::History,
     Table::RequestsByEnd,
@@ -182,6 +190,7 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Tickets, Scan::check_ticket)?;
         self.each(Table::Orders, Scan::check_order)?;
         self.each(Table::Payments, Scan::check_payment)?;
+        self.check_money_counters()?;
         self.each(Table::Places, Scan::check_place)?;
         self.each(Table::Transfers, Scan::check_transfer)?;
         self.each(Table::Resales, Scan::check_resale)?;

@@ -86,6 +86,7 @@ impl<S: Read> Scan<'_, S> {
         }
         self.check_lines(id, order)?;
         self.check_sales(id, order)?;
+        self.check_refunds(id, order)?;
         self.check_attempts(id, order)
     }
 
@@ -97,6 +98,9 @@ impl<S: Read> Scan<'_, S> {
             let ticket: Ticket = self.state.row_required(Table::Tickets, line.ticket.as_bytes())?;
             let fits = match order.status {
                 OrderStatus::Created | OrderStatus::AwaitingPayment => ticket.holding == Holding::Locked { order: id },
+                OrderStatus::Complete if order.has_returned(line.ticket) => {
+                    ticket.holding != Holding::Sold { order: id }
+                }
                 OrderStatus::Complete => ticket.holding == Holding::Sold { order: id },
                 OrderStatus::Cancelled(_) | OrderStatus::Refunded => {
                     ticket.holding != Holding::Locked { order: id } && ticket.holding != Holding::Sold { order: id }

@@ -96,7 +96,6 @@ of_one_form!(
     Personal,
     Place,
     PlaceId,
-    RefundRequest,
     Request,
     ServiceKey,
     Session,
@@ -107,6 +106,7 @@ of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSea
 of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(u32, Vec<u8>);
 of_one_form!(crate::entities::Branding);
+of_one_form!(crate::entities::OrderRefund, crate::entities::RefundSums, crate::entities::Takings);
 of_several_forms! {
     Event {
         EXTENDED: more;
@@ -116,13 +116,16 @@ of_several_forms! {
         EXTENDED: words, payments_troubled;
     }
     Order {
-        SHOWS: refunded_minor, last_changes, shows, unseen, move_seen;
+        SHOWS: refunded_minor, last_changes, shows, unseen, move_seen, refunds;
         INLINE: refunded_minor, last_changes;
         EXTENDED: refunded_minor;
     }
     Payment {
         INLINE: refunded_minor, refund, dispute, fault, tries, troubled, last_changes;
         EXTENDED: refunded_minor, refund, dispute, fault, tries, troubled;
+    }
+    RefundRequest {
+        SHOWS: tickets, refusal;
     }
     Ticket {
         SHOWS: timing, details_version, refunded, last_changes, show, allocation, identity_version, changed_after_sale,
@@ -139,5 +142,6 @@ of_several_forms! {
     }
 }
 as_shipped!(Event, Meta, Order, Payment, User, Webhook);
+as_shipped!(RefundRequest);
 #[cfg(not(feature = "next-version"))]
 as_shipped!(Ticket);

@@ -185,6 +185,16 @@ tables! {
     Logo = 131,
     /// suffix of the folded email, 0, user → `()`, also for guests. Erased with `Personal`.
     UsersByEmailPart = 132,
+    /// order, refund → [`OrderRefund`](crate::entities::OrderRefund).
+    Refunds = 80,
+    /// lane, order → `()`, for orders with an owed refund that waits only for its turn.
+    RefundQueue = 81,
+    /// show, currency → [`RefundSums`](crate::entities::RefundSums).
+    RefundSums = 82,
+    /// seller, time, order → `()`, for requests for a refund that wait for this seller's answer.
+    RefundRequestsBySeller = 83,
+    /// scope, seller, show, time, currency → [`Takings`](crate::entities::Takings). See `takings.rs`.
+    Takings = 84,
 }
 
 #[cfg(test)]

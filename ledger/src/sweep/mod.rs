@@ -66,6 +66,7 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_migration(max)?;
         self.sweep_move_notices(max)?;
         self.sweep_waiting_lists(max)?;
+        self.sweep_refunds()?;
         self.sweep_outbox(max)
     }
 }

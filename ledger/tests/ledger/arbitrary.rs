@@ -491,6 +491,45 @@ fn about_branding() -> BoxedStrategy<Command> {
 }
 
 /// Generates the settings of version 6, and the reconciliation of a restored ledger.
+fn about_refunds() -> BoxedStrategy<Command> {
+    use holdfast_ledger::command::{RefundPart, RefundResult};
+    use holdfast_ledger::entities::RefundReason;
+    let refund = || id().prop_map(holdfast_ledger::id::RefundId);
+    let part = prop_oneof![
+        Just(RefundPart::All),
+        vec(ticket(), 0..3).prop_map(RefundPart::Tickets),
+        (number(), any::<u8>()).prop_map(|(digits, decimals)| RefundPart::Amount(Decimal { digits, decimals })),
+    ];
+    let result = prop_oneof![
+        prop::sample::select(vec![RefundResult::Pending, RefundResult::Done, RefundResult::KeyUsed]),
+        text().prop_map(RefundResult::Failed),
+    ];
+    prop_oneof![
+        (order(), part).prop_map(|(order, part)| Command::RefundLines { order, part }),
+        (order(), refund()).prop_map(|(order, refund)| Command::RetryRefund { order, refund }),
+        (order(), maybe(vec(ticket(), 0..3)), text()).prop_map(|(order, tickets, reason)| Command::AskTicketRefund {
+            order,
+            tickets,
+            reason
+        }),
+        (order(), any::<bool>(), text()).prop_map(|(order, grant, reason)| Command::AnswerRefundRequest {
+            order,
+            grant,
+            reason
+        }),
+        (payment(), refund(), small(), result).prop_map(|(payment, refund, attempt, result)| {
+            Command::RecordRefundResult { payment, refund, attempt, result }
+        }),
+        (payment(), refund(), vec(maybe(number()), 0..3)).prop_map(|(payment, refund, amounts)| {
+            Command::RecordLostRefund { payment, refund, reason: RefundReason::Operator, amounts }
+        }),
+        (payment(), number(), number(), maybe(text())).prop_map(|(payment, version, outside_minor, failure)| {
+            Command::RecordOutsideRefunds { payment, version, outside_minor, failure }
+        }),
+    ]
+    .boxed()
+}
+
 fn about_settings() -> BoxedStrategy<Command> {
     use LostChargeStatus::{Open, Refunded, Refunding};
     let provider = prop::sample::select(vec![Provider::Sandbox, Provider::StripeTest, Provider::StripeLive]);
@@ -525,6 +564,7 @@ fn command() -> BoxedStrategy<Command> {
     prop_oneof![
         3 => since_version_2(),
         1 => since_version_3(),
+        1 => about_refunds(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),
         1 => about_settings(),

@@ -117,6 +117,8 @@ pub(super) fn of(message: &Message) -> Option<Occasion> {
         | EventType::ExpirationComplete
         | EventType::PaymentCreated
         | EventType::PaymentRequested
+        | EventType::RefundRequested
+        | EventType::RefundUpdated
         | EventType::UserCreated
         | EventType::UserUpdated
         | EventType::UserBanned

@@ -95,6 +95,8 @@ impl Change {
             PaymentCreated
             | PaymentRequested
             | PaymentUpdated
+            | RefundRequested
+            | RefundUpdated
             | UserCreated
             | UserUpdated
             | UserBanned

@@ -58,6 +58,13 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         RefundAsked => (StatusCode::CONFLICT, "You have asked for this money before; the answer is on its way"),
         RefundRefused => (StatusCode::CONFLICT, "You have asked for this money before, and the answer was no"),
         RefundNotAsked => (StatusCode::CONFLICT, "The buyer does not wait for an answer about their money"),
+        RefundNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
+        RefundTooLarge { .. } => (StatusCode::CONFLICT, "The amount is more than what is left to refund"),
+        AlreadyRefunded { .. } => (StatusCode::CONFLICT, "This ticket was refunded, or is being refunded"),
+        RefundFailed { .. } => {
+            (StatusCode::CONFLICT, "A refund of this and other tickets has failed; an operator has to retry that one")
+        }
+        RefundDeadlinePassed { .. } => (StatusCode::CONFLICT, "The show's deadline for refunds has passed"),
         AlreadyAdmitted { .. } => (StatusCode::CONFLICT, "The holder of this ticket was let in before"),
 
         ShowNotFound | CategoryNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
@@ -108,6 +115,7 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
             (StatusCode::TOO_MANY_REQUESTS, "Several such mails were sent already; use one of them or try later")
         }
         Bound::Watchers => (StatusCode::CONFLICT, "Too many people watch this ticket"),
+        Bound::Refunds => (StatusCode::CONFLICT, "The order has 50 refunds; refund its tickets, or all that is left"),
         Bound::Watches => (StatusCode::CONFLICT, "You watch too many tickets; stop watching one first"),
         Bound::Line => (StatusCode::CONFLICT, "The line for this ticket is full"),
         Bound::ApiKeys => (StatusCode::CONFLICT, "You have too many API keys; revoke one first"),
@@ -164,6 +172,7 @@ fn field_name(field: Field) -> &'static str {
         Field::Segments => "segments",
         Field::Quantity => "quantity",
         Field::Categories => "categoryId",
+        Field::Amount => "amount",
     }
 }
 
@@ -208,6 +217,14 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         | Refusal::TicketNotWithdrawn { ticket }
         | Refusal::TicketNotEditable { ticket } => error.member("ticketId", ticket),
         Refusal::LineClosed { ticket } => error.member("ticketId", ticket).retry_after(2),
+        Refusal::AlreadyRefunded { ticket } => error.member("ticketId", ticket),
+        Refusal::RefundFailed { refund } => error.member("refundId", refund),
+        Refusal::RefundTooLarge { left_minor, currency } => {
+            error.member("refundable", &Price::new(*left_minor, *currency)).member("currency", currency)
+        }
+        Refusal::RefundDeadlinePassed { ticket, ended_ms } => {
+            error.member("ticketId", ticket).member("refundsEndAt", &rfc3339(*ended_ms))
+        }
         Refusal::PriceChanged { ticket, seen_minor, price_minor, currency, version } => error
             .member("ticketId", ticket)
             .member("seenPrice", &seen_minor.map(|minor| Price::new(minor, *currency)))

@@ -115,6 +115,7 @@ impl Names {
             }
             Reply::ApiKey { key } => format!(" {}", self.of(key.0)),
             Reply::Transfer { transfer } => format!(" {}", self.of(transfer.0)),
+            Reply::Refund { refund, order } => format!(" {} for {}", self.of(refund.0), self.of(order.0)),
             Reply::Show { show, version } => format!(" {} v{version}", self.of(show.0)),
             Reply::Category { category, version } => format!(" {} v{version}", self.of(category.0)),
             Reply::Seats { added, existing } => format!(" {added} added, {existing} existing"),
@@ -156,6 +157,9 @@ impl Names {
             OutboxFull | EntryTooLarge | BootstrapClaimed | BootstrapRefused => String::new(),
             RequestNotFound | KeyNotFound | WebhookNotFound | PlaceNotFound => String::new(),
             RefundAsked | RefundRefused | RefundNotAsked => String::new(),
+            RefundTooLarge { left_minor, currency } => format!("{} left", money(*left_minor, *currency)),
+            AlreadyRefunded { ticket: t } | RefundDeadlinePassed { ticket: t, .. } => ticket(t),
+            RefundFailed { refund } => self.of(refund.0),
             AlreadyAdmitted { ticket: t, admitted_ms, gate } => {
                 format!("{} at {}, gate {gate:?}", ticket(t), time(*admitted_ms))
             }
@@ -177,6 +181,9 @@ impl Names {
                 format!("v{} {order}", event.version)
             }
             EventBody::Expiration { .. } => String::new(),
+            EventBody::Refund { reason, status, lines, .. } => {
+                format!("v{} {}", event.version, self.refund_line(*reason, *status, lines))
+            }
             EventBody::Payment { order, status, next, amount_minor, currency, intent_id, .. } => format!(
                 "v{} for {} {}{} {}{}",
                 event.version,

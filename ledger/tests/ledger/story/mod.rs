@@ -35,6 +35,7 @@ mod command;
 mod deployment;
 mod describe;
 mod names;
+mod refunds;
 mod show_views;
 mod shows;
 mod transfers;
@@ -214,6 +215,7 @@ impl<S: Write> Story<S> {
                 EventType::OrderCreated => self.names.number("o", event.entity),
                 EventType::TransferOffered => self.names.number("x", event.entity),
                 EventType::ResaleListed => self.names.number("y", event.entity),
+                EventType::RefundRequested => self.names.number("f", event.entity),
                 _ => {}
             }
         }
@@ -274,6 +276,7 @@ impl<S: Write> Story<S> {
             "troubled" => self.names.troubled(self.state().store())?,
             "open_payments" => self.names.open_payments(self.state().store())?,
             "audit" => self.names.audit(self.state().store())?,
+            "refunds" | "takings" | "refund_sums" | "requests" => self.printed_about_refunds(name, arguments)?,
             "now" => describe::time(self.state().meta().now_ms),
             _ => return self.printed_about_shows(name, arguments),
         }))
