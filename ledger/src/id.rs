@@ -182,6 +182,8 @@ typed_id! {
     ResaleId,
     /// The id of a category of a show.
     CategoryId,
+    /// The id of a gate of a show's door.
+    GateId,
 }
 
 #[cfg(test)]

@@ -79,6 +79,14 @@ pub const REFUNDS_REQUESTED_MAX: u64 = 20;
 pub const REFUNDS_PER_ORDER_MAX: u32 = 50;
 /// The length of a gate's name, in letters.
 pub const GATE_LETTERS_MAX: usize = 40;
+/// The number of gates of one door, revoked ones included.
+pub const GATES_PER_DOOR_MAX: u32 = 500;
+/// The number of offline scans in one upload.
+pub const SCANS_PER_UPLOAD_MAX: usize = 100;
+/// The number of conflicts that are stored for one door.
+pub const CONFLICTS_PER_DOOR_MAX: u32 = 10_000;
+/// The number of times that the admission of one sold ticket can be undone. Each adds a row to the audit.
+pub const UNDOS_PER_TICKET_MAX: u32 = 5;
 /// The length of a webhook's secret, in bytes.
 pub const SECRET_BYTES: std::ops::RangeInclusive<usize> = 16..=200;
 /// The number of places in the line for one ticket, whatever the policy allows. One page counts a position.

@@ -94,6 +94,11 @@ pub enum Reply {
         refund: crate::id::RefundId,
         order: OrderId,
     },
+    Gate {
+        gate: crate::id::GateId,
+    },
+    /// For each uploaded scan, the reason why it would have been rejected, if there is one.
+    Conflicts(Vec<Option<Refusal>>),
 }
 
 /// The field with the invalid input.
@@ -197,6 +202,10 @@ pub enum Bound {
     GuestOrders,
     /// An order's refunds.
     Refunds,
+    /// A door's gates.
+    Gates,
+    /// The undone admissions of a ticket.
+    Undos,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -471,6 +480,19 @@ pub enum Refusal {
         ticket: TicketId,
         ended_ms: u64,
     },
+    GateNotFound,
+    /// The gate's link was revoked, or its seller is banned or erased.
+    GateRevoked,
+    /// The ticket is not for the show at whose door it was scanned.
+    OtherShow {
+        ticket: TicketId,
+    },
+    /// The scan is a retry of one that was undone.
+    ScanUndone,
+    /// The ticket is not used, or another scan than the named one has used it.
+    NotAdmitted {
+        ticket: TicketId,
+    },
 }
 
 impl Refusal {
@@ -514,6 +536,8 @@ impl Refusal {
                 Bound::Categories => "too_many_categories",
                 Bound::Seats => "too_many_seats",
                 Bound::GuestOrders => "too_many_guest_orders",
+                Bound::Gates => "too_many_gates",
+                Bound::Undos => "too_many_undos",
             },
             VersionMismatch { .. } => "version_mismatch",
             TicketReserved { .. } => "ticket_reserved",
@@ -556,6 +580,11 @@ impl Refusal {
             RefundFailed { .. } => "refund_failed",
             RefundDeadlinePassed { .. } => "refund_deadline_passed",
             AlreadyAdmitted { .. } => "already_admitted",
+            GateNotFound => "gate_not_found",
+            GateRevoked => "gate_revoked",
+            OtherShow { .. } => "other_show",
+            ScanUndone => "scan_undone",
+            NotAdmitted { .. } => "not_admitted",
             ShowNotFound => "show_not_found",
             CategoryNotFound => "category_not_found",
             SeatTaken { .. } | InvalidSegment { fault: SegmentFault::SeatTaken { .. }, .. } => "seat_taken",

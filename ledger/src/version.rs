@@ -102,6 +102,8 @@ features! {
     Shows = 6,
     /// Holders transfer tickets, and payers resell them.
     Transfers = 6,
+    /// Doors have gates, guest lists and counters, and scans can be uploaded and undone.
+    Gates = 6,
 }
 
 impl Feature {

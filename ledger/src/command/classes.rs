@@ -114,6 +114,11 @@ impl Command {
             | Command::RecordLostRefund { .. }
             | Command::RecordOutsideRefunds { .. }
             | Command::AdmitTicket { .. }
+            | Command::CreateGate { .. }
+            | Command::RevokeGate { .. }
+            | Command::AdmitIssue { .. }
+            | Command::UploadScans { .. }
+            | Command::UndoAdmission { .. }
             | Command::ReviseShow { .. }
             | Command::PublishShow { .. }
             | Command::PutCategory { .. }
@@ -224,6 +229,11 @@ impl Command {
             | Command::CancelTransfer { .. }
             | Command::ListResale { .. }
             | Command::WithdrawResale { .. } => Feature::Transfers.since(),
+            Command::CreateGate { .. }
+            | Command::RevokeGate { .. }
+            | Command::AdmitIssue { .. }
+            | Command::UploadScans { .. }
+            | Command::UndoAdmission { .. } => Feature::Gates.since(),
             Command::CreateShow { .. }
             | Command::AddSeats { .. }
             | Command::PutPicture { .. }

@@ -8,6 +8,7 @@ mod actor;
 mod arguments;
 mod classes;
 mod refunds;
+mod door;
 mod shows;
 mod target;
 
@@ -26,6 +27,7 @@ pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
 pub use refunds::{RefundPart, RefundResult};
+pub use door::{OfflineScan, Scanner};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
 pub use target::Target;
 
@@ -582,6 +584,35 @@ pub enum Command {
         outside_minor: u64,
         /// The provider's code, if one of those refunds has failed.
         failure: Option<String>,
+    },
+    /// Adds a gate to the caller's door of a show. Replies `Gate`. Actor: the organiser, or a seller in an open show.
+    CreateGate {
+        show: ShowId,
+        name: String,
+        secret: crate::entities::GateSecret,
+    },
+    /// Ends a gate's link. Replies `Done` or `Unchanged`. Actor: the gate's seller.
+    RevokeGate {
+        show: ShowId,
+        gate: crate::id::GateId,
+    },
+    /// Records that the holder of a code was let in. Replies `Done`, or `Unchanged` to a retry of the same `scan`.
+    /// Actor: see [`Scanner`].
+    AdmitIssue {
+        scanner: Scanner,
+        code: crate::validity::Code,
+        scan: Option<u64>,
+    },
+    /// Records scans that were made without a network. Replies `Conflicts`. Actor: see [`Scanner`].
+    UploadScans {
+        scanner: Scanner,
+        scans: Vec<OfflineScan>,
+    },
+    /// Makes a used ticket unused again. Replies `Done` or `Unchanged`. Actor: see [`Scanner`].
+    UndoAdmission {
+        scanner: Scanner,
+        ticket: TicketId,
+        scan: Option<u64>,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

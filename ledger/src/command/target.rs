@@ -38,6 +38,7 @@ impl Command {
             | Command::WatchTicket { ticket }
             | Command::UnwatchTicket { ticket }
             | Command::AdmitTicket { ticket, .. } => Target::Ticket(*ticket),
+            Command::AdmitIssue { code, .. } => Target::Ticket(code.ticket),
             Command::ExtendLock { order }
             | Command::ReleaseLock { order }
             | Command::RequestRefund { order }
@@ -108,6 +109,10 @@ impl Command {
             | Command::RecordLostRefund { .. }
             | Command::RecordOutsideRefunds { .. }
             | Command::RecordDispute { .. }
+            | Command::CreateGate { .. }
+            | Command::RevokeGate { .. }
+            | Command::UploadScans { .. }
+            | Command::UndoAdmission { .. }
             | Command::RecordAuthorizationCancelled { .. }
             | Command::RecordFault { .. }
             | Command::CreateApiKey { .. }

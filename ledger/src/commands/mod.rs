@@ -13,6 +13,7 @@ use crate::storage::store::Write;
 mod accept_transfer;
 mod ack_outbox;
 mod add_seats;
+mod admit_issue;
 mod admit_ticket;
 mod answer_refund_request;
 mod ask_refund;
@@ -29,6 +30,7 @@ mod claim_operator;
 mod confirm_order;
 mod correct_email;
 mod create_api_key;
+mod create_gate;
 mod create_show;
 mod create_tickets;
 mod disable_webhook;
@@ -89,6 +91,7 @@ mod retry_refund;
 mod revise_show;
 mod revise_ticket;
 mod revoke_api_key;
+mod revoke_gate;
 mod revoke_service_key;
 mod schedule_price;
 mod set_bootstrap_token;
@@ -107,7 +110,9 @@ mod sign_up;
 mod tick;
 mod unban_user;
 mod untagged_refunds;
+mod undo_admission;
 mod unwatch_ticket;
+mod upload_scans;
 mod verify_email;
 mod watch_ticket;
 mod withdraw_resale;
@@ -253,6 +258,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             record_outside_refunds::run(entry, caller, (*payment, *version), *outside_minor, failure.as_deref())
         }
         Command::AdmitTicket { ticket, order, gate } => admit_ticket::run(entry, caller, *ticket, *order, gate),
+        Command::CreateGate { show, name, secret } => create_gate::run(entry, caller, *show, name, *secret),
+        Command::RevokeGate { show, gate } => revoke_gate::run(entry, caller, *show, *gate),
+        Command::AdmitIssue { scanner, code, scan } => admit_issue::run(entry, caller, scanner, *code, *scan),
+        Command::UploadScans { scanner, scans } => upload_scans::run(entry, caller, scanner, scans),
+        Command::UndoAdmission { scanner, ticket, scan } => undo_admission::run(entry, caller, scanner, *ticket, *scan),
 
         Command::CreateShow { details, currency } => create_show::run(entry, caller, details, *currency),
         Command::ReviseShow { show, details, version } => revise_show::run(entry, caller, *show, details, *version),

@@ -14,6 +14,8 @@ pub enum AuditActor {
     Service(Service),
     /// A client of a node's operator listener, by the SHA-256 of its certificate.
     Certificate([u8; 32]),
+    /// The staff at a gate, who have no account.
+    Gate(crate::id::GateId),
 }
 
 /// An operation that a node's operator listener carries out on the cluster, without a command of the ledger.
@@ -73,6 +75,7 @@ pub enum AuditAction {
     SetShowPolicy,
     SetBranding,
     SetOrganiser,
+    UndoAdmission,
 }
 
 impl Operation {
@@ -127,6 +130,7 @@ impl AuditAction {
             AuditAction::EnableWebhook => "enable_webhook",
             AuditAction::RefuseRefund => "refuse_refund",
             AuditAction::AdmitTicket => "admit_ticket",
+            AuditAction::UndoAdmission => "undo_admission",
             AuditAction::SetDeployment => "set_deployment",
             AuditAction::SettleLostCharge => "settle_lost_charge",
             AuditAction::SetShowPolicy => "set_show_policy",
@@ -147,6 +151,7 @@ pub enum AuditSubject {
     Key(String),
     /// A member, by its id.
     Node(u64),
+    Ticket(crate::id::TicketId),
 }
 
 /// One action of an operator.

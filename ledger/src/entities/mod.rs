@@ -15,6 +15,7 @@ mod audit;
 mod branding;
 mod category;
 mod deployment;
+mod door;
 mod keys;
 mod money_back;
 mod order;
@@ -38,6 +39,7 @@ pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
 };
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
+pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
 pub use money_back::{RequestedTicket, TicketAnswer};

@@ -10,6 +10,7 @@
 use sha2::{Digest, Sha256};
 
 use crate::command::Command;
+use crate::command::Scanner;
 use crate::entities::{AuditAction, AuditActor, AuditRow, AuditSubject};
 use crate::entry::{Caller, Entry};
 use crate::outcome::{Reply, Settled};
@@ -40,6 +41,11 @@ impl<S: Write> Entry<'_, S> {
         {
             return Ok(());
         }
+        if let Command::AdmitIssue { scanner, code, .. } = command
+            && (matches!(scanner, Scanner::Gate(_)) || caller.user() == Ok(self.ticket_required(code.ticket)?.seller))
+        {
+            return Ok(());
+        }
         let Some((action, subject)) = audited(caller, command, reply) else { return Ok(()) };
         let actor = match caller {
             Caller::User { id, .. } => AuditActor::User(*id),
@@ -49,6 +55,10 @@ impl<S: Write> Entry<'_, S> {
                 | Command::RaiseVersion { certificate: Some(shown), .. } => AuditActor::Certificate(*shown),
                 _ => AuditActor::Cluster,
             },
+        };
+        let actor = match command {
+            Command::UndoAdmission { scanner: Scanner::Gate(gate), .. } => AuditActor::Gate(*gate),
+            _ => actor,
         };
         let meta = &mut self.state.meta;
         meta.audit_seq += 1;
@@ -126,6 +136,9 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
             (if *grant { AuditAction::RequestRefund } else { AuditAction::RefuseRefund }, AuditSubject::Order(*order))
         }
         Command::AdmitTicket { order, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(*order)),
+        Command::AdmitIssue { code, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(code.order)),
+        Command::UndoAdmission { ticket, .. } => (AuditAction::UndoAdmission, AuditSubject::Ticket(*ticket)),
+        Command::CreateGate { .. } | Command::RevokeGate { .. } | Command::UploadScans { .. } => return None,
         Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
         Command::SetBranding(_) => (AuditAction::SetBranding, AuditSubject::Cluster),
         Command::SetOrganiser { user, .. } => (AuditAction::SetOrganiser, AuditSubject::User(*user)),

@@ -100,6 +100,7 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<(), StoreError> {
         let (was_available, was_listed, was_sold) = (is_available(ticket), is_listed(ticket), is_sold(ticket));
         let was_withdrawn = ticket.withdrawn;
+        let guest = self.state.guest_key(id, ticket)?;
         let footprint = Footprint::of(id, ticket);
         let custody = CustodyRows::of(id, ticket);
         ticket.version += 1;
@@ -112,6 +113,7 @@ impl<S: Write> Entry<'_, S> {
             let seat = indexed_seat(&Ticket { withdrawn: was_withdrawn, ..ticket.clone() });
             self.follow_seat(id, seat, indexed_seat(ticket))?;
         }
+        self.follow_guest(guest, id, ticket)?;
         match (was_available, is_available(ticket)) {
             (true, false) => self.state.unmark(Table::TicketsAvailable, id.as_bytes())?,
             (false, true) => self.state.mark(Table::TicketsAvailable, id.as_bytes())?,
@@ -226,8 +228,13 @@ impl<S: Write> Entry<'_, S> {
         change: impl FnOnce(&mut Order),
     ) -> Result<(), StoreError> {
         let (was, was_deadline_ms) = (order.status, order.deadline_ms);
+        let payer = order.user;
         order.version += 1;
         change(order);
+        if payer != order.user {
+            self.state.put(Table::Orders, id.as_bytes(), order)?;
+            self.follow_payer(id, order, payer)?;
+        }
         let holds = order.status.holds_tickets();
         assert!(was.holds_tickets() || !holds, "a lock that ended does not come back");
         assert!(

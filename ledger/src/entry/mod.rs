@@ -4,6 +4,7 @@
 //! the state again: an earlier ban or sign-out counts. Then come the idempotency key and the command.
 
 mod administrators;
+pub(crate) mod admissions;
 pub(crate) mod audit;
 pub(crate) mod changes;
 mod closing_sellers;
@@ -11,6 +12,7 @@ mod cooldown;
 pub(crate) mod custody;
 pub(crate) mod email_index;
 pub(crate) mod emit;
+pub(crate) mod guest_lists;
 pub(crate) mod guests;
 pub(crate) mod history;
 pub(crate) mod idempotency;

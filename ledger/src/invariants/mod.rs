@@ -28,6 +28,7 @@ use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
 mod after_sale;
+mod door;
 mod record;
 mod refunds;
 mod sales;
@@ -55,6 +56,7 @@ pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
         chain: (0, [0; 32]),
         recount: shows::Recount::default(),
         money: refunds::MoneyRecount::default(),
+        doors: door::Recount::default(),
     };
     if let Err(error) = scan.run() {
         scan.violation(error.to_string());
@@ -76,6 +78,7 @@ struct Scan<'a, S> {
     chain: (u64, [u8; 32]),
     recount: shows::Recount,
     money: refunds::MoneyRecount,
+    doors: door::Recount,
 }
 
 /// The counters of the meta row, recounted.
@@ -168,6 +171,9 @@ const INDEXES: &[Table] = &[
     Table::OffersByUser,
     Table::TicketsReceived,
     Table::ResaleOffers,
+    Table::Doors,
+    Table::GatesByDoor,
+    Table::GuestLists,
     Table::Sales,
     Table::SaleRefunds,
 ];
@@ -197,6 +203,7 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::RefundRequests, Scan::check_refund_request)?;
         self.each(Table::LostCharges, Scan::check_lost_charge)?;
         self.each(Table::Admissions, Scan::check_admission)?;
+        self.check_doors()?;
         self.check_shows()?;
         let (counted, said) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == said, || format!("counters: the meta row has {said:?}, a scan {counted:?}"));

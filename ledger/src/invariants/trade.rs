@@ -19,6 +19,7 @@ impl<S: Read> Scan<'_, S> {
         self.check_line(id, ticket)?;
         self.check_custody(id, ticket)?;
         self.check_ticket_in_show(id, ticket)?;
+        self.check_ticket_at_door(id, ticket)?;
         let watchers = self.count(Table::Watchers, key)?;
         self.holds(u64::from(ticket.watchers) == watchers, || {
             format!("ticket {id} has {} watchers, a scan {watchers}", ticket.watchers)

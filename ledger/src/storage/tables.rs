@@ -195,6 +195,18 @@ tables! {
     RefundRequestsBySeller = 83,
     /// scope, seller, show, time, currency → [`Takings`](crate::entities::Takings). See `takings.rs`.
     Takings = 84,
+    /// show, seller → [`DoorCounts`](crate::entities::DoorCounts).
+    Doors = 100,
+    /// gate → [`Gate`](crate::entities::Gate).
+    Gates = 101,
+    /// show, seller, gate → `()`.
+    GatesByDoor = 102,
+    /// show, seller, holder, ticket → `()`, for sold tickets that were not resold.
+    GuestLists = 103,
+    /// ticket → [`LastScan`](crate::entities::LastScan), for tickets that were admitted since version 6.
+    LastScans = 104,
+    /// show, seller, time of the scan, id of the scan, ticket → [`Conflict`](crate::entities::Conflict).
+    Conflicts = 105,
 }
 
 #[cfg(test)]

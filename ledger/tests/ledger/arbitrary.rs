@@ -241,6 +241,35 @@ fn since_version_3() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+/// Generates commands at the door.
+fn at_the_door() -> BoxedStrategy<Command> {
+    use holdfast_ledger::command::{OfflineScan, Scanner};
+    use holdfast_ledger::entities::GateSecret;
+    use holdfast_ledger::id::GateId;
+    use holdfast_ledger::validity::Code;
+    let show = || prop_oneof![Just(Id::mint(0, SHOW_INDEX, 0)), id()].prop_map(ShowId);
+    let account = (maybe(show()), name()).prop_map(|(show, gate)| Scanner::Account { show, gate });
+    let scanner = prop_oneof![id().prop_map(|gate| Scanner::Gate(GateId(gate))), account].boxed();
+    let code = || (ticket(), order(), small()).prop_map(|(ticket, order, issue)| Code { ticket, order, issue });
+    let offline = (number(), code(), number()).prop_map(|(id, code, scanned_ms)| OfflineScan { id, code, scanned_ms });
+    prop_oneof![
+        (show(), name()).prop_map(|(show, name)| Command::CreateGate { show, name, secret: GateSecret([7; 16]) }),
+        (show(), id()).prop_map(|(show, gate)| Command::RevokeGate { show, gate: GateId(gate) }),
+        (scanner.clone(), code(), maybe(number())).prop_map(|(scanner, code, scan)| Command::AdmitIssue {
+            scanner,
+            code,
+            scan
+        }),
+        (scanner.clone(), vec(offline, 0..4)).prop_map(|(scanner, scans)| Command::UploadScans { scanner, scans }),
+        (scanner, ticket(), maybe(number())).prop_map(|(scanner, ticket, scan)| Command::UndoAdmission {
+            scanner,
+            ticket,
+            scan
+        }),
+    ]
+    .boxed()
+}
+
 /// Generates commands of users and operators about accounts.
 fn accounts() -> BoxedStrategy<Command> {
     let roles = any::<(bool, bool, bool)>().prop_map(|(seller, operator_read, operator_admin)| Roles {
@@ -565,6 +594,7 @@ fn command() -> BoxedStrategy<Command> {
         3 => since_version_2(),
         1 => since_version_3(),
         1 => about_refunds(),
+        1 => at_the_door(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),
         1 => about_settings(),

@@ -66,6 +66,11 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         }
         RefundDeadlinePassed { .. } => (StatusCode::CONFLICT, "The show's deadline for refunds has passed"),
         AlreadyAdmitted { .. } => (StatusCode::CONFLICT, "The holder of this ticket was let in before"),
+        GateNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
+        GateRevoked => (StatusCode::FORBIDDEN, "This gate's link was revoked"),
+        OtherShow { .. } => (StatusCode::CONFLICT, "This ticket is for another show"),
+        ScanUndone => (StatusCode::CONFLICT, "This scan was undone"),
+        NotAdmitted { .. } => (StatusCode::CONFLICT, "This ticket is not used, or another scan has used it"),
 
         ShowNotFound | CategoryNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         SeatTaken { .. } => (StatusCode::CONFLICT, "This seat of the show already has a ticket"),
@@ -126,6 +131,8 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Shows => (StatusCode::CONFLICT, "You have reached your limit of shows; an operator can raise it"),
         Bound::Categories => (StatusCode::CONFLICT, "The show has too many categories"),
         Bound::Seats => (StatusCode::CONFLICT, "The show has too many seats"),
+        Bound::Gates => (StatusCode::CONFLICT, "The show has too many gates"),
+        Bound::Undos => (StatusCode::CONFLICT, "The scans of this ticket were undone too often"),
         Bound::GuestOrders => (StatusCode::CONFLICT, "You have placed too many orders as a guest; create an account"),
         Bound::Places => (StatusCode::CONFLICT, "You are in too many lines; leave one first"),
     }

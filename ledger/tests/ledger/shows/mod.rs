@@ -2,6 +2,7 @@
 
 mod best_available;
 mod email_search;
+mod door;
 mod sizes;
 mod walks;
 

@@ -116,6 +116,11 @@ impl Names {
             Reply::ApiKey { key } => format!(" {}", self.of(key.0)),
             Reply::Transfer { transfer } => format!(" {}", self.of(transfer.0)),
             Reply::Refund { refund, order } => format!(" {} for {}", self.of(refund.0), self.of(order.0)),
+            Reply::Gate { gate } => format!(" {}", self.of(gate.0)),
+            Reply::Conflicts(conflicts) => conflicts.iter().fold(String::new(), |told, conflict| match conflict {
+                None => told + " [in]",
+                Some(refusal) => told + &format!(" [{}]", self.refusal(refusal)),
+            }),
             Reply::Show { show, version } => format!(" {} v{version}", self.of(show.0)),
             Reply::Category { category, version } => format!(" {} v{version}", self.of(category.0)),
             Reply::Seats { added, existing } => format!(" {added} added, {existing} existing"),
@@ -435,6 +440,7 @@ impl Names {
             let actor = match row.actor {
                 AuditActor::Cluster => "the cluster".into(),
                 AuditActor::User(user) => self.of(user.0),
+                AuditActor::Gate(gate) => self.of(gate.0),
                 AuditActor::Service(service) => words(service),
                 AuditActor::Certificate(hash) => format!("certificate {:02x}", hash[0]),
             };
@@ -442,6 +448,7 @@ impl Names {
                 AuditSubject::Cluster => "the cluster".into(),
                 AuditSubject::User(user) => self.of(user.0),
                 AuditSubject::Order(order) => self.of(order.0),
+                AuditSubject::Ticket(ticket) => self.of(ticket.0),
                 AuditSubject::Webhook(webhook) => self.of(webhook.0),
                 AuditSubject::Key(key_id) => key_id.clone(),
                 AuditSubject::Node(node) => format!("node {node}"),

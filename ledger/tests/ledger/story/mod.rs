@@ -34,6 +34,7 @@ mod branding;
 mod command;
 mod deployment;
 mod describe;
+mod door;
 mod names;
 mod refunds;
 mod show_views;
@@ -199,6 +200,7 @@ impl<S: Write> Story<S> {
                 self.names.hold_key(KeyHolder { user, key: *key });
             }
             Ok(Reply::Webhook { webhook }) => self.names.number("w", webhook.0),
+            Ok(Reply::Gate { gate }) => self.names.number("g", gate.0),
             Ok(Reply::Place { place, .. }) => self.names.number("l", place.0),
             Ok(Reply::Show { show, .. }) => self.names.number("s", show.0),
             Ok(Reply::Category { category, .. }) => self.names.number("c", category.0),
@@ -277,6 +279,8 @@ impl<S: Write> Story<S> {
             "open_payments" => self.names.open_payments(self.state().store())?,
             "audit" => self.names.audit(self.state().store())?,
             "refunds" | "takings" | "refund_sums" | "requests" => self.printed_about_refunds(name, arguments)?,
+            "door" => self.printed_door(arguments)?,
+            "guests" => self.printed_guests(arguments)?,
             "now" => describe::time(self.state().meta().now_ms),
             _ => return self.printed_about_shows(name, arguments),
         }))
