@@ -15,9 +15,14 @@ use axum::routing::get;
 use http::{StatusCode, header};
 use xxhash_rust::xxh3::xxh3_64;
 
+/// The parts of the stylesheet. Later ones take precedence.
+#[rustfmt::skip]
+const STYLESHEET: &[&str] = &[
+    include_str!("../../assets/holdfast.css"),
+];
 /// The parts of the script, in the order in which they run. Together they are one module, so no two may declare the
 /// same name.
-const SCRIPT: [&str; 8] = [
+const SCRIPT: &[&str] = &[
     include_str!("../../assets/clocks.js"),
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
@@ -63,12 +68,12 @@ impl Asset {
 
 pub fn stylesheet() -> &'static Asset {
     static ASSET: OnceLock<Asset> = OnceLock::new();
-    ASSET.get_or_init(|| Asset::new(small_css(include_str!("../../assets/holdfast.css")), "css", CSS))
+    ASSET.get_or_init(|| Asset::new(small_css(&STYLESHEET.concat()), "css", CSS))
 }
 
 pub fn script() -> &'static Asset {
     static ASSET: OnceLock<Asset> = OnceLock::new();
-    ASSET.get_or_init(|| Asset::new(without_comments(&SCRIPT), "js", JS))
+    ASSET.get_or_init(|| Asset::new(without_comments(SCRIPT), "js", JS))
 }
 
 pub fn icon() -> &'static Asset {
