@@ -159,7 +159,9 @@ impl Scan {
         let (entity, version) = (envelope.entity.to_string(), envelope.version);
         match envelope.event_type {
             // Buyers who pay at once get no mail about their remaining time.
-            EventType::OrderCreated => drop(self.mails_may.insert(format!("locked.{entity}.{version}"))),
+            EventType::OrderCreated => {
+                self.mails_may.extend(["locked", "turn"].map(|template| format!("{template}.{entity}.{version}")));
+            }
             EventType::OrderCancelled => {
                 self.mails_may
                     .extend(["expired", "unavailable"].map(|template| format!("{template}.{entity}.{version}")));
