@@ -75,4 +75,5 @@ event_types! {
     ResaleEnded = "resale:ended" since Transfers,
     RefundRequested = "refund:requested" since LineRefunds,
     RefundUpdated = "refund:updated" since LineRefunds,
+    UserSalesSummarised = "user:sales_summarised" since SalesSummaries,
 }

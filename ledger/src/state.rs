@@ -39,6 +39,8 @@ pub(crate) struct Fronts {
     pub idempotency_ms: Option<u64>,
     /// The first end of guests who have not ordered.
     pub guest_ms: Option<u64>,
+    /// The first end of open summaries of sales.
+    pub summary_ms: Option<u64>,
     /// The first end of open transfers and resales.
     pub offer_ms: Option<u64>,
     /// The first stored events.
@@ -114,6 +116,7 @@ impl<S: Read> State<S> {
             || self.words_are_due()
             || self.outbox_is_due()
             || self.guest_is_due()
+            || self.summary_is_due()
             || self.offer_is_due()
             || self.meta.shows.emails_upto.is_some()
             || self.migration_is_due()

@@ -87,6 +87,8 @@ features! {
     UnpaidTimeCoolsDown = 6,
     /// Operators bound the tickets that one account may list.
     Quotas = 6,
+    /// Sellers choose one summary a day in place of an email for each sale.
+    SalesSummaries = 6,
     /// Operators set the shop's name, colour and logo.
     Branding = 6,
     /// An index finds users by any part of their address.

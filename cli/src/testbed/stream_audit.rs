@@ -167,6 +167,7 @@ impl Scan {
                     .extend(["expired", "unavailable"].map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserApiKeyCreated => drop(self.mails_may.insert(format!("key-created.{entity}.{version}"))),
+            EventType::UserSalesSummarised => drop(self.mails_may.insert(format!("sales-summary.{entity}.{version}"))),
             // Only the last of a payment's changes may be its refund.
             EventType::PaymentUpdated => {
                 let names = ["refunded", "refund-failed"].map(|template| format!("{template}.{entity}.{version}"));

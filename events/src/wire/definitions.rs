@@ -82,6 +82,7 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
         EventType::UserApiKeyCreated => "An API key was created for an account.",
+        EventType::UserSalesSummarised => "A seller's daily summary of sales is complete.",
         EventType::UserBanned => "An account was banned. Its tokens are no longer valid.",
         EventType::UserResetRequested => "A user asked for a link to choose a new password.",
         EventType::UserVerificationRequested => "A user asked for a link to confirm their address.",
@@ -119,6 +120,7 @@ fn body_schema(event_type: EventType) -> Schema {
         EventType::ExpirationComplete => of::<Expiration>(),
         EventType::RefundRequested | EventType::RefundUpdated => of::<super::types::Refund>(),
         EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => of::<Payment>(),
+        EventType::UserSalesSummarised => of::<User>(),
         EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
             of::<User>()
         }

@@ -115,6 +115,7 @@ impl Message {
             EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => {
                 Body::Payment(json(&envelope, body)?)
             }
+            EventType::UserSalesSummarised => Body::User(json(&envelope, body)?),
             EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
                 Body::User(json(&envelope, body)?)
             }

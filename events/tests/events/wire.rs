@@ -166,6 +166,7 @@ pub fn samples() -> Vec<Event> {
         EventType::UserCreated | EventType::UserUpdated | EventType::UserApiKeyCreated => {
             event(*event_type, id(1), user(false))
         }
+        EventType::UserSalesSummarised => event(*event_type, id(1), user(false)),
         EventType::UserBanned => event(*event_type, id(1), user(true)),
         EventType::UserResetRequested | EventType::UserVerificationRequested => event(*event_type, id(1), request()),
         EventType::LineJoined => event(*event_type, id(6), place(PlaceStatus::Waiting)),

@@ -124,6 +124,7 @@ impl Command {
             | Command::PutCategory { .. }
             | Command::ConfirmOrder { .. }
             | Command::LeaveWaitingList { .. }
+            | Command::SetSalesSummary { .. }
             | Command::SetGuestEmail { .. }
             | Command::ResumeGuest { .. }
             | Command::ClaimGuest { .. }
@@ -218,6 +219,7 @@ impl Command {
             | Command::RecordLostRefund { .. }
             | Command::RecordOutsideRefunds { .. } => Feature::LineRefunds.since(),
             Command::SetQuotas(_) => Feature::Quotas.since(),
+            Command::SetSalesSummary { .. } => Feature::SalesSummaries.since(),
             Command::SetBranding(_) => Feature::Branding.since(),
             Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }

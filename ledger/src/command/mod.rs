@@ -614,6 +614,11 @@ pub enum Command {
         ticket: TicketId,
         scan: Option<u64>,
     },
+    /// Chooses one summary a day in place of an email for each sale, or goes back. Replies `Done` or `Unchanged`.
+    /// Actor: a user with an account.
+    SetSalesSummary {
+        daily: bool,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

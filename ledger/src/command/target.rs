@@ -130,6 +130,7 @@ impl Command {
             | Command::BeginGuest { .. }
             | Command::PutCategory { .. }
             | Command::LeaveWaitingList { .. }
+            | Command::SetSalesSummary { .. }
             | Command::ResumeGuest { .. }
             | Command::SetShowPolicy { .. }
             | Command::SetOrganiser { .. } => Target::Untagged,

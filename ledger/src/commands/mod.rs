@@ -102,6 +102,7 @@ mod set_organiser;
 mod set_policy;
 mod set_quotas;
 mod set_roles;
+mod set_sales_summary;
 mod set_show_policy;
 mod settle_lost_charge;
 mod sign_in;
@@ -282,6 +283,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::CancelTransfer { transfer } => cancel_transfer::run(entry, caller, *transfer),
         Command::ListResale { ticket, price } => list_resale::run(entry, caller, *ticket, *price),
         Command::WithdrawResale { ticket } => withdraw_resale::run(entry, caller, *ticket),
+        Command::SetSalesSummary { daily } => set_sales_summary::run(entry, caller, *daily),
         Command::BeginGuest { agent } => begin_guest::run(entry, agent),
         Command::SetGuestEmail { email } => set_guest_email::run(entry, caller, email),
         Command::ResumeGuest { user, email, agent } => resume_guest::run(entry, *user, email, agent),

@@ -26,6 +26,7 @@ mod quotas;
 mod refund;
 mod resale;
 mod sale;
+mod sales_summary;
 mod show;
 mod ticket;
 mod transfer;
@@ -53,6 +54,7 @@ pub use refund::{
 };
 pub use resale::{Resale, ResaleOf, ResaleStatus};
 pub use sale::{RefundCause, Sale, SaleRefund, Takings};
+pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;

@@ -212,6 +212,7 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::PutCategory { .. }
         | Command::ConfirmOrder { .. }
         | Command::LeaveWaitingList { .. }
+        | Command::SetSalesSummary { .. }
         | Command::SetGuestEmail { .. }
         | Command::ResumeGuest { .. }
         | Command::ClaimGuest { .. } => return None,

@@ -81,6 +81,7 @@ impl<S: Write> Entry<'_, S> {
             })?;
             self.close_line_if_gone(line.ticket, &mut ticket)?;
         }
+        self.summarise_sales(order)?;
         self.record_sales(id, order, self.now_ms())
     }
 

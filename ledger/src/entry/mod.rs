@@ -30,6 +30,7 @@ pub(crate) mod requests;
 mod resales;
 pub(crate) mod runs;
 pub(crate) mod sales;
+pub(crate) mod sales_summaries;
 pub(crate) mod search_words;
 pub(crate) mod sessions;
 pub(crate) mod shows;

@@ -32,6 +32,7 @@ mod door;
 mod record;
 mod refunds;
 mod sales;
+mod sales_summaries;
 mod shows;
 mod trade;
 mod transfers;
@@ -167,6 +168,7 @@ const INDEXES: &[Table] = &[
     Table::Buyers,
     Table::WaitingLists,
     Table::GuestsByEnd,
+    Table::SummariesByEnd,
     Table::OffersByEnd,
     Table::OffersByUser,
     Table::TicketsReceived,
@@ -202,6 +204,8 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Resales, Scan::check_resale)?;
         self.each(Table::RefundRequests, Scan::check_refund_request)?;
         self.each(Table::LostCharges, Scan::check_lost_charge)?;
+        self.each(Table::SummaryChoices, Scan::check_summary_choice)?;
+        self.each(Table::SalesSummaries, Scan::check_sales_summary)?;
         self.each(Table::Admissions, Scan::check_admission)?;
         self.check_doors()?;
         self.check_shows()?;
@@ -305,6 +309,7 @@ impl<S: Read> Scan<'_, S> {
             (Table::RequestsByEnd, self.state.fronts.request_ms),
             (Table::IdempotencyByAge, self.state.fronts.idempotency_ms),
             (Table::GuestsByEnd, self.state.fronts.guest_ms),
+            (Table::SummariesByEnd, self.state.fronts.summary_ms),
             (Table::OffersByEnd, self.state.fronts.offer_ms),
         ] {
             let first = self.state.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key));

@@ -104,6 +104,7 @@ of_one_form!(
 );
 of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSeats, Show, Stock, WaitingParty);
 of_one_form!(crate::entities::Resale, crate::entities::Transfer);
+of_one_form!(crate::entities::SalesSummary, crate::entities::SummaryChoice);
 of_one_form!(u32, Vec<u8>);
 of_one_form!(crate::entities::Branding);
 of_one_form!(crate::entities::OrderRefund, crate::entities::RefundSums, crate::entities::Takings);

@@ -179,6 +179,14 @@ tables! {
     TicketsReceived = 94,
     /// show, price, ticket → `()`, for free listings of resales.
     ResaleOffers = 95,
+    /// seller → [`SummaryChoice`](crate::entities::SummaryChoice).
+    SummaryChoices = 125,
+    /// end, seller → `()`, for open summaries of sales.
+    SummariesByEnd = 126,
+    /// seller, their version → [`SalesSummary`](crate::entities::SalesSummary): closed summaries.
+    SalesSummaries = 127,
+    /// order → `()`, for orders that the ledger has placed for a party on a waiting list.
+    WaitingListOrders = 128,
     /// `()` → [`Branding`](crate::entities::Branding). At most one row.
     Branding = 130,
     /// `()` → the shop's logo, a [`Picture`](crate::entities::Picture). At most one row.

@@ -16,6 +16,7 @@ impl<S: Read> State<S> {
         self.read_request_front()?;
         self.read_idempotency_front()?;
         self.read_guest_front()?;
+        self.read_summary_front()?;
         self.read_offer_front()?;
         self.read_outbox_front()
     }
@@ -61,6 +62,7 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_idempotency(max)?;
         self.sweep_words(max)?;
         self.sweep_guests(max)?;
+        self.sweep_summaries(max)?;
         self.sweep_offers(max)?;
         self.sweep_emails()?;
         self.sweep_migration(max)?;

@@ -103,6 +103,7 @@ impl Change {
             | UserResetRequested
             | UserVerificationRequested
             | UserApiKeyCreated
+            | UserSalesSummarised
             | LineJoined
             | LineOffered
             | LineTaken

@@ -9,6 +9,7 @@
 //! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 [named=Child]` | locks |
 //! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
 //! | `gus: guest`, `gus: guest_email g@example.com`, `phone: resume gus g@example.com`, `phone: claim_guest [password=true]` | guests |
+//! | `ann: daily_summary true` | one email a day about sales |
 //! | `show_policy [approval=true] [shows=N]`, `organiser ann [approved=true] [shows=N]` | who may organise |
 
 use holdfast_ledger::command::{
@@ -65,6 +66,7 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
 fn about_users<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Option<Command>> {
     let user = |arguments: &mut Arguments| subject(arguments, story).map(UserId);
     Ok(Some(match name {
+        "daily_summary" => Command::SetSalesSummary { daily: text(arguments)?.parse()? },
         "guest" => Command::BeginGuest { agent: String::new() },
         "guest_email" => Command::SetGuestEmail { email: text(arguments)? },
         "resume" => Command::ResumeGuest { user: user(arguments)?, email: text(arguments)?, agent: String::new() },
