@@ -185,4 +185,12 @@ pub enum EventBody {
         attempt: u32,
         failure: Option<String>,
     },
+    /// A job has news for one payer or holder. The notice is no row: its id only names the event.
+    Notice {
+        show: ShowId,
+        job: crate::id::JobId,
+        kind: crate::entities::JobKind,
+        user: UserId,
+        recipient: crate::entities::Recipient,
+    },
 }

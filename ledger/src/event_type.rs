@@ -76,4 +76,6 @@ event_types! {
     RefundRequested = "refund:requested" since LineRefunds,
     RefundUpdated = "refund:updated" since LineRefunds,
     UserSalesSummarised = "user:sales_summarised" since SalesSummaries,
+    ShowCancelled = "show:cancelled" since Shows,
+    NoticeCreated = "notice:created" since Shows,
 }

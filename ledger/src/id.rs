@@ -180,6 +180,8 @@ typed_id! {
     TransferId,
     /// The id of a resale. Its listing has a ticket id.
     ResaleId,
+    /// The id of a show's job.
+    JobId,
     /// The id of a category of a show.
     CategoryId,
     /// The id of a gate of a show's door.

@@ -121,8 +121,22 @@ pub const REVOKED_KEYS_MAX: usize = 64;
 pub const CLOSING_TICKETS_MAX: usize = 200;
 /// The number of tickets, or of order lines, that one entry migrates after the raise to version 6.
 pub const MIGRATED_PER_ENTRY_MAX: usize = 200;
-/// The number of sold tickets whose buyers one entry tells that their show has moved.
-pub const NOTICES_PER_ENTRY_MAX: usize = 50;
+/// The number of tickets, waiting parties or recipients that one entry reads for a show's job.
+pub const JOB_ROWS_PER_ENTRY_MAX: usize = 50;
+/// The number of tickets that a notice names.
+pub const NOTICE_TICKETS_MAX: usize = 20;
+/// The length of a message to a show's buyers, in characters.
+pub const MESSAGE_LETTERS_MAX: usize = 2_000;
+/// The number of an organiser's messages to the buyers of one show.
+pub const MESSAGES_PER_SHOW_MAX: u32 = 10;
+/// The number of moves of one show. Each sends an email to every buyer.
+pub const MOVES_PER_SHOW_MAX: u32 = 50;
+/// How long payers may return their tickets after a move, unless the organiser names a deadline, in milliseconds.
+pub const MOVE_REFUNDS_DEFAULT_MS: u64 = 14 * 24 * 60 * 60 * 1_000;
+/// The shortest such time that an organiser may name.
+pub const MOVE_REFUNDS_MIN_MS: u64 = 2 * 24 * 60 * 60 * 1_000;
+/// How long before a show its holders are reminded, in milliseconds.
+pub const REMINDER_LEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The length of a show's description, in characters.
 pub const DESCRIPTION_LETTERS_MAX: usize = 4_000;
 /// The length of a show's refund rule, in characters.

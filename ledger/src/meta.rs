@@ -73,8 +73,8 @@ pub struct ShowsMeta {
     /// The number of seats with several tickets from before version 6.
     pub duplicate_seats: u64,
     pub refunds: crate::entities::RefundCounts,
-    /// The number of moved shows whose buyers are still being told.
-    pub moves_due: u64,
+    /// The number of unfinished jobs of shows.
+    pub jobs_due: u64,
     /// The number of categories whose free stock fits a waiting party.
     pub waiting_due: u64,
 }

@@ -99,6 +99,12 @@ pub enum Reply {
     },
     /// For each uploaded scan, the reason why it would have been rejected, if there is one.
     Conflicts(Vec<Option<Refusal>>),
+    /// A job has begun. `version` is the show's.
+    ShowJob {
+        show: ShowId,
+        job: crate::id::JobId,
+        version: u64,
+    },
 }
 
 /// The field with the invalid input.
@@ -143,6 +149,10 @@ pub enum Field {
     Quantity,
     Categories,
     Amount,
+    Message,
+    RefundsUntil,
+    /// The name, venue and start of a show that is to be moved.
+    Move,
 }
 
 /// What is wrong with a segment of a seating plan.
@@ -206,6 +216,10 @@ pub enum Bound {
     Gates,
     /// The undone admissions of a ticket.
     Undos,
+    /// A show's moves.
+    Moves,
+    /// An organiser's messages to the buyers of a show.
+    Messages,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -493,6 +507,8 @@ pub enum Refusal {
     NotAdmitted {
         ticket: TicketId,
     },
+    /// Tickets and sales from before version 6 are still being assigned to their shows.
+    ShowsNotReady,
 }
 
 impl Refusal {
@@ -538,6 +554,8 @@ impl Refusal {
                 Bound::GuestOrders => "too_many_guest_orders",
                 Bound::Gates => "too_many_gates",
                 Bound::Undos => "too_many_undos",
+                Bound::Moves => "too_many_moves",
+                Bound::Messages => "too_many_messages",
             },
             VersionMismatch { .. } => "version_mismatch",
             TicketReserved { .. } => "ticket_reserved",
@@ -618,6 +636,7 @@ impl Refusal {
             EmailNotProven => "email_not_proven",
             GuestHasOrder { .. } => "guest_has_order",
             Transfer(refusal) => refusal.code(),
+            ShowsNotReady => "shows_not_ready",
         }
     }
 }

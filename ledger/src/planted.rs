@@ -131,6 +131,10 @@ bugs! {
     OldIssueAdmits = "old-issue-admits",
     /// A resold ticket can be put on sale again, although its successor has the seat.
     RelistResoldTicket = "relist-resold-ticket",
+    /// The cursor of a show's job is kept in memory, so a node that restarts begins the stage again.
+    JobCursorInMemory = "job-cursor-in-memory",
+    /// A payment in flight completes its order although the show is cancelled.
+    CompleteAfterCancel = "complete-after-cancel",
 }
 
 impl fmt::Display for Bug {

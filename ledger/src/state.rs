@@ -24,6 +24,9 @@ pub struct State<S> {
     /// The highest version that the build can write, for [`Bug::EncodeByBuild`].
     #[cfg(feature = "planted")]
     pub(crate) build_version: Version,
+    /// The cursors of jobs, for [`Bug::JobCursorInMemory`].
+    #[cfg(feature = "planted")]
+    pub(crate) job_cursors: std::collections::BTreeMap<crate::id::JobId, Vec<u8>>,
 }
 
 /// The earliest times at which something expires. They are kept beside the store, so that an entry reads nothing if
@@ -43,6 +46,8 @@ pub(crate) struct Fronts {
     pub summary_ms: Option<u64>,
     /// The first end of open transfers and resales.
     pub offer_ms: Option<u64>,
+    /// The time of the first reminder of a show. Always exact.
+    pub reminder_ms: Option<u64>,
     /// The first stored events.
     pub outbox: Option<Front>,
     /// Whether locks on the tickets of a banned or erased seller may be left.
@@ -70,6 +75,8 @@ impl<S: Read> State<S> {
             chunks: RowChunks::default(),
             #[cfg(feature = "planted")]
             build_version: FIRST,
+            #[cfg(feature = "planted")]
+            job_cursors: Default::default(),
         };
         state.reload()?;
         Ok(state)
@@ -120,7 +127,8 @@ impl<S: Read> State<S> {
             || self.offer_is_due()
             || self.meta.shows.emails_upto.is_some()
             || self.migration_is_due()
-            || self.meta.shows.moves_due > 0
+            || self.meta.shows.jobs_due > 0
+            || self.reminder_is_due()
             || self.meta.shows.waiting_due > 0
     }
 }

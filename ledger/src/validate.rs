@@ -43,9 +43,20 @@ pub(crate) fn is_name(text: &str, letters_max: usize) -> bool {
     !text.trim().is_empty() && is_text(text, letters_max)
 }
 
+/// Returns whether a text of several lines passes [`is_text`].
+fn is_prose(text: &str, letters_max: usize) -> bool {
+    text.chars().count() <= letters_max && text.lines().all(|line| is_text(line, letters_max))
+}
+
+/// Checks a message to the buyers of a show. It may be empty.
+pub(crate) fn check_message(message: &str) -> Result<(), Refusal> {
+    is_prose(message, crate::limits::MESSAGE_LETTERS_MAX)
+        .then_some(())
+        .ok_or(Refusal::Invalid { field: Field::Message })
+}
+
 /// Checks the texts of a show, and that its times are in order.
 pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
-    let is_prose = |text: &str, max| text.chars().count() <= max && text.lines().all(|line| is_text(line, max));
     let sale_ends_ms = show.sale_ends_ms.unwrap_or(show.starts_ms);
     let checks = [
         (is_name(&show.name, TEXT_LETTERS_MAX), Field::Name),

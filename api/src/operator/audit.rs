@@ -52,6 +52,7 @@ impl AuditView {
             AuditSubject::Webhook(webhook) => ("webhook", webhook.to_string()),
             AuditSubject::Key(key_id) => ("key", key_id.clone()),
             AuditSubject::Node(node) => ("node", node.to_string()),
+            AuditSubject::Show(show) => ("show", show.to_string()),
         };
         AuditView {
             seq,

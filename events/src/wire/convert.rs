@@ -123,6 +123,9 @@ impl Body {
                 sale_ends_at: Time { ms: *sale_ends_ms },
                 currency: *currency,
             }),
+            EventBody::Notice { show, job, kind, user, recipient } => {
+                Body::Notice(super::types::Notice::new(event, *show, *job, *kind, *user, recipient))
+            }
             EventBody::Category { show, name, price_minor, prices, currency, capacity } => Body::Category(Category {
                 id: CategoryId(event.entity),
                 version,

@@ -94,6 +94,8 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::ShowCreated => "An organiser drafted a show.",
         EventType::ShowUpdated => "A show was published, or its details or picture changed.",
         EventType::ShowMoved => "A published show has a new name, venue or start. Each sold ticket is updated next.",
+        EventType::ShowCancelled => "A show was cancelled for good. Its locks are ended and its payers refunded next.",
+        EventType::NoticeCreated => "A payer or holder is told of a cancellation, a move, a message or a reminder.",
         EventType::CategoryCreated => "A show has a new category of seats or standing tickets.",
         EventType::CategoryUpdated => "The name, prices or capacity of a category changed.",
         EventType::TransferOffered => "A holder offered tickets to whoever has the transfer's link.",
@@ -131,6 +133,8 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::LineLeft
         | EventType::LinePassed => of::<Place>(),
         EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => of::<Show>(),
+        EventType::ShowCancelled => of::<Show>(),
+        EventType::NoticeCreated => of::<super::types::Notice>(),
         EventType::CategoryCreated | EventType::CategoryUpdated => of::<Category>(),
         EventType::TransferOffered | EventType::TransferAccepted | EventType::TransferCancelled => {
             of::<super::types::Transfer>()

@@ -49,6 +49,7 @@ pub enum Body {
     Category(Category),
     Transfer(super::types::Transfer),
     Resale(super::types::Resale),
+    Notice(super::types::Notice),
 }
 
 /// One event as a consumer sees it.
@@ -130,6 +131,8 @@ impl Message {
             EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => {
                 Body::Show(json(&envelope, body)?)
             }
+            EventType::ShowCancelled => Body::Show(json(&envelope, body)?),
+            EventType::NoticeCreated => Body::Notice(json(&envelope, body)?),
             EventType::CategoryCreated | EventType::CategoryUpdated => Body::Category(json(&envelope, body)?),
             EventType::TransferOffered | EventType::TransferAccepted | EventType::TransferCancelled => {
                 Body::Transfer(json(&envelope, body)?)

@@ -12,6 +12,7 @@ mod asyncapi;
 pub mod convert;
 pub mod definitions;
 mod message;
+mod notices;
 pub mod refunds;
 pub mod schema_files;
 mod shows;

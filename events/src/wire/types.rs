@@ -8,6 +8,7 @@ use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use super::notices::{Notice, NoticeKind, OwedSum};
 pub use super::refunds::Refund;
 pub use super::shows::{Category, NamedPrice, Show, ShowStatus};
 pub use super::transfers::{OfferEnd, Resale, ResaleStatus, Transfer, TransferStatus, TransferTicket};
@@ -328,6 +329,12 @@ pub struct Place {
 /// The fields that a body shares with its envelope: the entity that changed.
 pub(crate) trait Entity {
     fn entity(&self) -> Id;
+}
+
+impl Entity for Notice {
+    fn entity(&self) -> Id {
+        self.id
+    }
 }
 
 macro_rules! entity {

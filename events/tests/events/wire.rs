@@ -105,6 +105,15 @@ fn refund_event(event_type: EventType) -> Event {
     event(event_type, id(80), body)
 }
 
+fn notice_event() -> Event {
+    use holdfast_ledger::entities::{JobKind, Recipient};
+    let (tickets, refunds) = (vec![TicketId(id(2))], vec![(Currency::USD, 1999)]);
+    let recipient = Recipient { order: Some(OrderId(id(3))), is_paid: true, held: 1, tickets, refunds };
+    let (show, job, user) = (ShowId(id(7)), holdfast_ledger::id::JobId(id(20)), UserId(id(1)));
+    let body = EventBody::Notice { show, job, kind: JobKind::Cancellation, user, recipient };
+    event(EventType::NoticeCreated, id(21), body)
+}
+
 fn category_event(event_type: EventType) -> Event {
     let body = EventBody::Category {
         show: ShowId(id(7)),
@@ -178,6 +187,8 @@ pub fn samples() -> Vec<Event> {
         EventType::LineLeft => event(*event_type, id(6), place(PlaceStatus::Left(LeftReason::Closed))),
         EventType::LinePassed => event(*event_type, id(6), place(PlaceStatus::Passed)),
         EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => show_event(*event_type),
+        EventType::ShowCancelled => show_event(*event_type),
+        EventType::NoticeCreated => notice_event(),
         EventType::CategoryCreated | EventType::CategoryUpdated => category_event(*event_type),
         EventType::TransferOffered => transfer_event(*event_type, TransferStatus::Offered),
         EventType::TransferAccepted => transfer_event(*event_type, TransferStatus::Accepted { by: UserId(id(9)) }),

@@ -120,6 +120,9 @@ impl Command {
             | Command::UploadScans { .. }
             | Command::UndoAdmission { .. }
             | Command::ReviseShow { .. }
+            | Command::MoveShow { .. }
+            | Command::CancelShow { .. }
+            | Command::MessageBuyers { .. }
             | Command::PublishShow { .. }
             | Command::PutCategory { .. }
             | Command::ConfirmOrder { .. }
@@ -244,6 +247,9 @@ impl Command {
             | Command::JoinWaitingList { .. }
             | Command::BeginGuest { .. }
             | Command::ReviseShow { .. }
+            | Command::MoveShow { .. }
+            | Command::CancelShow { .. }
+            | Command::MessageBuyers { .. }
             | Command::PublishShow { .. }
             | Command::PutCategory { .. }
             | Command::ConfirmOrder { .. }

@@ -435,7 +435,8 @@ pub enum Command {
         currency: Currency,
     },
     /// Replaces the details of a show. A new name, venue or start moves a published show, and its buyers are told.
-    /// Refused if `version` is given and the show has another one. Replies `Show`. Actor: the organiser.
+    /// Refused if `version` is given and the show has another one. Replies `Show`, or `ShowJob` after a move. Actor:
+    /// the organiser.
     ReviseShow {
         show: ShowId,
         details: Box<ShowDetails>,
@@ -618,6 +619,28 @@ pub enum Command {
     /// Actor: a user with an account.
     SetSalesSummary {
         daily: bool,
+    },
+    /// Like `ReviseShow`, with the terms of the move. Actor: the organiser.
+    MoveShow {
+        show: ShowId,
+        details: Box<ShowDetails>,
+        version: Option<u64>,
+        /// Until then, earlier payers are refunded on request. `None`: for 14 days, and at most until the start.
+        refunds_end_ms: Option<u64>,
+        /// Words to the buyers. May be empty.
+        message: String,
+    },
+    /// Cancels a show for good, and refunds its payers. Replies `ShowJob` or `Unchanged`. Actor: the organiser,
+    /// operator-admin or the system.
+    CancelShow {
+        show: ShowId,
+        /// Words to the buyers. May be empty.
+        message: String,
+    },
+    /// Sends a message to all payers and holders of a show. Replies `ShowJob`. Actor: the organiser.
+    MessageBuyers {
+        show: ShowId,
+        message: String,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -27,6 +27,7 @@ impl Command {
             Command::EditTicket { .. }
             | Command::ReviseTicket { .. }
             | Command::CancelOrder { .. }
+            | Command::MoveShow { .. }
             | Command::ReviseShow { .. } => Target::Checked,
             Command::SchedulePrice { ticket, .. }
             | Command::RelistTicket { ticket, .. }
@@ -51,6 +52,7 @@ impl Command {
             | Command::ConfirmOrder { order }
             | Command::BeginPayment { order, .. } => Target::Order(*order),
             Command::PublishShow { show } | Command::PutPicture { show, .. } => Target::Show(*show),
+            Command::CancelShow { show, .. } | Command::MessageBuyers { show, .. } => Target::Show(*show),
             Command::RetryCapture { payment } => Target::Payment(*payment),
             Command::SetRoles { user, .. }
             | Command::BanUser { user }

@@ -22,6 +22,7 @@ mod ban_user;
 mod begin_guest;
 mod begin_payment;
 mod cancel_order;
+mod cancel_show;
 mod cancel_transfer;
 mod change_email;
 mod change_password;
@@ -43,6 +44,7 @@ mod join_waiting_list;
 mod leave_line;
 mod leave_waiting_list;
 mod list_resale;
+mod message_buyers;
 mod note_operation;
 mod offer_transfer;
 mod place_best_order;
@@ -266,7 +268,15 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::UndoAdmission { scanner, ticket, scan } => undo_admission::run(entry, caller, scanner, *ticket, *scan),
 
         Command::CreateShow { details, currency } => create_show::run(entry, caller, details, *currency),
-        Command::ReviseShow { show, details, version } => revise_show::run(entry, caller, *show, details, *version),
+        Command::ReviseShow { show, details, version } => {
+            revise_show::run(entry, caller, *show, details, *version, None)
+        }
+        Command::MoveShow { show, details, version, refunds_end_ms, message } => {
+            let terms = revise_show::MoveTerms { refunds_end_ms: *refunds_end_ms, message };
+            revise_show::run(entry, caller, *show, details, *version, Some(terms))
+        }
+        Command::CancelShow { show, message } => cancel_show::run(entry, caller, *show, message),
+        Command::MessageBuyers { show, message } => message_buyers::run(entry, caller, *show, message),
         Command::PublishShow { show } => publish_show::run(entry, caller, *show),
         Command::PutPicture { show, picture } => put_picture::run(entry, caller, *show, picture.as_ref()),
         Command::PutCategory { show, category, new } => put_category::run(entry, caller, *show, *category, new),

@@ -40,6 +40,7 @@ pub(super) fn run<'a, S: Write>(
         if ticket.is_standing() {
             check_loose(id, &ticket)?;
         }
+        entry.check_not_cancelled(ticket.show)?;
         check_lockable(entry, user, id, &ticket, &mut seller_checked)?;
         entry.check_listing(user, id, &ticket)?;
         let ticket = checked_in_show(entry, user, wanted, ticket)?;

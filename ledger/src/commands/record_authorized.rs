@@ -41,6 +41,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     if order.status.holds_tickets() && entry.ticket_of_closed_seller(&order)?.is_some() {
         entry.cancel_order(order_id, &mut order, CancelReason::Withdrawn)?;
     }
+    if order.status.holds_tickets() && entry.cancelled_show_of(&order)?.is_some() {
+        entry.cancel_order(order_id, &mut order, CancelReason::Withdrawn)?;
+    }
     let stale_is_fine = at_work(Bug::AcceptStaleFence) && order.status != OrderStatus::Complete;
     let holds = stale_is_fine || awaits(&order, id) || may_be_reinstated(entry, &order, id, &payment)?;
     if holds && entry.is_as_seen(order_id, &order)? {
@@ -78,6 +81,9 @@ pub(super) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
             ticket.holding == Holding::Free && !ticket.withdrawn && ticket.identity_version <= line.ticket_version
         });
         let Some(ticket) = ticket else { return Ok(false) };
+        if entry.is_cancelled(ticket.show)? && !at_work(Bug::CompleteAfterCancel) {
+            return Ok(false);
+        }
         if !has_price(entry, &ticket, line.price_minor)? || !entry.user_required(ticket.seller)?.in_good_standing() {
             return Ok(false);
         }

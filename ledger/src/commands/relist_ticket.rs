@@ -23,6 +23,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if !revives {
         crate::validate::check_in_stock(id, &ticket)?;
     }
+    entry.check_not_cancelled(ticket.show)?;
     if !ticket.withdrawn {
         return Err(Refusal::TicketNotWithdrawn { ticket: id }.into());
     }

@@ -76,6 +76,9 @@ pub enum AuditAction {
     SetBranding,
     SetOrganiser,
     UndoAdmission,
+    MoveShow,
+    CancelShow,
+    MessageBuyers,
 }
 
 impl Operation {
@@ -136,6 +139,9 @@ impl AuditAction {
             AuditAction::SetShowPolicy => "set_show_policy",
             AuditAction::SetBranding => "set_branding",
             AuditAction::SetOrganiser => "set_organiser",
+            AuditAction::MoveShow => "move_show",
+            AuditAction::CancelShow => "cancel_show",
+            AuditAction::MessageBuyers => "message_buyers",
         }
     }
 }
@@ -152,6 +158,7 @@ pub enum AuditSubject {
     /// A member, by its id.
     Node(u64),
     Ticket(crate::id::TicketId),
+    Show(crate::id::ShowId),
 }
 
 /// One action of an operator.

@@ -28,6 +28,7 @@ mod resale;
 mod sale;
 mod sales_summary;
 mod show;
+mod show_job;
 mod ticket;
 mod transfer;
 
@@ -56,6 +57,7 @@ pub use resale::{Resale, ResaleOf, ResaleStatus};
 pub use sale::{RefundCause, Sale, SaleRefund, Takings};
 pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
+pub use show_job::{JobKind, JobStage, Recipient, ShowJob};
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;
 pub use ticket::{Holding, Ticket, Timing};

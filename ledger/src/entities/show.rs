@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Order;
 use crate::id::{CategoryId, Id, OrderId, ShowId, UserId};
+use crate::limits::{MOVE_REFUNDS_DEFAULT_MS, MOVE_REFUNDS_MIN_MS, REMINDER_LEAD_MS, TIME_MS_MAX};
 use crate::money::Currency;
 
 /// The status of a show. An open show is never a draft.
@@ -96,7 +97,7 @@ impl Stock {
 /// The last change of a published show's name, venue or start, with the values before it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Move {
-    /// Minted by the change, so orders with a lower id were placed before it.
+    /// The id of the move's job. It was minted by the change, so orders with a lower id were placed before it.
     pub id: Id,
     pub name: String,
     pub venue: String,
@@ -127,6 +128,8 @@ pub struct Show {
     /// The show's version when its picture was set, if it has one.
     pub picture_version: Option<u64>,
     pub moved: Option<Move>,
+    /// When the holders are reminded. `None` for a draft, after the reminder, and if it was too late for one.
+    pub reminder_ms: Option<u64>,
     /// The open show to which an edit last moved one of this open show's tickets.
     pub successor: Option<ShowId>,
     pub created_ms: u64,
@@ -155,6 +158,25 @@ impl Show {
     /// Returns whether a move entitles the payer of this order to a refund at `now_ms`.
     pub fn move_entitles(&self, id: OrderId, order: &Order, now_ms: u64) -> bool {
         self.move_after(id, order).is_some_and(|moved| now_ms < moved.refunds_end_ms)
+    }
+
+    /// Returns the deadline for refunds after a move to `starts_ms`: the wanted one, or the default. `None` if the wanted
+    /// one leaves buyers too little time. Neither is required to be after the start.
+    pub fn move_refunds_end_ms(&self, starts_ms: u64, wanted_ms: Option<u64>, now_ms: u64) -> Option<u64> {
+        let after = |span_ms| starts_ms.min(now_ms + span_ms);
+        let end_ms = wanted_ms.unwrap_or(after(MOVE_REFUNDS_DEFAULT_MS));
+        let earlier_ms = self.moved.as_ref().map_or(0, |moved| moved.refunds_end_ms);
+        (after(MOVE_REFUNDS_MIN_MS)..=TIME_MS_MAX).contains(&end_ms).then_some(end_ms.max(earlier_ms))
+    }
+
+    /// Sets the reminder to a day before the start, if that is after `now_ms`.
+    pub(crate) fn schedule_reminder(&mut self, now_ms: u64) {
+        self.reminder_ms = self.details.starts_ms.checked_sub(REMINDER_LEAD_MS).filter(|at_ms| *at_ms > now_ms);
+    }
+
+    /// Lets the reminder follow a move. Holders who were just reminded are not reminded again within a day.
+    pub(crate) fn reschedule_reminder(&mut self, now_ms: u64) {
+        self.schedule_reminder(now_ms + if self.reminder_ms.is_some() { 0 } else { REMINDER_LEAD_MS });
     }
 
     /// Returns the time from which no new lock is granted.

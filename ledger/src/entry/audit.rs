@@ -139,6 +139,12 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         Command::AdmitIssue { code, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(code.order)),
         Command::UndoAdmission { ticket, .. } => (AuditAction::UndoAdmission, AuditSubject::Ticket(*ticket)),
         Command::CreateGate { .. } | Command::RevokeGate { .. } | Command::UploadScans { .. } => return None,
+        Command::CancelShow { show, .. } => (AuditAction::CancelShow, AuditSubject::Show(*show)),
+        Command::MessageBuyers { show, .. } => (AuditAction::MessageBuyers, AuditSubject::Show(*show)),
+        Command::ReviseShow { .. } | Command::MoveShow { .. } => {
+            let Reply::ShowJob { show, .. } = reply else { return None };
+            (AuditAction::MoveShow, AuditSubject::Show(*show))
+        }
         Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
         Command::SetBranding(_) => (AuditAction::SetBranding, AuditSubject::Cluster),
         Command::SetOrganiser { user, .. } => (AuditAction::SetOrganiser, AuditSubject::User(*user)),
@@ -207,7 +213,6 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::PlaceSeatOrder { .. }
         | Command::JoinWaitingList { .. }
         | Command::BeginGuest { .. }
-        | Command::ReviseShow { .. }
         | Command::PublishShow { .. }
         | Command::PutCategory { .. }
         | Command::ConfirmOrder { .. }

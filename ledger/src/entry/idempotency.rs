@@ -170,6 +170,7 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::VersionTooLow { .. }
         | Refusal::EntryTooLarge
         | Refusal::NotOnSale { .. }
+        | Refusal::ShowsNotReady
         | Refusal::BuyerLimit { .. }
         | Refusal::OrganiserNotApproved
         | Refusal::VerifiedAccountRequired

@@ -6,6 +6,7 @@
 mod administrators;
 pub(crate) mod admissions;
 pub(crate) mod audit;
+mod cancellation;
 pub(crate) mod changes;
 mod closing_sellers;
 mod cooldown;
@@ -33,6 +34,8 @@ pub(crate) mod sales;
 pub(crate) mod sales_summaries;
 pub(crate) mod search_words;
 pub(crate) mod sessions;
+pub(crate) mod show_jobs;
+mod show_reminders;
 pub(crate) mod shows;
 pub(crate) mod stock;
 pub(crate) mod ticket_changes;

@@ -109,7 +109,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Changes an organised show; `change` sees its new version, which is returned.
+    /// Changes a show; `change` sees its new version, which is returned. An open show has no versions and no events.
     pub fn update_show(
         &mut self,
         id: ShowId,
@@ -118,12 +118,12 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<u64, StoreError> {
         let show = self.show_counters(id)?;
         let before = index_keys(id, show);
-        show.version += 1;
+        show.version += u64::from(show.organiser.is_some());
         change(show);
         let (after, version) = (index_keys(id, show), show.version);
-        let updated = show_event(event_type, id, show).expect("only organised shows have versions");
+        let updated = show_event(event_type, id, show);
         self.reindex_show(&before, &after)?;
-        self.emit(updated)?;
+        updated.map_or(Ok(()), |updated| self.emit(updated))?;
         Ok(version)
     }
 
@@ -134,7 +134,8 @@ impl<S: Write> Entry<'_, S> {
         for (table, key) in after.iter().filter(|row| !before.contains(row)) {
             self.state.mark(*table, key)?;
         }
-        Ok(())
+        let reminder = |rows: &[(Table, Vec<u8>)]| rows.iter().find(|row| row.0 == Table::ShowReminders).cloned();
+        if reminder(before) == reminder(after) { Ok(()) } else { self.state.read_reminder_front() }
     }
 
     /// Writes a new category, or a changed one whose version the caller has raised.
@@ -178,6 +179,7 @@ pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
     let starts_ms = show.details.starts_ms;
     let mut rows = Vec::new();
     rows.extend(show.organiser.map(|user| (Table::ShowsBySeller, keys::show_of_seller(user, starts_ms, id))));
+    rows.extend(show.reminder_ms.map(|at_ms| (Table::ShowReminders, keys::deadline(at_ms, id.0).to_vec())));
     // A cancelled open show keeps its key, so that nobody lists tickets for it again. An organiser may start anew.
     if show.status == ShowStatus::Published || show.organiser.is_none() {
         rows.push((Table::ShowsByKey, [&identity::key_of_show(&show.details)[..], id.as_bytes()].concat()));

@@ -33,6 +33,7 @@ mod record;
 mod refunds;
 mod sales;
 mod sales_summaries;
+mod show_jobs;
 mod shows;
 mod trade;
 mod transfers;
@@ -155,6 +156,9 @@ const INDEXES: &[Table] = &[
     Table::ShowsByWord,
     Table::ShowsSellingLate,
     Table::ShowsBySeller,
+    Table::ShowJobsDue,
+    Table::JobRecipients,
+    Table::ShowReminders,
     Table::Pictures,
     Table::TicketsByShow,
     Table::Lots,
@@ -311,6 +315,7 @@ impl<S: Read> Scan<'_, S> {
             (Table::GuestsByEnd, self.state.fronts.guest_ms),
             (Table::SummariesByEnd, self.state.fronts.summary_ms),
             (Table::OffersByEnd, self.state.fronts.offer_ms),
+            (Table::ShowReminders, self.state.fronts.reminder_ms),
         ] {
             let first = self.state.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key));
             let in_time = first.is_none_or(|first_ms| front.is_some_and(|front_ms| front_ms <= first_ms));

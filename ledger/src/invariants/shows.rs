@@ -104,6 +104,7 @@ impl<S: Read> Scan<'_, S> {
     pub(super) fn check_shows(&mut self) -> Result<(), StoreError> {
         self.each(Table::WaitingByUser, Scan::check_party)?;
         self.each(Table::Shows, Scan::check_show)?;
+        self.each(Table::ShowJobs, Scan::check_job)?;
         self.each(Table::Organisers, Scan::check_organiser)?;
         let Recount { lots, buyers, duplicates, organisers, .. } = std::mem::take(&mut self.recount);
         self.holds(organisers.is_empty(), || format!("organisers without a row: {organisers:?}"));
@@ -123,7 +124,7 @@ impl<S: Read> Scan<'_, S> {
         for (table, said) in [
             (Table::Shows, meta.count),
             (Table::DuplicateSeats, meta.duplicate_seats),
-            (Table::MoveNotices, meta.moves_due),
+            (Table::ShowJobsDue, meta.jobs_due),
             (Table::WaitingDue, meta.waiting_due),
         ] {
             let rows = self.count(table, &[])?;
@@ -156,6 +157,9 @@ impl<S: Read> Scan<'_, S> {
         index_keys(id, show).iter().try_for_each(|(table, key)| self.index(*table, key, &()))?;
         let stock = self.recount.open_shows.remove(&id).unwrap_or_default();
         self.holds(stock == show.stock, || format!("show {id} has {:?}, a scan {stock:?}", show.stock));
+        if show.is_cancelled() {
+            self.check_cancelled(id, show)?;
+        }
         let Some(organiser) = show.organiser else { return Ok(()) };
         *self.recount.organisers.entry(organiser).or_default() += 1;
         self.check_versions(id.0, show.version, &[])?;

@@ -24,6 +24,7 @@ mod refunds;
 mod sales;
 mod seating;
 mod services;
+mod show_jobs;
 mod shows;
 mod takings;
 mod tickets;
@@ -57,6 +58,7 @@ pub use seating::{
 };
 pub use seating::{best_seats, segment_stock};
 pub use services::{node_key, node_keys, service_key, service_keys, webhooks};
+pub use show_jobs::{Stake, show_job, show_jobs, stakes};
 pub use shows::{
     ShowFilter, closed, organiser, picture, show, show_words, shows, shows_are_ready, shows_named, shows_of_seller,
     shows_running,

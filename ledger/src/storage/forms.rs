@@ -109,6 +109,7 @@ of_one_form!(u32, Vec<u8>);
 of_one_form!(crate::entities::Branding);
 of_one_form!(crate::entities::OrderRefund, crate::entities::RefundSums, crate::entities::Takings);
 of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::entities::Gate, crate::entities::LastScan);
+of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
 of_several_forms! {
     Event {
         EXTENDED: more;

@@ -141,8 +141,6 @@ tables! {
     FreeStanding = 55,
     /// show, user → the number of tickets of an organised show that the user has locked or bought.
     Buyers = 56,
-    /// show → the last key of `TicketsByShow` whose buyer was told of the show's move, while others remain.
-    MoveNotices = 57,
     /// user, category → [`WaitingParty`](crate::entities::WaitingParty).
     WaitingByUser = 58,
     /// category, quantity, place → user: the waiting list.
@@ -215,6 +213,14 @@ tables! {
     LastScans = 104,
     /// show, seller, time of the scan, id of the scan, ticket → [`Conflict`](crate::entities::Conflict).
     Conflicts = 105,
+    /// show, job → [`ShowJob`](crate::entities::ShowJob).
+    ShowJobs = 110,
+    /// priority, job, show → `()`, for unfinished jobs.
+    ShowJobsDue = 111,
+    /// job, user → [`Recipient`](crate::entities::Recipient), until the job has emitted the user's notice.
+    JobRecipients = 112,
+    /// time, show → `()`, for shows whose holders are still to be reminded.
+    ShowReminders = 113,
 }
 
 #[cfg(test)]

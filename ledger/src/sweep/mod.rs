@@ -18,6 +18,7 @@ impl<S: Read> State<S> {
         self.read_guest_front()?;
         self.read_summary_front()?;
         self.read_offer_front()?;
+        self.read_reminder_front()?;
         self.read_outbox_front()
     }
 
@@ -46,6 +47,11 @@ impl<S: Read> State<S> {
         Ok(())
     }
 
+    pub(crate) fn read_reminder_front(&mut self) -> Result<(), StoreError> {
+        self.fronts.reminder_ms = self.first_time_ms(Table::ShowReminders)?;
+        Ok(())
+    }
+
     fn first_time_ms(&self, table: Table) -> Result<Option<u64>, StoreError> {
         Ok(self.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key)))
     }
@@ -66,7 +72,8 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_offers(max)?;
         self.sweep_emails()?;
         self.sweep_migration(max)?;
-        self.sweep_move_notices(max)?;
+        self.sweep_reminders(max)?;
+        self.sweep_jobs(max)?;
         self.sweep_waiting_lists(max)?;
         self.sweep_refunds()?;
         self.sweep_outbox(max)

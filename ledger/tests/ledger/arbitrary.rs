@@ -468,6 +468,11 @@ pub fn about_shows() -> BoxedStrategy<Command> {
             details,
             version
         }),
+        (show(), show_details(), maybe(number()), name()).prop_map(|(show, details, refunds_end_ms, message)| {
+            Command::MoveShow { show, details, version: None, refunds_end_ms, message }
+        }),
+        (show(), name()).prop_map(|(show, message)| Command::CancelShow { show, message }),
+        (show(), name()).prop_map(|(show, message)| Command::MessageBuyers { show, message }),
         show().prop_map(|show| Command::PublishShow { show }),
         (show(), maybe(picture)).prop_map(|(show, picture)| Command::PutPicture { show, picture }),
         (show(), maybe(category()), new_category()).prop_map(|(show, category, new)| Command::PutCategory {

@@ -118,6 +118,8 @@ impl Change {
             | ResaleListed
             | ResaleSold
             | ResaleEnded
+            | ShowCancelled
+            | NoticeCreated
             | CategoryCreated
             | CategoryUpdated => &self.event,
         }

@@ -84,6 +84,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         InvalidSegment { fault, .. } => shows::segment_words(fault),
         ManagedByShow { .. } => (StatusCode::CONFLICT, "This ticket is managed through its show and category"),
         NotOnSale { reason, .. } => (StatusCode::CONFLICT, shows::closed_words(*reason)),
+        ShowsNotReady => (StatusCode::CONFLICT, "Existing tickets are still being assigned to their shows"),
         OwnShow => (StatusCode::BAD_REQUEST, "You cannot buy tickets for your own show"),
         AllHeld { .. } => (StatusCode::CONFLICT, "Other buyers hold the remaining tickets; some may be released soon"),
         SoldOut { largest: 0 } => (StatusCode::CONFLICT, "Sold out"),
@@ -133,6 +134,8 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Seats => (StatusCode::CONFLICT, "The show has too many seats"),
         Bound::Gates => (StatusCode::CONFLICT, "The show has too many gates"),
         Bound::Undos => (StatusCode::CONFLICT, "The scans of this ticket were undone too often"),
+        Bound::Moves => (StatusCode::CONFLICT, "The show was moved too often"),
+        Bound::Messages => (StatusCode::CONFLICT, "The buyers of this show have had too many messages"),
         Bound::GuestOrders => (StatusCode::CONFLICT, "You have placed too many orders as a guest; create an account"),
         Bound::Places => (StatusCode::CONFLICT, "You are in too many lines; leave one first"),
     }
@@ -180,6 +183,9 @@ fn field_name(field: Field) -> &'static str {
         Field::Quantity => "quantity",
         Field::Categories => "categoryId",
         Field::Amount => "amount",
+        Field::Message => "message",
+        Field::Move => "startsAt",
+        Field::RefundsUntil => "refundsUntil",
     }
 }
 
@@ -258,6 +264,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         | Refusal::OrderRefunded { order }
         | Refusal::NotRefundable { order } => error.member("orderId", order),
         Refusal::PaymentInProgress { order } => error.member("orderId", order).retry_after(2),
+        Refusal::ShowsNotReady => error.retry_after(5),
         Refusal::OutboxFull => error.retry_after(30),
         Refusal::NotOnSale { reason: Closed::NotStarted { sale_starts_ms }, show } => {
             until(error.member("showId", show), "saleStartsAt", *sale_starts_ms)

@@ -1,6 +1,7 @@
 //! Shows at sizes and in orders that golden scripts cannot cover.
 
 mod best_available;
+mod cancellation;
 mod email_search;
 mod door;
 mod sizes;

@@ -121,6 +121,7 @@ impl Names {
                 None => told + " [in]",
                 Some(refusal) => told + &format!(" [{}]", self.refusal(refusal)),
             }),
+            Reply::ShowJob { show, version, .. } => format!(" {} v{version}", self.of(show.0)),
             Reply::Show { show, version } => format!(" {} v{version}", self.of(show.0)),
             Reply::Category { category, version } => format!(" {} v{version}", self.of(category.0)),
             Reply::Seats { added, existing } => format!(" {added} added, {existing} existing"),
@@ -212,6 +213,18 @@ impl Names {
             }
             EventBody::Transfer { .. } | EventBody::Resale { .. } => {
                 format!("v{} {}", event.version, self.offer(event))
+            }
+            EventBody::Notice { show, kind, user, recipient, .. } => {
+                let owed = recipient.refunds.iter().map(|(currency, minor)| money(*minor, *currency));
+                let owed = optional(", is owed", owed.reduce(|all, next| format!("{all} and {next}")));
+                let paid = optional(", paid", recipient.order.map(|order| self.of(order.0)));
+                format!(
+                    "{} of {}: {} holds {}{paid}{owed}",
+                    words(kind),
+                    self.of(show.0),
+                    self.of(user.0),
+                    recipient.held
+                )
             }
             EventBody::Category { name, price_minor, currency, capacity, .. } => {
                 format!(
@@ -452,6 +465,7 @@ impl Names {
                 AuditSubject::Webhook(webhook) => self.of(webhook.0),
                 AuditSubject::Key(key_id) => key_id.clone(),
                 AuditSubject::Node(node) => format!("node {node}"),
+                AuditSubject::Show(show) => self.of(show.0),
             };
             let seq = u64::from_be_bytes(key[..].try_into()?);
             writeln!(told, "{seq} {} {actor}: {} {subject}", time(row.time_ms), row.action.name())?;

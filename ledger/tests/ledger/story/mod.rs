@@ -218,6 +218,7 @@ impl<S: Write> Story<S> {
                 EventType::TransferOffered => self.names.number("x", event.entity),
                 EventType::ResaleListed => self.names.number("y", event.entity),
                 EventType::RefundRequested => self.names.number("f", event.entity),
+                EventType::NoticeCreated => self.names.number("n", event.entity),
                 _ => {}
             }
         }
