@@ -1,6 +1,6 @@
 //! The keys of the takings: running totals of sales and refunds, so that a statement's sums are exact at any size.
 //!
-//! Each sale and each refund is counted in four scopes. A key is the scope's number, its ids and time, and the
+//! Each sale and each refund is counted in five scopes. A key is the scope's number, its ids and time, and the
 //! currency. Parts that a scope lacks are zero.
 
 use crate::entities::Sale;
@@ -9,6 +9,7 @@ use crate::money::Currency;
 use crate::storage::keys;
 
 const HOUR_MS: u64 = 60 * 60 * 1_000;
+const DAY_MS: u64 = 24 * HOUR_MS;
 /// Midnight is at the start of a quarter of an hour in every time zone.
 const QUARTER_MS: u64 = HOUR_MS / 4;
 
@@ -27,13 +28,21 @@ pub(crate) enum Scope {
     ShowOverTime(UserId, ShowId),
     /// All sellers, by the quarter of an hour.
     Shop,
+    /// By the day in UTC.
+    SellerOverTime(UserId),
 }
 
 impl Scope {
     /// Returns the scopes in which a sale is counted.
-    pub fn all_of(seller: UserId, sale: &Sale) -> [Scope; 4] {
+    pub fn all_of(seller: UserId, sale: &Sale) -> [Scope; 5] {
         let show = sale.show.unwrap_or_default();
-        [Scope::Seller(seller), Scope::Show(seller, show), Scope::ShowOverTime(seller, show), Scope::Shop]
+        [
+            Scope::Seller(seller),
+            Scope::Show(seller, show),
+            Scope::ShowOverTime(seller, show),
+            Scope::Shop,
+            Scope::SellerOverTime(seller),
+        ]
     }
 
     /// Returns the beginning of the scope's keys.
@@ -43,6 +52,7 @@ impl Scope {
             Scope::Show(seller, show) => (1, seller, show),
             Scope::ShowOverTime(seller, show) => (2, seller, show),
             Scope::Shop => (3, UserId::default(), ShowId::default()),
+            Scope::SellerOverTime(seller) => (4, seller, ShowId::default()),
         };
         [&[number][..], &keys::pair(seller.0, show.0)].concat()
     }
@@ -53,6 +63,7 @@ impl Scope {
             Scope::Seller(_) | Scope::Show(..) => 0,
             Scope::ShowOverTime(..) => time_ms - time_ms % HOUR_MS,
             Scope::Shop => time_ms - time_ms % QUARTER_MS,
+            Scope::SellerOverTime(_) => time_ms - time_ms % DAY_MS,
         };
         [&self.prefix()[..], &from_ms.to_be_bytes()].concat()
     }

@@ -52,6 +52,8 @@ pub struct SaleRefund {
 pub struct Takings {
     /// The number of sales. A ticket that was resold or sold again counts each time.
     pub sales: u64,
+    /// The number of sales whose whole price has gone back. It is negative for a span of time with more reversals.
+    pub sales_refunded: i64,
     pub sold_minor: u64,
     /// All money that went back, for any cause.
     pub refunded_minor: u64,
@@ -72,6 +74,7 @@ impl Takings {
 
     pub fn add(&mut self, other: &Takings) {
         self.sales = self.sales.saturating_add(other.sales);
+        self.sales_refunded = self.sales_refunded.saturating_add(other.sales_refunded);
         self.sold_minor = self.sold_minor.saturating_add(other.sold_minor);
         self.refunded_minor = self.refunded_minor.saturating_add(other.refunded_minor);
         self.reversed_minor = self.reversed_minor.saturating_add(other.reversed_minor);
@@ -81,10 +84,12 @@ impl Takings {
         Takings { sales: 1, sold_minor: sale.price_minor, ..Takings::default() }
     }
 
-    pub(crate) fn of_refund(refund: &SaleRefund) -> Takings {
+    /// `is_whole` tells whether the sale's whole price had gone back before the refund, and after it.
+    pub(crate) fn of_refund(refund: &SaleRefund, is_whole: [bool; 2]) -> Takings {
+        let sales = Takings { sales_refunded: i64::from(is_whole[1]) - i64::from(is_whole[0]), ..Takings::default() };
         match refund.amount_minor.unsigned_abs() {
-            reversed_minor if refund.amount_minor < 0 => Takings { reversed_minor, ..Takings::default() },
-            refunded_minor => Takings { refunded_minor, ..Takings::default() },
+            reversed_minor if refund.amount_minor < 0 => Takings { reversed_minor, ..sales },
+            refunded_minor => Takings { refunded_minor, ..sales },
         }
     }
 }

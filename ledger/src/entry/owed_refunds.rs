@@ -73,11 +73,16 @@ impl<S: Read> State<S> {
     /// Returns the part of a ticket's price that an order has neither refunded nor reserved for a refund.
     pub(crate) fn refundable(&self, id: OrderId, ticket: TicketId) -> Result<u64, StoreError> {
         let order: Order = self.row_required(Table::Orders, id.as_bytes())?;
-        if !matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded) || self.is_refunded_whole(&order)? {
-            return Ok(0);
+        let mut lines = order.lines.iter().zip(self.refundable_lines(id, &order)?);
+        Ok(lines.find(|(line, _)| line.ticket == ticket).map_or(0, |(_, left_minor)| left_minor))
+    }
+
+    pub(crate) fn refundable_lines(&self, id: OrderId, order: &Order) -> Result<Vec<u64>, StoreError> {
+        if !matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded) || self.is_refunded_whole(order)? {
+            return Ok(vec![0; order.lines.len()]);
         }
-        let book = self.refund_book(id, &order)?;
-        Ok(book.lines.iter().find(|line| line.ticket == ticket).map_or(0, |line| book.left(line)))
+        let book = self.refund_book(id, order)?;
+        Ok(book.lines.iter().map(|line| book.left(line)).collect())
     }
 
     /// Returns whether a refund in progress will take a ticket of a complete order back.

@@ -82,10 +82,12 @@ impl<S: Write> Entry<'_, S> {
         let cause = if amount_minor < 0 { RefundCause::Reversal } else { cause };
         let refund = SaleRefund { amount_minor, cause, refunded_ms };
         self.state.insert(Table::SaleRefunds, &keys::sale_refund(&key, sale.refunds), &refund)?;
+        let was_minor = sale.refunded_minor;
         sale.refunds += 1;
         sale.refunded_minor = sale.refunded_minor.saturating_add_signed(amount_minor);
         self.state.put(Table::Sales, &key, &sale)?;
-        self.count_takings(seller, &sale, Takings::of_refund(&refund), refunded_ms)
+        let is_whole = [was_minor, sale.refunded_minor].map(|minor| minor == sale.price_minor);
+        self.count_takings(seller, &sale, Takings::of_refund(&refund, is_whole), refunded_ms)
     }
 
     fn count_takings(&mut self, seller: UserId, sale: &Sale, more: Takings, time_ms: u64) -> Result<(), StoreError> {

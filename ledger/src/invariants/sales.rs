@@ -26,8 +26,9 @@ impl<S: Read> Scan<'_, S> {
             for number in 0..sale.refunds {
                 let refund: SaleRefund =
                     self.state.row_required(Table::SaleRefunds, &keys::sale_refund(&key, number))?;
+                let is_whole = [sum, sum + refund.amount_minor].map(|minor| minor == sale.price_minor as i64);
                 sum += refund.amount_minor;
-                count(Takings::of_refund(&refund), refund.refunded_ms);
+                count(Takings::of_refund(&refund, is_whole), refund.refunded_ms);
             }
             *self.indexed.entry(Table::Sales).or_default() += 1;
             *self.indexed.entry(Table::SaleRefunds).or_default() += u64::from(sale.refunds);

@@ -51,7 +51,9 @@ pub use operators::{
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use pages::{Cursor, CursorError, Page};
 pub use record::{Events, change, events, history};
-pub use refunds::{is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refunds_of_order};
+pub use refunds::{
+    is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines, refunds_of_order,
+};
 pub use sales::{SaleRecord, sale_records, sales_are_recorded};
 pub use seating::{
     SegmentView, categories, category, segment, segments, tickets_of_buyer, waiting_lists_of_user, waiting_party,
@@ -63,7 +65,9 @@ pub use shows::{
     ShowFilter, closed, organiser, picture, show, show_words, shows, shows_are_ready, shows_named, shows_of_seller,
     shows_running,
 };
-pub use takings::{TakingsRow, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show};
+pub use takings::{
+    TakingsRow, takings_by_day, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show,
+};
 pub use tickets::{
     SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, ticket, ticket_by_external_id, tickets_available,
     tickets_of_seller, watchers, watches_of_user,

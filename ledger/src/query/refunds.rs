@@ -24,6 +24,11 @@ pub fn refundable<S: Read>(state: &State<S>, order: OrderId, ticket: TicketId) -
     state.refundable(order, ticket)
 }
 
+/// Returns [`refundable`] for each line of an order.
+pub fn refundable_lines<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<u64>, StoreError> {
+    state.refundable_lines(id, order)
+}
+
 /// Returns whether a refund in progress will take a ticket of a complete order back.
 pub fn is_being_refunded<S: Read>(state: &State<S>, order: &Order, ticket: TicketId) -> Result<bool, StoreError> {
     state.is_being_refunded(order, ticket)

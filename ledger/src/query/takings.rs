@@ -15,7 +15,7 @@ use crate::takings::{Scope, key_parts};
 pub struct TakingsRow {
     /// `None` for tickets without a show, and for totals of several shows.
     pub show: Option<ShowId>,
-    /// The start of the hour or quarter of an hour. 0 for totals of all time.
+    /// The start of the day, hour or quarter of an hour. 0 for totals of all time.
     pub from_ms: u64,
     pub currency: Currency,
     pub takings: Takings,
@@ -52,6 +52,17 @@ pub fn takings_by_hour<S: Read>(
 ) -> Result<Page<TakingsRow>, StoreError> {
     let prefix = Scope::ShowOverTime(seller, show).prefix();
     rows(state, (&prefix, &prefix), Direction::Ascending, after, limit)
+}
+
+/// Returns a seller's takings for each day in UTC that has any, newest first.
+pub fn takings_by_day<S: Read>(
+    state: &State<S>,
+    seller: UserId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<TakingsRow>, StoreError> {
+    let prefix = Scope::SellerOverTime(seller).prefix();
+    rows(state, (&prefix, &prefix), Direction::Descending, after, limit)
 }
 
 /// Returns the takings of all sellers for each quarter of an hour, from the one that contains `since_ms`.
