@@ -70,6 +70,7 @@ event_types! {
     TransferOffered = "transfer:offered" since Transfers,
     TransferAccepted = "transfer:accepted" since Transfers,
     TransferCancelled = "transfer:cancelled" since Transfers,
+    TransferVoided = "transfer:voided" since Transfers,
     ResaleListed = "resale:listed" since Transfers,
     ResaleSold = "resale:sold" since Transfers,
     ResaleEnded = "resale:ended" since Transfers,

@@ -210,6 +210,8 @@ pub enum Bound {
     Seats,
     /// A guest's orders.
     GuestOrders,
+    /// A user's open transfers and resales.
+    Offers,
     /// An order's refunds.
     Refunds,
     /// A door's gates.
@@ -556,6 +558,7 @@ impl Refusal {
                 Bound::Undos => "too_many_undos",
                 Bound::Moves => "too_many_moves",
                 Bound::Messages => "too_many_messages",
+                Bound::Offers => "too_many_offers",
             },
             VersionMismatch { .. } => "version_mismatch",
             TicketReserved { .. } => "ticket_reserved",

@@ -135,6 +135,8 @@ bugs! {
     JobCursorInMemory = "job-cursor-in-memory",
     /// A payment in flight completes its order although the show is cancelled.
     CompleteAfterCancel = "complete-after-cancel",
+    /// A reseller is refunded when the new payment is authorised, although its capture may still be lost.
+    RefundBeforeCapture = "refund-before-capture",
 }
 
 impl fmt::Display for Bug {

@@ -101,6 +101,9 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::TransferOffered => "A holder offered tickets to whoever has the transfer's link.",
         EventType::TransferAccepted => "The tickets have a new holder and new codes. The old codes are void.",
         EventType::TransferCancelled => "A transfer ended without a new holder. The sender's codes are unchanged.",
+        EventType::TransferVoided => {
+            "The named ticket was taken from its recipient, because its payer got the money back."
+        }
         EventType::ResaleListed => "A payer listed a ticket for resale, as a new ticket. The old code is suspended.",
         EventType::ResaleSold => "The listing has the seat. The old ticket is retired, and its payer is refunded.",
         EventType::ResaleEnded => "A resale ended without a sale. The old code is no longer suspended.",
@@ -136,9 +139,10 @@ fn body_schema(event_type: EventType) -> Schema {
         EventType::ShowCancelled => of::<Show>(),
         EventType::NoticeCreated => of::<super::types::Notice>(),
         EventType::CategoryCreated | EventType::CategoryUpdated => of::<Category>(),
-        EventType::TransferOffered | EventType::TransferAccepted | EventType::TransferCancelled => {
-            of::<super::types::Transfer>()
-        }
+        EventType::TransferOffered
+        | EventType::TransferAccepted
+        | EventType::TransferCancelled
+        | EventType::TransferVoided => of::<super::types::Transfer>(),
         EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => of::<super::types::Resale>(),
     }
 }

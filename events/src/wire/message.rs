@@ -134,9 +134,10 @@ impl Message {
             EventType::ShowCancelled => Body::Show(json(&envelope, body)?),
             EventType::NoticeCreated => Body::Notice(json(&envelope, body)?),
             EventType::CategoryCreated | EventType::CategoryUpdated => Body::Category(json(&envelope, body)?),
-            EventType::TransferOffered | EventType::TransferAccepted | EventType::TransferCancelled => {
-                Body::Transfer(json(&envelope, body)?)
-            }
+            EventType::TransferOffered
+            | EventType::TransferAccepted
+            | EventType::TransferCancelled
+            | EventType::TransferVoided => Body::Transfer(json(&envelope, body)?),
             EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => {
                 Body::Resale(json(&envelope, body)?)
             }

@@ -44,7 +44,7 @@ pub struct TransferTicket {
 pub struct Transfer {
     #[schemars(with = "IdText")]
     pub id: TransferId,
-    /// 0 when offered, and 1 when it has ended.
+    /// Rises by one with every event. 0 when offered.
     pub version: u64,
     #[schemars(with = "IdText")]
     pub sender_id: UserId,

@@ -191,7 +191,9 @@ pub fn samples() -> Vec<Event> {
         EventType::NoticeCreated => notice_event(),
         EventType::CategoryCreated | EventType::CategoryUpdated => category_event(*event_type),
         EventType::TransferOffered => transfer_event(*event_type, TransferStatus::Offered),
-        EventType::TransferAccepted => transfer_event(*event_type, TransferStatus::Accepted { by: UserId(id(9)) }),
+        EventType::TransferAccepted | EventType::TransferVoided => {
+            transfer_event(*event_type, TransferStatus::Accepted { by: UserId(id(9)) })
+        }
         EventType::TransferCancelled => transfer_event(*event_type, TransferStatus::Cancelled(OfferEnd::Expired)),
         EventType::ResaleListed => resale_event(*event_type, ResaleStatus::Listed),
         EventType::ResaleSold => resale_event(*event_type, ResaleStatus::Sold { refund_minor: 1500 }),

@@ -49,6 +49,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     if holds && entry.is_as_seen(order_id, &order)? {
         entry.complete_order(order_id, &mut order)?;
         authorized(entry, id, &mut payment, PaymentStep::Capture)?;
+        if at_work(Bug::RefundBeforeCapture) {
+            entry.settle_resales(order_id)?;
+        }
     } else {
         authorized(entry, id, &mut payment, PaymentStep::Void)?;
     }

@@ -11,6 +11,8 @@ use crate::id::{Id, ResaleId, TicketId, TransferId, UserId};
 pub struct Custody {
     /// The last user who accepted a transfer. `None`: the payer holds the ticket.
     pub holder: Option<UserId>,
+    /// The transfer that they accepted.
+    pub accepted: Option<TransferId>,
     /// The number of accepted transfers. Only a code that signs this number is valid.
     pub issue: u32,
     /// The number of transfers and resales that were offered, whatever became of them.

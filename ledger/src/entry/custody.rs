@@ -3,11 +3,11 @@
 //! An offer is a lease like a lock. It ends when ledger time reaches its end, and a command that sees its ticket
 //! reclaims it, so the sweep never changes a decision.
 
-use crate::entities::{Holding, Offer, OfferEnd, Order, Ticket};
+use crate::entities::{Custody, Holding, Offer, OfferEnd, Order, Ticket};
 use crate::entry::{Entry, Stop};
 use crate::id::{Id, OrderId, ResaleId, TicketId, TransferId, UserId};
 use crate::limits::{OFFERS_PER_SWEEP_MAX, OFFERS_PER_USER_MAX};
-use crate::outcome::{Obstacle, Refusal};
+use crate::outcome::{Bound, Obstacle, Refusal};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::rows::damaged;
@@ -23,7 +23,9 @@ pub(crate) struct CustodyRows {
     pub on_offer: Option<Vec<u8>>,
     /// The resale whose listing the ticket is, until it is withdrawn or has the seat.
     listed_in: Option<ResaleId>,
-    is_sold: bool,
+    /// The order that has bought the ticket.
+    order: Option<OrderId>,
+    custody: Custody,
 }
 
 impl CustodyRows {
@@ -37,7 +39,8 @@ impl CustodyRows {
             on_offer: show
                 .map(|show| [&show.as_bytes()[..], &ticket.price_minor.to_be_bytes(), id.as_bytes()].concat()),
             listed_in,
-            is_sold: order.is_some(),
+            order,
+            custody: ticket.custody,
         }
     }
 }
@@ -89,8 +92,8 @@ impl<S: Write> Entry<'_, S> {
         Ok(Purchase { id, ticket, order_id, order, show, counts_lost_dispute })
     }
 
-    /// Moves a changed ticket in the indexes, and ends the resale of a listing that went off sale. Only `changes.rs`
-    /// calls this.
+    /// Moves a changed ticket in the indexes. Reports a transferred ticket that was taken back, and ends the resale of
+    /// a listing that went off sale.
     pub fn follow_custody(&mut self, before: CustodyRows, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
         let after = CustodyRows::of(id, ticket);
         for (table, before, after) in [
@@ -102,8 +105,11 @@ impl<S: Write> Entry<'_, S> {
                 after.map_or(Ok(()), |key| self.state.mark(table, &key))?;
             }
         }
+        if let (Some(order), None) = (before.order, after.order) {
+            self.report_voided(id, ticket, order, before.custody)?;
+        }
         match before.listed_in {
-            Some(resale) if ticket.withdrawn => self.listing_withdrawn(resale, before.is_sold),
+            Some(resale) if ticket.withdrawn => self.listing_withdrawn(resale, before.order.is_some()),
             _ => Ok(()),
         }
     }
@@ -192,7 +198,7 @@ impl<S: Write> Entry<'_, S> {
         let offers = self.state.offers_of(guest)?;
         if offers.len() + self.state.offers_of(account)?.len() > OFFERS_PER_USER_MAX {
             let max = OFFERS_PER_USER_MAX as u32;
-            return Err(Refusal::TooMany { what: crate::outcome::Bound::Requests, max }.into());
+            return Err(Refusal::TooMany { what: Bound::Offers, max }.into());
         }
         for offer in offers {
             self.state.unmark(Table::OffersByUser, &keys::pair(guest.0, offer.id()))?;

@@ -4,8 +4,8 @@
 //! two. So a resale changes no count of the stock.
 
 use crate::entities::{
-    CancelReason, Holding, LeftReason, Offer, OfferEnd, PlaceStatus, Resale, ResaleOf, ResaleStatus, SegmentSeats,
-    Ticket,
+    Allocation, CancelReason, Holding, LeftReason, Offer, OfferEnd, PlaceStatus, RefundReason, Resale, ResaleOf,
+    ResaleStatus, SegmentSeats, Ticket,
 };
 use crate::entry::custody::CustodyRows;
 use crate::entry::emit::Emitted;
@@ -35,7 +35,7 @@ impl<S: Write> Entry<'_, S> {
             details: row.details.clone(),
             timing: row.timing.clone(),
             show: row.show,
-            allocation: row.allocation.map(|allocation| crate::entities::Allocation { buyer: None, ..allocation }),
+            allocation: row.allocation.map(|allocation| Allocation { buyer: None, ..allocation }),
             resale_of: Some(ResaleOf { ticket, resale: id, has_seat: false }),
             ..Ticket::new(row.seller, row.title.clone(), price_minor, row.currency, self.now_ms())
         };
@@ -168,9 +168,11 @@ impl<S: Write> Entry<'_, S> {
         self.hand_seat_over(&resale)?;
         let refund_minor =
             if refund { resale.price_minor.min(self.state.refundable(resale.order, resale.ticket)?) } else { 0 };
-        let (order, amounts) = (resale.order, [(resale.ticket, refund_minor)]);
         self.end_resale(id, resale, ResaleStatus::Sold { refund_minor })?;
-        self.owe_refund(order, &amounts, crate::entities::RefundReason::Resale).map(drop)
+        if refund_minor > 0 {
+            self.owe_refund(resale.order, &[(resale.ticket, refund_minor)], RefundReason::Resale)?;
+        }
+        Ok(())
     }
 
     /// The listing enters the stock before the old ticket leaves it, so that the seat never looks free.

@@ -1,10 +1,10 @@
 //! Changes of transfers, with their tickets and events. Since version 6 of the cluster.
 
-use crate::entities::{Offer, OfferEnd, Transfer, TransferStatus};
+use crate::entities::{Custody, Offer, OfferEnd, Ticket, Transfer, TransferStatus};
 use crate::entry::Entry;
 use crate::entry::emit::Emitted;
 use crate::event::{EventBody, EventType, More};
-use crate::id::{TransferId, UserId};
+use crate::id::{OrderId, TicketId, TransferId, UserId};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -51,6 +51,7 @@ impl<S: Write> Entry<'_, S> {
                 row.custody.offer = None;
                 if let TransferStatus::Accepted { by } = status {
                     row.custody.holder = Some(by);
+                    row.custody.accepted = Some(id);
                     row.custody.issue += 1;
                 }
             })?;
@@ -61,6 +62,34 @@ impl<S: Write> Entry<'_, S> {
         transfer.version += 1;
         (transfer.status, transfer.email) = (status, None);
         self.write_transfer(id, transfer)
+    }
+
+    /// Reports that a ticket was taken back from a holder who has not paid for it, and so hears of no refund. The
+    /// cancellation of a show has its own notices.
+    pub fn report_voided(
+        &mut self,
+        id: TicketId,
+        ticket: &Ticket,
+        order: OrderId,
+        was: Custody,
+    ) -> Result<(), StoreError> {
+        let Some((by, accepted)) = was.holder.zip(was.accepted) else { return Ok(()) };
+        if by == self.order_required(order)?.user || self.is_cancelled(ticket.show)? {
+            return Ok(());
+        }
+        let mut transfer: Transfer = self.state.row_required(Table::Transfers, accepted.as_bytes())?;
+        transfer.version += 1;
+        self.state.put(Table::Transfers, accepted.as_bytes(), &transfer)?;
+        let Transfer { version, sender, ends_ms, .. } = transfer;
+        let (tickets, status) = (vec![(id, was.issue)], TransferStatus::Accepted { by });
+        let body = EventBody::Transfer { sender, tickets, status, ends_ms, by_email: false };
+        self.emit(Emitted {
+            event_type: EventType::TransferVoided,
+            entity: accepted.0,
+            version,
+            body,
+            more: More::Nothing,
+        })
     }
 
     /// Names the account that a guest has joined as the sender. This raises no version.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
-use crate::entities::{Admission, Offer, Order, Resale, Ticket, Transfer, TransferStatus, User};
+use crate::entities::{Admission, Offer, Order, OrderStatus, Resale, Ticket, Transfer, TransferStatus, User};
 use crate::id::{ID_BYTES, OrderId, ResaleId, ShowId, TicketId, TransferId, UserId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::outcome::Obstacle;
@@ -127,7 +127,7 @@ pub fn held_of_order<S: Read>(
 ) -> Result<Option<HeldTickets>, StoreError> {
     let Some(row) = super::order(state, order)? else { return Ok(None) };
     let mut tickets = Vec::new();
-    for line in row.lines.iter().filter(|_| row.status == crate::entities::OrderStatus::Complete) {
+    for line in row.lines.iter().filter(|_| row.status == OrderStatus::Complete) {
         let sold = purchase(state, line.ticket, Some(order))?;
         tickets.extend(sold.map_or(Ok(None), |sold| held(state, user, sold, now_ms))?);
     }

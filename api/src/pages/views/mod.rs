@@ -115,6 +115,7 @@ impl Change {
             | TransferOffered
             | TransferAccepted
             | TransferCancelled
+            | TransferVoided
             | ResaleListed
             | ResaleSold
             | ResaleEnded

@@ -137,6 +137,7 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Moves => (StatusCode::CONFLICT, "The show was moved too often"),
         Bound::Messages => (StatusCode::CONFLICT, "The buyers of this show have had too many messages"),
         Bound::GuestOrders => (StatusCode::CONFLICT, "You have placed too many orders as a guest; create an account"),
+        Bound::Offers => (StatusCode::CONFLICT, "You have too many open transfers and listings; end one first"),
         Bound::Places => (StatusCode::CONFLICT, "You are in too many lines; leave one first"),
     }
 }
