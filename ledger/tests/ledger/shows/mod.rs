@@ -1,5 +1,6 @@
 //! Shows at sizes and in orders that golden scripts cannot cover.
 
+mod after_sale;
 mod best_available;
 mod cancellation;
 mod email_search;
