@@ -28,6 +28,7 @@ fn routes() -> OpenApiRouter<App> {
         .merge(history::routes())
         .merge(live::routes())
         .merge(signed_ticket::routes())
+        .merge(crate::routes::transfers::routes())
         .merge(admission::routes())
         .merge(watch::routes())
         .merge(waitlist::routes())

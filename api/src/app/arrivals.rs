@@ -74,6 +74,8 @@ impl Arrival {
             | ["api", "shows", _, "" | "seats" | "tickets", ""]
             | ["shows", _, "" | "seats", "", ..]
             | ["auth", "signup", "", ..]
+            | ["api", "shows", _, "resale", ""]
+            | ["shows", _, "resale", "", ..]
             | ["events", _, _, "", ..]
             | ["tickets", _, "", ..] => Some(Arrival::Look),
             _ => None,
@@ -98,6 +100,9 @@ fn begins(steps: [&str; 5]) -> bool {
         ["api", "orders", "", ..]
             | ["api", "tickets", "" | "bulk", "", ..]
             | ["api", "tickets", _, "line" | "watch", ""]
+            | ["api", "tickets", _, "resale", ""]
+            | ["api", "transfers", "", ..]
+            | ["shows", _, "resale", "hold", ""]
             | ["api", "users", "signup" | "guest", "", ..]
             | ["api", "shows", "", ..]
             | ["api", "shows", _, "orders" | "waiting-list" | "seats" | "plan", ""]

@@ -123,6 +123,21 @@ impl Beside {
         self.tickets.get(&ticket).is_some_and(|it| it.changed_after_sale && it.holding == Holding::Sold { order })
     }
 
+    /// Returns how the payer of an order has passed one of its tickets on, if they have.
+    pub fn custody(
+        &self,
+        order: OrderId,
+        payer: holdfast_ledger::id::UserId,
+        ticket: TicketId,
+    ) -> Option<&'static str> {
+        let custody = self.tickets.get(&ticket).filter(|it| it.bought_by() == Some(order))?.custody;
+        match custody.offer {
+            _ if custody.resold_as.is_some() => Some("resold"),
+            Some(holdfast_ledger::entities::Offer::Resale(_)) => Some("listed"),
+            _ => custody.holder.filter(|holder| *holder != payer).map(|_| "transferred"),
+        }
+    }
+
     /// Returns the admission with a ticket of this order, if its holder was admitted.
     pub fn admission(&self, order: OrderId, ticket: TicketId) -> Option<&Admission> {
         self.admissions.get(&ticket).filter(|admission| admission.order == order)
@@ -148,6 +163,9 @@ impl Beside {
         for admission in self.admissions.values() {
             let told = (admission.admitted_ms, &admission.gate);
             serde_json::to_writer(&mut shown, &told).expect("our views have a JSON form");
+        }
+        for custody in self.tickets.values().map(|ticket| ticket.custody).filter(|custody| custody.offers > 0) {
+            shown.extend(holdfast_ledger::storage::codec::encode(&custody));
         }
         for order in &self.charged_back {
             shown.extend_from_slice(order.as_bytes());

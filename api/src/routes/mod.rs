@@ -15,6 +15,7 @@ pub mod sales;
 pub mod shows;
 pub mod signed_ticket;
 pub mod tickets;
+pub mod transfers;
 pub mod users;
 pub mod waitlist;
 pub mod watch;

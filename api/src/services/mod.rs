@@ -8,6 +8,7 @@ mod directory;
 pub mod lost_charges;
 mod payments;
 mod payments_due;
+mod transfers;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;
@@ -30,6 +31,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(directory::order))
         .routes(routes!(directory::contact))
         .routes(routes!(directory::link))
+        .routes(routes!(transfers::invitation))
         .routes(routes!(directory::watchers))
         .routes(routes!(directory::webhooks))
         .routes(routes!(directory::remove_webhook))

@@ -38,6 +38,7 @@ mod shows;
 mod signed_tickets;
 mod tickets;
 mod tokens;
+mod transfers;
 mod typed;
 mod users;
 mod venue_time;

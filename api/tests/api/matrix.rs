@@ -218,6 +218,9 @@ impl Things {
             ) => {
                 json!({"token": "x"})
             }
+            ("POST", "/api/tickets/{id}/resale") => json!({"price": 20}),
+            ("POST", "/api/transfers") => json!({"ticketIds": [NO_SUCH_ID]}),
+            ("POST", "/api/transfers/accept" | "/api/transfers/preview") => json!({"token": "x"}),
             ("POST", "/api/tickets/{id}/admit") => json!({ "orderId": NO_SUCH_ID }),
             ("POST", "/api/operator/orders/{id}/refuse-refund") => json!({"reason": "Too late"}),
             ("POST", "/api/orders") => json!({ "ticketId": self.free_ticket }),

@@ -54,6 +54,9 @@ impl Need {
         match (is_safe, parts.as_slice()) {
             (true, ["api", "users", "currentuser"]) => Need::Nothing,
             (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets", ..]) => Need::DoorCodes,
+            // A transfer's link yields the codes of its tickets.
+            (_, ["api", "transfers", ..]) => Need::DoorCodes,
+            (false, ["api", "tickets", _, "resale"]) => Need::Buy,
             (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
             (false, ["api", "tickets", "verify"]) => Need::Read,

@@ -42,6 +42,9 @@ struct LineView<'a> {
     /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund.
     #[serde(rename = "changedAfterSale", skip_serializing_if = "Option::is_none")]
     changed_after_sale: Option<bool>,
+    /// `transferred`, `listed` or `resold`, if the payer has passed the ticket on or offers it for resale.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    custody: Option<&'static str>,
     /// When its holder was let in.
     #[serde(rename = "admittedAt", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
@@ -109,6 +112,7 @@ impl<'a> OrderView<'a> {
             seat: SeatView::default(),
             was: None,
             changed_after_sale: None,
+            custody: None,
             admitted_at: None,
             gate: None,
         };
@@ -152,6 +156,7 @@ impl<'a> OrderView<'a> {
                 seat: SeatView::of(None, &seen.details, seen.zone.as_deref()),
             });
             line.changed_after_sale = beside.is_changed_after_sale(self.id, line.id).then_some(true);
+            line.custody = beside.custody(self.id, self.user_id, line.id);
             let admission = beside.admission(self.id, line.id);
             line.admitted_at = admission.map(|admission| rfc3339(admission.admitted_ms));
             line.gate = admission.and_then(admission::gate);

@@ -11,6 +11,7 @@ mod matching;
 mod orders;
 mod picture;
 mod plan;
+mod resale;
 mod seat_map;
 mod seats;
 mod tickets;
@@ -28,6 +29,7 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(list::list, details::create))
         .routes(routes!(details::show, details::revise))
+        .routes(routes!(resale::resale_offers))
         .routes(routes!(details::publish))
         .routes(routes!(categories::create))
         .routes(routes!(categories::change))

@@ -16,14 +16,12 @@ pub(super) fn words(refusal: &TransferRefusal) -> (StatusCode, &'static str) {
         TransferRefusal::Own => conflict("These are your own tickets; send the link to your friend"),
         TransferRefusal::ResaleNotFound => (StatusCode::NOT_FOUND, "This ticket is not listed for resale"),
         TransferRefusal::PriceTooHigh { .. } => conflict("You cannot ask for more than you paid"),
-        TransferRefusal::Ticket { obstacle: Obstacle::NotHolder, .. } => {
-            (StatusCode::FORBIDDEN, obstacle_words(Obstacle::NotHolder))
-        }
         TransferRefusal::Ticket { obstacle, .. } => conflict(obstacle_words(*obstacle)),
     }
 }
 
-pub(crate) fn obstacle_words(obstacle: Obstacle) -> &'static str {
+/// Returns the message about a ticket that cannot be transferred, resold, changed or used.
+pub fn obstacle_words(obstacle: Obstacle) -> &'static str {
     match obstacle {
         Obstacle::NotHolder => "You do not hold this ticket",
         Obstacle::Admitted => "This ticket has already been used",
