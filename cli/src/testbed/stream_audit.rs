@@ -168,6 +168,17 @@ impl Scan {
             }
             EventType::UserApiKeyCreated => drop(self.mails_may.insert(format!("key-created.{entity}.{version}"))),
             EventType::UserSalesSummarised => drop(self.mails_may.insert(format!("sales-summary.{entity}.{version}"))),
+            EventType::TransferOffered
+            | EventType::TransferAccepted
+            | EventType::TransferCancelled
+            | EventType::TransferVoided => {
+                let kinds = ["offered", "received", "accepted", "expired", "voided"];
+                self.mails_may.extend(kinds.map(|kind| format!("transfer-{kind}.{entity}.{version}")));
+            }
+            EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => {
+                let kinds = ["listed", "sold", "ended"];
+                self.mails_may.extend(kinds.map(|kind| format!("resale-{kind}.{entity}.{version}")));
+            }
             // Only the last of a payment's changes may be its refund.
             EventType::PaymentUpdated => {
                 let names = ["refunded", "refund-failed"].map(|template| format!("{template}.{entity}.{version}"));

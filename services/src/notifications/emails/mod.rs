@@ -8,6 +8,7 @@ pub(super) mod locks;
 mod orders;
 mod prelude;
 mod refunds;
+mod transfers;
 mod watching;
 
 use prelude::{HandlerError, Mailer, Received, Template};
@@ -33,5 +34,6 @@ features! {
     locks,
     orders,
     refunds,
+    transfers,
     watching,
 }

@@ -3,6 +3,7 @@
 mod mails;
 mod smtp;
 mod tickets;
+mod transfers;
 mod webhooks;
 mod wording;
 
