@@ -40,6 +40,7 @@ mod sign;
 mod state;
 mod tickets;
 mod time_field;
+mod transfers;
 mod verify;
 mod views;
 mod visit;
@@ -68,6 +69,7 @@ pub fn around(api: Router, app: App) -> Router {
         .merge(buyer())
         .merge(seller())
         .merge(accounts())
+        .merge(transfers::routes())
         .merge(operator::routes())
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(pages.clone(), visit::open))

@@ -252,6 +252,8 @@ pub fn form_page(path: &str) -> &str {
         return list;
     }
     let has_own_form = path.starts_with("/auth/")
+        || path == "/transfers/accept"
+        || (path.starts_with("/my/tickets/") && (path.ends_with("/send") || path.ends_with("/resell")))
         || OWN_FORM_ENDS.iter().any(|end| path.ends_with(end))
         || LISTS.contains(&path)
         || OWN_FORMS.contains(&path);

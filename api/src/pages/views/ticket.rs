@@ -33,6 +33,8 @@ pub struct Ticket {
     pub seller_gone: bool,
     /// Only tickets of organised shows have one.
     pub category_id: Option<String>,
+    /// The reseller's ticket, if this one was listed in a resale.
+    pub resale_of: Option<String>,
     /// It is off sale because its buyer got the money back.
     #[serde(default)]
     pub refunded: bool,
@@ -104,7 +106,7 @@ impl Ticket {
 
     /// Returns whether it is a standing ticket of an organised show, which buyers order by quantity.
     pub fn is_by_quantity(&self) -> bool {
-        self.category_id.is_some() && self.seat.seat.is_none()
+        self.category_id.is_some() && self.seat.seat.is_none() && self.resale_of.is_none()
     }
 
     pub fn is_available(&self) -> bool {

@@ -21,6 +21,7 @@ mod sales;
 mod selling;
 mod shows;
 mod times;
+mod transfers;
 
 use serde_json::json;
 

@@ -12,6 +12,7 @@ mod selling;
 mod shows;
 #[allow(dead_code)]
 mod taps;
+mod transfers;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 

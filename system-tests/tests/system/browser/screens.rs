@@ -72,6 +72,18 @@ async fn take_pictures_of_every_page() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes pictures; run by make screens"]
+async fn take_pictures_of_transfers_and_resales() {
+    for (shape, device) in [("dark", DARK), ("phone", PHONE)] {
+        let shop = Shop::open(1).await;
+        let (holder, friend) = (shop.visitor(device).await, shop.visitor(device).await);
+        super::transfers::tour(&shop, &holder, &friend, async |browser, name| take(browser, name, shape).await).await;
+        holder.close().await;
+        friend.close().await;
+    }
+}
+
 async fn take_shows(shop: &Shop, device: Device, shape: &str) {
     let play = shop.theatre("A Midsummer Night’s Dream", "2031-02-14T19:30").await;
     for (name, day) in [("A Midsummer Night’s Dream", 15), ("Twelfth Night", 20), ("The Seagull", 27)] {
