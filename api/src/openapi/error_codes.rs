@@ -247,6 +247,8 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ),
     ("put /api/shows/{id}/picture", &["too_many_jobs"]),
     ("get /api/shows/{id}/picture/{size}", &["file_not_found"]),
+    ("put /api/operator/branding/logo", &["too_many_jobs"]),
+    ("get /api/branding/logo", &["file_not_found"]),
     ("post /api/shows/{id}/orders", &["above_max_price all_held category_not_found no_adjacent_seats sold_out", LOCKS]),
     (
         "post /api/shows/{id}/waiting-list",

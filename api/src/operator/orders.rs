@@ -39,6 +39,13 @@ pub struct OrdersQuery {
     status: Option<String>,
 }
 
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct PartQuery {
+    /// A part of the buyer's address, in any case, in place of `q`. The orders are then grouped by buyer.
+    part: Option<String>,
+}
+
 /// The filter of a search.
 #[derive(Clone, Copy)]
 struct Wanted {
@@ -99,15 +106,19 @@ pub async fn locks(
 /// next page, because each page reads a bounded number of orders.
 #[utoipa::path(
     get, path = "/api/operator/orders", tag = "operators", security(("session" = ["operator-read"])),
-    params(OrdersQuery, PageQuery),
+    params(OrdersQuery, PartQuery, PageQuery),
     responses((status = 200, description = "A page of them", body = Vec<OrderView>))
 )]
 pub async fn search(
     State(app): State<App>,
     _: Onlooker,
     QueryOf(query): QueryOf<OrdersQuery>,
+    QueryOf(PartQuery { part }): QueryOf<PartQuery>,
     listing: Listing,
 ) -> Result<Response, ApiError> {
+    if let Some(part) = part.as_deref().map(str::trim).filter(|part| !part.is_empty()) {
+        return with_part(&app, &listing, part, Wanted { status: query.status()?, id: None }).await;
+    }
     list(&app, &listing, &query, |state, wanted, after, limit| {
         let Some(id) = wanted.id else { return query::orders(state, |order| wanted.has(order), after, limit) };
         if let Some(order) = query::order(state, OrderId(id))? {
@@ -122,6 +133,19 @@ pub async fn search(
         Ok(page)
     })
     .await
+}
+
+/// Responds with the orders of the accounts and guests whose address has `part` in it.
+async fn with_part(app: &App, listing: &Listing, part: &str, wanted: Wanted) -> Result<Response, ApiError> {
+    let part = holdfast_intake::text::nfc(part);
+    let search = query::EmailPart { part: &part, shown: email::shown };
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let mut page = query::orders_by_email_part(state, search, after, limit)?;
+        page.rows.retain(|(_, order)| wanted.has(order));
+        Ok(page)
+    };
+    let seen = listing.read_long(app, find).await?;
+    Ok(respond_page(app, listing, &seen).await)
 }
 
 /// Answers with the page of orders that `find` returns.

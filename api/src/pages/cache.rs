@@ -39,6 +39,13 @@ impl<T> Cached<T> {
         Ok(value)
     }
 
+    /// Lets the value expire, after a change by this node's own visitor.
+    pub async fn expire(&self) {
+        if let Some((expires, _)) = self.0.lock().await.as_mut() {
+            *expires = Instant::now();
+        }
+    }
+
     /// Returns the latest value without reading one; `None` while one is being read.
     pub fn peek(&self) -> Option<Arc<T>> {
         self.0.try_lock().ok()?.as_ref().map(|(_, value)| value.clone())

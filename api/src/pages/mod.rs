@@ -14,6 +14,7 @@ mod account;
 mod api;
 mod assets;
 mod auth;
+mod brand;
 mod cache;
 mod calendar;
 mod chrome;
@@ -41,6 +42,7 @@ mod state;
 mod tickets;
 mod time_field;
 mod transfers;
+mod upload;
 mod verify;
 mod views;
 mod visit;
@@ -88,7 +90,7 @@ pub fn around(api: Router, app: App) -> Router {
         let service = if wants_page(&request) { nowhere.clone() } else { api.clone() };
         async move { service.oneshot(request).await.unwrap_or_else(|never| match never {}) }
     };
-    routes.merge(assets::routes()).fallback(fallback)
+    routes.merge(assets::routes()).merge(brand::routes()).fallback(fallback)
 }
 
 /// Returns whether a request for an unknown path comes from a browser rather than from a program.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use axum::Router;
 
+use super::brand::Brand;
 use super::cache::Cached;
 use super::derived::front::Front;
 use super::loose::LooseTickets;
@@ -24,6 +25,7 @@ pub struct Pages {
 pub struct Caches {
     /// The front page of a cluster without shows.
     pub front: Cached<Front>,
+    pub brand: Cached<Brand>,
     pub loose: Cached<LooseTickets>,
     pub stocks: StockCache,
 }

@@ -12,6 +12,7 @@ use http::{Extensions, HeaderValue, Method, Uri, header};
 use serde::Deserialize;
 
 use super::api::{Api, encoded};
+use super::brand::Brand;
 use super::contacts::Contacts;
 use super::error::PageError;
 use super::reminders::{self, Reminder};
@@ -76,6 +77,7 @@ pub struct Inner {
     pub card_form: Option<CardForm>,
     /// The people behind the site.
     pub contacts: Contacts,
+    pub brand: Arc<Brand>,
     /// Held tickets, offers and lines of the visitor.
     pub reminders: Vec<Reminder>,
     /// The cluster's, as far as this node knows. Pages offer only what it can do.
@@ -96,6 +98,7 @@ impl Inner {
             sent: OnceLock::new(),
             card_form: None,
             contacts: Contacts::of(&pages.app.settings),
+            brand: pages.caches.brand.peek().unwrap_or_default(),
             reminders: Vec::new(),
             version: FIRST,
         }
@@ -156,6 +159,7 @@ impl Visit {
             viewer,
             unsure,
             form_token: form.token,
+            brand: Brand::current(pages).await,
             card_form: pages.app.settings.card_form.clone(),
             reminders,
             version: pages.app.cluster_version(),

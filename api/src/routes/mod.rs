@@ -2,6 +2,7 @@
 
 pub mod admission;
 pub mod beside;
+pub mod branding;
 mod charge_back;
 pub mod cluster;
 pub mod events;

@@ -43,6 +43,7 @@ impl Desk {
             "roles" => "The roles are set.",
             "email" => "The address is corrected. The user can now ask for a new password with it.",
             "check" => "The check has started.",
+            "saved" => "Your changes are saved.",
             "removed" => "The webhook is removed.",
             _ => "",
         };

@@ -4,6 +4,7 @@
 //! An operator who may only read sees the same pages without the forms. The interface refuses what they must not do,
 //! even if a page shows a form for it.
 
+mod branding;
 mod cluster;
 mod desk;
 mod health;
@@ -37,6 +38,9 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/payments", get(payments::show))
         .route("/operator/payments/{id}/capture", post(payments::capture))
         .route("/operator/payments/lost/{charge}/{decision}", post(payments::settle_lost))
+        .route("/operator/branding", get(branding::show))
+        .route("/operator/branding/save", post(branding::save))
+        .route("/operator/branding/remove-logo", post(branding::remove_logo))
         .route("/operator/outbox", get(health::outbox))
         .route("/operator/invariants", get(health::invariants).post(health::check))
         .route("/operator/audit", get(health::audit))

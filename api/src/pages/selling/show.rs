@@ -3,21 +3,17 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use base64::Engine;
-use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::Uri;
 use serde_json::json;
 
 use crate::pages::api::{Answer, encoded};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{FILE, Form};
+use crate::pages::form::Form;
 use crate::pages::tickets::refusal_words;
+use crate::pages::upload::{PictureForm, picked};
 use crate::pages::views::Show;
 use crate::pages::visit::{Visit, go};
-
-/// Size limit of the picture's form, in bytes. It is above the API's limit, whose message names that.
-const PICTURE_FORM_BYTES_MAX: usize = 8 << 20;
 
 #[derive(Template)]
 #[template(path = "sell_show.html")]
@@ -81,13 +77,9 @@ pub async fn publish(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Re
 }
 
 /// `POST /sell/shows/{id}/picture`
-pub async fn set_picture(
-    visit: Visit,
-    Path(id): Path<String>,
-    form: Form<PICTURE_FORM_BYTES_MAX>,
-) -> Result<Response, PageError> {
+pub async fn set_picture(visit: Visit, Path(id): Path<String>, form: PictureForm) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let result = match BASE64_URL_SAFE_NO_PAD.decode(form.get(FILE)).ok().filter(|file| !file.is_empty()) {
+    let result = match picked(&form) {
         Some(file) => visit.api.put_file(format!("/api/shows/{}/picture", encoded(&id)), file).send().await,
         None => Err(PageError::bad("required", "Choose a picture first")),
     };

@@ -15,7 +15,7 @@ mod resale;
 mod seat_map;
 mod seats;
 mod tickets;
-mod transcode;
+pub mod transcode;
 mod view;
 mod visibility;
 mod waiting_list;
