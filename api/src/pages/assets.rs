@@ -19,6 +19,7 @@ use xxhash_rust::xxh3::xxh3_64;
 #[rustfmt::skip]
 const STYLESHEET: &[&str] = &[
     include_str!("../../assets/holdfast.css"),
+    include_str!("../../assets/office.css"),
 ];
 /// The parts of the script, in the order in which they run. Together they are one module, so no two may declare the
 /// same name.

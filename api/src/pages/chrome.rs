@@ -73,6 +73,10 @@ impl Chrome {
         self.visit.reminders.iter().filter(|reminder| reminder.page != here).collect()
     }
 
+    pub fn brand(&self) -> &super::brand::Brand {
+        &self.visit.brand
+    }
+
     pub fn contacts(&self) -> &Contacts {
         &self.visit.contacts
     }

@@ -30,7 +30,6 @@ struct BrandingPage {
     desk: Desk,
     saved: Saved,
     sheet: Sheet,
-    stylesheet: Option<String>,
 }
 
 impl BrandingPage {
@@ -38,7 +37,7 @@ impl BrandingPage {
         let (chrome, desk) = Desk::new(visit, "branding", uri)?;
         let saved: Saved = visit.api.get("/api/branding").json().await?;
         let sheet = Sheet::of(&[("name", &saved.brand.name), ("colour", saved.colour.as_deref().unwrap_or_default())]);
-        Ok(BrandingPage { chrome, desk, saved, sheet, stylesheet: visit.brand.stylesheet() })
+        Ok(BrandingPage { chrome, desk, saved, sheet })
     }
 
     /// Returns the colour that pages show, if it had to be darkened.

@@ -1,5 +1,4 @@
-//! The operators' pages: the state of the cluster, live locks, users, payments that need an operator, and the audit of
-//! operators' actions.
+//! The operators' pages: an overview, orders and payments, people, and the system.
 //!
 //! An operator who may only read sees the same pages without the forms. The interface refuses what they must not do,
 //! even if a page shows a form for it.
@@ -10,7 +9,9 @@ mod desk;
 mod health;
 mod lost_charges;
 mod orders;
+mod overview;
 mod payments;
+mod search;
 mod users;
 mod webhooks;
 
@@ -21,7 +22,9 @@ use super::state::Pages;
 
 pub fn routes() -> Router<Pages> {
     Router::new()
-        .route("/operator", get(cluster::show))
+        .route("/operator", get(overview::show))
+        .route("/operator/search", get(search::show))
+        .route("/operator/system", get(cluster::show))
         .route("/operator/locks", get(orders::locks))
         .route("/operator/orders", get(orders::search))
         .route("/operator/orders/{id}", get(orders::show))

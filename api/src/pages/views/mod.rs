@@ -4,6 +4,7 @@ mod card;
 mod order;
 mod seat;
 mod show;
+pub mod takings;
 mod ticket;
 
 pub use card::Card;

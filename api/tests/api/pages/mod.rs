@@ -14,6 +14,7 @@ mod guests;
 mod home;
 mod import;
 mod on_the_way;
+mod operating;
 mod organising;
 mod refunds;
 mod reminders;
@@ -59,7 +60,7 @@ async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     let tabs =
         ["", "/locks", "/orders", "/refunds", "/users", "/payments", "/outbox", "/invariants", "/audit", "/webhooks"];
     for tab in tabs {
-        operator.get(&format!("/operator{tab}")).await.is(200).has("aria-current=\"page\"").has("<h1>");
+        operator.get(&format!("/operator{tab}")).await.is(200).has("aria-current=\"page\"").has("<h1");
     }
     operator.get("/operator").await.is(200).has("The only node answers");
     // A completed check is shown to every operator.
@@ -83,7 +84,7 @@ async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     operator.submit(&user_desk, &format!("{user_desk}/ban"), &[]).await.is(303);
     operator.get(&user_desk).await.is(200).has("Banned").has("Lift the ban");
     buyer.get("/orders").await.is(303);
-    operator.get("/operator/audit").await.is(200).has("<td>1</td>");
+    operator.get("/operator/audit").await.is(200).has(">1</td>");
 }
 
 #[tokio::test]
