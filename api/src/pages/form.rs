@@ -65,6 +65,12 @@ impl<const MAX: usize> Form<MAX> {
         Form(Arc::new(kept.cloned().collect()))
     }
 
+    /// Returns the form without these fields, which hold its files.
+    pub fn without(&self, names: &[&str]) -> Form {
+        let kept = self.0.iter().filter(|(name, _)| !names.contains(&name.as_str()));
+        Form(Arc::new(kept.cloned().collect()))
+    }
+
     /// Returns the form to be shown again, with everything but secrets.
     pub fn sheet(&self) -> Sheet {
         let shown = self.0.iter().filter(|(name, _)| !is_secret(name));

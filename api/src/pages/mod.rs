@@ -137,17 +137,7 @@ fn seller() -> Router<Pages> {
         .route("/sell", get(selling::listings))
         .route("/sell/sales", get(selling::sales))
         .route("/sell/sales.csv", get(selling::sales_file))
-        .route("/sell/shows/new", get(selling::show_form::new).post(selling::show_form::create))
-        .route("/sell/shows/{id}", get(selling::show::overview))
-        .route("/sell/shows/{id}/edit", get(selling::show_form::edit).post(selling::show_form::save))
-        .route("/sell/shows/{id}/publish", post(selling::show::publish))
-        .route("/sell/shows/{id}/picture", post(selling::show::set_picture))
-        .route("/sell/shows/{id}/remove-picture", post(selling::show::remove_picture))
-        .route("/sell/shows/{id}/categories/new", get(selling::category::new).post(selling::category::create))
-        .route(
-            "/sell/shows/{id}/categories/{category}/edit",
-            get(selling::category::edit).post(selling::category::save),
-        )
+        .merge(selling::show_routes())
         .route("/sell/shows/{id}/tickets", get(selling::event_tickets))
         .route("/sell/shows/{id}/tickets/change", post(selling::look_over_change))
         .route("/sell/shows/{id}/tickets/confirm", post(selling::confirm_change))

@@ -7,8 +7,8 @@
 mod actor;
 mod arguments;
 mod classes;
-mod refunds;
 mod door;
+mod refunds;
 mod shows;
 mod target;
 
@@ -26,8 +26,8 @@ use crate::version::Version;
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
-pub use refunds::{RefundPart, RefundResult};
 pub use door::{OfflineScan, Scanner};
+pub use refunds::{RefundPart, RefundResult};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
 pub use target::Target;
 

@@ -12,8 +12,8 @@ mod after_sale;
 mod availability;
 mod branding;
 mod contested;
-mod email_search;
 mod door;
+mod email_search;
 mod emails;
 mod lost_charges;
 mod operators;
@@ -41,8 +41,8 @@ pub use availability::{
 };
 pub use branding::{branding, logo};
 pub use contested::{refusal_of_order, refusal_of_party};
-pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use door::{DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guests, guests_of_order, show_of_door};
+pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{

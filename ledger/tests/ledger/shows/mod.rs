@@ -3,8 +3,8 @@
 mod after_sale;
 mod best_available;
 mod cancellation;
-mod email_search;
 mod door;
+mod email_search;
 mod sizes;
 mod walks;
 

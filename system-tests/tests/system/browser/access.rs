@@ -59,7 +59,6 @@ async fn every_page(device: Device) {
         check(&browser, &mut found).await;
     }
     browser.go("/sell/events/Own/2031-02-14T19:30Z").await;
-    browser.press("Tick all 1").await;
     browser.press("Take off sale").await;
     browser.wait_for("1 ticket will go off sale").await;
     check(&browser, &mut found).await;

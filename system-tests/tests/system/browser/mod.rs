@@ -5,6 +5,7 @@ mod alive;
 mod buying;
 mod card;
 mod devices;
+mod office_jobs;
 mod proxy;
 mod races;
 mod screens;
@@ -167,8 +168,10 @@ async fn pay(browser: &Browser, card: &str) {
 }
 
 /// The operators' pages.
-const OPERATOR: [&str; 10] = [
+const OPERATOR: [&str; 12] = [
     "/operator",
+    "/operator/system",
+    "/operator/branding",
     "/operator/locks",
     "/operator/orders",
     "/operator/refunds",

@@ -184,7 +184,7 @@ async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
     browser.go("/sell/import").await;
     let lines = "title,price,currency\nFront row,48.00,EUR\n,30.00,EUR\nBalcony,free,EUR\n";
     browser.css("#csv").await.send_keys(lines).await.expect("typed");
-    browser.press("Check the lines").await;
+    browser.press("Preview").await;
     browser.wait_for("1 of 3 lines can go on sale").await;
     take(&browser, "import-preview", shape).await;
     let (seller, buyer) = (shop.account(&email).await, shop.account("faster@shop.example").await);

@@ -54,6 +54,12 @@ impl<'a> Taps<'a> {
         self.count += 1;
     }
 
+    /// Picks a file, and waits until the page shows `then`.
+    pub async fn upload(&mut self, selector: &str, file: &std::path::Path, then: &str) {
+        self.browser.css(selector).await.send_keys(&file.to_string_lossy()).await.expect("a file is picked");
+        self.count_and_wait(then).await;
+    }
+
     /// Ends the job, which must have taken at most `taps_max` taps.
     pub fn assert_at_most(self, taps_max: usize) {
         assert!(self.count <= taps_max, "the job took {} taps, and may take {taps_max}", self.count);
