@@ -24,8 +24,6 @@
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`
 //   input[data-price]       a price that is read while it is typed; beside it the fields `currency` and `said`, and [data-words]
 //   [data-print], [data-copy=ID]  buttons that work with a script only, and are hidden without one
-//   [data-scan]             a button that reads tickets with the camera into the form around it, which has a `video`, and [data-no-camera] for the
-//                           words about a camera that cannot be used
 //   #main[data-answer]      content that answers a form, and that the page's address does not have
 //   [data-waits]            the page of an outage: it is asked for again until there is another
 //   #pause, #waits          says that the service is away, and the words for it
@@ -33,7 +31,6 @@
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
 import { cardForm, nameChoice, sayPrice, send } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
-import { offerCamera, scan } from "./scan.js";
 import { keepStyle } from "./styles.js";
 
 /** A tick that comes this late shows that the computer has slept, in milliseconds. Ticks of hidden tabs are late, too, but ask for nothing. */
@@ -46,16 +43,14 @@ function dress() {
   tick(wait);
   for (const form of /** @type {NodeListOf<HTMLFormElement>} */ (document.querySelectorAll("form[data-card]"))) cardForm(form);
   for (const element of document.querySelectorAll("[data-print], [data-copy], [data-waits]")) element.removeAttribute("hidden");
-  offerCamera();
   nameChoice();
 }
 
 /** @param {MouseEvent} event */
 async function press(event) {
-  const button = /** @type {HTMLElement | null} */ (/** @type {Element} */ (event.target).closest("[data-print], [data-copy], [data-close], [data-scan]"));
+  const button = /** @type {HTMLElement | null} */ (/** @type {Element} */ (event.target).closest("[data-print], [data-copy], [data-close]"));
   if (!button) return;
   if ("print" in button.dataset) print();
-  if ("scan" in button.dataset) await scan(button);
   const dialog = button.closest("dialog");
   if ("close" in button.dataset && dialog) {
     event.preventDefault();

@@ -31,6 +31,7 @@ fn routes() -> OpenApiRouter<App> {
         .merge(signed_ticket::routes())
         .merge(crate::routes::transfers::routes())
         .merge(admission::routes())
+        .merge(crate::routes::door::routes())
         .merge(watch::routes())
         .merge(waitlist::routes())
         .merge(sales::routes())

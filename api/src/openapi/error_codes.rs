@@ -210,6 +210,7 @@ const LOCKS: &str = "buyer_limit cooling_down guest_has_order outbox_full own_ti
 const UNTRANSFERABLE: &str = "not_holder show_cancelled ticket_admitted ticket_listed ticket_offered ticket_refunded \
     ticket_resold ticket_transferred too_many_offers transfer_closed";
 const OUT_OF_STOCK: &str = "ticket_is_listing ticket_resold";
+const GATES: &str = "gate_not_found gate_revoked";
 const ENDED_ORDERS: &str = "order_cancelled order_complete order_expired order_refunded payment_in_progress";
 
 /// The further codes of each operation.
@@ -287,7 +288,24 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         "post /api/tickets/{id}/watch",
         &["managed_by_show own_ticket ticket_sold ticket_withdrawn too_many_watchers too_many_watches"],
     ),
-    ("post /api/tickets/{id}/admit", &["admission_not_found already_admitted order_not_found", ENDED_ORDERS]),
+    (
+        "post /api/tickets/{id}/admit",
+        &[
+            "admission_not_found already_admitted order_not_found",
+            "show_cancelled ticket_listed ticket_resold ticket_transferred",
+            ENDED_ORDERS,
+        ],
+    ),
+    ("delete /api/tickets/{id}/admit", &["not_admitted too_many_undos"]),
+    ("post /api/shows/{id}/gates", &["gate_not_found too_many_gates"]),
+    ("delete /api/shows/{id}/gates/{gateId}", &["gate_not_found"]),
+    ("get /api/shows/{id}/door", &[GATES]),
+    ("get /api/shows/{id}/door-list", &[GATES]),
+    ("get /api/shows/{id}/guests", &[GATES]),
+    ("get /api/shows/{id}/conflicts", &[GATES]),
+    ("post /api/shows/{id}/scans", &[GATES]),
+    ("post /api/shows/{id}/scans/offline", &[GATES]),
+    ("post /api/shows/{id}/scans/undo", &["not_admitted other_show ticket_not_found too_many_undos", GATES]),
     (
         "post /api/orders",
         &[

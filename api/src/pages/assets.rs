@@ -28,7 +28,6 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
     include_str!("../../assets/forms.js"),
-    include_str!("../../assets/scan.js"),
     include_str!("../../assets/styles.js"),
     include_str!("../../assets/holdfast.js"),
     include_str!("../../assets/import.js"),

@@ -23,6 +23,7 @@ mod derived;
 mod door;
 mod error;
 mod form;
+mod gates;
 mod guest;
 mod home;
 mod import;
@@ -73,6 +74,7 @@ pub fn around(api: Router, app: App) -> Router {
         .merge(accounts())
         .merge(transfers::routes())
         .merge(operator::routes())
+        .merge(gates::routes())
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(pages.clone(), visit::open))
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
@@ -90,7 +92,7 @@ pub fn around(api: Router, app: App) -> Router {
         let service = if wants_page(&request) { nowhere.clone() } else { api.clone() };
         async move { service.oneshot(request).await.unwrap_or_else(|never| match never {}) }
     };
-    routes.merge(assets::routes()).merge(brand::routes()).fallback(fallback)
+    routes.merge(assets::routes()).merge(brand::routes()).merge(gates::files::routes()).fallback(fallback)
 }
 
 /// Returns whether a request for an unknown path comes from a browser rather than from a program.
@@ -130,6 +132,7 @@ fn buyer() -> Router<Pages> {
         .route("/orders/{id}/door.html", get(door::save))
         .route("/orders/{id}/tickets/{ticket}", get(orders::pass))
         .route("/verify", get(verify::show).post(verify::check))
+        .route("/verify/undo", post(verify::undo))
 }
 
 fn seller() -> Router<Pages> {

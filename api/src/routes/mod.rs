@@ -5,6 +5,7 @@ pub mod beside;
 pub mod branding;
 mod charge_back;
 pub mod cluster;
+pub mod door;
 pub mod events;
 pub mod health;
 pub mod history;

@@ -14,6 +14,7 @@ mod defects;
 mod described;
 mod door;
 mod events;
+mod gates;
 mod limits;
 mod line;
 mod live;

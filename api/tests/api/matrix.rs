@@ -181,6 +181,7 @@ impl Things {
         let file = format!("{}.svg", self.free_ticket.as_deref().unwrap_or(NO_SUCH_ID));
         let query = if path == "/api/tickets/verify" { "?token=x" } else { "" };
         let path = path.replace("{id}", &id).replace("{file}", &file);
+        let path = path.replace("{gateId}", NO_SUCH_ID);
         let category = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
         let path = path.replace("{categoryId}", category).replace("{size}", "small");
         path.replace("{key}", "no-such-key").replace("{step}", "captured") + query
@@ -222,6 +223,10 @@ impl Things {
             ("POST", "/api/transfers") => json!({"ticketIds": [NO_SUCH_ID]}),
             ("POST", "/api/transfers/accept" | "/api/transfers/preview") => json!({"token": "x"}),
             ("POST", "/api/tickets/{id}/admit") => json!({ "orderId": NO_SUCH_ID }),
+            ("POST", "/api/shows/{id}/gates") => json!({"name": "Door 1"}),
+            ("POST", "/api/shows/{id}/scans") => json!({"scanId": "1", "code": "x"}),
+            ("POST", "/api/shows/{id}/scans/offline") => json!({"scans": []}),
+            ("POST", "/api/shows/{id}/scans/undo") => json!({ "ticketId": NO_SUCH_ID }),
             ("POST", "/api/operator/orders/{id}/refuse-refund") => json!({"reason": "Too late"}),
             ("POST", "/api/orders") => json!({ "ticketId": self.free_ticket }),
             ("POST", "/api/payments") => json!({"token": "tok_visa", "orderId": self.order}),

@@ -57,6 +57,8 @@ impl Need {
             // A transfer's link yields the codes of its tickets.
             (_, ["api", "transfers", ..]) => Need::DoorCodes,
             (false, ["api", "tickets", _, "resale"]) => Need::Buy,
+            // These have the links of gates, or the addresses of guests.
+            (true, ["api", "shows", _, "gates" | "guests" | "door-list" | "conflicts"]) => Need::Sell,
             (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
             (false, ["api", "tickets", "verify"]) => Need::Read,

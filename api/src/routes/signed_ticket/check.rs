@@ -8,6 +8,7 @@ use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::entities::{NodeKey, Order};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::validity::{Code, Void};
 use holdfast_raft::node::Consistency;
@@ -51,6 +52,48 @@ pub enum Rejection {
     /// It is listed for resale.
     Listed,
     Resold,
+    /// At a door: it is for another show.
+    OtherShow,
+    /// At a door: another seller has sold it.
+    OtherSeller,
+    /// At a door: its show is not today, and `anyDay` was not sent.
+    OtherDay,
+    /// At a door: the scan is a retry of one that was undone.
+    Undone,
+}
+
+impl From<Void> for Rejection {
+    fn from(void: Void) -> Rejection {
+        match void {
+            Void::NotFound => Rejection::UnknownOrder,
+            Void::NotSold(_) => Rejection::NotComplete,
+            Void::Refunded => Rejection::Refunded,
+            Void::ShowCancelled => Rejection::Cancelled,
+            Void::Transferred => Rejection::Transferred,
+            Void::Listed => Rejection::Listed,
+            Void::Resold => Rejection::Resold,
+        }
+    }
+}
+
+impl Rejection {
+    /// Returns what the refusal of an admission says about the ticket; `None` if it is about the scanner.
+    pub fn of(refusal: &Refusal) -> Option<Rejection> {
+        Some(match refusal.code() {
+            "already_admitted" => Rejection::Admitted,
+            "other_show" => Rejection::OtherShow,
+            "not_owner" => Rejection::OtherSeller,
+            "scan_undone" => Rejection::Undone,
+            "ticket_not_found" | "order_not_found" => Rejection::UnknownOrder,
+            "order_expired" | "order_cancelled" | "payment_in_progress" => Rejection::NotComplete,
+            "order_refunded" => Rejection::Refunded,
+            "show_cancelled" => Rejection::Cancelled,
+            "ticket_transferred" => Rejection::Transferred,
+            "ticket_listed" => Rejection::Listed,
+            "ticket_resold" => Rejection::Resold,
+            _ => return None,
+        })
+    }
 }
 
 /// The answer at the door.
@@ -68,6 +111,9 @@ struct VerificationView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     ticket_id: Option<TicketId>,
+    /// The code's issue, which rises with each transfer. An admission has to name it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    issue: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     title: Option<&'a str>,
     #[serde(flatten)]
@@ -174,6 +220,11 @@ async fn signed(app: &App, token: &str) -> Result<Result<Signed, Rejection>, Api
     Ok(claims.map(Signed::from).ok_or(Rejection::Forged))
 }
 
+/// Returns what a scanned text signs, or why it is no ticket of this cluster. The code may be void by now.
+pub async fn signed_code(app: &App, text: &str) -> Result<Result<Code, Rejection>, ApiError> {
+    Ok(signed(app, scanned(text)).await?.map(|Signed { ticket, order, issue, .. }| Code { ticket, order, issue }))
+}
+
 /// Returns whether a node of this cluster has signed a code.
 async fn is_ours(app: &App, code: &TicketCode) -> Result<bool, ApiError> {
     let named = |state: &Ledger| {
@@ -211,16 +262,7 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
         return Ok(not_good(seen.index, Rejection::UnknownOrder, Some(&signed)));
     };
     if let Err(void) = validity {
-        let reason = match void {
-            Void::NotFound => Rejection::UnknownOrder,
-            Void::NotSold(_) => Rejection::NotComplete,
-            Void::Refunded => Rejection::Refunded,
-            Void::ShowCancelled => Rejection::Cancelled,
-            Void::Transferred => Rejection::Transferred,
-            Void::Listed => Rejection::Listed,
-            Void::Resold => Rejection::Resold,
-        };
-        return Ok(not_good(seen.index, reason, Some(&signed)));
+        return Ok(not_good(seen.index, void.into(), Some(&signed)));
     }
     // After a refund, the same ticket may belong to another order.
     let admission = admission.filter(|admission| admission.order == signed.order);
@@ -229,6 +271,7 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
         reason: admission.is_some().then_some(Rejection::Admitted),
         order_id: Some(signed.order),
         ticket_id: Some(signed.ticket),
+        issue: Some(signed.issue),
         title: Some(&ticket.title),
         seat: SeatView::new(ticket),
         completed_at_index: Some(signed.rest.map_or(completion.index, |(_, index)| index)),
@@ -244,6 +287,7 @@ fn not_good(index: u64, reason: Rejection, signed: Option<&Signed>) -> Response 
         reason: Some(reason),
         order_id: signed.map(|signed| signed.order),
         ticket_id: signed.map(|signed| signed.ticket),
+        issue: signed.map(|signed| signed.issue),
         title: None,
         seat: SeatView::default(),
         completed_at_index: None,

@@ -6,6 +6,7 @@ mod buying;
 mod card;
 mod devices;
 mod office_jobs;
+mod gates;
 mod proxy;
 mod races;
 mod screens;

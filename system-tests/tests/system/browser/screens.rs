@@ -170,6 +170,39 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
     browser.close().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes the pictures; run by make screens"]
+async fn take_pictures_of_the_door() {
+    use super::gates::enter;
+    let shop = Shop::open(1).await;
+    let (show, tickets) = shop.show_tonight(4).await;
+    let gates = [shop.gate(&show, "Door 1").await, shop.gate(&show, "Door 2").await];
+    let browser = shop.signed_in(DESK, "seller@shop.example").await;
+    let phone = super::taps::SCREENS[0];
+    for (ticket, (shape, device)) in tickets.iter().zip([("light", DESK), ("dark", DARK), ("phone", phone)]) {
+        browser.pretend(device).await;
+        browser.go(&gates[0]).await;
+        browser.wait_for("Works offline too").await;
+        enter(&browser, &ticket["code"], "Come in").await;
+        take(&browser, "gate-in", shape).await;
+        enter(&browser, &ticket["code"], "Already in").await;
+        take(&browser, "gate-used", shape).await;
+        let mut scan = json!({ "scanId": shape, "scannedAt": "2025-02-14T19:52:00Z" });
+        (scan["ticketId"], scan["orderId"]) = (ticket["ticketId"].clone(), ticket["orderId"].clone());
+        let upload = Ask::post(format!("/api/shows/{show}/scans/offline"), json!({ "scans": [scan] }));
+        shop.ask(upload.by(&shop.seller), 200).await;
+        for (name, path) in [
+            ("gate", format!("{}?q=schmidt", gates[1])),
+            ("gates", format!("/sell/shows/{show}/gates")),
+            ("guest-list", format!("/sell/shows/{show}/guests")),
+        ] {
+            browser.go(&path).await;
+            take(&browser, name, shape).await;
+        }
+    }
+    browser.close().await;
+}
+
 async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
     let (browser, email) = shop.buyer(device).await;
     for (name, path) in [

@@ -73,12 +73,18 @@ impl Driver {
 
     /// Opens a fresh browser at `site`.
     pub async fn open(&self, site: &str, device: Device) -> Browser {
+        self.open_with(site, device, &[]).await
+    }
+
+    /// Opens a fresh browser with further flags of Chromium.
+    pub async fn open_with(&self, site: &str, device: Device, flags: &[&str]) -> Browser {
         let size = format!("--window-size={},{}", device.width, device.height);
-        let options = json!({
+        let mut options = json!({
             "binary": tools::find("chromium", &program()).expect("the test tools"),
             "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
                      "--disable-background-networking", "--no-first-run", "--lang=en-GB", size],
         });
+        options["args"].as_array_mut().expect("a list").extend(flags.iter().map(|flag| json!(flag)));
         let mut capabilities = fantoccini::wd::Capabilities::new();
         capabilities.insert("goog:chromeOptions".into(), options);
         let client = ClientBuilder::new(HttpConnector::new())
