@@ -8,12 +8,14 @@ mod categories;
 mod details;
 mod list;
 mod matching;
+mod offers;
 mod orders;
 mod picture;
 mod plan;
 mod resale;
 mod seat_map;
 mod seats;
+mod sections;
 mod tickets;
 pub mod transcode;
 mod view;
@@ -34,6 +36,8 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(categories::create))
         .routes(routes!(categories::change))
         .routes(routes!(seat_map::list, seats::add))
+        .routes(routes!(sections::list))
+        .routes(routes!(offers::list))
         .routes(routes!(plan::import))
         .routes(routes!(picture::put, picture::remove))
         .routes(routes!(picture::show))

@@ -3,6 +3,7 @@
 mod buying;
 mod finding;
 mod guests;
+mod offers;
 mod open;
 mod organising;
 
