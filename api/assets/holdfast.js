@@ -18,8 +18,7 @@
 //   a#bank-page             the page on which the bank asks the buyer: opened at once, and once only
 //   form[data-card]         the provider's card form: the publishable key, with data-amount and data-currency. It has a hidden field
 //                           `token`, a place for the provider's frame [data-card-field], and one for errors #card-error.
-//   input[data-button]      an offer, with the words that the button #hold of its form has while it is chosen
-//   [data-centre]           a seat map, which starts scrolled to its middle
+//   form#order              the choice of tickets, with the format of its sums in data-money; `seats.js` lists its marks
 //   [data-left]             a countdown of so many seconds; with data-says, it is spoken
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`
 //   input[data-price]       a price that is read while it is typed; beside it the fields `currency` and `said`, and [data-words]
@@ -29,8 +28,9 @@
 //   #pause, #waits          says that the service is away, and the words for it
 
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
-import { cardForm, nameChoice, sayPrice, send } from "./forms.js";
+import { cardForm, sayPrice, send } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
+import { describeChoice, startSeats } from "./seats.js";
 import { keepStyle } from "./styles.js";
 
 /** A tick that comes this late shows that the computer has slept, in milliseconds. Ticks of hidden tabs are late, too, but ask for nothing. */
@@ -43,7 +43,7 @@ function dress() {
   tick(wait);
   for (const form of /** @type {NodeListOf<HTMLFormElement>} */ (document.querySelectorAll("form[data-card]"))) cardForm(form);
   for (const element of document.querySelectorAll("[data-print], [data-copy], [data-waits]")) element.removeAttribute("hidden");
-  nameChoice();
+  describeChoice();
 }
 
 /** @param {MouseEvent} event */
@@ -70,9 +70,8 @@ if (page) history.replaceState(null, "", page.href);
 document.addEventListener("submit", send);
 document.addEventListener("click", press);
 document.addEventListener("input", sayPrice);
-document.addEventListener("change", nameChoice);
 document.addEventListener("shown", dress);
-for (const map of document.querySelectorAll("[data-centre]")) map.scrollLeft = (map.scrollWidth - map.clientWidth) / 2;
+startSeats();
 dress();
 let tickedMs = Date.now();
 setInterval(() => {

@@ -69,6 +69,9 @@ impl Arrival {
             // The check of a ticket at the door.
             ["api", "tickets", "verify", "", ..] => None,
             ["api", "tickets", "events", "", ..] | ["api", "tickets", _, "events", ""] => Some(Arrival::Stream),
+            // The polls of a seat map.
+            ["shows", _, "seats", "free", ""] => Some(Arrival::Stream),
+            ["api", "shows", _, "offers" | "sections", ""] => Some(Arrival::Look),
             ["", ..]
             | ["api", "tickets", _, "", ..]
             | ["api", "shows", _, "" | "seats" | "tickets", ""]

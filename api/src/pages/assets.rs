@@ -20,6 +20,7 @@ use xxhash_rust::xxh3::xxh3_64;
 const STYLESHEET: &[&str] = &[
     include_str!("../../assets/holdfast.css"),
     include_str!("../../assets/office.css"),
+    include_str!("../../assets/shows.css"),
 ];
 /// The parts of the script, in the order in which they run. Together they are one module, so no two may declare the
 /// same name.
@@ -28,6 +29,7 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
     include_str!("../../assets/forms.js"),
+    include_str!("../../assets/seats.js"),
     include_str!("../../assets/styles.js"),
     include_str!("../../assets/holdfast.js"),
     include_str!("../../assets/import.js"),

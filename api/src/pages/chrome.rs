@@ -11,6 +11,7 @@ use http_body_util::{BodyExt, Limited};
 use super::contacts::Contacts;
 use super::error::PageError;
 use super::form::is_secret;
+use super::locale::Locale;
 use super::reminders::Reminder;
 use super::state::Pages;
 use super::visit::{Viewer, Visit, go};
@@ -81,6 +82,11 @@ impl Chrome {
         &self.visit.contacts
     }
 
+    /// Returns the language tag of the page.
+    pub fn language(&self) -> &'static str {
+        Locale::current().language()
+    }
+
     pub fn is_here(&self, section: &str) -> bool {
         self.here == section
     }
@@ -140,6 +146,10 @@ pub fn ok(template: &impl Template) -> Result<Response, PageError> {
 
 /// Turns failures into pages, and adds the headers of every page. This is the outermost layer.
 pub async fn finish(State(pages): State<Pages>, request: Request, next: Next) -> Response {
+    Locale::of(request.headers()).scope(finished(pages, request, next)).await
+}
+
+async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     let (method, uri) = (request.method().clone(), request.uri().clone());
     let mut response = next.run(request).await;
     let visit = response.extensions_mut().remove::<Visit>();

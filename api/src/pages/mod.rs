@@ -17,6 +17,8 @@ mod auth;
 mod brand;
 mod cache;
 mod calendar;
+mod catalogue;
+mod checkout;
 mod chrome;
 mod contacts;
 mod derived;
@@ -27,6 +29,7 @@ mod gates;
 mod guest;
 mod home;
 mod import;
+mod locale;
 mod loose;
 mod money;
 mod nearest;
@@ -82,6 +85,10 @@ pub fn around(api: Router, app: App) -> Router {
         // Bodies are bounded where they are read.
         .layer(DefaultBodyLimit::disable())
         .with_state(pages.clone());
+    // Polls are the same for all visitors, so they open no visit.
+    let polls = Router::new().route("/shows/{id}/seats/free", get(shows::live::free_seats));
+    let routes =
+        routes.merge(polls.layer(from_fn_with_state(app.clone(), middleware::outermost)).with_state(pages.clone()));
     let nowhere = Router::new()
         .fallback(no_page)
         .layer(from_fn_with_state(pages.clone(), visit::open))

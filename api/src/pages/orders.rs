@@ -11,11 +11,12 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use super::api::{encoded, read_or_stale};
+use super::checkout::Checkout;
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, Sheet, fresh_key};
 use super::tickets::refusal_words;
-use super::views::{Bought, Change, Order, Payment, Show, Unchanged, decline_words};
+use super::views::{Bought, Change, Order, Payment, Unchanged, decline_words};
 use super::visit::{Visit, go};
 use super::when::VenueTime;
 use crate::app::card_form::CardForm;
@@ -67,8 +68,9 @@ struct OrderPage {
     has_answered: bool,
     /// The cluster keeps requests for refunds.
     takes_requests: bool,
-    /// The organiser's rule; empty if there is none.
+    /// The rule for refunds, in words.
     refund_rule: String,
+    checkout: Checkout,
 }
 
 impl OrderPage {
@@ -166,6 +168,9 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let notice = match asked {
         "done=extended" => "You have more time.",
         "done=cancelled" => "The tickets are released. Nothing was charged.",
+        "done=other-seats" => {
+            "The best seats changed while you chose. We hold the best that are free now, at the same price."
+        }
         _ => "",
     };
     let mut order = found(&visit, &id, notice).await?;
@@ -204,11 +209,12 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         OrderStatus::AwaitingPayment => Some(2),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
-    let refund_rule = refund_rule(visit, &order).await.unwrap_or_default();
+    let (checkout, refund_rule) = Checkout::of(visit, &order).await;
     let card_form = visit.card_form.clone().filter(|_| !order.is_free());
     let email = visit.buyer()?.email.as_str();
     Ok(OrderPage {
         refund_rule,
+        checkout,
         chrome: Chrome::new(visit, "orders").paused(paused),
         order,
         payment,
@@ -225,16 +231,6 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         has_answered: false,
         takes_requests: Feature::RefundRequests.enabled(visit.version),
     })
-}
-
-/// Returns the refund rule of the show that all tickets of an order are for.
-async fn refund_rule(visit: &Visit, order: &Order) -> Option<String> {
-    let show = order.tickets.first()?.seat.show_id.as_ref()?;
-    if order.tickets.iter().any(|line| line.seat.show_id.as_ref() != Some(show)) {
-        return None;
-    }
-    let show: Show = visit.api.get(format!("/api/shows/{show}?consistency=stale")).uncounted().json().await.ok()?;
-    Some(show.refund_rule)
 }
 
 /// The response to a payment, or to the confirmation of a free order.

@@ -45,16 +45,17 @@ impl Line {
         self.seat.event_beside(&self.title)
     }
 
-    /// Returns what tells it apart from other tickets of its event: the seat, and what its title adds to the event's
-    /// name, such as `Stalls (Reduced)`.
+    /// Returns what tells it apart from other tickets of its event: the seat and its kind.
     pub fn short_name(&self) -> String {
-        let event = self.seat.event_name.as_deref().unwrap_or_default();
+        in_one_line(&[self.seat.place(), self.kind()])
+    }
+
+    /// Returns what its title adds to the event's name and the seat, such as `Stalls (Reduced)`.
+    pub fn kind(&self) -> String {
+        let (event, place) = (self.seat.event_name.as_deref().unwrap_or_default(), self.seat.place());
         let kind = self.title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(&self.title);
-        match self.seat.place() {
-            place if place.is_empty() => kind.to_string(),
-            place if kind == event || place.to_lowercase().contains(&kind.to_lowercase()) => place,
-            place => in_one_line(&[place, kind.to_string()]),
-        }
+        let is_known = !place.is_empty() && (kind == event || place.to_lowercase().contains(&kind.to_lowercase()));
+        if is_known { String::new() } else { kind.to_string() }
     }
 }
 
@@ -191,6 +192,11 @@ impl Order {
             (&seat.event_name, &seat.venue, &seat.starts_at) == (&first.event_name, &first.venue, &first.starts_at)
         };
         (first.event_name.is_some() && !rest.is_empty() && rest.iter().all(is_alike)).then_some(first)
+    }
+
+    /// Returns whether each ticket is for a seat.
+    pub fn has_seats(&self) -> bool {
+        self.tickets.iter().all(|line| line.seat.seat.is_some())
     }
 
     /// Returns the places of all tickets, each once.

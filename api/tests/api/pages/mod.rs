@@ -19,6 +19,7 @@ mod organising;
 mod refunds;
 mod reminders;
 mod sales;
+mod seat_map;
 mod selling;
 mod shows;
 mod times;

@@ -151,7 +151,7 @@ async fn a_ticket_for_a_known_event_names_it_alike() {
     let form = form.has("name=\"currency\" value=\"EUR\"").has_not("name=\"title\"").has("<dd>€20.00</dd>");
     let made = second.post("/tickets/new", &filled(&form.form("/tickets/new"), &[("price", "10")])).await.is(303);
     second.get("/tickets/new?q=known+night").await.is(200).has("<strong>Known Night</strong>");
-    second.get(&made.location).await.is(200).has("<h1>Known Night</h1>");
+    second.get(&made.location).await.is(200).has(">Known Night</h1>");
     Browser::new().get(here).await.is(200).has("2 tickets are left");
 }
 

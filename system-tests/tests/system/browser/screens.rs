@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use holdfast_cli::client::{Account, Ask};
+use holdfast_cli::testbed::showcase::PRODUCTIONS;
 use serde_json::json;
 
+use super::taps::SCREENS;
 use super::{OPERATOR, Shop, pay, sign_in};
-use crate::support::browser::{Browser, DARK, DESK, Device, PHONE};
+use crate::support::browser::{Browser, DARK, DESK, Device};
 
 /// The pictures in the repository.
 const IN_DOCS: [&str; 8] = [
@@ -58,12 +60,12 @@ async fn seat(shop: &Shop, by: &Account, (section, row, seat): (&str, &str, &str
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "writes pictures; run by make screens"]
 async fn take_pictures_of_every_page() {
-    for (shape, device) in [("light", DESK), ("dark", DARK), ("phone", PHONE)] {
+    for (shape, device) in [("light", DESK), ("dark", DARK), ("phone", SCREENS[0])] {
+        take_shows(device, shape).await;
         let shop = Shop::open(1).await;
         for number in ["1", "2", "3", "4"] {
             seat(&shop, &shop.seller, ("Stalls", "C", number), "45.00").await;
         }
-        take_shows(&shop, device, shape).await;
         take_buyers(&shop, device, shape).await;
         take_sellers(&shop, device, shape).await;
         take_operators(&shop, device, shape).await;
@@ -84,24 +86,34 @@ async fn take_pictures_of_transfers_and_resales() {
     }
 }
 
-async fn take_shows(shop: &Shop, device: Device, shape: &str) {
-    let play = shop.theatre("A Midsummer Night’s Dream", "2031-02-14T19:30").await;
-    for (name, day) in [("A Midsummer Night’s Dream", 15), ("Twelfth Night", 20), ("The Seagull", 27)] {
-        shop.theatre(name, &format!("2031-02-{day}T19:30")).await;
+/// Takes the shop with the sample shows, from its front page to a paid order, and their organiser's pages.
+async fn take_shows(device: Device, shape: &str) {
+    let shop = Shop::open(1).await;
+    let mut shows = Vec::new();
+    for production in PRODUCTIONS {
+        shows.push(shop.sample(production).await);
     }
-    for (buyer, quantity) in [("early@shop.example", 5), ("later@shop.example", 4)] {
-        let order = Ask::post(format!("/api{play}/orders"), json!({ "quantity": quantity }));
-        shop.ask(order.by(&shop.account(buyer).await), 201).await;
-    }
+    let (play, game, concert) = (&shows[0], &shows[1], &shows[2]);
     let browser = shop.visitor(device).await;
-    let open = shop.adjacent_seats().await;
-    for (name, path) in [("show-open", open), ("seat-map", format!("{play}/seats")), ("show", play.clone())] {
-        browser.go(&path).await;
+    for (name, path) in [
+        ("home", "/"),
+        ("home-filtered", "/?city=London"),
+        ("show-standing", concert),
+        ("show-stadium", game),
+        ("seat-map", &format!("{game}/seats?section=201")),
+        ("show-open", &shop.adjacent_seats().await),
+        ("show", play),
+    ] {
+        browser.go(path).await;
         take(&browser, name, shape).await;
     }
-    browser.css("#hold").await.click().await.expect("a click");
+    browser.click("#hold").await;
     browser.wait_for("Time left to pay").await;
-    take(&browser, "order-guest", shape).await;
+    take(&browser, "order-pay", shape).await;
+    browser.fill("Email", "guest@shop.example").await;
+    pay(&browser, "tok_visa").await;
+    browser.wait_for("The tickets are yours").await;
+    take(&browser, "order-bought", shape).await;
     sign_in(&browser, "seller@shop.example").await;
     for (name, page) in [("organiser", ""), ("show-form", "/edit"), ("category-form", "/categories/new")] {
         browser.go(&format!("/sell{play}{page}")).await;
@@ -120,7 +132,7 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
     shop.lock(&held, &faster).await;
     let stranger = shop.visitor(device).await;
     for (name, path) in [
-        ("home", "/"),
+        ("home-tickets", "/"),
         ("nothing-found", "/?q=nothing"),
         ("sign-in", "/auth/signin"),
         ("sign-up", "/auth/signup"),
@@ -147,12 +159,12 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
     take(&browser, "ticket-line", shape).await;
     for (ticket, card, name, words) in [
         (&declined, "tok_chargeDeclined", "order-declined", "The payment was declined"),
-        (&bought, "tok_visa", "order-bought", "The ticket is yours"),
+        (&bought, "tok_visa", "order-bought-single", "The ticket is yours"),
     ] {
         browser.go(&format!("/tickets/{ticket}")).await;
         browser.css("#buy").await.click().await.expect("a click");
         browser.wait_for("Time left to pay").await;
-        take(&browser, "order-pay", shape).await;
+        take(&browser, "order-pay-single", shape).await;
         pay(&browser, card).await;
         browser.wait_for(words).await;
         take(&browser, name, shape).await;

@@ -82,7 +82,7 @@ impl Driver {
         let mut options = json!({
             "binary": tools::find("chromium", &program()).expect("the test tools"),
             "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
-                     "--disable-background-networking", "--no-first-run", "--lang=en-GB", size],
+                     "--disable-background-networking", "--no-first-run", "--lang=en-GB", "--accept-lang=en-GB", size],
         });
         options["args"].as_array_mut().expect("a list").extend(flags.iter().map(|flag| json!(flag)));
         let mut capabilities = fantoccini::wd::Capabilities::new();
