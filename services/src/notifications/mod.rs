@@ -61,6 +61,8 @@ pub use sent_log::{SentLog, SentLogError};
 const DURABLE: &str = "notifications";
 /// The name of the consumer in which emails about locks wait.
 const LOCKS_DURABLE: &str = "notifications-locks";
+/// The name of the consumer for the emails to all buyers of a show.
+const NOTICES_DURABLE: &str = "notifications-notices";
 /// The time after which the buyer of an unpaid order gets an email, by default.
 const LOCK_EMAIL_DELAY: Duration = Duration::from_secs(3 * 60);
 /// Workers of one copy, so that a slow mail does not delay the others.
@@ -171,6 +173,8 @@ impl Notifications {
             (0..WORKERS).map(|_| self.consumer(DURABLE, None, Mails(mailer.clone()))).collect();
         let unpaid = Unpaid { mailer: mailer.clone(), delay: self.lock_email_delay, stop: stop.clone() };
         workers.push(self.consumer(LOCKS_DURABLE, Some(EventType::OrderCreated), unpaid));
+        let notices = emails::notices::Notices::new(mailer.clone());
+        workers.push(self.consumer(NOTICES_DURABLE, Some(EventType::NoticeCreated), notices));
         let mails = futures_util::future::join_all(workers.iter().map(|worker| worker.run(stop.clone())));
         let work = futures_util::future::join(mails, self.post_to_webhooks(stop.clone()));
         tokio::select! {

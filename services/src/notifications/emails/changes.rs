@@ -1,12 +1,14 @@
-//! The email about a sold ticket whose date, place or seat the seller has corrected.
+//! The email about a sold ticket whose date, place or seat the seller has corrected. The changes of a whole show
+//! are in [`notices`](super::notices).
 
 use holdfast_events::wire::types::TicketStatus;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::notices::{CANCELLED, MESSAGE, MOVED, REMINDER};
 use super::prelude::*;
 
 const CORRECTED: Template = Template::limited_if_free("corrected", "free-changes");
-pub(super) const TEMPLATES: &[Template] = &[CORRECTED];
+pub(super) const TEMPLATES: &[Template] = &[CORRECTED, CANCELLED, MOVED, MESSAGE, REMINDER];
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (EventType::TicketUpdated, Body::Ticket(ticket)) = received.kind() else { return Ok(()) };

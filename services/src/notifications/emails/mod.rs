@@ -5,6 +5,7 @@
 mod account;
 mod changes;
 pub(super) mod locks;
+pub(super) mod notices;
 mod orders;
 mod prelude;
 mod refunds;

@@ -1,6 +1,7 @@
 //! Notifications, from an event on a broker to the mails and posts that follow.
 
 mod mails;
+mod notices;
 mod smtp;
 mod tickets;
 mod transfers;
@@ -207,7 +208,10 @@ impl SentMails {
 impl Running {
     async fn has_handled_all(&self) {
         let is_done = |durable: &&str| self.broker.unacknowledged(&ledger_stream(0), durable) == 0;
-        until("all events are handled", || ["notifications", "notifications-locks"].iter().all(is_done)).await;
+        until("all events are handled", || {
+            ["notifications", "notifications-locks", "notifications-notices"].iter().all(is_done)
+        })
+        .await;
     }
 }
 
