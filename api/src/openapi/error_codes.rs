@@ -170,6 +170,8 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("too_many_locks", "The buyer would hold more than `max` unpaid tickets"),
     ("too_many_locks_from_address", "Guests and unverified accounts at this address hold `max` unpaid tickets"),
     ("too_many_offers", "The ticket was offered 100 times, or the caller has 50 open transfers and resales"),
+    ("too_many_messages", "The show's buyers have had as many messages as they may get"),
+    ("too_many_moves", "The show was moved as often as it may be"),
     ("too_many_places", "The caller waits in `max` lines or waiting lists"),
     ("too_many_requests", "`max` such requests are open already"),
     ("too_many_seats", "The show would have more than `max` seats"),
@@ -211,6 +213,23 @@ const UNTRANSFERABLE: &str = "not_holder show_cancelled ticket_admitted ticket_l
     ticket_resold ticket_transferred too_many_offers transfer_closed";
 const OUT_OF_STOCK: &str = "ticket_is_listing ticket_resold";
 const GATES: &str = "gate_not_found gate_revoked";
+/// Further operations that a cancelled show rejects.
+const CLOSED_BY_CANCELLATION: &[&str] = &[
+    "patch /api/shows/{id}",
+    "post /api/shows/{id}/publish",
+    "post /api/shows/{id}/categories",
+    "put /api/shows/{id}/categories/{categoryId}",
+    "post /api/shows/{id}/seats",
+    "post /api/shows/{id}/plan",
+    "post /api/shows/{id}/waiting-list",
+    "post /api/tickets",
+    "post /api/tickets/bulk",
+    "put /api/tickets/{id}",
+    "put /api/tickets/{id}/next-price",
+    "post /api/tickets/{id}/relist",
+    "post /api/tickets/{id}/line",
+    "post /api/payments",
+];
 const ENDED_ORDERS: &str = "order_cancelled order_complete order_expired order_refunded payment_in_progress";
 
 /// The further codes of each operation.
@@ -233,7 +252,10 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("delete /api/users/me/keys/{id}", &["key_not_found"]),
     ("get /api/shows", &["shows_not_ready"]),
     ("post /api/shows", &["organiser_not_approved show_exists too_many_shows"]),
-    ("patch /api/shows/{id}", &["concurrent_change currency_differs show_exists"]),
+    ("patch /api/shows/{id}", &["concurrent_change currency_differs show_exists too_many_moves"]),
+    ("post /api/shows/{id}/cancel", &["show_cancelled show_not_published shows_not_ready"]),
+    ("post /api/shows/{id}/move", &["concurrent_change show_cancelled show_exists show_not_published too_many_moves"]),
+    ("post /api/shows/{id}/messages", &["show_cancelled show_not_published too_many_messages"]),
     ("post /api/shows/{id}/publish", &["show_exists"]),
     ("post /api/shows/{id}/categories", &["category_exists too_many_categories", PRICES]),
     ("put /api/shows/{id}/categories/{categoryId}", &["capacity_too_low category_exists category_not_found", PRICES]),
@@ -394,6 +416,7 @@ pub fn of_operation(method: &str, path: &str) -> Vec<&'static str> {
     let listed = OF_OPERATIONS.iter().filter(|(operation, _)| operation.split_once(' ') == Some((method, path)));
     let listed = listed.flat_map(|(_, groups)| groups.iter().flat_map(|codes| codes.split_whitespace()));
     let mut codes: Vec<_> = missing.chain(listed).collect();
+    codes.extend(CLOSED_BY_CANCELLATION.contains(&format!("{method} {path}").as_str()).then_some("show_cancelled"));
     codes.sort_unstable();
     codes.dedup();
     codes

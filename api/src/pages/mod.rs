@@ -19,6 +19,7 @@ mod cache;
 mod calendar;
 mod catalogue;
 mod checkout;
+mod changes;
 mod chrome;
 mod contacts;
 mod derived;
@@ -74,6 +75,7 @@ pub fn around(api: Router, app: App) -> Router {
     let routes = Router::new()
         .merge(buyer())
         .merge(seller())
+        .merge(changes::routes())
         .merge(accounts())
         .merge(transfers::routes())
         .merge(operator::routes())

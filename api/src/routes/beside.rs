@@ -17,6 +17,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Ledger};
 use crate::routes::charge_back::is_charged_back;
+use crate::routes::line_changes::{LineChange, LineChanges};
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::Time;
 
@@ -56,6 +57,7 @@ pub struct Beside {
     tickets: BTreeMap<TicketId, Ticket>,
     /// Locked tickets as their buyers last saw them, if they have changed since.
     unseen: BTreeMap<(OrderId, TicketId), Listing>,
+    changes: BTreeMap<(OrderId, TicketId), LineChange>,
     admissions: BTreeMap<TicketId, Admission>,
     requests: BTreeMap<OrderId, RefundRequest>,
     charged_back: BTreeSet<OrderId>,
@@ -70,6 +72,7 @@ impl Beside {
             let read = app.node.read(Consistency::Stale, |state| Beside::read(state, page)).await.unwrap_or_default();
             beside.tickets.extend(read.tickets);
             beside.unseen.extend(read.unseen);
+            beside.changes.extend(read.changes);
             beside.admissions.extend(read.admissions);
             beside.requests.extend(read.requests);
             beside.charged_back.extend(read.charged_back);
@@ -79,6 +82,7 @@ impl Beside {
 
     pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<Beside, StoreError> {
         let mut beside = Beside::default();
+        let mut changes = LineChanges::default();
         for (id, order) in orders {
             for line in &order.lines {
                 if let Some(ticket) = query::ticket(state, line.ticket)? {
@@ -90,6 +94,10 @@ impl Beside {
                 let changes = query::unseen_changes(state, *id, order)?.into_iter();
                 beside.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
                 continue;
+            }
+            for (ticket, row) in order.lines.iter().filter_map(|line| beside.tickets.get_key_value(&line.ticket)) {
+                let change = changes.of(state, (*id, order), (*ticket, row))?;
+                beside.changes.extend(change.map(|change| ((*id, *ticket), change)));
             }
             // A refund removes the admissions.
             let paid = if order.status == OrderStatus::Complete { order.lines.as_slice() } else { &[] };
@@ -138,6 +146,11 @@ impl Beside {
         }
     }
 
+    /// Returns what has happened to the show of a line, unless the order is still locked.
+    pub fn change(&self, order: OrderId, ticket: TicketId) -> Option<LineChange> {
+        self.changes.get(&(order, ticket)).copied()
+    }
+
     /// Returns the admission with a ticket of this order, if its holder was admitted.
     pub fn admission(&self, order: OrderId, ticket: TicketId) -> Option<&Admission> {
         self.admissions.get(&ticket).filter(|admission| admission.order == order)
@@ -166,6 +179,9 @@ impl Beside {
         }
         for custody in self.tickets.values().map(|ticket| ticket.custody).filter(|custody| custody.offers > 0) {
             shown.extend(holdfast_ledger::storage::codec::encode(&custody));
+        }
+        for ((_, ticket), change) in &self.changes {
+            serde_json::to_writer(&mut shown, &(ticket, change)).expect("our views have a JSON form");
         }
         for order in &self.charged_back {
             shown.extend_from_slice(order.as_bytes());

@@ -9,6 +9,7 @@ pub mod door;
 pub mod events;
 pub mod health;
 pub mod history;
+pub mod line_changes;
 pub mod live;
 pub mod orders;
 pub mod payments;

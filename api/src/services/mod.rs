@@ -6,6 +6,7 @@
 pub mod deployment;
 mod directory;
 pub mod lost_charges;
+mod notices;
 mod payments;
 mod payments_due;
 mod transfers;
@@ -29,6 +30,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(lost_charges::list, lost_charges::record))
         .routes(routes!(lost_charges::record_refunded))
         .routes(routes!(directory::order))
+        .routes(routes!(notices::show))
         .routes(routes!(directory::contact))
         .routes(routes!(directory::link))
         .routes(routes!(transfers::invitation))

@@ -184,6 +184,7 @@ impl Things {
         let path = path.replace("{gateId}", NO_SUCH_ID);
         let category = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
         let path = path.replace("{categoryId}", category).replace("{size}", "small");
+        let path = path.replace("{job}", NO_SUCH_ID);
         path.replace("{key}", "no-such-key").replace("{step}", "captured") + query
     }
 
@@ -204,6 +205,8 @@ impl Things {
             ("POST", "/api/shows/{id}/plan") => {
                 json!({"text": "row,seats,category,price\nP,1-2,Plan,20", "createCategories": true})
             }
+            ("POST", "/api/shows/{id}/move") => json!({"venue": "Corn Exchange"}),
+            ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),

@@ -29,6 +29,11 @@ pub struct Line {
     /// Its show, date or seat has changed since the sale.
     #[serde(default, rename = "changedAfterSale")]
     pub changed_after_sale: bool,
+    /// The deadline for a refund after a move of its show.
+    #[serde(rename = "refundableUntil")]
+    pub refundable_until: Option<Moment>,
+    #[serde(default, rename = "showCancelled")]
+    pub show_cancelled: bool,
 }
 
 /// A ticket before a change.

@@ -10,6 +10,7 @@ use utoipa::ToSchema;
 
 use crate::routes::admission;
 use crate::routes::beside::{Beside, RefundRequestView};
+use crate::routes::line_changes::LineChange;
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::statuses;
@@ -45,6 +46,13 @@ struct LineView<'a> {
     /// `transferred`, `listed` or `resold`, if the payer has passed the ticket on or offers it for resale.
     #[serde(skip_serializing_if = "Option::is_none")]
     custody: Option<&'static str>,
+    /// Present after a move of its show, while the payer holds the ticket. Until then they are refunded on request.
+    #[serde(rename = "refundableUntil", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    refundable_until: Option<Rfc3339>,
+    /// Present and true if its show is cancelled.
+    #[serde(rename = "showCancelled", skip_serializing_if = "Option::is_none")]
+    show_cancelled: Option<bool>,
     /// When its holder was let in.
     #[serde(rename = "admittedAt", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
@@ -113,6 +121,8 @@ impl<'a> OrderView<'a> {
             was: None,
             changed_after_sale: None,
             custody: None,
+            refundable_until: None,
+            show_cancelled: None,
             admitted_at: None,
             gate: None,
         };
@@ -157,6 +167,13 @@ impl<'a> OrderView<'a> {
             });
             line.changed_after_sale = beside.is_changed_after_sale(self.id, line.id).then_some(true);
             line.custody = beside.custody(self.id, self.user_id, line.id);
+            match beside.change(self.id, line.id) {
+                Some(LineChange::Cancelled) => line.show_cancelled = Some(true),
+                Some(LineChange::Moved { refunds_end_ms }) => {
+                    (line.changed_after_sale, line.refundable_until) = (Some(true), Some(rfc3339(refunds_end_ms)));
+                }
+                None => {}
+            }
             let admission = beside.admission(self.id, line.id);
             line.admitted_at = admission.map(|admission| rfc3339(admission.admitted_ms));
             line.gate = admission.and_then(admission::gate);

@@ -5,7 +5,10 @@
 
 mod body;
 mod categories;
+mod changes;
 mod details;
+mod dry_run;
+mod jobs;
 mod list;
 mod matching;
 mod offers;
@@ -33,6 +36,10 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(details::show, details::revise))
         .routes(routes!(resale::resale_offers))
         .routes(routes!(details::publish))
+        .routes(routes!(changes::cancel))
+        .routes(routes!(changes::relocate))
+        .routes(routes!(changes::send_message))
+        .routes(routes!(jobs::list))
         .routes(routes!(categories::create))
         .routes(routes!(categories::change))
         .routes(routes!(seat_map::list, seats::add))

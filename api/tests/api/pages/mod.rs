@@ -21,6 +21,7 @@ mod reminders;
 mod sales;
 mod seat_map;
 mod selling;
+mod show_changes;
 mod shows;
 mod times;
 mod transfers;

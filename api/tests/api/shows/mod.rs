@@ -1,6 +1,7 @@
 //! Shows: organising and finding them, buying from their stock, and guests.
 
 mod buying;
+mod changes;
 mod finding;
 mod guests;
 mod offers;

@@ -4,6 +4,7 @@ mod access;
 mod alive;
 mod buying;
 mod card;
+mod changes;
 mod devices;
 mod gates;
 mod office_jobs;
