@@ -41,6 +41,16 @@ impl Typeface {
         character == ' ' || character.is_ascii_graphic() || self.face.glyph_index(character).is_some()
     }
 
+    /// Shapes a right-to-left run word by word, because Hebrew and Arabic in one run need different shapers.
+    fn shape_rtl(&self, text: &str, run: Range<usize>) -> Vec<KrillaGlyph> {
+        let (mut glyphs, mut end) = (Vec::new(), run.end);
+        for word in text[run].split_inclusive(' ').rev() {
+            glyphs.extend(self.shape(text, end - word.len()..end, true));
+            end -= word.len();
+        }
+        glyphs
+    }
+
     /// Returns the glyphs of `text[run]` from left to right, with sizes in ems.
     fn shape(&self, text: &str, run: Range<usize>, is_rtl: bool) -> Vec<KrillaGlyph> {
         let mut buffer = UnicodeBuffer::new();
@@ -102,7 +112,11 @@ impl Paragraph {
         let bidi = ParagraphBidiInfo::new(&text, None);
         let shape_line = |line: Range<usize>| -> Vec<KrillaGlyph> {
             let (levels, runs) = bidi.visual_runs(line);
-            runs.into_iter().flat_map(|run| typeface.shape(&text, run.clone(), levels[run.start].is_rtl())).collect()
+            let shape_run = |run: Range<usize>| match levels[run.start].is_rtl() {
+                true => typeface.shape_rtl(&text, run),
+                false => typeface.shape(&text, run, false),
+            };
+            runs.into_iter().flat_map(shape_run).collect()
         };
         let whole = if text.is_empty() { Vec::new() } else { shape_line(0..text.len()) };
         let (mut size, clusters) = (style.size, clusters(&whole));
@@ -194,6 +208,7 @@ mod tests {
     fn arabic_letters_are_joined() {
         let glyph = |text: &str| Paragraph::new(text, STYLE).lines[0][0].glyph_id;
         assert_ne!(glyph("ب"), glyph("بب"));
+        assert_eq!(glyph("אב بب"), glyph("بب"), "also after a Hebrew word");
     }
 
     #[test]
