@@ -61,6 +61,8 @@ pub struct Beside {
     admissions: BTreeMap<TicketId, Admission>,
     requests: BTreeMap<OrderId, RefundRequest>,
     charged_back: BTreeSet<OrderId>,
+    /// Live orders that the ledger has placed for a party on a waiting list.
+    pub from_waiting_list: BTreeSet<OrderId>,
 }
 
 impl Beside {
@@ -76,6 +78,7 @@ impl Beside {
             beside.admissions.extend(read.admissions);
             beside.requests.extend(read.requests);
             beside.charged_back.extend(read.charged_back);
+            beside.from_waiting_list.extend(read.from_waiting_list);
         }
         beside
     }
@@ -91,6 +94,9 @@ impl Beside {
             }
             // An order that still holds its tickets by a lock is not paid, so it has no request.
             if order.status.holds_tickets() {
+                if !order.shows.is_empty() && query::is_from_waiting_list(state, *id)? {
+                    beside.from_waiting_list.insert(*id);
+                }
                 let changes = query::unseen_changes(state, *id, order)?.into_iter();
                 beside.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
                 continue;

@@ -9,6 +9,7 @@ pub mod lost_charges;
 mod notices;
 mod payments;
 mod payments_due;
+mod sales_summaries;
 mod transfers;
 
 use holdfast_ledger::command::Command;
@@ -33,6 +34,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(notices::show))
         .routes(routes!(directory::contact))
         .routes(routes!(directory::link))
+        .routes(routes!(sales_summaries::sales_summary))
         .routes(routes!(transfers::invitation))
         .routes(routes!(directory::watchers))
         .routes(routes!(directory::webhooks))

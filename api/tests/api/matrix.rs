@@ -237,6 +237,7 @@ impl Things {
             ("POST", "/api/users/signin") => json!({"email": victim, "password": PASSWORD}),
             ("POST", "/api/users/reset") => json!({ "email": victim }),
             ("POST", "/api/users/reset/confirm") => json!({"token": "x", "password": PASSWORD}),
+            ("PUT", "/api/users/me/emails") => json!({"dailySalesSummary": true}),
             ("PUT", "/api/users/me/email") => json!({"email": new_email(), "password": PASSWORD}),
             ("PUT", "/api/users/me/password") => json!({"password": PASSWORD, "newPassword": "tr0ub4dor"}),
             ("DELETE", "/api/users/me") => password,

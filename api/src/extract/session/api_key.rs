@@ -61,6 +61,7 @@ impl Need {
             (true, ["api", "shows", _, "gates" | "guests" | "door-list" | "conflicts"]) => Need::Sell,
             (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
+            (true, ["api", "users", "me", "waiting-list", "events"]) => Need::Read,
             (false, ["api", "tickets", "verify"]) => Need::Read,
             (false, ["api", "tickets", _, "line" | "watch"] | ["api", "orders" | "payments", ..]) => Need::Buy,
             (false, ["api", "shows", _, "orders" | "waiting-list"]) => Need::Buy,

@@ -91,6 +91,9 @@ pub struct OrderView<'a> {
     /// Present and true if the buyer's bank has returned the money after a dispute. The tickets are not valid.
     #[serde(skip_serializing_if = "Option::is_none")]
     charged_back: Option<bool>,
+    /// Present and true while the order is live, if the ledger has placed it for a party on a waiting list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from_waiting_list: Option<bool>,
     /// The buyer's request for the money, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_request: Option<RefundRequestView<'a>>,
@@ -140,6 +143,7 @@ impl<'a> OrderView<'a> {
             currency: order.currency,
             refunded: (order.refunded_minor > 0).then(|| Price::new(order.refunded_minor, order.currency)),
             charged_back: None,
+            from_waiting_list: None,
             refund_request: None,
             expires_in_seconds: left_ms.div_ceil(1_000),
             extensions_left: match order.status {
@@ -179,6 +183,7 @@ impl<'a> OrderView<'a> {
             line.gate = admission.and_then(admission::gate);
         }
         self.refund_request = beside.refund_request(self.id);
+        self.from_waiting_list = beside.from_waiting_list.contains(&self.id).then_some(true);
         self.charged_back = beside.is_charged_back(self.id).then_some(true);
         self
     }

@@ -13,6 +13,7 @@
 //! randomness.
 
 pub mod check;
+mod emailed;
 mod held;
 
 use axum::extract::State;
@@ -34,6 +35,8 @@ use serde::{Deserialize, Serialize};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
+#[cfg(not(madsim))]
+pub use self::emailed::CalendarKey;
 use crate::app::ticket_code;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
@@ -51,6 +54,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(held::of_order))
         .routes(routes!(held::held))
         .routes(routes!(held::held_ticket))
+        .routes(routes!(emailed::emailed))
         .routes(routes!(file))
         .routes(routes!(check::verify, check::verify_sent))
 }

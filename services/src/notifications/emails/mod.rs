@@ -9,6 +9,7 @@ pub(super) mod notices;
 mod orders;
 mod prelude;
 mod refunds;
+mod summaries;
 mod transfers;
 mod watching;
 
@@ -36,5 +37,6 @@ features! {
     orders,
     refunds,
     transfers,
+    summaries,
     watching,
 }

@@ -155,3 +155,34 @@ async fn a_party_from_a_waiting_list_is_told_once_that_it_is_their_turn() {
     routes.change(order_path(), json!({ "fromWaitingList": true }));
     assert_eq!(sent_for(&routes, &locked()).await.names(), [format!("turn.{}.0", order())]);
 }
+
+#[tokio::test]
+async fn a_seller_with_a_daily_summary_gets_no_email_for_a_later_sale() {
+    let routes = Routes::with_buyer("Floor");
+    let user = format!("GET /api/services/users/{}", seller());
+    let chosen_at = |ms: u64| {
+        let since = wire::time::rfc3339(ms);
+        let contact = json!({ "email": "s@example.org", "banned": false, "erased": false, "salesSummarySince": since });
+        routes.set(format!("{user}/contact"), 200, contact);
+    };
+    for (chosen_ms, emails) in [(TIME_MS + 1, 1), (TIME_MS - 1, 0)] {
+        chosen_at(chosen_ms);
+        assert_eq!(sent_for(&routes, &confirmed()).await.texts("sale.").len(), emails);
+    }
+
+    let lines = json!([
+        { "name": "Hamlet", "startsAt": "2027-02-13T18:30:00.000Z", "timeZone": "Europe/Berlin", "tickets": 40, "amount": 2320, "currency": "EUR" },
+        { "name": "Parking", "tickets": 1, "amount": 5, "currency": "USD" },
+        { "tickets": 2, "amount": 30, "currency": "EUR" },
+    ]);
+    routes.set(format!("{user}/sales-summary"), 200, json!({ "from": "2023-11-13T22:13:20.000Z", "lines": lines }));
+    let event = Event { event_type: EventType::UserSalesSummarised, entity: seller().0, ..key_created() };
+    let plain = text(&only(&sent_for(&routes, &event).await), "text/plain");
+    for words in [
+        "Your sales: 43 tickets for €2,350.00 and $5.00",
+        "Hamlet, Sat 13 Feb 2027 · 40 tickets: €2,320.00",
+        "Other events · 2 tickets: €30.00",
+    ] {
+        assert!(plain.contains(words), "{words} in {plain}");
+    }
+}
