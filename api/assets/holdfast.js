@@ -8,7 +8,7 @@
 //     data-costs            the price that the part shows, as a plain number. A form's hidden field `price` sends the one that
 //                           the visitor saw, so that the service asks about another.
 //   [data-availability=URL] a list with a stream of all tickets; in it [data-ticket], [data-version], [data-state], [data-price]
-//   [data-turn=URL]         the bar of a visitor who waits in line, with the stream of that ticket
+//   [data-turn=N]           the number of waiting lists and lines in which the visitor waits; one stream reports their changes
 //   #paid                   the confirmation of a purchase: the page scrolls to its top when it appears
 //   form[data-asks]         is sent in the background outside of a live part as well
 //   form[data-state]        is replaced when this value changes. Other forms keep their content while the page is open.

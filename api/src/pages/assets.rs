@@ -19,6 +19,7 @@ use xxhash_rust::xxh3::xxh3_64;
 #[rustfmt::skip]
 const STYLESHEET: &[&str] = &[
     include_str!("../../assets/holdfast.css"),
+    include_str!("../../assets/tickets.css"),
     include_str!("../../assets/office.css"),
     include_str!("../../assets/shows.css"),
 ];
@@ -31,6 +32,7 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/forms.js"),
     include_str!("../../assets/seats.js"),
     include_str!("../../assets/styles.js"),
+    include_str!("../../assets/tickets.js"),
     include_str!("../../assets/holdfast.js"),
     include_str!("../../assets/import.js"),
 ];

@@ -12,7 +12,7 @@ use super::contacts::Contacts;
 use super::error::PageError;
 use super::form::is_secret;
 use super::locale::Locale;
-use super::reminders::Reminder;
+use super::reminders::Reminders;
 use super::state::Pages;
 use super::visit::{Viewer, Visit, go};
 use super::{assets, when};
@@ -68,10 +68,13 @@ impl Chrome {
         self.viewer().is_some_and(Viewer::is_operator)
     }
 
-    /// Returns the reminders that lead to other pages than this one.
-    pub fn reminders(&self) -> Vec<&Reminder> {
-        let here = self.visit.page().split('?').next().unwrap_or_default();
-        self.visit.reminders.iter().filter(|reminder| reminder.page != here).collect()
+    pub fn reminders(&self) -> &Reminders {
+        &self.visit.reminders
+    }
+
+    /// Returns the address of this page, without its query.
+    pub fn path(&self) -> &str {
+        self.visit.page().split('?').next().unwrap_or_default()
     }
 
     pub fn brand(&self) -> &super::brand::Brand {

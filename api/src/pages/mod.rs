@@ -23,7 +23,7 @@ mod changes;
 mod chrome;
 mod contacts;
 mod derived;
-mod door;
+mod email_choices;
 mod error;
 mod form;
 mod gates;
@@ -33,6 +33,7 @@ mod import;
 mod locale;
 mod loose;
 mod money;
+mod my_tickets;
 mod nearest;
 mod operator;
 mod order_list;
@@ -77,6 +78,8 @@ pub fn around(api: Router, app: App) -> Router {
         .merge(seller())
         .merge(changes::routes())
         .merge(accounts())
+        .merge(my_tickets::routes())
+        .merge(email_choices::routes())
         .merge(transfers::routes())
         .merge(operator::routes())
         .merge(gates::routes())
@@ -101,7 +104,12 @@ pub fn around(api: Router, app: App) -> Router {
         let service = if wants_page(&request) { nowhere.clone() } else { api.clone() };
         async move { service.oneshot(request).await.unwrap_or_else(|never| match never {}) }
     };
-    routes.merge(assets::routes()).merge(brand::routes()).merge(gates::files::routes()).fallback(fallback)
+    routes
+        .merge(assets::routes())
+        .merge(my_tickets::worker())
+        .merge(brand::routes())
+        .merge(gates::files::routes())
+        .fallback(fallback)
 }
 
 /// Returns whether a request for an unknown path comes from a browser rather than from a program.
@@ -137,9 +145,6 @@ fn buyer() -> Router<Pages> {
         .route("/orders/{id}/extend", post(orders::extend))
         .route("/orders/{id}/cancel", post(orders::cancel))
         .route("/orders/{id}/refund-request", post(orders::ask_refund))
-        .route("/orders/{id}/calendar.ics", get(calendar::of_order))
-        .route("/orders/{id}/door.html", get(door::save))
-        .route("/orders/{id}/tickets/{ticket}", get(orders::pass))
         .route("/verify", get(verify::show).post(verify::check))
         .route("/verify/undo", post(verify::undo))
 }

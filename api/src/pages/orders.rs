@@ -12,13 +12,13 @@ use serde_json::json;
 
 use super::api::{encoded, read_or_stale};
 use super::checkout::Checkout;
-use super::chrome::{Chrome, ok, page};
+use super::chrome::{Chrome, page};
 use super::error::PageError;
 use super::form::{Form, Sheet, fresh_key};
+use super::my_tickets::Held;
 use super::tickets::refusal_words;
-use super::views::{Bought, Change, Order, Payment, Unchanged, decline_words};
+use super::views::{Change, Order, Payment, Unchanged, decline_words};
 use super::visit::{Visit, go};
-use super::when::VenueTime;
 use crate::app::card_form::CardForm;
 
 /// The query of the order's page that leads on to the bank.
@@ -51,7 +51,7 @@ struct OrderPage {
     chrome: Chrome,
     order: Order,
     payment: Option<Payment>,
-    bought: Vec<Bought>,
+    bought: Vec<Held>,
     history: Vec<Change>,
     sheet: Sheet,
     alert: String,
@@ -103,10 +103,9 @@ impl OrderPage {
         self.order.bank_has_s(self.payment.as_ref())
     }
 
-    /// Returns when a ticket was used, by the clocks of the venue.
-    fn admitted(&self, ticket: &Bought) -> Option<VenueTime> {
-        let line = self.order.tickets.iter().find(|line| line.id == ticket.ticket_id)?;
-        Some(line.seat.at_venue(line.admitted_at.as_ref()?))
+    /// Returns whether the buyer has a code for one of the order's tickets.
+    fn has_code(&self) -> bool {
+        self.bought.iter().any(|ticket| ticket.token.is_some())
     }
 
     /// Returns whether the show, date or seat of a paid ticket has changed since the sale.
@@ -342,20 +341,4 @@ async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> Resu
         }
         Err(error) => Err(error),
     }
-}
-
-#[derive(Template)]
-#[template(path = "pass.html")]
-struct PassPage {
-    chrome: Chrome,
-    order_id: String,
-    ticket: Bought,
-}
-
-/// `GET /orders/{id}/tickets/{ticket}`: one bought ticket, for the printer.
-pub async fn pass(visit: Visit, Path((id, ticket)): Path<(String, String)>) -> Result<Response, PageError> {
-    visit.buyer()?;
-    let bought: Vec<Bought> = visit.api.get(format!("/api/orders/{}/tickets", encoded(&id))).json().await?;
-    let ticket = bought.into_iter().find(|bought| bought.ticket_id == ticket).ok_or_else(PageError::no_page)?;
-    ok(&PassPage { chrome: Chrome::new(&visit, "orders"), order_id: id, ticket })
 }

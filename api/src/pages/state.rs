@@ -9,6 +9,7 @@ use super::cache::Cached;
 use super::catalogue::Catalogue;
 use super::derived::front::Front;
 use super::loose::LooseTickets;
+use super::my_tickets::today::NextShows;
 use super::shows::plan_cache::PlanCache;
 use super::shows::stock_cache::StockCache;
 use crate::app::App;
@@ -32,4 +33,5 @@ pub struct Caches {
     pub plans: PlanCache,
     pub loose: Cached<LooseTickets>,
     pub stocks: StockCache,
+    pub next_shows: NextShows,
 }

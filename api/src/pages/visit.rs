@@ -15,7 +15,7 @@ use super::api::{Api, encoded};
 use super::brand::Brand;
 use super::contacts::Contacts;
 use super::error::PageError;
-use super::reminders::{self, Reminder};
+use super::reminders::Reminders;
 use super::state::Pages;
 use crate::app::card_form::CardForm;
 use crate::extract::csrf;
@@ -79,7 +79,7 @@ pub struct Inner {
     pub contacts: Contacts,
     pub brand: Arc<Brand>,
     /// Held tickets, offers and lines of the visitor.
-    pub reminders: Vec<Reminder>,
+    pub reminders: Reminders,
     /// The cluster's, as far as this node knows. Pages offer only what it can do.
     pub version: Version,
 }
@@ -99,7 +99,7 @@ impl Inner {
             card_form: None,
             contacts: Contacts::of(&pages.app.settings),
             brand: pages.caches.brand.peek().unwrap_or_default(),
-            reminders: Vec::new(),
+            reminders: Reminders::default(),
             version: FIRST,
         }
     }
@@ -154,7 +154,13 @@ impl Visit {
         if let Some(cookie) = form.set_cookie {
             api.set_cookie(cookie);
         }
-        let reminders = if viewer.is_some() { reminders::found(&api).await } else { Vec::new() };
+        let now_ms = pages.app.now_s() * 1_000;
+        let reminders = match &viewer {
+            Some(viewer) => {
+                Reminders::read(&api, pages.caches.next_shows.of(&api, &viewer.id, now_ms).await, now_ms).await
+            }
+            None => Reminders::default(),
+        };
         Visit(Arc::new(Inner {
             viewer,
             unsure,

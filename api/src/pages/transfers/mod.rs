@@ -1,7 +1,7 @@
 //! The pages on which a holder gives tickets to a friend or resells them, and on which others take them.
 
 mod accept;
-mod actions;
+pub mod actions;
 mod offers;
 mod resell;
 mod send;
@@ -10,7 +10,6 @@ mod views;
 use axum::Router;
 use axum::routing::{get, post};
 
-pub use self::actions::Actions;
 pub use self::offers::{ResaleOffers, resale_offers};
 use super::state::Pages;
 

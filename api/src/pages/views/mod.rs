@@ -13,7 +13,7 @@ pub use order::Line;
 pub use order::{Order, Payment, Unchanged, decline_words};
 pub use seat::Seat;
 pub use show::{Category, Closed, Counts, Show, ShowList, Waiting};
-pub use ticket::{Bought, Ticket};
+pub use ticket::Ticket;
 
 use holdfast_ledger::event::EventType;
 use serde::Deserialize;

@@ -105,6 +105,9 @@ pub struct Order {
     /// complete.
     #[serde(default)]
     pub charged_back: bool,
+    /// The ledger has placed it, because the buyer's turn on a waiting list has come.
+    #[serde(default)]
+    pub from_waiting_list: bool,
     pub refund_request: Option<RefundRequest>,
     pub expires_in_seconds: u64,
     pub extensions_left: u32,

@@ -155,30 +155,3 @@ impl Ticket {
         }
     }
 }
-
-/// A bought ticket: signed, so that anybody can check it.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Bought {
-    pub ticket_id: String,
-    pub title: String,
-    #[serde(flatten)]
-    pub seat: Seat,
-    pub token: String,
-    pub qr: String,
-    pub file: String,
-}
-
-impl Bought {
-    pub fn place(&self) -> String {
-        self.seat.place()
-    }
-
-    pub fn event(&self) -> String {
-        self.seat.event_beside(&self.title)
-    }
-
-    pub fn starts(&self) -> Option<VenueTime> {
-        self.seat.starts()
-    }
-}

@@ -13,6 +13,7 @@ mod forms;
 mod guests;
 mod home;
 mod import;
+mod my_tickets;
 mod on_the_way;
 mod operating;
 mod organising;

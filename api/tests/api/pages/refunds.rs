@@ -24,7 +24,7 @@ async fn everybody_sees_a_refund_at_once() {
     anybody.until(&format!("/api/tickets/{ticket}"), |answer| answer.body["status"] == "withdrawn").await;
 
     let shown = buyer.get(&order).await.is(200).has("<h2>Refunded</h2>").has("$20.00 went back to the card");
-    shown.has_not("class=\"qr\"").has_not("Ask for your money back").has_not("door.html");
+    shown.has_not("class=\"qr\"").has_not("Ask for your money back").has_not("tickets.pdf");
     buyer.get("/orders").await.is(200).has(STATE);
     let operator = Browser::operator().await;
     let desk = format!("/operator{order}");

@@ -99,7 +99,7 @@ async fn a_sold_out_show_has_a_waiting_list() {
 
     holder.submit(&order, &format!("{order}/cancel"), &[]).await.is(303);
     show.organiser.clone().until(&show.path(""), |found| found.body["categories"][0]["waiting"] == 0).await;
-    waiter.get(&here).await.is(200).has("You hold <a href=\"/orders/").has_not("You are on the waiting list");
+    waiter.get(&here).await.is(200).has("Your turn: <a href=\"/orders/").has_not("You are on the waiting list");
 }
 
 #[tokio::test]

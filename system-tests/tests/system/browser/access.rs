@@ -73,11 +73,11 @@ async fn every_page(device: Device) {
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;
     check(&browser, &mut found).await;
-    browser.press("Print").await;
-    browser.wait_for("Back to the order").await;
+    browser.press("Show the ticket").await;
+    browser.wait_for("All my tickets").await;
     check(&browser, &mut found).await;
     // A public check, and a red page.
-    let token = browser.run("return document.getElementById('token').textContent").await;
+    let token = browser.run("return document.getElementById('token-1').textContent").await;
     for shown in [token.as_str().expect("a token"), "no-ticket"] {
         browser.go(&format!("/verify?token={shown}")).await;
         browser.css("#valid, #invalid").await;

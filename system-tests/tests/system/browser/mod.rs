@@ -15,6 +15,7 @@ mod selling;
 mod shows;
 #[allow(dead_code)]
 mod taps;
+mod tickets;
 mod transfers;
 
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -169,9 +169,11 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
         browser.wait_for(words).await;
         take(&browser, name, shape).await;
     }
-    browser.press("Print").await;
-    browser.wait_for("Back to the order").await;
+    browser.press("Show the ticket").await;
+    browser.wait_for("All my tickets").await;
     take(&browser, "pass", shape).await;
+    browser.go("/my/tickets").await;
+    take(&browser, "my-tickets", shape).await;
     browser.go("/orders").await;
     take(&browser, "orders", shape).await;
     browser.go(&format!("/tickets/{raised}")).await;
