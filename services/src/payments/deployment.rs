@@ -23,7 +23,7 @@ use super::sandbox::INTENT_PREFIX;
 use crate::client::{RequestError, Signed};
 
 const PATH: &str = "/api/services/deployment";
-/// How long a response is reused. A payment of another lineage ends that at once.
+/// How long a response is reused. A payment of another lineage or provider ends that at once.
 const CACHE_TTL: Duration = Duration::from_secs(1);
 
 /// The response of `GET /api/services/deployment`.
@@ -102,7 +102,7 @@ impl Gate {
     /// Decides about the next step of a payment.
     pub async fn clear(&self, row: &PaymentRow) -> Result<Clearance, RequestError> {
         let has_charge = row.intent_id.is_some();
-        let Some(deployment) = self.deployment(Some(row.lineage), has_charge).await? else {
+        let Some(deployment) = self.deployment(Some(row), has_charge).await? else {
             return Ok(Clearance::Withheld);
         };
         // Without a record in the ledger, every start compares again. Only older orders can have lost charges, so the
@@ -138,12 +138,13 @@ impl Gate {
     /// more real than the cluster's.
     pub async fn deployment(
         &self,
-        lineage: Option<u16>,
+        row: Option<&PaymentRow>,
         has_charge: bool,
     ) -> Result<Option<Arc<Deployment>>, RequestError> {
         let mut cached = self.cached.lock().await;
         let is_fresh = |(read_at, deployment): &(Instant, Arc<Deployment>)| {
-            read_at.elapsed() < CACHE_TTL && lineage.is_none_or(|lineage| lineage == deployment.lineage)
+            let agrees = |row: &PaymentRow| (row.lineage, row.provider) == (deployment.lineage, deployment.provider);
+            read_at.elapsed() < CACHE_TTL && row.is_none_or(agrees)
         };
         let (read_at, mut deployment) = match cached.take().filter(is_fresh) {
             Some(fresh) => fresh,

@@ -28,6 +28,18 @@ async fn below_version_6_the_sandbox_takes_no_payment_after_a_charge_at_stripe()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_sandbox_takes_no_payment_from_the_moment_the_cluster_has_stripe() {
+    let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    let saga = world.saga(sandbox.clone());
+    let ((_, _, first), (_, _, second)) = (world.paid_with("tok_visa").await, world.paid_with("tok_visa").await);
+    assert_eq!(saga.take_up(first.parse().unwrap()).await, PaymentProgress::Done);
+    let provider = Some(holdfast_ledger::entities::Provider::StripeTest);
+    world.as_system(Command::SetDeployment { provider, relays_events: None }).await;
+    assert_eq!(saga.take_up(second.parse().unwrap()).await, PaymentProgress::Waits);
+    assert!(saga.has_wrong_provider() && sandbox.charges().len() == 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_leader_without_a_broker_keeps_the_events_of_a_cluster_with_one() {
     let world = World::new(usual()).await;
     let outbox = NodeOutbox::new(world.node.clone());
