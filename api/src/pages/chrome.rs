@@ -64,6 +64,11 @@ impl Chrome {
         format!("{}{path}", self.visit.pages.app.settings.public_url.trim_end_matches('/'))
     }
 
+    /// Returns whether the cluster refunds single tickets and amounts.
+    pub fn takes_ticket_refunds(&self) -> bool {
+        holdfast_ledger::version::Feature::LineRefunds.enabled(self.visit.version)
+    }
+
     pub fn is_operator(&self) -> bool {
         self.viewer().is_some_and(Viewer::is_operator)
     }

@@ -203,6 +203,11 @@ impl Sheet {
         self.values.iter().filter(move |(field, _)| field == name).map(|(_, value)| value.as_str())
     }
 
+    /// Returns whether one of the fields of this name has the value.
+    pub fn has(&self, name: &str, value: &str) -> bool {
+        self.all(name).any(|other| other == value)
+    }
+
     pub fn is(&self, name: &str, value: &str) -> bool {
         self.value(name) == value
     }

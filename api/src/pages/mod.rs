@@ -40,6 +40,7 @@ mod order_list;
 mod orders;
 mod password;
 mod price;
+mod refund_requests;
 mod reminders;
 mod selling;
 mod shows;
@@ -77,6 +78,7 @@ pub fn around(api: Router, app: App) -> Router {
         .merge(buyer())
         .merge(seller())
         .merge(changes::routes())
+        .merge(refund_requests::routes())
         .merge(accounts())
         .merge(my_tickets::routes())
         .merge(email_choices::routes())

@@ -135,7 +135,7 @@ impl OrderPage {
     /// Returns whether all money was refunded. The status of an order that was refunded before version 2 of the cluster
     /// does not show this, but its payment does.
     fn is_refunded(&self) -> bool {
-        self.order.is_refunded() || self.has_payment(PaymentStatus::Refunded)
+        self.order.is_refunded() || (self.has_payment(PaymentStatus::Refunded) && self.order.refunds.is_empty())
     }
 
     fn has_payment(&self, status: PaymentStatus) -> bool {
@@ -143,12 +143,13 @@ impl OrderPage {
     }
 
     fn refund(&self) -> Option<RefundStatus> {
-        self.payment.as_ref()?.refund
+        // Refunds of single tickets have their own list.
+        self.payment.as_ref()?.refund.filter(|_| self.order.refunds.is_empty() || self.order.is_refunded())
     }
 
     /// Returns whether a refund was requested, and the money has not arrived yet.
     fn awaits_refund(&self) -> bool {
-        self.refund() == Some(RefundStatus::Pending)
+        self.refund() == Some(RefundStatus::Pending) || self.order.is_all_refunding()
     }
 
     fn has_failed_refund(&self) -> bool {
@@ -313,11 +314,9 @@ pub async fn cancel(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Res
 /// `POST /orders/{id}/refund-request`: asks for the money back.
 pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.buyer()?;
-    let path = format!("/api/orders/{}/refund-request", encoded(&id));
-    let body = json!({ "reason": form.get("reason") });
-    match visit.api.post(path, body).once(form.get("key")).send().await {
+    match super::refund_requests::ask(&visit, &id, &form).await {
         // The page shows the state of the request.
-        Ok(_) => Ok(go(&format!("/orders/{}", encoded(&id)))),
+        Ok(()) => Ok(go(&format!("/orders/{}", encoded(&id)))),
         Err(error) if error.is_mendable() => {
             let mut order = found(&visit, &id, "").await?;
             order.sheet = form.refused(&error);

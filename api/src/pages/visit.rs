@@ -22,7 +22,7 @@ use crate::extract::csrf;
 use crate::extract::session::{self, Identity};
 
 /// Pages with forms for their rows: the page of `/operator/webhooks/7/remove` is `/operator/webhooks`.
-const LISTS: [&str; 3] = ["/account", "/operator/payments", "/operator/webhooks"];
+const LISTS: [&str; 4] = ["/account", "/operator/payments", "/operator/webhooks", "/refund-requests"];
 /// Pages that take their own form.
 const OWN_FORMS: [&str; 5] = ["/operator/claim", "/operator/invariants", "/sell/import", "/tickets/new", "/verify"];
 /// The last segments of further such pages.

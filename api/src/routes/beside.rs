@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::entities::TicketAnswer;
 use holdfast_ledger::entities::{Admission, Holding, Listing, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
@@ -18,6 +19,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use crate::app::{App, Ledger};
 use crate::routes::charge_back::is_charged_back;
 use crate::routes::line_changes::{LineChange, LineChanges};
+use crate::routes::refunds::MoneyBack;
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::Time;
 
@@ -37,6 +39,14 @@ pub struct RefundRequestView<'a> {
     /// The operator's words to the buyer, if the request was refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer_reason: Option<&'a str>,
+    /// The tickets that wait for an answer. Missing for a request from before version 6 of the cluster.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
+    open_ticket_ids: Vec<TicketId>,
+    /// The tickets that were refused, now or earlier.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
+    refused_ticket_ids: Vec<TicketId>,
 }
 
 impl<'a> RefundRequestView<'a> {
@@ -47,7 +57,17 @@ impl<'a> RefundRequestView<'a> {
             Some(RefundAnswer::Granted) => (Some("granted"), None),
             Some(RefundAnswer::Refused { reason, .. }) => (Some("refused"), given(reason)),
         };
-        RefundRequestView { asked_at: rfc3339(request.asked_ms), reason: given(&request.reason), answer, answer_reason }
+        let tickets = |is: fn(TicketAnswer) -> bool| {
+            request.tickets.iter().filter(|it| is(it.answer)).map(|it| it.ticket).collect()
+        };
+        RefundRequestView {
+            asked_at: rfc3339(request.asked_ms),
+            reason: given(&request.reason),
+            answer,
+            answer_reason,
+            open_ticket_ids: tickets(|answer| answer == TicketAnswer::Open),
+            refused_ticket_ids: tickets(TicketAnswer::is_refused),
+        }
     }
 }
 
@@ -60,6 +80,7 @@ pub struct Beside {
     changes: BTreeMap<(OrderId, TicketId), LineChange>,
     admissions: BTreeMap<TicketId, Admission>,
     requests: BTreeMap<OrderId, RefundRequest>,
+    pub money_back: BTreeMap<OrderId, MoneyBack>,
     charged_back: BTreeSet<OrderId>,
     /// Live orders that the ledger has placed for a party on a waiting list.
     pub from_waiting_list: BTreeSet<OrderId>,
@@ -77,6 +98,7 @@ impl Beside {
             beside.changes.extend(read.changes);
             beside.admissions.extend(read.admissions);
             beside.requests.extend(read.requests);
+            beside.money_back.extend(read.money_back);
             beside.charged_back.extend(read.charged_back);
             beside.from_waiting_list.extend(read.from_waiting_list);
         }
@@ -115,6 +137,7 @@ impl Beside {
             if let Some(request) = query::refund_request(state, *id)? {
                 beside.requests.insert(*id, request);
             }
+            beside.money_back.extend(MoneyBack::read(state, *id, order)?.map(|back| (*id, back)));
             if is_charged_back(state, order)? {
                 beside.charged_back.insert(*id);
             }
@@ -178,6 +201,9 @@ impl Beside {
         let mut shown = serde_json::to_vec(&seats).expect("our views have a JSON form");
         for request in self.requests.values().map(RefundRequestView::new) {
             serde_json::to_writer(&mut shown, &request).expect("our views have a JSON form");
+        }
+        for back in self.money_back.values() {
+            serde_json::to_writer(&mut shown, back).expect("our views have a JSON form");
         }
         for admission in self.admissions.values() {
             let told = (admission.admitted_ms, &admission.gate);

@@ -11,6 +11,7 @@ mod payments;
 mod payments_due;
 mod sales_summaries;
 mod transfers;
+mod payments_refunds;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;

@@ -26,6 +26,7 @@ mod operators;
 mod orders;
 mod overload;
 mod pages;
+mod partial_refunds;
 mod payments;
 mod proxies;
 mod refund_requests;

@@ -182,6 +182,7 @@ impl Things {
         let query = if path == "/api/tickets/verify" { "?token=x" } else { "" };
         let path = path.replace("{id}", &id).replace("{file}", &file);
         let path = path.replace("{gateId}", NO_SUCH_ID);
+        let path = path.replace("{refundId}", NO_SUCH_ID);
         let category = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
         let path = path.replace("{categoryId}", category).replace("{size}", "small");
         let path = path.replace("{job}", NO_SUCH_ID);
@@ -231,6 +232,7 @@ impl Things {
             ("POST", "/api/shows/{id}/scans/offline") => json!({"scans": []}),
             ("POST", "/api/shows/{id}/scans/undo") => json!({ "ticketId": NO_SUCH_ID }),
             ("POST", "/api/operator/orders/{id}/refuse-refund") => json!({"reason": "Too late"}),
+            ("POST", "/api/refund-requests/{id}/refuse") => json!({"reason": "Too late"}),
             ("POST", "/api/orders") => json!({ "ticketId": self.free_ticket }),
             ("POST", "/api/payments") => json!({"token": "tok_visa", "orderId": self.order}),
             ("POST", "/api/users/signup") => json!({"email": new_email(), "password": PASSWORD}),

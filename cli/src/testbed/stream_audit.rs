@@ -167,6 +167,10 @@ impl Scan {
                     .extend(["expired", "unavailable"].map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserApiKeyCreated => drop(self.mails_may.insert(format!("key-created.{entity}.{version}"))),
+            EventType::RefundRequested | EventType::RefundUpdated => {
+                let templates = ["refunded", "partly-refunded", "refund-failed", "sale-refunded"];
+                self.mails_may.extend(templates.map(|template| format!("{template}.{entity}.{version}")));
+            }
             EventType::UserSalesSummarised => drop(self.mails_may.insert(format!("sales-summary.{entity}.{version}"))),
             EventType::TransferOffered
             | EventType::TransferAccepted
@@ -184,10 +188,13 @@ impl Scan {
                 let names = ["refunded", "refund-failed"].map(|template| format!("{template}.{entity}.{version}"));
                 self.mails_may.extend(names);
             }
-            EventType::OrderUpdated => drop(self.mails_may.insert(format!("refund-refused.{entity}.{version}"))),
+            EventType::OrderUpdated => {
+                let names = ["refund-asked", "refund-refused"].map(|template| format!("{template}.{entity}.{version}"));
+                self.mails_may.extend(names);
+            }
             EventType::OrderRefunded => {
-                let names =
-                    ["sale-refunded", "partly-refunded"].map(|template| format!("{template}.{entity}.{version}"));
+                let names = ["sale-refunded", "partly-refunded", "refunded"]
+                    .map(|template| format!("{template}.{entity}.{version}"));
                 self.mails_may.extend(names);
             }
             EventType::OrderCompleted | EventType::OrderReinstated => {

@@ -246,7 +246,9 @@ impl AccountWatch {
         match (Refunds { api: &self.api, provider: &*self.provider, intent_id: &intent.id }).synchronise(row).await {
             Ok(row) if row.step().is_some() => self.saga.wake(payment),
             Ok(_) => {}
-            Err(StepError::Fault(why)) => error!(%payment, %order, %why, "refunds and disputes of a charge cannot be read"),
+            Err(StepError::Fault(why)) => {
+                error!(%payment, %order, %why, "refunds and disputes of a charge cannot be read")
+            }
             Err(_) => return false,
         }
         true

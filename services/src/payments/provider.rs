@@ -197,7 +197,12 @@ impl MoneyBack {
         let returned_minor = refunded_minor.saturating_add(lost_minor);
         let left_minor = price_minor.saturating_sub(returned_minor);
         if lost_minor > 0 && left_minor.saturating_mul(10) < price_minor {
-            return MoneyBack { refunded_minor, refund_failure, dispute: Some(DisputeStatus::Lost), refunds: Vec::new() };
+            return MoneyBack {
+                refunded_minor,
+                refund_failure,
+                dispute: Some(DisputeStatus::Lost),
+                refunds: Vec::new(),
+            };
         }
         let is_open = disputes.iter().any(|dispute| dispute.status == DisputeStatus::Opened);
         let decided = (!disputes.is_empty()).then_some(DisputeStatus::Won);
@@ -276,7 +281,8 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Returns the refunded amount of a charge.
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         let dispute = intent.disputed.then_some(DisputeStatus::Opened);
-        let back = MoneyBack { refunded_minor: intent.refunded_minor, refund_failure: None, dispute, refunds: Vec::new() };
+        let back =
+            MoneyBack { refunded_minor: intent.refunded_minor, refund_failure: None, dispute, refunds: Vec::new() };
         std::future::ready(Ok(back)).boxed()
     }
 

@@ -27,7 +27,8 @@ impl RefundTag {
         let amount = |minor: &Option<u64>| minor.map_or(NO_AMOUNT.into(), |minor| minor.to_string());
         let values = self.amounts.chunks(AMOUNTS_PER_VALUE).map(|chunk| chunk.iter().map(amount).collect::<Vec<_>>());
         let lines = values.enumerate().map(|(at, amounts)| (format!("lines{at}"), amounts.join(",")));
-        let fields = [("refund", self.id.to_string()), ("attempt", self.attempt.to_string()), ("reason", name(self.reason))];
+        let fields =
+            [("refund", self.id.to_string()), ("attempt", self.attempt.to_string()), ("reason", name(self.reason))];
         fields.into_iter().map(|(key, value)| (key.to_string(), value)).chain(lines).collect()
     }
 

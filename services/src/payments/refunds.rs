@@ -43,7 +43,10 @@ impl Record {
     }
 
     fn lost(tag: &RefundTag) -> Record {
-        Record { step: "lost-refund", body: json!({ "refundId": tag.id, "reason": tag.reason, "amounts": tag.amounts }) }
+        Record {
+            step: "lost-refund",
+            body: json!({ "refundId": tag.id, "reason": tag.reason, "amounts": tag.amounts }),
+        }
     }
 }
 
@@ -118,11 +121,7 @@ impl Refunds<'_> {
     }
 
     /// Records the differences from one read of the charge. Returns the payment, if there were any.
-    async fn record_differences(
-        &self,
-        row: &PaymentRow,
-        back: &MoneyBack,
-    ) -> Result<Option<PaymentRow>, RequestError> {
+    async fn record_differences(&self, row: &PaymentRow, back: &MoneyBack) -> Result<Option<PaymentRow>, RequestError> {
         let mut records: Vec<Record> = outside(row, back).into_iter().chain(news(row, &back.refunds)).collect();
         if let Some(status) = back.dispute.filter(|dispute| row.dispute != Some(*dispute)) {
             records.push(Record { step: "dispute", body: json!({ "status": status }) });
@@ -144,7 +143,9 @@ impl Refunds<'_> {
             "lost-refund" => warn!(%payment, %order, %body, "the provider has a refund that the restored ledger lacks"),
             "dispute" => warn!(%payment, %order, %body, "the buyer disputes the payment at their bank"),
             "outside-refunds" => info!(%payment, %order, %body, "money was given back at the provider"),
-            _ if body["result"] == "failed" => warn!(%payment, %order, %body, "a refund failed: an operator has to look"),
+            _ if body["result"] == "failed" => {
+                warn!(%payment, %order, %body, "a refund failed: an operator has to look")
+            }
             _ => {}
         }
         self.api.post(&format!("/api/services/payments/{payment}/{step}"), body).await
@@ -213,7 +214,8 @@ fn outside(row: &PaymentRow, back: &MoneyBack) -> Option<Record> {
     let untagged_minor = back.refunded_minor.saturating_sub(ours_minor + lost.map(|it| it.amount_minor).sum::<u64>());
     let failure = back.refunds.iter().find(|it| it.tag.is_none() && !it.is_live()).map(|it| &it.state);
     // A service that knows no ids may have made one of our refunds.
-    let by_old_service = row.refunds.iter().find(|it| it.untagged && it.status == RefundState::Done && !has_arrived(it));
+    let by_old_service =
+        row.refunds.iter().find(|it| it.untagged && it.status == RefundState::Done && !has_arrived(it));
     let old_minor = by_old_service.map_or(0, |refund| refund.amount_minor);
     if let (Some(refund), Some(failure)) = (by_old_service, failure)
         && untagged_minor <= row.outside_minor()

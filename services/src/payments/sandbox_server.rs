@@ -22,7 +22,10 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::provider::{NewRefund, ProviderRefund, Refund, RefundTag, Submission, Charge, Dispute, Intent, PaymentProvider, ProviderError, Standing};
+use super::provider::{
+    Charge, Dispute, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Standing,
+    Submission,
+};
 use super::sandbox::{ChargeLine, Sandbox};
 
 /// The longest body that is read, in bytes.

@@ -53,6 +53,8 @@ impl Need {
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         match (is_safe, parts.as_slice()) {
             (true, ["api", "users", "currentuser"]) => Need::Nothing,
+            (true, ["api", "refund-requests"]) => Need::Read,
+            (false, ["api", "refund-requests", ..]) => Need::Sell,
             (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets", ..]) => Need::DoorCodes,
             // A transfer's link yields the codes of its tickets.
             (_, ["api", "transfers", ..]) => Need::DoorCodes,

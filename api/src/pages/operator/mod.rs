@@ -12,6 +12,7 @@ mod orders;
 mod overview;
 mod payments;
 mod search;
+mod refunds;
 mod users;
 mod webhooks;
 
@@ -30,6 +31,7 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/orders/{id}", get(orders::show))
         .route("/operator/orders/{id}/release", post(orders::release))
         .route("/operator/orders/{id}/refund", post(orders::refund))
+        .merge(refunds::routes())
         .route("/operator/orders/{id}/refuse-refund", post(orders::refuse_refund))
         .route("/operator/refunds", get(orders::refund_requests))
         .route("/operator/users", get(users::search))

@@ -107,6 +107,10 @@ impl OrderPage {
     /// payment cannot be read, the order decides.
     fn refund_offer(&self) -> Option<&'static str> {
         match &self.payment {
+            // Failed refunds of single tickets have their own button.
+            Some(_) if !self.order.refunds.is_empty() => {
+                (self.order.is_complete() && !self.order.is_all_refunding()).then_some("Refund")
+            }
             Some(payment) => payment.is_refundable().then(|| payment.refund_words()),
             None => self.order.is_complete().then_some("Refund"),
         }
@@ -157,8 +161,21 @@ async fn act(
 ) -> Result<Response, PageError> {
     visit.signed_in()?;
     let body = form.map_or(json!({}), |form| json!({ "reason": form.get("reason") }));
-    match visit.api.post(format!("/api/operator/orders/{}/{action}", encoded(id)), body).send().await {
-        Ok(_) => done(&format!("/operator/orders/{}", encoded(id)), what),
+    let result = visit.api.post(format!("/api/operator/orders/{}/{action}", encoded(id)), body).send().await;
+    show_result(visit, id, uri, what, form, result.map(drop)).await
+}
+
+/// Leads to the order after an action, or shows it with the reason why the action was rejected.
+pub(super) async fn show_result(
+    visit: &Visit,
+    id: &str,
+    uri: &Uri,
+    what: &str,
+    form: Option<&Form>,
+    result: Result<(), PageError>,
+) -> Result<Response, PageError> {
+    match result {
+        Ok(()) => done(&format!("/operator/orders/{}", encoded(id)), what),
         Err(error) if error.is_mendable() => {
             let mut order = found(visit, id, uri).await?;
             order.desk.alert(&error);

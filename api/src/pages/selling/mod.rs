@@ -14,6 +14,7 @@ mod listed;
 mod new_show;
 mod prices;
 mod sales;
+mod sales_totals;
 pub mod show;
 pub mod ticket_form;
 

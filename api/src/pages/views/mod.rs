@@ -2,6 +2,7 @@
 
 mod card;
 mod order;
+mod refunds;
 mod seat;
 mod show;
 pub mod takings;

@@ -19,6 +19,8 @@ pub struct Line {
     pub price: Amount,
     #[serde(flatten)]
     pub seat: Seat,
+    #[serde(flatten)]
+    pub money_back: super::refunds::LineRefund,
     /// When its holder was admitted.
     #[serde(rename = "admittedAt")]
     pub admitted_at: Option<Moment>,
@@ -75,6 +77,10 @@ pub struct RefundRequest {
     answer: Option<String>,
     /// The operator's words to the buyer.
     pub answer_reason: Option<String>,
+    #[serde(default)]
+    pub open_ticket_ids: Vec<String>,
+    #[serde(default)]
+    pub refused_ticket_ids: Vec<String>,
 }
 
 impl RefundRequest {
@@ -109,6 +115,8 @@ pub struct Order {
     #[serde(default)]
     pub from_waiting_list: bool,
     pub refund_request: Option<RefundRequest>,
+    #[serde(default)]
+    pub refunds: Vec<super::refunds::Refund>,
     pub expires_in_seconds: u64,
     pub extensions_left: u32,
     /// Why it was cancelled.

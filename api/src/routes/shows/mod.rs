@@ -25,6 +25,8 @@ mod view;
 mod visibility;
 mod waiting_list;
 
+pub use visibility::visible;
+
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 

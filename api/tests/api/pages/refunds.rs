@@ -101,3 +101,25 @@ async fn an_operator_refunds_or_keeps_a_charge_that_a_restore_has_lost() {
         operator.get(&done).await.is(200).has(notice).has_not(&action);
     }
 }
+
+#[tokio::test]
+async fn an_operator_refunds_a_ticket_and_an_amount_on_the_orders_page() {
+    let mut sale = crate::partial_refunds::TwoSellers::paid().await;
+    let (operator, desk) = (Browser::operator().await, format!("/operator/orders/{}", sale.order));
+    let (tickets, amount) = (format!("{desk}/refund-tickets"), format!("{desk}/refund-amount"));
+    operator.submit(&desk, &tickets, &[]).await.is(400).has("Tick at least one ticket");
+    operator.submit(&desk, &tickets, &[("ticket", sale.tickets[0].as_str())]).await.is(303);
+    operator
+        .submit(&desk, &amount, &[("amount", "41")])
+        .await
+        .is(409)
+        .has("more than what is left")
+        .has("$40.00 is left");
+    // A double click sends one form twice.
+    let form = operator.get(&desk).await.form(&amount);
+    for _ in 0..2 {
+        operator.post(&amount, &super::browser::filled(&form, &[("amount", "12,00")])).await.is(303);
+    }
+    assert_eq!(sale.refunded(62).await["refunds"].as_array().unwrap().len(), 2);
+    operator.get(&desk).await.is(200).has("A part of the price").has("$12.00").has("$28.00 is left");
+}

@@ -1,7 +1,13 @@
-//! Emails about money that goes back: refunds, rejected requests and lost disputes. None of them is limited.
+//! Emails about money that goes back: refunds, requests for them, and lost disputes.
+//!
+//! A refund of version 6 has its own events, and its emails name its tickets and amount. The events of its order and
+//! payment then cause emails only for money that went back at the provider.
 
 use holdfast_events::wire::Price;
+use holdfast_events::wire::refunds::{Refund, RefundReason, RefundState};
 use holdfast_events::wire::types::{self, DisputeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundStatus};
+use holdfast_ledger::entities;
+use serde::Deserialize;
 
 use super::prelude::*;
 
@@ -9,34 +15,182 @@ const REFUNDED: Template = Template::unlimited("refunded");
 const PARTLY_REFUNDED: Template = Template::unlimited("partly-refunded");
 const REFUND_FAILED: Template = Template::unlimited("refund-failed");
 const CHARGED_BACK: Template = Template::unlimited("charged-back");
+const REFUND_ASKED: Template = Template::limited_if_free("refund-asked", "refunds");
 const REFUND_REFUSED: Template = Template::unlimited("refund-refused");
 const SALE_REFUNDED: Template = Template::unlimited("sale-refunded");
 pub(super) const TEMPLATES: &[Template] =
-    &[REFUNDED, PARTLY_REFUNDED, REFUND_FAILED, CHARGED_BACK, REFUND_REFUSED, SALE_REFUNDED];
+    &[REFUNDED, PARTLY_REFUNDED, REFUND_FAILED, CHARGED_BACK, REFUND_ASKED, REFUND_REFUSED, SALE_REFUNDED];
+
+/// The parts of an order that concern its money.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct MoneyBack {
+    refunds: Vec<ListedRefund>,
+    refund_request: Option<Request>,
+    charged_back: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ListedRefund {
+    version: u64,
+    amount_minor: u64,
+    order_version: Option<u64>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct Request {
+    reason: Option<String>,
+    open_ticket_ids: Vec<TicketId>,
+    refused_ticket_ids: Vec<TicketId>,
+}
+
+impl MoneyBack {
+    async fn read(mailer: &Mailer, order: OrderId) -> Result<MoneyBack, HandlerError> {
+        Ok(found(mailer.api.get(&format!("/api/services/orders/{order}")).await)?.unwrap_or_default())
+    }
+
+    /// Returns whether a refund's own event reports this change of the order.
+    fn reports(&self, order_version: u64) -> bool {
+        self.refunds.iter().any(|it| it.order_version == Some(order_version) && is_news(it.amount_minor, it.version))
+    }
+}
+
+/// A refund that ends without money is news only if it never had any: its tickets were free.
+fn is_news(amount_minor: u64, version: u64) -> bool {
+    amount_minor > 0 || version == 0
+}
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let id = OrderId(about.entity);
     match received.kind() {
-        (EventType::OrderRefunded, Body::Order(body)) => match (body.status, body.refunded) {
-            (OrderStatus::Complete, Some(sum)) => {
-                mailer.tell_buyer(id, |order| partly_refunded(about, order, sum)).await
+        (EventType::RefundRequested | EventType::RefundUpdated, Body::Refund(refund)) => {
+            of_refund(mailer, about, refund).await
+        }
+        (EventType::OrderRefunded, Body::Order(body)) => of_order(mailer, about, body).await,
+        // Only the events of the request and of its answers have it.
+        (EventType::OrderUpdated, Body::Order(body)) => match body.refund_request.as_ref().map(|it| it.answer) {
+            Some(None) => tell_of_request(mailer, about, id).await,
+            Some(Some(RefundAnswer::Refused)) => {
+                let tickets = MoneyBack::read(mailer, id).await?.refund_request.unwrap_or_default().refused_ticket_ids;
+                mailer.tell_buyer(id, |order| refund_refused(about, order, &tickets)).await
             }
-            (OrderStatus::Refunded, _) => mailer.tell_sellers(id, |purchase| sale_refunded(about, purchase)).await,
             _ => Ok(()),
         },
-        // Only the event of the answer itself has it.
-        (EventType::OrderUpdated, Body::Order(body)) => {
-            match body.refund_request.as_ref().and_then(|request| request.answer) {
-                Some(RefundAnswer::Refused) => mailer.tell_buyer(id, |order| refund_refused(about, order)).await,
-                _ => Ok(()),
+        (EventType::PaymentUpdated, Body::Payment(payment)) => {
+            let Some(letter) = of_payment(payment) else { return Ok(()) };
+            let is_lost = payment.dispute == Some(DisputeStatus::Lost);
+            if !is_lost && !MoneyBack::read(mailer, payment.order_id).await?.refunds.is_empty() {
+                return Ok(());
             }
+            mailer.tell_buyer(payment.order_id, |order| letter(about, order.purchase())).await
         }
-        (EventType::PaymentUpdated, Body::Payment(payment)) => match of_payment(payment) {
-            Some(letter) => mailer.tell_buyer(payment.order_id, |order| letter(about, order.purchase())).await,
-            None => Ok(()),
-        },
         _ => Ok(()),
     }
+}
+
+/// The notice of a cancellation has named the sum, so only a failure of its refund is news.
+async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result<(), HandlerError> {
+    let is_news = match refund.status {
+        RefundState::Done if refund.reason == RefundReason::Cancellation => false,
+        RefundState::Done => is_news(refund.amount.minor(refund.currency).unwrap_or_default(), refund.version),
+        RefundState::Failed => true,
+        RefundState::Owed | RefundState::Requested | RefundState::Pending => false,
+    };
+    if !is_news {
+        return Ok(());
+    }
+    let Some(order) = mailer.order(refund.order_id).await? else { return Ok(()) };
+    let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
+    let (purchase, amount) = (order.purchase_of(&tickets), money(refund.amount, refund.currency));
+    let takes_tickets = entities::RefundReason::from(refund.reason).takes_tickets_back();
+    let letter = match refund.status {
+        RefundState::Failed => refund_failed(about, purchase).line("Refund", amount),
+        _ => refund_done(about, refund.reason, purchase, amount, tickets.len() < order.ticket_ids().len()),
+    };
+    let told = mailer.send(order.buyer, &letter).await;
+    if refund.status == RefundState::Failed || !takes_tickets {
+        return told;
+    }
+    told.and(tell_sellers_of(mailer, &order, &tickets, |purchase| sale_refunded(about, purchase)).await)
+}
+
+async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Result<(), HandlerError> {
+    let back = MoneyBack::read(mailer, body.id).await?;
+    match (body.status, body.refunded) {
+        _ if back.reports(about.version) => Ok(()),
+        (OrderStatus::Complete, Some(sum)) => {
+            mailer.tell_buyer(body.id, |order| partly_refunded(about, order, sum)).await
+        }
+        (OrderStatus::Refunded, _) => {
+            let told = mailer.tell_sellers(body.id, |purchase| sale_refunded(about, purchase)).await;
+            if back.refunds.is_empty() || back.charged_back {
+                return told;
+            }
+            told.and(mailer.tell_buyer(body.id, |order| refunded(about, order.purchase())).await)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Writes to the sellers whose answer a request still waits for.
+async fn tell_of_request(mailer: &Mailer, about: About<'_>, id: OrderId) -> Result<(), HandlerError> {
+    let request = MoneyBack::read(mailer, id).await?.refund_request;
+    let Some(request) = request.filter(|request| !request.open_ticket_ids.is_empty()) else { return Ok(()) };
+    let Some(order) = mailer.order(id).await? else { return Ok(()) };
+    let letter = |purchase| refund_asked(about, purchase, request.reason.as_deref());
+    tell_sellers_of(mailer, &order, &request.open_ticket_ids, letter).await
+}
+
+/// Writes to the sellers of some tickets of an order, each about their own.
+async fn tell_sellers_of(
+    mailer: &Mailer,
+    order: &Order,
+    tickets: &[TicketId],
+    letter: impl Fn(Purchase) -> Letter + Send,
+) -> Result<(), HandlerError> {
+    let (sales, mut told) = (order.sales(), Ok(()));
+    for (seller, sold) in &sales {
+        let sold = sold.groups.iter().flat_map(|group| &group.lines).filter_map(|line| line.ticket);
+        let own: Vec<TicketId> = sold.filter(|ticket| tickets.contains(ticket)).collect();
+        if own.is_empty() {
+            continue;
+        }
+        let letter = letter(order.purchase_of(&own));
+        let letter = if sales.len() == 1 { letter } else { letter.with_reader(*seller) };
+        told = told.and(mailer.send(*seller, &letter).await);
+    }
+    told
+}
+
+/// `has_others`: the order has further tickets.
+fn refund_done(about: About<'_>, reason: RefundReason, purchase: Purchase, amount: String, has_others: bool) -> Letter {
+    let (template, heading, tickets) = match reason {
+        RefundReason::Amount => (PARTLY_REFUNDED, "Partly refunded", "This refund does not affect your tickets."),
+        RefundReason::Provider => (REFUNDED, "Refunded", "An earlier refund had not reached you."),
+        RefundReason::Resale => (REFUNDED, "Refunded", "This is the money for the ticket that you have resold."),
+        _ if has_others => (REFUNDED, "Refunded", "These tickets are no longer valid. Your others are not affected."),
+        _ => (REFUNDED, "Refunded", "These tickets are no longer valid."),
+    };
+    let money = match purchase.is_free {
+        true => "We have taken your free tickets back.".to_string(),
+        false => format!("We have given back {amount}. Your bank may take a few days to show it."),
+    };
+    Letter::new(template, about, format!("{heading}: {}", purchase.event), BUYER)
+        .says(money)
+        .says(tickets)
+        .about_order(about, "Show the order", purchase)
+        .line("Refund", amount)
+}
+
+fn refund_asked(about: About<'_>, purchase: Purchase, reason: Option<&str>) -> Letter {
+    let mut letter = Letter::new(REFUND_ASKED, about, format!("Refund request: {}", purchase.event), SELLER)
+        .says("The buyer of these tickets asks for the money back, and waits for your answer.");
+    if let Some(reason) = reason {
+        letter = letter.says("Their reason:").quotes(reason);
+    }
+    letter.lists(purchase).leads("Answer the request", format!("{}/refund-requests", about.site))
 }
 
 /// A dispute changes the payment again after its refund, and the buyer already has an email about that. Once the seller
@@ -85,10 +239,12 @@ fn charged_back(about: About<'_>, purchase: Purchase) -> Letter {
         .named(format!("{}.{}", CHARGED_BACK.name, about.entity))
 }
 
-fn refund_refused(about: About<'_>, order: &Order) -> Letter {
-    let purchase = order.purchase();
+/// Without `tickets`, the whole order was refused.
+fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> Letter {
+    let purchase = if tickets.is_empty() { order.purchase() } else { order.purchase_of(tickets) };
+    let refused = if tickets.is_empty() { "this order" } else { "these tickets" };
     let mut letter = Letter::new(REFUND_REFUSED, about, format!("No refund: {}", purchase.event), BUYER)
-        .says("You have asked for your money back. We cannot refund this order.");
+        .says(format!("You have asked for your money back. We cannot refund {refused}."));
     if let Some(reason) = &order.refusal {
         letter = letter.says("The reason:").quotes(reason);
     }

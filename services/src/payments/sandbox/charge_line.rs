@@ -7,7 +7,9 @@ use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use tokio::time::Instant;
 
-use crate::payments::provider::{Authorization, Charge, Dispute, Intent, ProviderError, ProviderRefund, Refund, RefundTag, Standing};
+use crate::payments::provider::{
+    Authorization, Charge, Dispute, Intent, ProviderError, ProviderRefund, Refund, RefundTag, Standing,
+};
 use crate::payments::tokens::Behaviour;
 
 /// The provider's code for a step that the state of the charge does not allow.

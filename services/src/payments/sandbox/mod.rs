@@ -20,7 +20,10 @@ use futures_util::future::BoxFuture;
 use tokio::time::sleep;
 
 use self::charge_line::{declined, refused};
-use super::provider::{Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, ProviderRefund, Submission, PaymentProvider, ProviderError, Refund};
+use super::provider::{
+    Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund,
+    Refund, Submission,
+};
 use super::tokens::{Behaviour, behaviour};
 
 /// Lines of the book.

@@ -9,7 +9,9 @@ use holdfast_ledger::card_amounts;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
-use crate::payments::provider::{Dispute, Intent, MoneyBack, ProviderError, ProviderRefund, Refund, RefundTag, Standing, UNKNOWN_TOKEN};
+use crate::payments::provider::{
+    Dispute, Intent, MoneyBack, ProviderError, ProviderRefund, Refund, RefundTag, Standing, UNKNOWN_TOKEN,
+};
 
 /// The code of a card's token that was used before.
 const TOKEN_USED: &str = "token_already_used";
@@ -212,7 +214,7 @@ impl RefundBody {
         let tag = self.metadata.as_ref().and_then(RefundTag::from_metadata);
         ProviderRefund { tag, amount_minor: to_minor(currency, self.amount.unwrap_or_default()), state: self.refund() }
     }
- 
+
     pub fn refund(self) -> Refund {
         match self.status.as_deref() {
             Some("succeeded") => Refund::Arrived,

@@ -29,7 +29,8 @@ use self::bodies::{AccountBody, DisputeBody, EventBody, IntentBody, ListBody, Re
 use self::pace::{Endpoint, Pace};
 use super::account::MONEY_BACK_EVENTS;
 use super::provider::{
-    Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, ProviderRefund, Submission, PaymentProvider, ProviderError, ProviderKind, Refund, Standing,
+    Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderKind,
+    ProviderRefund, Refund, Standing, Submission,
 };
 use crate::client::innermost;
 
@@ -353,7 +354,8 @@ impl PaymentProvider for Stripe {
         intent_id: &'a str,
         currency: &'a str,
     ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
-        async move { Ok(self.list_refunds(intent_id).await?.into_iter().map(|it| it.listed(currency)).collect()) }.boxed()
+        async move { Ok(self.list_refunds(intent_id).await?.into_iter().map(|it| it.listed(currency)).collect()) }
+            .boxed()
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {

@@ -37,7 +37,8 @@ impl Stripe {
     ) -> Result<Submission, ProviderError> {
         let units = card_amounts::to_stripe(refund.currency, refund.amount_minor);
         let units = units.ok_or_else(|| ProviderError::Refused(PRICE_INVALID.into()))?;
-        let mut form = vec![("payment_intent".to_string(), intent_id.to_string()), ("amount".into(), units.to_string())];
+        let mut form =
+            vec![("payment_intent".to_string(), intent_id.to_string()), ("amount".into(), units.to_string())];
         form.extend(refund.tag.metadata().into_iter().map(|(key, value)| (format!("metadata[{key}]"), value)));
         let request = self.request(Method::POST, "/v1/refunds").header("idempotency-key", key).form(&form);
         let response = self.send(Endpoint::Refund, request).await?;

@@ -2,6 +2,7 @@
 
 mod mails;
 mod notices;
+mod refunds;
 mod smtp;
 mod tickets;
 mod transfers;

@@ -52,7 +52,8 @@ impl Paid {
     /// Returns the ledger's refunds, and all that it counts as refunded.
     async fn recorded(&self) -> Value {
         let row = self.world.payment(&self.payment).await;
-        let refunds: Vec<_> = row["refunds"].as_array().unwrap().iter().map(|it| [&it["status"], &it["amountMinor"]]).collect();
+        let refunds: Vec<_> =
+            row["refunds"].as_array().unwrap().iter().map(|it| [&it["status"], &it["amountMinor"]]).collect();
         json!([refunds, row["refundedMinor"]])
     }
 
@@ -94,7 +95,8 @@ async fn a_lost_response_and_a_forgotten_key_pay_once() {
 #[tokio::test]
 async fn an_old_service_is_shown_only_the_refund_of_all_that_is_left() {
     let mut paid = Paid::new().await;
-    let (api, path) = (paid.world.signed(Service::Payments), format!("/api/services/payments/{}/refunded", paid.payment));
+    let (api, path) =
+        (paid.world.signed(Service::Payments), format!("/api/services/payments/{}/refunded", paid.payment));
     paid.refund("5").await;
     assert_eq!(paid.world.payment(&paid.payment).await["next"], Value::Null);
     assert_eq!(api.post::<Value>(&path, &json!({})).await.unwrap_err().code(), Some("payment_conflict"));
@@ -158,7 +160,8 @@ async fn reconcile_knows_partial_refunds_and_finds_one_that_was_paid_twice() {
     let report = reconcile(&api, &*paid.bank).await.unwrap();
     assert_eq!((report.differences, report.captured_minor["USD"]), (Vec::new(), 1_500));
     paid.pay_back(paid.bank.refunds_of(&paid.intent)[0].tag.as_ref().unwrap().id, 1, 500).await;
-    let kinds = async || reconcile(&api, &*paid.bank).await.unwrap().differences.iter().map(|it| it.kind).collect::<Vec<_>>();
+    let kinds =
+        async || reconcile(&api, &*paid.bank).await.unwrap().differences.iter().map(|it| it.kind).collect::<Vec<_>>();
     assert_eq!(kinds().await, [Kind::RefundDiffers]);
     paid.watch_until(1_000).await;
     assert_eq!(kinds().await, [Kind::RefundedTwice]);

@@ -6,7 +6,9 @@ use std::sync::{Arc, Mutex};
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_services::payments::provider::{Authorization, Charge, Intent, NewRefund, ProviderRefund, Submission, PaymentProvider, ProviderError, Refund};
+use holdfast_services::payments::provider::{
+    Authorization, Charge, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, Submission,
+};
 use holdfast_services::payments::sandbox::Sandbox;
 
 /// Takes each step, drops the answer the first time, and has forgotten the key when it comes again.

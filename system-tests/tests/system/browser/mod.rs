@@ -10,6 +10,7 @@ mod gates;
 mod office_jobs;
 mod proxy;
 mod races;
+mod refunds;
 mod screens;
 mod selling;
 mod shows;
