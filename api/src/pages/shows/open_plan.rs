@@ -12,13 +12,14 @@ const GAP_SEATS_MAX: u32 = 12;
 
 /// Sorts `2` before `10`, and `Z` before `AA`.
 type RowKey<'a> = (usize, &'a str, &'a str);
+type Rows<'a> = BTreeMap<RowKey<'a>, Vec<(u32, &'a Ticket)>>;
 
 /// The numbered tickets on sale, by section, row and number.
-pub struct NumberedSeats<'a>(BTreeMap<&'a str, BTreeMap<RowKey<'a>, Vec<(u32, &'a Ticket)>>>);
+pub struct NumberedSeats<'a>(BTreeMap<&'a str, Rows<'a>>);
 
 impl<'a> NumberedSeats<'a> {
     pub fn new(tickets: impl Iterator<Item = &'a Ticket>) -> NumberedSeats<'a> {
-        let mut sections: BTreeMap<&str, BTreeMap<RowKey, Vec<_>>> = BTreeMap::new();
+        let mut sections: BTreeMap<&str, Rows> = BTreeMap::new();
         for ticket in tickets {
             let Some((letters, number)) = seat_number(ticket) else { continue };
             let [section, row] =

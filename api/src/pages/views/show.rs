@@ -107,7 +107,6 @@ pub struct Show {
     pub starts_at: Moment,
     pub doors_at: Option<Moment>,
     pub sale_starts_at: Option<Moment>,
-    pub sale_ends_at: Option<Moment>,
     pub closed: Option<Closed>,
     pub currency: String,
     pub lowest_price: Option<Amount>,
