@@ -226,7 +226,7 @@ impl Production {
     }
 
     fn details(&self, day_ms: u64) -> Value {
-        let at = |ms: u64, time: &str| format!("{}T{time}", &rfc3339(ms).to_string()[..10]);
+        let at = |ms: u64, time: &str| format!("{}T{time}", &rfc3339(ms).as_str()[..10]);
         let (Venue { name, city, zone, currency, organiser }, [doors, start]) = (self.venue, self.times);
         json!({
             "name": self.name, "description": self.description, "venue": name, "city": city, "timeZone": zone,

@@ -112,7 +112,7 @@ async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
         become_new(&browser, device).await;
         let mut taps = Taps::from_front_page(&browser).await;
         browser.wait_for("Hold 2 tickets for £65.00").await;
-        let others = (0..9).map(async |_| {
+        let others = (0..9).map(|_| async {
             let guest = shop.client.guest("other@shop.example", 0).await.expect("a guest");
             shop.ask(Ask::post(format!("/api{concert}/orders"), json!({ "quantity": 2 })).by(&guest), 201).await
         });
