@@ -77,7 +77,7 @@ async fn take_pictures_of_every_page() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "writes pictures; run by make screens"]
 async fn take_pictures_of_transfers_and_resales() {
-    for (shape, device) in [("dark", DARK), ("phone", PHONE)] {
+    for (shape, device) in [("dark", DARK), ("phone", SCREENS[0])] {
         let shop = Shop::open(1).await;
         let (holder, friend) = (shop.visitor(device).await, shop.visitor(device).await);
         super::transfers::tour(&shop, &holder, &friend, async |browser, name| take(browser, name, shape).await).await;
