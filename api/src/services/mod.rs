@@ -9,9 +9,9 @@ pub mod lost_charges;
 mod notices;
 mod payments;
 mod payments_due;
+mod payments_refunds;
 mod sales_summaries;
 mod transfers;
-mod payments_refunds;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;

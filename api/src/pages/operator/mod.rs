@@ -11,8 +11,8 @@ mod lost_charges;
 mod orders;
 mod overview;
 mod payments;
-mod search;
 mod refunds;
+mod search;
 mod users;
 mod webhooks;
 

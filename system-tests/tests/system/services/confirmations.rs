@@ -1,7 +1,7 @@
 //! The confirmation email of a real node and service.
 
 use holdfast_cli::client::Ask;
-use holdfast_cli::testbed::shows::{FREE, post};
+use holdfast_cli::testbed::shows::{id_of, post};
 use holdfast_cli::testbed::stream_audit;
 use serde_json::json;
 
@@ -18,7 +18,12 @@ async fn the_confirmation_has_the_codes_and_no_event_has_one() {
     let client = &shop.people.client;
     let account = async |email| client.account(email, "correct horse", 0).await.expect("an account");
     let (organiser, buyer) = (account("library@shop.example").await, account("reader@shop.example").await);
-    let show = FREE.publish(client, &organiser).await.expect("a show");
+    let sell = async |path: &str, body| post(client, &organiser, path, body).await.expect("the show");
+    let show =
+        json!({ "name": "Reading", "venue": "Library, London", "startsAt": "2031-03-01T20:00:00Z", "currency": "GBP" });
+    let show = id_of(&sell("/api/shows", Some(show)).await);
+    sell(&format!("/api/shows/{show}/categories"), Some(json!({ "name": "Entry", "price": 0, "capacity": 9 }))).await;
+    sell(&format!("/api/shows/{show}/publish"), None).await;
     let order = post(client, &buyer, &format!("/api/shows/{show}/orders"), Some(json!({ "quantity": 2 }))).await;
     let order = order.expect("two tickets");
     post(client, &buyer, "/api/payments", Some(json!({ "orderId": order["id"] }))).await.expect("a confirmation");
