@@ -12,8 +12,27 @@ pub fn tidy(text: &str) -> String {
         return text.to_string();
     }
     let seen: String = text.chars().filter(|character| !is_hidden(*character)).map(blank).collect();
-    let words = seen.split_whitespace().map(|word| word.trim_matches(is_joiner)).filter(|word| !word.is_empty());
+    let words = seen.split_whitespace().map(without_idle_joiners).filter(|word| !word.is_empty());
     nfc(&words.collect::<Vec<_>>().join(" "))
+}
+
+/// Removes the joiners of a word that have nothing to join: those at its ends, and those next to ASCII or punctuation.
+/// So a list or a range can be split without leaving one at the end of a name.
+fn without_idle_joiners(word: &str) -> String {
+    let can_join = |character: char| !character.is_ascii() && !('\u{2010}'..='\u{2027}').contains(&character);
+    let (mut kept, mut joiners) = (String::with_capacity(word.len()), String::new());
+    for character in word.chars() {
+        if is_joiner(character) {
+            joiners.push(character);
+            continue;
+        }
+        if can_join(character) && kept.ends_with(can_join) {
+            kept.push_str(&joiners);
+        }
+        joiners.clear();
+        kept.push(character);
+    }
+    kept
 }
 
 /// Returns the text in Unicode's normal form C, in which accents are part of their letter.
@@ -87,6 +106,11 @@ mod tests {
         for nothing in ["", " ", "\u{200b}", "\0", "\u{200d}\u{3164}", "\u{2066}\u{2069}"] {
             assert_eq!(tidy(nothing), "", "{nothing:?}");
         }
+    }
+
+    #[test]
+    fn a_joiner_does_not_hide_a_range() {
+        assert_eq!(tidy("A\u{200d}–C\u{200d}, É\u{200c};F"), "A–C, É;F");
     }
 
     #[test]

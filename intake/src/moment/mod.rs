@@ -14,8 +14,11 @@ use jiff::civil::DateTime;
 use jiff::tz::{AmbiguousOffset, Offset};
 
 use crate::ParseError;
-use crate::text::tidy;
+use crate::text::{clipped, tidy};
 use parts::{Place, Written};
+
+/// The longest text that is read as a time, in bytes. The cost of reading grows faster than the length.
+const TIME_BYTES_MAX: usize = 256;
 
 /// Everything that is known about a time before it is read.
 #[derive(Debug, Clone, Copy, Default)]
@@ -28,7 +31,8 @@ pub struct Expected<'a> {
 
 /// Reads a moment, in milliseconds since the Unix epoch.
 pub fn read(text: &str, expected: Expected<'_>) -> Result<u64, ParseError> {
-    let text = tidy(text);
+    let too_long = || ParseError::invalid(format!("“{}” is too long for a date and time", clipped(&tidy(text), 40)));
+    let text = bounded(text).ok_or_else(too_long)?;
     if is_day_number(&text) {
         let message = format!("“{text}” is a number of days, as spreadsheets count them. Format the column as a date");
         return Err(ParseError::invalid(message));
@@ -53,6 +57,11 @@ pub fn read(text: &str, expected: Expected<'_>) -> Result<u64, ParseError> {
     u64::try_from(moment.as_millisecond()).map_err(|_| past())
 }
 
+/// Returns the tidied text, unless it is too long to be a time.
+fn bounded(text: &str) -> Option<String> {
+    Some(tidy(text)).filter(|text| text.len() <= TIME_BYTES_MAX)
+}
+
 /// Returns whether a text is a date as a spreadsheet stores it. `46593.79861` is 25 July 2027, or four years later in
 /// files of older Macs.
 fn is_day_number(text: &str) -> bool {
@@ -63,7 +72,7 @@ fn is_day_number(text: &str) -> bool {
 /// Returns the time zone that a time contains, as a name or an offset from UTC. `None` for UTC, which programs write
 /// for every venue.
 pub fn zone_of(text: &str, order: Option<DateOrder>) -> Option<Zone> {
-    match parts::read(&tidy(text), order).ok()?.place {
+    match parts::read(&bounded(text)?, order).ok()?.place {
         Place::Zone(zone) => Some(zone),
         Place::Offset(offset) => Zone::of_offset(offset),
         Place::Abbreviation(_) | Place::Unnamed => None,
@@ -77,18 +86,18 @@ pub fn rfc3339(ms: u64) -> Option<String> {
 
 /// Returns the order of day and month, if a date with slashes or hyphens can be read in only one way.
 pub fn order_of(text: &str) -> Option<DateOrder> {
-    parts::order_of(&tidy(text))
+    parts::order_of(&bounded(text)?)
 }
 
 /// Returns whether a text is a time of day without a date: `19:30`, `8 pm`.
 pub(crate) fn is_time_of_day(text: &str) -> bool {
-    parts::is_time_of_day(&tidy(text))
+    bounded(text).is_some_and(|text| parts::is_time_of_day(&text))
 }
 
 /// Returns whether a spreadsheet may have made this date of two numbers with a hyphen, such as those of a row and a
 /// seat.
 pub(crate) fn is_made_of_numbers(text: &str) -> bool {
-    parts::is_made_of_numbers(&tidy(text))
+    bounded(text).is_some_and(|text| parts::is_made_of_numbers(&text))
 }
 
 /// Returns the offset of a zone at a local time. An abbreviation must be the zone's at that time. When clocks go back,
@@ -138,6 +147,12 @@ mod tests {
     fn in_los_angeles(text: &str) -> Result<u64, ParseError> {
         let zone = Zone::read("America/Los_Angeles").unwrap();
         read(text, Expected { zone: Some(&zone), order: None })
+    }
+
+    #[test]
+    fn a_long_text_is_rejected_unread() {
+        let error = in_los_angeles(&"25 July ".repeat(30_000)).unwrap_err();
+        assert!(error.message.ends_with("…” is too long for a date and time"), "{}", error.message);
     }
 
     #[test]
