@@ -126,6 +126,8 @@ async fn a_ticket_is_listed_and_withdrawn_in_four_taps_each_and_its_sale_refunds
     let buyer = shop.visitor(SCREENS[0]).await;
     let mut taps = Taps::from_page(&buyer, &play).await;
     assert_accessible(&buyer).await;
+    // The driver does not scroll to an element that lies behind the bar at the bottom of the screen.
+    buyer.run("document.getElementById('resale').scrollIntoView()").await;
     taps.press("Hold resale tickets", "Time left to pay").await;
     buyer.fill("Email", "second@shop.example").await;
     pay(&buyer, "tok_visa").await;
