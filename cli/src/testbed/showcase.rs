@@ -190,10 +190,13 @@ impl Stock {
         match *self {
             Stock::Standing(_) => {}
             Stock::Rows { section, rows, blocks } => {
-                for row in rows.chars() {
+                for (depth, row) in rows.chars().enumerate() {
                     let mut first = 1;
-                    for seats in blocks {
-                        segments.push(segment(section, row, first..first + seats));
+                    for (at, seats) in blocks.iter().enumerate() {
+                        let mut block = segment(section, row, first..first + seats);
+                        // The middle of a row is better than the sides of those in front of it.
+                        block["rank"] = json!(if at == blocks.len() / 2 { depth } else { depth + rows.len() });
+                        segments.push(block);
                         first += seats;
                     }
                 }

@@ -24,7 +24,7 @@ pub struct Tile {
     pub name: String,
     /// The name, shortened to fit.
     pub caption: String,
-    /// `B £34.00`, or `Sold out`.
+    /// `B · £34.00`, `from £34.00` or `Sold out`.
     pub detail: String,
     /// For screen readers: `from £34.00, 120 free`.
     pub summary: String,
@@ -81,7 +81,11 @@ impl Tile {
         Tile {
             name: section.name.clone(),
             caption: caption(&section.name),
-            detail: main.map_or("Sold out".into(), |(class, swatch)| format!("{} · {}", swatch.letter, class.price)),
+            detail: match (main, lowest) {
+                (Some((class, swatch)), _) if classes.len() == 1 => format!("{} · {}", swatch.letter, class.price),
+                (_, Some(class)) => format!("from {}", class.price),
+                _ => "Sold out".into(),
+            },
             summary: lowest.map_or("sold out".into(), |class| format!("from {}, {count} free", class.price)),
             colour: main.map(|(_, swatch)| swatch.colour),
             outline: outline(inner, inner + DEPTH, from, to),

@@ -6,7 +6,7 @@ use super::Seat;
 use super::show::{Picture, Show};
 use crate::pages::when::VenueTime;
 
-/// The colour schemes of posters in the stylesheet.
+/// The colour schemes of posters in the stylesheet, and as many motifs.
 const POSTERS: u64 = 8;
 /// The further dates that a card in a list names.
 const DATES_MAX: usize = 3;
@@ -82,8 +82,9 @@ impl Card {
         })
     }
 
-    /// Returns the number of its poster's colour scheme, which is the same for all dates.
-    pub fn poster(&self) -> u64 {
-        xxh3_64(self.name.as_bytes()) % POSTERS
+    /// Returns the style classes of its poster's colours and motif, which are the same for all dates.
+    pub fn poster(&self) -> String {
+        let hash = xxh3_64(self.name.as_bytes());
+        format!("p{} m{}", (hash >> 3) % POSTERS, hash % POSTERS)
     }
 }

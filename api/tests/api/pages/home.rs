@@ -47,14 +47,16 @@ async fn every_show_is_reached_however_many_tickets_come_before_it() {
     assert!(arena.send("POST", "/seats", json!({ "segments": rows })).await.status < 300);
     arena.publish().await;
     let (seller, _) = Browser::signed_up_at(&world.url).await;
+    let token = seller.get("/").await.after("name=\"csrf\" value=\"");
     for day in 1..=28 {
         let (name, starts) = (format!("Night {}.", day.max(2)), format!("2031-02-{day:02}T20:00"));
         let event = [("eventName", name.as_str()), ("startsAt", &starts), ("timeZone", "UTC")];
-        let typed = [&event[..], &[("price", "20"), ("said", "USD 20.00"), ("currency", "USD")]].concat();
-        seller.submit("/tickets/new", "/tickets/new", &typed).await.is(303);
+        let typed =
+            [&event[..], &[("price", "20"), ("said", "USD 20.00"), ("currency", "USD"), ("csrf", &token)]].concat();
+        seller.post("/tickets/new", &typed).await.is(303);
     }
     let browser = Browser::at(&world.url);
-    let first = browser.get("/").await.is(200).has("Night 25.").has_not("Night 26.").has(">Sun 2 Feb, 20:00</a>");
+    let first = browser.get("/").await.is(200).has("Night 25.").has_not("Night 26.").has(">Sun 2 Feb</a>");
     assert_eq!(first.html.matches(">Night 2.</h2>").count(), 1, "two dates of one production are one card");
     let second = browser.get(&first.after("rel=\"next\" href=\"")).await.is(200).has("Night 28.").has(">Arena</h2>");
     second.has("from $30.00").has_not("rel=\"next\"");
@@ -149,7 +151,7 @@ async fn a_production_leads_to_its_first_night_on_sale() {
     }
     let browser = Browser::at(&world.url);
     let front =
-        browser.get("/?city=koln").await.is(200).has("Town Hall, Köln").has("19:00 · sold out").has_not("Few left");
+        browser.get("/?city=koln").await.is(200).has("Town Hall, Köln").has("Mon 1 Jun · sold out").has_not("Few left");
     assert_eq!(front.after("class=\"show-card\"><a href=\"/shows/"), nights[1].id);
     nights[1].order(&Client::signed_up(&world.url).await, json!({"quantity": 2})).await.is(201);
     browser.get("/").await.has("Few left");

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::browser::{Browser, Page};
+use super::browser::{Browser, Page, filled};
 use super::shows::{page, seated};
 use super::{PAGE_BYTES_MAX, events, sent_bytes};
 use crate::client::Client;
@@ -112,7 +112,11 @@ async fn a_stadium_shows_its_sections_first_and_no_page_is_above_60_kb() {
     let back = browser.get(&further).await.is(200).has_not("rel=\"next\"");
     assert_eq!([seats(&front).len(), seats(&back).len()], [1_200, 100]);
     let last = seats(&back).split_off(99);
-    let order = browser.answer(back, &further, &fields(&last)).await.is(303).location;
+    let order = browser
+        .post(&further, &filled(&back.form(&further.replace('&', "&#38;")), &fields(&last)))
+        .await
+        .is(303)
+        .location;
     browser.get(&order).await.is(200).has("row 26, seat 50");
     for missing in ["section=West", "part=2", "section=Block%201&part=1"] {
         browser.get(&format!("{map}?{missing}")).await.is(404);
