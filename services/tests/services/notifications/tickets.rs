@@ -47,6 +47,8 @@ async fn sent_for(routes: &Routes, event: &Event) -> SentMails {
 /// Returns the headers and the decoded body of each part of this type.
 fn parts(mail: &Mail, content_type: &str) -> Vec<(String, Vec<u8>)> {
     let text = String::from_utf8(mail.bytes().to_vec()).expect("ASCII");
+    // The line above the signature is no boundary.
+    let text = text.replace("\r\n--\r\n", "\r\n");
     let parts = text.split("\r\n--").filter_map(|part| part.split_once("\r\n\r\n"));
     let wanted = parts.filter(|(headers, _)| headers.contains(&format!("Content-Type: {content_type}")));
     let decoded = |headers: &str, body: &str| match headers.contains("Encoding: base64") {
@@ -176,7 +178,8 @@ async fn a_seller_with_a_daily_summary_gets_no_email_for_a_later_sale() {
         { "tickets": 2, "amount": 30, "currency": "EUR" },
     ]);
     routes.set(format!("{user}/sales-summary"), 200, json!({ "from": "2023-11-13T22:13:20.000Z", "lines": lines }));
-    let event = Event { event_type: EventType::UserSalesSummarised, entity: seller().0, ..key_created() };
+    let body = EventBody::User { user: seller(), banned: false, erased: false, verified: true, epoch: 0 };
+    let event = event(EventType::UserSalesSummarised, seller().0, 1, body);
     let plain = text(&only(&sent_for(&routes, &event).await), "text/plain");
     for words in [
         "Your sales: 43 tickets for €2,350.00 and $5.00",
