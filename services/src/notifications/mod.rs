@@ -8,9 +8,6 @@
 //! A copy keeps nothing that matters. It reads addresses and tickets when it writes a mail. A node signs the links of
 //! resets and verifications at that moment. The broker keeps the events that are still to be sent.
 
-// Until the emails of transfers and notices use all of the letter's parts.
-#![allow(dead_code, unused_imports)]
-
 #[cfg(not(madsim))]
 mod attachments;
 mod brand;

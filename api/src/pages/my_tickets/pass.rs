@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use super::held::{Group, Held, ShowFacts};
 use super::wallet::Wallet;
-use crate::pages::api::encoded;
+use crate::pages::api::{encoded, read_or_stale};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
 use crate::pages::views::Seat;
@@ -94,6 +94,12 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         None => named.iter().collect(),
     };
     let Query(Asked { page }) = Query::try_from_uri(&uri).unwrap_or_default();
+    render(&visit, &id, &tickets, page, wallet.paused).await
+}
+
+/// Responds with one page of `tickets`, of which there is at least one. `id` names them in the addresses of their files.
+async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused: bool) -> Result<Response, PageError> {
+    let first = tickets[0];
     let skipped = (page.clamp(1, tickets.len().div_ceil(PAGE_TICKETS_MAX)) - 1) * PAGE_TICKETS_MAX;
     let mut passes = Vec::new();
     for (ticket, number) in tickets.iter().zip(1..).skip(skipped).take(PAGE_TICKETS_MAX) {
@@ -104,8 +110,8 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         Some(show) if tickets.iter().all(|it| it.key() == show) => ShowFacts::read(&visit.api, show).await.ok(),
         _ => None,
     };
-    let chrome = Chrome::new(&visit, "tickets").paused(wallet.paused);
-    ok(&PassPage { chrome, name: first.name().into(), key: id, passes, total: tickets.len(), show })
+    let chrome = Chrome::new(visit, "tickets").paused(paused);
+    ok(&PassPage { chrome, name: first.name().into(), key: id.into(), passes, total: tickets.len(), show })
 }
 
 /// Responds with 404, on which the service worker deletes its copy.
@@ -117,7 +123,11 @@ async fn gone(visit: &Visit, id: &str) -> Result<Response, PageError> {
     page(StatusCode::NOT_FOUND, &GonePage { chrome: Chrome::new(visit, "tickets"), cancelled })
 }
 
-/// `GET /orders/{id}/tickets/{ticket}`: the address that a ticket had in earlier releases.
-pub async fn of_order(Path((_, ticket)): Path<(String, String)>) -> Response {
-    go(&format!("/my/tickets/{}", encoded(&ticket)))
+/// `GET /orders/{id}/tickets/{ticket}`: one ticket of an order.
+pub async fn of_order(visit: Visit, Path((order, id)): Path<(String, String)>) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let (response, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(&order)), &[]).await;
+    let tickets: Vec<Held> = response?.json()?;
+    let ticket = tickets.iter().find(|ticket| ticket.ticket_id == id).ok_or_else(PageError::no_page)?;
+    render(&visit, &id, &[ticket], 1, paused).await
 }

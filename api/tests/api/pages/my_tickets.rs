@@ -76,7 +76,7 @@ async fn the_ticket_opens_with_its_code_and_every_address_leads_to_it() {
 
     let (second, old) =
         (format!("/my/tickets/{}", bought.ticket(1)), format!("/orders/{order}/tickets/{}", bought.ticket(1)));
-    assert_eq!(browser.get(&old).await.is(303).location, second);
+    browser.get(&old).await.is(200).has(&svg(&bought.tickets[1])).has_not(&svg(&bought.tickets[0]));
     assert_eq!(browser.get(&second).await.is(303).location, format!("{here}#ticket-2"));
     assert_eq!(browser.get(&format!("/my/tickets/{order}")).await.is(303).location, here);
 

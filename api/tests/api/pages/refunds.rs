@@ -16,8 +16,8 @@ async fn everybody_sees_a_refund_at_once() {
     let (buyer, _) = Browser::signed_up().await;
     let order = buyer.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
-    let pass = buyer.get(&order.replace("/orders/", "/my/tickets/")).await.is(200);
-    let token = pass.html.split("<code id=\"token-1\">").nth(1).unwrap().split('<').next().unwrap();
+    let pass = buyer.get(&format!("{order}/tickets/{ticket}")).await.is(200);
+    let token = pass.html.split("<code id=\"token\">").nth(1).unwrap().split('<').next().unwrap();
     let id = order.trim_start_matches("/orders/");
     World::shared().refund(id).await;
     let mut anybody = Client::new().await;

@@ -77,7 +77,7 @@ async fn every_page(device: Device) {
     browser.wait_for("All my tickets").await;
     check(&browser, &mut found).await;
     // A public check, and a red page.
-    let token = browser.run("return document.getElementById('token-1').textContent").await;
+    let token = browser.run("return document.getElementById('token').textContent").await;
     for shown in [token.as_str().expect("a token"), "no-ticket"] {
         browser.go(&format!("/verify?token={shown}")).await;
         browser.css("#valid, #invalid").await;
