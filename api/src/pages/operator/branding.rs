@@ -59,7 +59,9 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
         if let Some(logo) = picked(&form) {
             visit.api.put_file(format!("{PATH}/logo"), logo).send().await?;
         }
-        visit.api.put(PATH, json!({ "name": form.get("name"), "colour": form.get("colour") })).send().await
+        let given = |name: &str| Some(form.get(name)).filter(|text| !text.is_empty());
+        let body = json!({ "name": given("name"), "colour": given("colour") });
+        visit.api.put(PATH, body).send().await
     };
     let saved = saved.await;
     visit.pages.caches.brand.expire().await;

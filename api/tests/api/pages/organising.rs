@@ -43,7 +43,14 @@ async fn a_show_is_created_stocked_published_and_moved() {
     let buyer = Browser::new();
     buyer.get(public).await.is(404);
     organiser.submit(&manage, &format!("{manage}/publish"), &[]).await.is(303);
-    buyer.get(public).await.is(200).has("£32.50").has("Reduced: £20.00").has("Doors open at 19:00").has_not("Stalls");
+    buyer
+        .get(public)
+        .await
+        .is(200)
+        .has("£32.50")
+        .has(">Reduced</strong> <span class=\"tabular\">£20.00")
+        .has("Doors open at 19:00")
+        .has_not("Stalls");
     buyer.hold(public, "best").await;
     organiser.get(&manage).await.is(200).has("<dt>Held</dt><dd>2</dd>").has("<dt>Left</dt><dd>1,998</dd>");
     organiser.get(public).await.is(200).has("You organise this event").has_not("id=\"hold\"");
@@ -91,13 +98,13 @@ async fn a_picture_replaces_the_poster() {
     image::RgbImage::new(320, 180).write_to(&mut png, image::ImageFormat::Png).unwrap();
     organiser.upload_to(&manage, &upload, b"no picture").await.has("role=\"alert\"");
     organiser.upload_to(&manage, &upload, png.get_ref()).await.is(303);
-    let shown = organiser.get(public).await.is(200).has("og:image").has_not("class=\"poster");
+    let shown = organiser.get(public).await.is(200).has("og:image").has_not(" poster\"");
     assert_eq!(
         organiser.get(&shown.after("class=\"show-picture\" src=\"")).await.is(200).headers["content-type"],
         "image/jpeg"
     );
     organiser.submit(&manage, &format!("{manage}/remove-picture"), &[]).await.is(303);
-    organiser.get(public).await.is(200).has("class=\"poster");
+    organiser.get(public).await.is(200).has(" poster\"");
 }
 
 /// Returns the form of a theatre on three nights: 500 seats at three prices, and standing tickets.
@@ -212,7 +219,7 @@ async fn seats_are_kept_back_and_put_on_sale_again() {
     organiser.submit(&manage, &format!("{manage}/publish"), &[]).await.is(303);
     let (mut buyer, api) = (Client::new().await, manage.replace("/sell", "/api"));
     let row = buyer.get(&format!("{api}/seats?limit=1")).await.is(200).body[0]["seats"].clone();
-    buyer.post("/api/orders", json!({"ticketId": row[0]["ticketId"]})).await.is(400);
+    buyer.post("/api/orders", json!({"ticketId": row[0]["ticketId"]})).await.is(410);
     buyer.order(row[3]["ticketId"].as_str().unwrap()).await;
     send("keep", "A", "").await.is(200).has("Seats kept back: 21. Held, sold or kept back already: 4.");
     send("sell", "A", "").await.is(200).has("Seats put on sale: 24. Not kept back: 1.");

@@ -167,7 +167,7 @@ async fn an_operator_sees_that_all_is_well_and_refunds_an_order_by_part_of_an_ad
         let taps = to_work(&browser, device, OPERATE).await;
         browser.wait_for("All is well").await;
         taps.assert_at_most(1);
-        browser.css("link[href^='/brand/']").await;
+        assert!(browser.has("link[href^='/brand/']").await, "axe-core sees the shop's colour");
         assert_accessible(&browser).await;
 
         let mut taps = to_work(&browser, device, OPERATE).await;
