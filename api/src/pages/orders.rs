@@ -108,9 +108,10 @@ impl OrderPage {
         self.bought.iter().any(|ticket| ticket.token.is_some())
     }
 
-    /// Returns whether the show, date or seat of a paid ticket has changed since the sale.
+    /// Returns whether the show, date or seat of a paid ticket has changed since the sale. A move has its own notice.
     fn has_changed(&self) -> bool {
-        !self.order.is_free() && self.order.tickets.iter().any(|line| line.changed_after_sale)
+        let mut lines = self.order.tickets.iter();
+        !self.order.is_free() && lines.any(|line| line.changed_after_sale && line.refundable_until.is_none())
     }
 
     /// Returns whether a calendar can have the order's event.

@@ -98,7 +98,7 @@ async fn the_turn_on_a_waiting_list_appears_on_any_open_page() {
                 break taps;
             }
         };
-        taps.tap(&format!("main a[href='{}']", &show["/api".len()..]), "Sold out").await;
+        taps.tap(&format!("main a[href='{}']", &show["/api".len()..]), "Join the waiting list").await;
         taps.tap("#wait", "You are on the waiting list").await;
         taps.assert_at_most(2);
 
