@@ -13,7 +13,7 @@ const DAY_MS: u64 = 24 * HOUR_MS;
 const HOURS_MAX: u64 = 48;
 const DAYS_MAX: u64 = 92;
 /// The fewest bars that the width is divided into, so that a first sale is no wall.
-const SLOTS_MIN: u64 = 12;
+const SLOTS_MIN: u64 = 24;
 /// The room of a bar and the height of the highest, in units of the drawing.
 const SLOT: u64 = 10;
 pub const HEIGHT: u64 = 100;

@@ -42,7 +42,7 @@ use super::views::Ticket;
 use super::visit::{Visit, go};
 
 /// Rows of one page.
-const ROWS: &str = "50";
+const ROWS: &str = "100";
 
 /// Returns the routes of an organiser's shows.
 pub fn show_routes() -> Router<Pages> {

@@ -119,6 +119,11 @@ async fn take_shows(device: Device, shape: &str) {
         browser.go(&format!("/sell{play}{page}")).await;
         take(&browser, name, shape).await;
     }
+    let (prices, kept) = (format!("/sell{play}/prices"), format!("/sell{play}/kept"));
+    for (name, path) in [("new-show", "/sell/shows/new"), ("prices", prices.as_str()), ("kept-back", kept.as_str())] {
+        browser.go(path).await;
+        take(&browser, name, shape).await;
+    }
     browser.close().await;
 }
 

@@ -55,13 +55,15 @@ struct NewPage {
     /// A hash of the plan in the preview. A form with another plan is previewed again.
     previewed: String,
     alert: String,
+    /// The field with an error, which may be far down the form.
+    wrong_field: String,
     key: String,
 }
 
 impl NewPage {
     fn new(visit: &Visit, sheet: Sheet, like: Option<Show>) -> NewPage {
-        let (chrome, (picture, previewed, alert)) = (Chrome::new(visit, "sell"), Default::default());
-        NewPage { chrome, sheet, like, picture, preview: None, previewed, alert, key: fresh_key() }
+        let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
+        NewPage { chrome, sheet, like, picture, preview: None, previewed, alert, wrong_field, key: fresh_key() }
     }
 
     fn rejected(mut self, error: PageError) -> Result<Response, PageError> {
@@ -71,8 +73,10 @@ impl NewPage {
         self.sheet.complain(&error);
         let fields = fields();
         let is_in_field = self.sheet.errors_beside(&fields.iter().map(String::as_str).collect::<Vec<_>>()).is_empty();
-        self.alert =
-            if is_in_field { "Nothing is saved yet. Correct the marked field.".into() } else { refusal_words(&error) };
+        match error.complaints.first().filter(|_| is_in_field) {
+            Some(complaint) => self.wrong_field = complaint.field.clone(),
+            None => self.alert = refusal_words(&error),
+        }
         page(error.status, &self)
     }
 }
