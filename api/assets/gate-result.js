@@ -20,7 +20,7 @@ const template = (id) => /** @type {HTMLTemplateElement} */ (document.getElement
  * @param {string | number} time
  * @param {Intl.DateTimeFormatOptions} parts
  */
-const atVenue = (time, parts) => new Date(time).toLocaleString(undefined, { ...parts, timeZone: door()?.timeZone });
+const atVenue = (time, parts) => new Date(time).toLocaleString(navigator.language, { ...parts, timeZone: door()?.timeZone });
 /** @param {string | number} time */
 export const clock = (time) => atVenue(time, { hour: "numeric", minute: "2-digit" });
 /** @param {string} time */

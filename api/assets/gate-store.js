@@ -14,6 +14,7 @@
 /** The address of the gate's page. */
 export const PATH = document.getElementById("main")?.dataset.path ?? "";
 const CACHE = `gate-${PATH}`;
+const WORKER = "/gates/worker.js";
 const LIST = `${PATH}/list.json`;
 const JOURNAL = `gate-journal ${PATH}`;
 const DOOR = `gate-door ${PATH}`;
@@ -98,18 +99,19 @@ export async function savePage(html) {
   const cache = await caches.open(CACHE);
   const links = new DOMParser().parseFromString(html, "text/html").querySelectorAll("head link[href]");
   const files = [...links].map((link) => link.getAttribute("href") ?? "");
-  for (const file of files) {
-    if (await cache.match(file, { ignoreVary: true })) continue;
+  const saved = (await cache.keys()).map((request) => new URL(request.url).pathname);
+  /** @param {string} file */
+  const save = async (file) => {
     const response = await fetch(file);
     // During an upgrade, a node of another build sends other files in their place.
     if (!response.headers.get("cache-control")?.includes("immutable")) throw new Error(`${file} is not available`);
     await cache.put(file, response);
-  }
+  };
+  await Promise.all(files.filter((file) => !saved.includes(file)).map(save));
   await cache.put(PATH, new Response(html, { headers: { "content-type": "text/html; charset=utf-8" } }));
-  for (const request of await cache.keys()) {
-    if (![PATH, LIST, ...files].includes(new URL(request.url).pathname)) await cache.delete(request);
-  }
-  await navigator.serviceWorker.register("/gates/worker.js");
+  await Promise.all(saved.filter((path) => ![PATH, LIST, ...files].includes(path)).map((path) => cache.delete(path, { ignoreVary: true })));
+  // A browser checks a registered worker for updates by itself.
+  if (!navigator.serviceWorker.controller?.scriptURL.endsWith(WORKER)) await navigator.serviceWorker.register(WORKER);
   await navigator.serviceWorker.ready;
 }
 

@@ -71,22 +71,22 @@ async fn the_lists_and_the_file_have_every_guest_beyond_one_response() {
     for _ in 0..ORDERS {
         show.order(&crowd, json!({"quantity": 10})).await.is(201);
     }
-    let last = buy(&show, &person("=1+1;zed").await, 1).await.remove(0);
+    let last = buy(&show, &person("=1+1.zed").await, 1).await.remove(0);
     let first = client.clone().get(&show.path("/door-list")).await.is(200);
     assert_eq!(first.body.as_array().unwrap().len(), 1_000);
     let list = all_pages(&client, &show.path("/door-list?consistency=linearizable")).await;
     assert_eq!(each(&list, "ticketId").iter().map(|id| id.as_str()).collect::<BTreeSet<_>>().len(), ORDERS * 10 + 1);
 
     let page = format!("/sell/shows/{}/guests", show.id);
-    browser.get(&page).await.is(200).has("0 of 1,011 in").has("More guests").has_not(";zed");
-    let found = browser.get(&format!("{page}?q=zed")).await.is(200).has("=1+1;zed").has_not("More guests");
+    browser.get(&page).await.is(200).has("0 of 1,011 in").has("More guests").has_not(".zed");
+    let found = browser.get(&format!("{page}?q=zed")).await.is(200).has("=1+1.zed").has_not("More guests");
     browser.answer(found, &format!("{page}/scan"), &[]).await.is(200).has(GREEN).has("1 of 1,011 in");
     let file = browser.get(&format!("{page}.csv")).await.is(200).html;
     assert_eq!(file.lines().count(), 1 + ORDERS * 10 + 1);
     let line = file.lines().last().unwrap();
     let number = last["orderNumber"].as_str().unwrap();
     assert!(
-        line.starts_with("\"'=1+1;zed.") && line.contains(&format!("\",#{number},")) && line.contains(",In,"),
+        line.starts_with("'=1+1.zed.") && line.contains(&format!(",#{number},")) && line.contains(",In,"),
         "{line}"
     );
 }

@@ -152,12 +152,12 @@ async fn a_retried_creation_returns_the_same_gate() {
 #[tokio::test]
 async fn a_guest_is_found_by_address_or_order_number_until_they_are_erased() {
     let show = show_at(&Client::new().await, &tonight(), 0).await;
-    let mut anna = person("Anna.Müller").await;
+    let mut anna = person("Anna.Muller").await;
     buy(&show, &person("annabel").await, 1).await;
     let tickets = buy(&show, &anna, 2).await;
     let gate = Gate::of(&show.organiser, &show.id, "Door 1").await;
     assert_eq!(gate.get("guests?q=anna").await.is(200).body.as_array().unwrap().len(), 3);
-    let found = gate.get("guests?q=muller%20ANNA").await.is(200).body;
+    let found = gate.get("guests?q=m%C3%BCller%20ANNA").await.is(200).body;
     assert_eq!(each(&found, "ticketId"), [&tickets[0]["ticketId"], &tickets[1]["ticketId"]]);
     let by_number = format!("guests?q=%23{}", found[0]["orderNumber"].as_str().unwrap().to_lowercase());
     assert_eq!(gate.get(&by_number).await.is(200).body, found);

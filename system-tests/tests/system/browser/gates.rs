@@ -12,6 +12,7 @@ use crate::support::browser::{Browser, Device};
 
 const FAN: &str = "anna.schmidt@shop.example";
 const READY: &str = "Works offline too";
+const ESCAPE: &str = "\u{e00c}";
 /// Records each result as it appears: its heading, its colour, whether it fills the screen, and the tones so far.
 const RECORD_RESULTS: &str = "window.results = []; let tones = 0; \
     const start = OscillatorNode.prototype.start; \
@@ -107,9 +108,11 @@ async fn four_staff_get_a_link_each_and_check_tickets_without_an_account() {
     staff.wait_for(READY).await;
     enter(&staff, &tickets[0]["code"], ", Door 1").await;
     assert_accessible(&staff).await;
-    enter(&staff, &tickets[1]["code"], "2 of 2 in").await;
-    staff.press("Undo").await;
-    staff.wait_until("the undo", |said| said.contains("1 of 2 in") && !said.contains("not uploaded")).await;
+    enter(&staff, &tickets[1]["code"], "Come in").await;
+    // The result shrinks by itself, which would move the button under a click.
+    staff.keys(ESCAPE).await;
+    staff.click(".gate-result:not(.full) [data-action]").await;
+    staff.wait_until("the undo", |said| said.contains("Undone") && !said.contains("not uploaded")).await;
 
     staff.pretend(Device { scripts: false, ..SCREENS[0] }).await;
     staff.go(link(3)).await;
