@@ -80,7 +80,11 @@ async fn an_event_is_found_by_its_date_and_by_a_name_with_a_wrong_letter() {
         let body = json!({"title": "Seat", "price": 20, "eventName": event, "venue": venue, "startsAt": starts});
         seller.post("/api/tickets", body).await.is(201);
     }
+    let mut gala = Show::draft(&seller, json!({"name": "Gala"})).await;
+    gala.category(json!({"name": "Loge", "price": 30, "capacity": 9})).await;
+    gala.publish().await;
     let browser = Browser::at(&world.url);
+    browser.get("/?q=loge").await.is(200).has("<h1>1 event for").has(">Gala</h2>");
     for search in ["cubs+june+26", "cubs+vs+dodgers", "dodgres", "6/26", "26.6.", "LA"] {
         let found = browser.get(&format!("/?q={search}")).await.is(200);
         found.has("<h1>1 event for").has(">Cubs at Dodgers</h2>").has_not("Nothing found").has_not("Cubs at Padres");

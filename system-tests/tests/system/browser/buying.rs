@@ -78,7 +78,7 @@ async fn a_price_that_changes_on_the_open_page_is_confirmed() {
     browser.wait_for("$20.00").await;
     let raised = json!({ "title": "Row C, seat 3", "price": "25.00" });
     shop.ask(Ask::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
-    browser.wait_for("$25.00").await;
+    browser.wait_for("Buy this ticket for $25.00").await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.css("dialog[open]").await;
     browser.wait_for("The price has changed").await;

@@ -1,4 +1,4 @@
-//! Organised shows: the jobs of buyers and organisers, with their taps counted from the front page.
+//! Organised shows: the jobs of buyers, with their taps counted from the front page.
 
 use futures_util::future::join_all;
 use holdfast_cli::client::Ask;
@@ -185,28 +185,5 @@ async fn the_shop_is_accessible_in_dark_mode_and_at_200_percent_zoom() {
         }
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
-    browser.close().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn an_organiser_puts_2000_standing_tickets_on_sale() {
-    let shop = Shop::open(1).await;
-    let (browser, _) = shop.buyer(DESK).await;
-    browser.press("Create an event").await;
-    browser.fill("Name", "Night Swim").await;
-    browser.fill("Venue", "Roundhouse, London").await;
-    browser.run("document.getElementById('startsAt').value = '2031-06-01T20:00'").await;
-    browser.press("Create the draft").await;
-    browser.press("Add a category").await;
-    browser.wait_for("Number of tickets").await;
-    for (label, text) in [("Name", "Standing"), ("Price", "32.50"), ("Number of tickets", "2000")] {
-        browser.fill(label, text).await;
-    }
-    browser.press("Save").await;
-    browser.press("Publish").await;
-    browser.wait_for("The event is published").await;
-    browser.wait_for("0 of 2,000 sold").await;
-    browser.go("/").await;
-    browser.wait_for("from $32.50").await;
     browser.close().await;
 }

@@ -262,11 +262,14 @@ impl Browser {
     async fn click_on(&self, search: Locator<'_>) {
         let started = Instant::now();
         loop {
-            match self.find(search).await.click().await {
+            let element = self.find(search).await;
+            match element.click().await {
                 Ok(()) => return,
                 // The element was replaced, or another one covered it, between the search and the click.
                 Err(error) => assert!(started.elapsed() < PATIENCE, "{search:?}: {error}"),
             }
+            // The driver scrolls an element only to the edge of the screen, where a pinned button may cover it.
+            let _ = self.client.execute("arguments[0].scrollIntoView({ block: 'center' })", vec![json!(element)]).await;
             tokio::time::sleep(LOOK_INTERVAL).await;
         }
     }
