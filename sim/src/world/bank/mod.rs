@@ -1,8 +1,12 @@
-//! The simulated bank: it keeps its promises, but late, and sometimes without an answer.
+//! The simulated payment provider, called the bank. It is correct, but slow, and loses responses.
 //!
-//! Steps take time. An answer may be lost after the step was taken, and during an outage there are no answers. A
-//! repeated key gets the first answer again. The bank is outside the cluster and survives every crash, and the checks
-//! compare the ledger with its records.
+//! A response may be lost after its step was taken, and during an outage there are none. A repeated idempotency key
+//! gets the first response again, but the keys of partial refunds expire. The bank is outside the cluster and survives
+//! every crash, and the checks compare the ledger with its records.
+
+mod charge;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -10,15 +14,18 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_services::payments::provider::{
-    self, Authorization, Charge, Intent, PaymentProvider, ProviderError, Refund,
+    Authorization, Charge, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund,
+    Submission,
 };
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
-use super::clocks::{EPOCH_MS, elapsed};
+use charge::epoch_s;
+pub use charge::{BankRefund, Line, Standing};
+
+use super::clocks::elapsed;
 use crate::random::stream;
 use crate::trace::Trace;
 
@@ -36,77 +43,13 @@ const SLOW_STEP_MS_MAX: u64 = 9_000;
 /// The start of a charge's id, as at the sandbox. Below version 6 the payments service takes any other id for Stripe's,
 /// and then takes no more steps at a bank with play money.
 const INTENT_PREFIX: &str = "pi_sandbox_";
+/// The code for an unknown charge.
+const MISSING: &str = "resource_missing";
 /// The number of charges in one page of a list.
 const PAGE: usize = 100;
-
-/// The status of a charge.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
-    Created,
-    Authorized,
-    Declined,
-    Captured,
-    Voided,
-    Refunded,
-}
-
-/// One charge.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Line {
-    pub order: String,
-    /// The name of the ledger that created it, which changes with the payments service's key.
-    pub ledger: String,
-    pub payment: PaymentId,
-    pub amount_minor: u64,
-    pub currency: String,
-    pub standing: Standing,
-    /// The number of captures. More than one is an error of the caller.
-    pub captures: u32,
-    /// The times of the requests for its first and its last step, since the run began.
-    pub created_ns: u64,
-    pub asked_ns: u64,
-}
-
-impl Line {
-    fn new(charge: &Charge, asked_ns: u64) -> Line {
-        Line {
-            order: charge.order.to_string(),
-            ledger: charge.ledger.clone(),
-            payment: charge.payment,
-            amount_minor: charge.amount_minor,
-            currency: charge.currency.to_string(),
-            standing: Standing::Created,
-            captures: 0,
-            created_ns: asked_ns,
-            asked_ns,
-        }
-    }
-
-    fn intent(&self, id: &str) -> Intent {
-        let standing = match self.standing {
-            Standing::Created => provider::Standing::Created,
-            Standing::Authorized => provider::Standing::Held,
-            Standing::Declined => provider::Standing::Declined,
-            Standing::Captured => provider::Standing::Captured,
-            Standing::Voided => provider::Standing::Voided,
-            Standing::Refunded => provider::Standing::Refunded,
-        };
-        Intent {
-            id: id.to_string(),
-            payment: Some(self.payment),
-            order: self.order.parse::<OrderId>().ok(),
-            ledger: Some(self.ledger.clone()),
-            created_s: Some((EPOCH_MS + self.created_ns / 1_000_000) / 1_000),
-            refunded_minor: if self.standing == Standing::Refunded { self.amount_minor } else { 0 },
-            disputed: false,
-            amount_minor: self.amount_minor,
-            currency: self.currency.clone(),
-            standing,
-            failure: None,
-            action_url: None,
-        }
-    }
-}
+/// A partial refund that is sent this long after the first one with its key is paid again. Stripe may drop keys after a
+/// day (<https://docs.stripe.com/api/idempotent_requests>); here that happens within most retries.
+const REFUND_KEY_TTL: Duration = Duration::from_secs(1);
 
 /// The bank.
 pub struct Bank {
@@ -116,13 +59,16 @@ pub struct Bank {
     accounts: Mutex<Accounts>,
 }
 
+/// The charges, by intent.
+type Lines = BTreeMap<String, Line>;
+
 struct Accounts {
     rng: SmallRng,
     outages: u32,
     authorisation_delay: Duration,
-    lines: BTreeMap<String, Line>,
-    /// The answer to each key.
-    answered: BTreeMap<String, Result<String, String>>,
+    lines: Lines,
+    /// The response to each key, and the time from which new requests no longer get it.
+    answered: BTreeMap<String, (Result<String, String>, Duration)>,
 }
 
 impl Bank {
@@ -178,21 +124,31 @@ impl Bank {
         Ok(())
     }
 
-    /// Takes a step under its key: late, once, and perhaps without an answer.
+    /// Takes a step under its key: late, once, and perhaps without a response.
     fn step<'a>(
         &'a self,
         key: &'a str,
-        take: impl FnOnce(&mut BTreeMap<String, Line>, u64) -> Result<String, String> + Send + 'a,
+        take: impl FnOnce(&mut Lines, u64) -> Result<String, String> + Send + 'a,
+    ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.step_with_ttl(key, Duration::MAX, take)
+    }
+
+    /// The same, under a key that expires.
+    fn step_with_ttl<'a>(
+        &'a self,
+        key: &'a str,
+        key_ttl: Duration,
+        take: impl FnOnce(&mut Lines, u64) -> Result<String, String> + Send + 'a,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
         async move {
-            let asked_ns = elapsed().as_nanos() as u64;
+            let asked = elapsed();
             self.take_time().await?;
             let mut accounts = self.accounts();
-            let answer = match accounts.answered.get(key) {
-                Some(answer) => answer.clone(),
+            let answer = match accounts.answered.get(key).filter(|(_, expires)| asked < *expires) {
+                Some((answer, _)) => answer.clone(),
                 None => {
-                    let answer = take(&mut accounts.lines, asked_ns);
-                    accounts.answered.insert(key.to_string(), answer.clone());
+                    let answer = take(&mut accounts.lines, asked.as_nanos() as u64);
+                    accounts.answered.insert(key.to_string(), (answer.clone(), elapsed().saturating_add(key_ttl)));
                     answer
                 }
             };
@@ -204,6 +160,16 @@ impl Bank {
         }
         .boxed()
     }
+
+    /// Reads a charge, late.
+    async fn read<T>(&self, intent_id: &str, read: impl FnOnce(&Line) -> T) -> Result<T, ProviderError> {
+        self.take_time().await?;
+        self.accounts().lines.get(intent_id).map(read).ok_or_else(|| ProviderError::Refused(MISSING.into()))
+    }
+}
+
+fn now_ns() -> u64 {
+    elapsed().as_nanos() as u64
 }
 
 fn unexpected<T>() -> Result<T, String> {
@@ -212,7 +178,7 @@ fn unexpected<T>() -> Result<T, String> {
 
 /// Advances a charge, if its status allows the step.
 fn advance(
-    lines: &mut BTreeMap<String, Line>,
+    lines: &mut Lines,
     (intent_id, asked_ns): (&str, u64),
     allowed: &[Standing],
     to: Standing,
@@ -221,11 +187,12 @@ fn advance(
         Some(line) if allowed.contains(&line.standing) => {
             line.standing = to;
             line.captures += u32::from(to == Standing::Captured);
+            line.captured_ns = line.captured_ns.or_else(|| (to == Standing::Captured).then(now_ns));
             line.asked_ns = asked_ns;
             Ok(String::new())
         }
         Some(_) => unexpected(),
-        None => Err("resource_missing".into()),
+        None => Err(MISSING.into()),
     }
 }
 
@@ -278,20 +245,60 @@ impl PaymentProvider for Bank {
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
         let step = self.step(key, move |lines, asked_ns| {
-            advance(lines, (intent_id, asked_ns), &[Standing::Captured], Standing::Refunded)
+            let line = lines.get_mut(intent_id).ok_or(MISSING)?;
+            let amount_minor = line.amount_minor - line.refunded_minor();
+            if amount_minor == 0 {
+                return unexpected();
+            }
+            line.refund(BankRefund { tag: None, amount_minor, at_ns: now_ns() }, asked_ns)?;
+            Ok(String::new())
         });
         step.map(|result| result.map(|_| Refund::Arrived)).boxed()
     }
 
-    fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
+    fn refund_part<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        refund: &'a NewRefund,
+    ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
+        let amount_minor = refund.amount_minor;
+        let step = self.step_with_ttl(key, REFUND_KEY_TTL, move |lines, asked_ns| {
+            let paid = BankRefund { tag: Some(refund.tag.clone()), amount_minor, at_ns: now_ns() };
+            lines.get_mut(intent_id).ok_or(MISSING)?.refund(paid, asked_ns)?;
+            Ok(amount_minor.to_string())
+        });
+        let submission = move |paid: String| match paid == amount_minor.to_string() {
+            true => Submission::Made(Refund::Arrived),
+            false => Submission::KeyUsed,
+        };
+        step.map(move |result| result.map(submission)).boxed()
+    }
+
+    fn refunds<'a>(
+        &'a self,
+        intent_id: &'a str,
+        _: &'a str,
+    ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        self.read(intent_id, Line::listed_refunds).boxed()
+    }
+
+    fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
+        self.read(&intent.id, |line| MoneyBack::of(line.amount_minor, line.listed_refunds(), &[])).boxed()
+    }
+
+    fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
         async move {
             self.take_time().await?;
-            let accounts = self.accounts();
-            let line =
-                accounts.lines.get(intent_id).ok_or_else(|| ProviderError::Refused("resource_missing".into()))?;
-            Ok(line.intent(intent_id))
+            let is_recent = |refund: &BankRefund| epoch_s(refund.at_ns) >= since_s;
+            let refunded = self.lines().into_iter().filter(|(_, line)| line.refunds.iter().any(is_recent));
+            Ok(refunded.map(|(id, _)| id).collect())
         }
         .boxed()
+    }
+
+    fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
+        self.read(intent_id, move |line| line.intent(intent_id)).boxed()
     }
 
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {
