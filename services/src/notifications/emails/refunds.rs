@@ -107,7 +107,7 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
     let takes_tickets = entities::RefundReason::from(refund.reason).takes_tickets_back();
     let letter = match refund.status {
         RefundState::Failed => refund_failed(about, purchase).line("Refund", amount),
-        _ => refund_done(about, refund.reason, purchase, amount, tickets.len() < order.ticket_ids().len()),
+        _ => refund_done(about, refund, purchase, tickets.len() < order.ticket_ids().len()),
     };
     let told = mailer.send(order.buyer, &letter).await;
     if refund.status == RefundState::Failed || !takes_tickets {
@@ -165,16 +165,17 @@ async fn tell_sellers_of(
 }
 
 /// `has_others`: the order has further tickets.
-fn refund_done(about: About<'_>, reason: RefundReason, purchase: Purchase, amount: String, has_others: bool) -> Letter {
-    let (template, heading, tickets) = match reason {
+fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others: bool) -> Letter {
+    let amount = money(refund.amount, refund.currency);
+    let (template, heading, tickets) = match refund.reason {
         RefundReason::Amount => (PARTLY_REFUNDED, "Partly refunded", "This refund does not affect your tickets."),
         RefundReason::Provider => (REFUNDED, "Refunded", "An earlier refund had not reached you."),
         RefundReason::Resale => (REFUNDED, "Refunded", "This is the money for the ticket that you have resold."),
         _ if has_others => (REFUNDED, "Refunded", "These tickets are no longer valid. Your others are not affected."),
         _ => (REFUNDED, "Refunded", "These tickets are no longer valid."),
     };
-    let money = match purchase.is_free {
-        true => "We have taken your free tickets back.".to_string(),
+    let money = match refund.amount.minor(refund.currency) == Some(0) {
+        true => "We have taken these tickets back. No money is left to refund for them.".to_string(),
         false => format!("We have given back {amount}. Your bank may take a few days to show it."),
     };
     Letter::new(template, about, format!("{heading}: {}", purchase.event), BUYER)
