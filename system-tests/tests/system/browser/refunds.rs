@@ -27,7 +27,7 @@ async fn a_buyer_asks_for_one_tickets_money_in_four_taps_and_the_organiser_answe
         let order = shop.two_seats(&show, &buyer).await;
         browser.pretend(screen).await;
         let mut taps = Taps::from_front_page(&browser).await;
-        taps.tap("header a[href='/orders']", "2 tickets").await;
+        taps.tap("footer a[href='/orders']", "2 tickets").await;
         taps.tap(&format!("main a[href='{order}']"), "Refunds until a week before").await;
         assert_eq!(browser.violations().await, Vec::<String>::new());
         taps.tap("#money-back input[name=ticket]", "Ask for a refund").await;
