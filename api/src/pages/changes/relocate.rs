@@ -88,13 +88,11 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     }
     let zone = show.as_seat().zone();
     let starts = show.starts_at.ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
-    let saved: Value = visit.api.get(format!("/api{}", show.path())).json().await?;
-    let city = saved["city"].as_str().unwrap_or_default().to_string();
     let sheet = Sheet::of(&[
         ("key", &fresh_key()),
         ("startsAt", &starts),
         ("venue", &show.venue),
-        ("city", &city),
+        ("city", &show.city),
         ("timeZone", zone.name()),
     ]);
     ok(&MovePage::new(&visit, show, sheet))

@@ -20,7 +20,7 @@ async fn sold(name: &str) -> Sold {
     let (public, add) = (manage.trim_start_matches("/sell"), format!("{manage}/categories/new"));
     organiser.submit(&add, &add, &[("name", "Standing"), ("price", "20"), ("capacity", "5")]).await.is(303);
     organiser.submit(&manage, &format!("{manage}/publish"), &[]).await.is(303);
-    let order = buyer.hold(public, &format!("{public}/best")).await;
+    let order = buyer.hold(public, "best").await;
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     Sold { organiser, buyer, manage, order }
 }

@@ -52,7 +52,7 @@ async fn a_cancellation_refunds_what_its_dry_run_names() {
         json!({"orders": 3, "orderIds": ids, "tickets": 4, "people": 3, "lockedTickets": 2, "amounts": amounts});
     assert_eq!(dry_run, named);
     assert_eq!(show.send("POST", "/cancel?dryRun=true", Value::Null).await.is(200).body, named);
-    rejected(&show.send("POST", "/cancel?dry_run=true", Value::Null).await, 400, "malformed_query", None);
+    rejected(&show.send("POST", "/cancel?dry_run=true", Value::Null).await, 400, "malformed_query", Some("query"));
     rejected(&show.send("POST", "/cancel", json!({"dry": true})).await, 400, "unknown_field", Some("dry"));
     assert!(held.len() == 4 && is_valid(&held[0]).await, "nothing has changed");
 

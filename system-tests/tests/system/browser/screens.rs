@@ -222,6 +222,44 @@ async fn take_pictures_of_the_door() {
     browser.close().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes pictures; run by make screens"]
+async fn take_pictures_of_changes() {
+    let shop = Shop::open(1).await;
+    let (browser, email) = shop.buyer(DESK).await;
+    let (buyer, organiser) = (shop.account(&email).await, shop.signed_in(DESK, "seller@shop.example").await);
+    for (day, (shape, device)) in (10..).zip([("light", DESK), ("dark", DARK), ("phone", SCREENS[0])]) {
+        let page = shop.theatre("The Winter’s Tale", &format!("2091-04-{day}T19:30")).await;
+        let order = shop.ask(Ask::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(&buyer), 201).await;
+        let payment = json!({ "orderId": order["id"], "token": "tok_visa" });
+        shop.ask(Ask::post("/api/payments", payment).by(&buyer), 201).await;
+        let order = format!("/orders/{}", order["id"].as_str().expect("an id"));
+        browser.pretend(device).await;
+        organiser.pretend(device).await;
+        for form in ["message", "cancel", "move"] {
+            organiser.go(&format!("/sell{page}/{form}")).await;
+            take(&organiser, &format!("change-{form}"), shape).await;
+        }
+        organiser.fill("Venue", "Young Vic, London").await;
+        organiser.fill("Your message", "The roof is being repaired.").await;
+        organiser.click("#review-move").await;
+        organiser.wait_for("Move it to").await;
+        take(&organiser, "change-move-preview", shape).await;
+        organiser.click("#move-show").await;
+        organiser.wait_for("Changes and messages").await;
+        browser.go(&order).await;
+        take(&browser, "order-moved", shape).await;
+        shop.ask(Ask::post(format!("/api{page}/cancel"), json!({})).by(&shop.seller), 202).await;
+        organiser.reload().await;
+        organiser.wait_for("Refunded (1)").await;
+        take(&organiser, "change-progress", shape).await;
+        browser.go(&order).await;
+        take(&browser, "order-show-cancelled", shape).await;
+    }
+    browser.close().await;
+    organiser.close().await;
+}
+
 async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
     let (browser, email) = shop.buyer(device).await;
     for (name, path) in [

@@ -193,7 +193,9 @@ async fn sell(sale: &Sale, orders: usize) -> (Vec<Person>, Vec<String>) {
     let pass_on = |(person, price)| sale.pass_on(person, price);
     let next: Vec<Person> =
         stream::iter(people.iter().step_by(5).zip(prices)).map(pass_on).buffered(CONCURRENCY).collect().await;
-    sale.until_settled().await;
+    let resold_minor: u64 = next.iter().map(|person| person.paid_minor).sum();
+    let is_refunded = async || sale.progress().await["refunds"][0]["done"]["amountMinor"] == resold_minor;
+    sale.until("the resellers are refunded", is_refunded).await;
     let sold = codes.len();
     codes.extend(sale.codes_of(&next).await);
     assert_eq!((codes.len(), sale.count_valid(&codes).await), (sold + next.len(), sold), "one valid code a ticket");
@@ -246,10 +248,10 @@ async fn drill(orders: usize, rows_per_entry: u32) {
     sale.deployment.cluster.members.iter().for_each(|member| assert_verified(&member.data));
 }
 
-/// With two rows an entry, this job takes more entries than that of the large drill.
+/// With ten rows an entry, the job is still running when the leader is killed.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cancelled_show_refunds_every_payer_exactly_despite_crashes() {
-    drill(120, 2).await;
+    drill(120, 10).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
