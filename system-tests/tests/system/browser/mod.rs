@@ -167,7 +167,7 @@ async fn buy(browser: &Browser, ticket: &str) {
 
 /// Chooses a card and pays.
 async fn pay(browser: &Browser, card: &str) {
-    browser.css(&format!("input[name=token][value={card}]")).await.click().await.expect("a click");
+    browser.click(&format!("input[name=token][value={card}]")).await;
     browser.css("#pay").await.click().await.expect("a click");
 }
 
