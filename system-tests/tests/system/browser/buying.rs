@@ -27,6 +27,8 @@ async fn a_newcomer_buys_without_an_account() {
     browser.wait_for("The ticket is yours").await;
     assert!(browser.css("img.qr").await.attr("src").await.expect("an attribute").is_some());
     // The signed ticket can be saved.
+    browser.press("Show the ticket").await;
+    browser.wait_for("All my tickets").await;
     let path = browser.run("return document.querySelector('details a[download]').getAttribute('href')").await;
     assert!(path.as_str().is_some_and(|path| path.ends_with(".jws")), "{path}");
     browser.go("/orders").await;
