@@ -14,7 +14,6 @@ mod refunds;
 mod screens;
 mod selling;
 mod shows;
-#[allow(dead_code)]
 mod taps;
 mod tickets;
 mod transfers;
