@@ -140,7 +140,10 @@ fn check_published(id: ShowId, show: &Show) -> Result<(), ApiError> {
     params(DryRunQuery, IdempotencyParam), request_body = Option<CancelBody>,
     responses(
         (status = 200, description = "The result of the dry run", body = DryRun),
-        (status = 202, description = "The job", body = JobView),
+        (
+            status = 202, description = "The job", body = JobView,
+            headers(("Location" = String, description = "The show's jobs")),
+        ),
         (status = 409, description = "The show is a draft, or its tickets are still being migrated", body = Problem),
     )
 )]
@@ -173,7 +176,10 @@ pub async fn cancel(
     params(DryRunQuery, IdempotencyParam), request_body = MoveBody,
     responses(
         (status = 200, description = "The result of the dry run", body = DryRun),
-        (status = 202, description = "The job", body = JobView),
+        (
+            status = 202, description = "The job", body = JobView,
+            headers(("Location" = String, description = "The show's jobs")),
+        ),
         (status = 409, description = "The show is not published, or another is at the new place and time", body = Problem),
     )
 )]
@@ -230,7 +236,10 @@ fn checked_deadline_ms(
     post, path = "/api/shows/{id}/messages", tag = "shows", security(("session" = [])), params(IdempotencyParam),
     request_body = MessageBody,
     responses(
-        (status = 202, description = "The job", body = JobView),
+        (
+            status = 202, description = "The job", body = JobView,
+            headers(("Location" = String, description = "The show's jobs")),
+        ),
         (status = 409, description = "The show is not published, or has had all its messages", body = Problem),
     )
 )]
