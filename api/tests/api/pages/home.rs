@@ -80,7 +80,7 @@ async fn an_event_is_found_by_its_date_and_by_a_name_with_a_wrong_letter() {
         let body = json!({"title": "Seat", "price": 20, "eventName": event, "venue": venue, "startsAt": starts});
         seller.post("/api/tickets", body).await.is(201);
     }
-    let mut gala = Show::draft(&seller, json!({"name": "Gala"})).await;
+    let mut gala = Show::draft(&seller, json!({"name": "Gala", "startsAt": "2099-03-01T20:00"})).await;
     gala.category(json!({"name": "Loge", "price": 30, "capacity": 9})).await;
     gala.publish().await;
     let browser = Browser::at(&world.url);
