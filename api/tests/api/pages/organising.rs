@@ -63,7 +63,7 @@ async fn a_show_is_created_stocked_published_and_moved() {
     buyer.get(public).await.is(200).has("Fri 11 Apr 2031, 20:00 London time").has("Doors open at 19:30");
     buyer.get("/events/Hamlet/2031-04-10T18:30Z").await.is(200).has(&format!("href=\"{public}\""));
     let another = organiser.get(&format!("{NEW}?like={}", &public["/shows/".len()..])).await.is(200);
-    another.has("value=\"Old Vic, London\"").has_not("2031-04-11");
+    another.has("value=\"Old Vic, London\"").has("name=\"startsAt\" value=\"\"").has_not("value=\"2031-04-11");
 
     let (stranger, _) = Browser::signed_up().await;
     for page in [&manage, &change, &add, &edit] {
