@@ -16,7 +16,7 @@ use crate::support::browser::{Browser, DARK, DESK, Device};
 const IN_DOCS: [&str; 8] = [
     "home-light",
     "listings-light",
-    "operator-three-nodes-light",
+    "operator-light",
     "order-bought-phone",
     "order-pay-light",
     "seat-map-light",
