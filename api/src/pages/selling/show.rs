@@ -18,6 +18,8 @@ use crate::pages::visit::{Visit, go};
 
 /// Pages of 100 shows in which further dates are looked for.
 const DATE_PAGES_MAX: usize = 10;
+/// Pages of 100 kept seats that are counted.
+const KEPT_PAGES_MAX: usize = 10;
 
 #[derive(Template)]
 #[template(path = "sell_show.html")]
@@ -27,12 +29,24 @@ struct ShowPage {
     /// The organiser's other shows of the same name and venue.
     dates: Vec<Show>,
     figures: Figures,
+    /// The number of seats kept back, in words. Empty if there are none.
+    kept: String,
     notice: &'static str,
     alert: String,
 }
 
 fn has_tickets(show: &Show) -> bool {
     show.counts.all().0 > 0 || show.categories.iter().any(|category| category.capacity.0 > 0)
+}
+
+async fn count_kept(visit: &Visit, show: &Show) -> String {
+    let path = format!("/api{}/tickets", show.path());
+    let kept = visit.api.rows::<serde::de::IgnoredAny>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await;
+    match kept {
+        Ok((seats, true)) if !seats.is_empty() => seats.len().to_string(),
+        Ok((seats, false)) => format!("more than {}", seats.len()),
+        _ => String::new(),
+    }
 }
 
 impl ShowPage {
@@ -42,7 +56,8 @@ impl ShowPage {
         let (mut dates, _) = visit.api.rows::<Show>("/api/shows", &asked, DATE_PAGES_MAX).await.unwrap_or_default();
         dates.retain(|it| it.id != show.id && it.is_organised() && (&it.name, &it.venue) == (&show.name, &show.venue));
         let figures = Figures::read(&visit.api, &show).await;
-        Ok(ShowPage { chrome: Chrome::new(visit, "sell"), show, dates, figures, notice, alert })
+        let kept = count_kept(visit, &show).await;
+        Ok(ShowPage { chrome: Chrome::new(visit, "sell"), show, dates, figures, kept, notice, alert })
     }
 
     fn has_tickets(&self) -> bool {
