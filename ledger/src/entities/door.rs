@@ -2,22 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{GateId, ID_BYTES, OrderId, ShowId, UserId};
+use crate::id::{GateId, OrderId, ShowId, UserId};
 use crate::outcome::Refusal;
-use crate::storage::keys;
 
 /// One seller's tickets of one show. An organised show has one door; in an open show each seller has their own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Door {
     pub show: ShowId,
     pub seller: UserId,
-}
-
-impl Door {
-    /// Returns the key of the door's counters, which is also the prefix of its rows in other tables.
-    pub(crate) fn key(&self) -> [u8; 2 * ID_BYTES] {
-        keys::pair(self.show.0, self.seller.0)
-    }
 }
 
 /// The counters of a door. A door whose counters are all 0 has no row.
