@@ -5,8 +5,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::event_type::EventType;
-use crate::id::OrderId;
 use crate::outcome::Settled;
 
 mod accounts;
@@ -14,6 +12,7 @@ mod admission;
 mod audit;
 mod branding;
 mod category;
+mod change;
 mod deployment;
 mod door;
 mod keys;
@@ -40,6 +39,7 @@ pub use branding::{Branding, BrandingChange, LogoInfo};
 pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
 };
+pub use change::Change;
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
@@ -72,15 +72,4 @@ pub struct IdempotencyRecord {
     /// The index of the entry that decided.
     pub index: u64,
     pub recorded_ms: u64,
-}
-
-/// One change of an entity: the entry that decided it, and its effect.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Change {
-    pub index: u64,
-    pub time_ms: u64,
-    /// The type of the event that was emitted with the change.
-    pub event_type: EventType,
-    /// The order that a change of a ticket or payment concerns.
-    pub order: Option<OrderId>,
 }

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Change;
+use super::change::Change;
+use super::refund::OrderRefunds;
 use crate::id::{Id, OrderId, PaymentId, ShowId, TicketId, UserId};
 use crate::listing::TicketChange;
 use crate::money::Currency;
@@ -104,7 +105,7 @@ pub struct Order {
     #[serde(skip)]
     pub move_seen: Option<Id>,
     #[serde(skip)]
-    pub refunds: super::OrderRefunds,
+    pub refunds: OrderRefunds,
 }
 
 impl Order {

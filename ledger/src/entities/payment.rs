@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Change;
+use super::change::Change;
 use super::money_back::{Dispute, Refund};
 use super::order::{Fence, Order};
 use crate::id::{OrderId, UserId};

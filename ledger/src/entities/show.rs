@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Order;
+use super::order::Order;
 use crate::id::{CategoryId, Id, OrderId, ShowId, UserId};
 use crate::limits::{MOVE_REFUNDS_DEFAULT_MS, MOVE_REFUNDS_MIN_MS, REMINDER_LEAD_MS, TIME_MS_MAX};
 use crate::money::Currency;

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Show;
+use super::show::Show;
 use crate::id::{JobId, OrderId, TicketId};
 use crate::money::Currency;
 
