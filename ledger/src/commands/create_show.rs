@@ -44,7 +44,6 @@ pub(super) fn run<S: Write>(
         stock: Stock::default(),
         picture_version: None,
         moved: None,
-        reminder_ms: None,
         successor: None,
         created_ms: entry.now_ms(),
     };

@@ -156,7 +156,6 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
             Feature::RetryableRefusals.enabled(version)
         }
         Refusal::LineClosed { .. } => Feature::RetryableLineClosed.enabled(version),
-        Refusal::Transfer(refusal) => refusal.is_temporary(),
         Refusal::NotSignedIn
         | Refusal::Banned
         | Refusal::Forbidden
@@ -170,7 +169,6 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::VersionTooLow { .. }
         | Refusal::EntryTooLarge
         | Refusal::NotOnSale { .. }
-        | Refusal::ShowsNotReady
         | Refusal::BuyerLimit { .. }
         | Refusal::OrganiserNotApproved
         | Refusal::VerifiedAccountRequired

@@ -8,7 +8,6 @@ mod events;
 mod hash_store;
 mod model;
 mod raising;
-mod refund_walks;
 mod replicas;
 mod shows;
 mod story;

@@ -15,8 +15,6 @@ mod lost_charges;
 pub mod provider;
 pub mod reconcile;
 mod recovery;
-mod refund_tag;
-mod refunds;
 mod restores;
 mod rests;
 pub mod row;

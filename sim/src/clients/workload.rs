@@ -11,7 +11,6 @@ use tokio::time::sleep;
 
 use super::client::Client;
 use super::history::Answer;
-use super::holders;
 use super::request::Request;
 use super::wire::minor;
 use crate::schedule::Workload;
@@ -105,7 +104,6 @@ pub async fn buy(mut buyer: Client, work: Workload, email: String, closing: Clos
         if std::mem::replace(&mut restores_seen, restores) < restores {
             revisit(&mut buyer, &orders).await;
         }
-        holders::trade(&mut buyer, &work).await;
         // Sometimes the buyer uses an old list, whose prices may have changed.
         if on_sale.is_empty() || buyer.rng().random_range(0..3) > 0 {
             let Some((_, list)) = buyer.call(Request::ListTickets).await else { continue };
@@ -276,7 +274,7 @@ async fn pay(buyer: &mut Client, order: &str, declined: bool) -> Option<Answer> 
     buyer.call(request).await.map(|(answer, _)| answer)
 }
 
-pub(super) fn offer(ticket: &Value) -> Option<(String, u64)> {
+fn offer(ticket: &Value) -> Option<(String, u64)> {
     Some((ticket["id"].as_str()?.to_string(), minor(&ticket["price"])?))
 }
 

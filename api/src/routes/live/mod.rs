@@ -13,7 +13,6 @@
 mod availability;
 mod frame;
 mod streams;
-mod waiting;
 
 use std::sync::Arc;
 use std::time::Duration;

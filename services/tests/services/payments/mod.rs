@@ -4,7 +4,6 @@ mod credentials;
 mod deployment;
 mod money_back;
 mod pages;
-mod partial_refunds;
 mod provider;
 mod restores;
 mod saga;

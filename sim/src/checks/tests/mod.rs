@@ -1,5 +1,5 @@
 mod after_sale;
-pub(super) mod example;
+mod example;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -8,7 +8,6 @@
 
 mod acks;
 mod broker;
-mod cancellation;
 mod pile;
 mod relay;
 mod steps;

@@ -3,7 +3,6 @@
 
 mod amounts;
 mod charges;
-mod confirmations;
 mod counters;
 mod keys;
 mod mails;
