@@ -1,8 +1,8 @@
 //! The directory of the state's database in the data directory, and the position that the database holds.
 //!
 //! Installing a snapshot makes a new directory and then replaces one small file that names the directory in use. That
-//! replacement is the moment of the change. Other directories are leftovers, and are removed when the directory is
-//! opened.
+//! replacement is the moment of the change. Other directories are leftovers, and are removed when the data directory
+//! is opened.
 //!
 //! A corrupt database is replaced by an empty one, if [`rebuild`] finds that its content is elsewhere. Replication then
 //! installs the snapshot, if there is one, and applies the log.

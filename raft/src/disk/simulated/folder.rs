@@ -1,6 +1,6 @@
 //! A simulated disk as a data directory, with the simulated engine.
 //!
-//! It is separate from the disk itself, because the engine is built on the disk, and the directory opens engines.
+//! It is separate from the disk itself, because the engine is built on the disk, and this module opens engines.
 
 use std::collections::BTreeMap;
 use std::io;

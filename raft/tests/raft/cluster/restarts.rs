@@ -74,7 +74,7 @@ async fn acknowledged_writes_survive_a_change_of_leader(environment: Environment
                             acknowledged.push(name);
                             sum.fetch_add(1, Ordering::Relaxed);
                         }
-                        // A stopped node answers at once. The pause leaves the CPU to the others.
+                        // A stopped node responds at once. The pause leaves the CPU to the others.
                         Err(_) => tokio::time::sleep(std::time::Duration::from_millis(5)).await,
                     }
                     n += 1;

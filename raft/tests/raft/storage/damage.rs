@@ -204,7 +204,7 @@ async fn an_entry_that_cannot_be_decoded_stops_at_its_index() {
     assert_eq!(storage.state.applied_index(), 0, "it stopped before it");
 }
 
-/// Only the entry itself shows its version, because the file beside the log with the directory's version was lost.
+/// Only the entry itself shows its version, because the data directory's version file was lost.
 #[tokio::test]
 async fn a_newer_entry_is_refused_when_the_log_is_opened() {
     let newer = Versions { max: Versions::SHIPPED.max + 1, ..Versions::SHIPPED };
