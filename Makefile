@@ -37,7 +37,7 @@ NEXTEST := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSO
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test fuzz soak upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench
+.PHONY: run check test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -93,6 +93,10 @@ unit-build: setup
 # Three nodes under mixed load, with a fault every minute. MINUTES=N changes the 30 minutes.
 soak: tools-tests
 	$(NEXTEST_PATH); HOLDFAST_SOAK_MINUTES=$(or $(MINUTES),30) $(NEXTEST) --run-ignored only --no-capture -E 'test(/^soak::/)'
+
+# Cancels a show with 2,000 paid orders while the leader and the payments service are killed.
+drill: tools-tests
+	$(NEXTEST_PATH); $(NEXTEST) --run-ignored only --no-capture -E 'test(/^faults::cancellation::/)'
 
 # Mutates the inputs of our parsers, under limits on memory and time. SECONDS=N changes the CPU time for each target.
 fuzz: setup

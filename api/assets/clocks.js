@@ -23,19 +23,21 @@ export function say(text) {
   if (says && says.textContent !== text) says.textContent = text;
 }
 
-/** Writes times in the visitor's zone, in the form of the rest of the page. */
+/** Writes times in the visitor's zone, in the form of the rest of the page. Its language names that form. */
 export function localTimes() {
+  const { lang } = document.documentElement;
+  const hour = lang === "en-GB" ? "2-digit" : "numeric";
   /** @type {Record<string, Intl.DateTimeFormatOptions>} */
   const shapes = {
     day: { weekday: "short", day: "numeric", month: "short" },
-    clock: { hour: "2-digit", minute: "2-digit", hourCycle: "h23" },
-    full: { day: "numeric", month: "short", year: "numeric", hour: "2-digit", minute: "2-digit", hourCycle: "h23" },
+    clock: { hour, minute: "2-digit" },
+    full: { day: "numeric", month: "short", year: "numeric", hour, minute: "2-digit" },
     // An event whose venue has no known zone: the hour here, and which hour that is.
-    venue: { weekday: "short", day: "numeric", month: "short", year: "numeric", hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "shortOffset" },
+    venue: { weekday: "short", day: "numeric", month: "short", year: "numeric", hour, minute: "2-digit", timeZoneName: "shortOffset" },
   };
   for (const time of /** @type {NodeListOf<HTMLTimeElement>} */ (document.querySelectorAll("time[data-show]"))) {
     const at = new Date(time.dateTime);
-    if (!Number.isNaN(at.getTime())) time.textContent = at.toLocaleString("en-GB", shapes[time.dataset.show ?? ""]).replace("GMT", "UTC");
+    if (!Number.isNaN(at.getTime())) time.textContent = at.toLocaleString(lang, shapes[time.dataset.show ?? ""]).replace("GMT", "UTC").replace(/[AP]M/, (half) => half.toLowerCase());
   }
 }
 

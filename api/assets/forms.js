@@ -201,9 +201,3 @@ export function sayPrice(event) {
   // Without an answer the form asks after it is sent.
   typing = setTimeout(() => ask().catch(() => {}), TYPED_MS);
 }
-
-/** Lets the button of a form name the offer that is chosen in it, with its total. */
-export function nameChoice() {
-  const chosen = /** @type {HTMLInputElement | null} */ (document.querySelector("input[data-button]:checked"));
-  chosen?.form?.querySelector("#hold")?.replaceChildren(chosen.dataset.button ?? "");
-}

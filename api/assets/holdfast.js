@@ -8,7 +8,7 @@
 //     data-costs            the price that the part shows, as a plain number. A form's hidden field `price` sends the one that
 //                           the visitor saw, so that the service asks about another.
 //   [data-availability=URL] a list with a stream of all tickets; in it [data-ticket], [data-version], [data-state], [data-price]
-//   [data-turn=URL]         the bar of a visitor who waits in line, with the stream of that ticket
+//   [data-turn=N]           the number of waiting lists and lines in which the visitor waits; one stream reports their changes
 //   #paid                   the confirmation of a purchase: the page scrolls to its top when it appears
 //   form[data-asks]         is sent in the background outside of a live part as well
 //   form[data-state]        is replaced when this value changes. Other forms keep their content while the page is open.
@@ -18,22 +18,19 @@
 //   a#bank-page             the page on which the bank asks the buyer: opened at once, and once only
 //   form[data-card]         the provider's card form: the publishable key, with data-amount and data-currency. It has a hidden field
 //                           `token`, a place for the provider's frame [data-card-field], and one for errors #card-error.
-//   input[data-button]      an offer, with the words that the button #hold of its form has while it is chosen
-//   [data-centre]           a seat map, which starts scrolled to its middle
+//   form#order              the choice of tickets, with the format of its sums in data-money; `seats.js` lists its marks
 //   [data-left]             a countdown of so many seconds; with data-says, it is spoken
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`
 //   input[data-price]       a price that is read while it is typed; beside it the fields `currency` and `said`, and [data-words]
 //   [data-print], [data-copy=ID]  buttons that work with a script only, and are hidden without one
-//   [data-scan]             a button that reads tickets with the camera into the form around it, which has a `video`, and [data-no-camera] for the
-//                           words about a camera that cannot be used
 //   #main[data-answer]      content that answers a form, and that the page's address does not have
 //   [data-waits]            the page of an outage: it is asked for again until there is another
 //   #pause, #waits          says that the service is away, and the words for it
 
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
-import { cardForm, nameChoice, sayPrice, send } from "./forms.js";
+import { cardForm, sayPrice, send } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
-import { offerCamera, scan } from "./scan.js";
+import { describeChoice, startSeats } from "./seats.js";
 import { keepStyle } from "./styles.js";
 
 /** A tick that comes this late shows that the computer has slept, in milliseconds. Ticks of hidden tabs are late, too, but ask for nothing. */
@@ -46,16 +43,14 @@ function dress() {
   tick(wait);
   for (const form of /** @type {NodeListOf<HTMLFormElement>} */ (document.querySelectorAll("form[data-card]"))) cardForm(form);
   for (const element of document.querySelectorAll("[data-print], [data-copy], [data-waits]")) element.removeAttribute("hidden");
-  offerCamera();
-  nameChoice();
+  describeChoice();
 }
 
 /** @param {MouseEvent} event */
 async function press(event) {
-  const button = /** @type {HTMLElement | null} */ (/** @type {Element} */ (event.target).closest("[data-print], [data-copy], [data-close], [data-scan]"));
+  const button = /** @type {HTMLElement | null} */ (/** @type {Element} */ (event.target).closest("[data-print], [data-copy], [data-close]"));
   if (!button) return;
   if ("print" in button.dataset) print();
-  if ("scan" in button.dataset) await scan(button);
   const dialog = button.closest("dialog");
   if ("close" in button.dataset && dialog) {
     event.preventDefault();
@@ -75,9 +70,8 @@ if (page) history.replaceState(null, "", page.href);
 document.addEventListener("submit", send);
 document.addEventListener("click", press);
 document.addEventListener("input", sayPrice);
-document.addEventListener("change", nameChoice);
 document.addEventListener("shown", dress);
-for (const map of document.querySelectorAll("[data-centre]")) map.scrollLeft = (map.scrollWidth - map.clientWidth) / 2;
+startSeats();
 dress();
 let tickedMs = Date.now();
 setInterval(() => {

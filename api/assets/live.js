@@ -16,15 +16,21 @@ const DONE_MS = 10_000;
 const ANSWER_MS_MAX = 30_000;
 /** The parts of a page that change while it is open. */
 const PARTS = ["header", "#pause", "#main"];
+const TURN_STREAM = "/api/users/me/waiting-list/events";
+/** The page may come from a node that is behind the one of the stream. */
+const TURN_RETRIES = 3;
+const TURN_RETRY_MS = 400;
 const STREAM = "[data-live], [data-availability]";
 
 /** @type {EventSource | null} */
 let stream = null;
 /**
- * The stream of the ticket that the visitor waits for.
+ * The stream of everything that the visitor waits for.
  * @type {EventSource | null}
  */
 let turn = null;
+/** The number of waits that this stream has reported last, and how often the page is requested again while it shows another. */
+let waits = { count: "", retries: 0 };
 /** The next try after a failure; 0 while none is planned. */
 let timer = 0;
 let failures = 0;
@@ -226,16 +232,36 @@ function sleep() {
   turn = null;
 }
 
-/** Follows the ticket that the visitor waits for, so that every page shows when it is their turn. */
+/** Returns the number of waits that the page shows, if there are any. */
+const shownWaits = () => document.querySelector("[data-turn]")?.getAttribute("data-turn");
+
+/** Follows the visitor's waiting lists and lines, so that every page shows when it is their turn. */
 function followTurn() {
-  const bar = /** @type {HTMLElement | null} */ (document.querySelector("[data-turn]"));
-  const url = bar?.dataset.turn;
-  if (url && turn?.url.endsWith(url)) return;
-  turn?.close();
-  turn = null;
-  if (!url || document.hidden) return;
-  turn = new EventSource(url);
-  turn.addEventListener("ticket", refresh);
+  if (!shownWaits() || document.hidden) {
+    turn?.close();
+    turn = null;
+    return;
+  }
+  if (turn) {
+    if (shownWaits() !== waits.count && waits.retries-- > 0) setTimeout(refresh, TURN_RETRY_MS);
+    return;
+  }
+  const opened = new EventSource(TURN_STREAM);
+  turn = opened;
+  // The first event tells the state that the page may have been made from.
+  let isFirst = true;
+  opened.addEventListener("waiting", ({ data }) => {
+    failures = 0;
+    waits = { count: String(JSON.parse(data).waiting), retries: TURN_RETRIES };
+    if (!isFirst || waits.count !== shownWaits()) refresh();
+    isFirst = false;
+  });
+  // A browser never reconnects after a rejection. The page that follows the backoff opens a new stream.
+  opened.addEventListener("error", () => {
+    opened.close();
+    if (turn === opened) turn = null;
+    wait();
+  });
 }
 
 /** Begins again after the computer has slept. Its connections may be dead, and its countdowns stood still. */
@@ -312,7 +338,7 @@ export function keepLive() {
   document.addEventListener("visibilitychange", () => {
     if (document.hidden) return sleep();
     failures = 0;
-    if (isPaused() || document.querySelector(`${STREAM}, [data-left]`)) resume();
+    if (isPaused() || document.querySelector(`${STREAM}, [data-left], [data-turn]`)) resume();
   });
   addEventListener("pagehide", sleep);
   // The browser restores a page as it was left, such as a list with an order that was paid since.

@@ -537,7 +537,7 @@ export interface ShowCreated {
   saleStartsAt?: string;
   startsAt: string;
   /** The status of a show. */
-  status: 'draft' | 'published';
+  status: 'draft' | 'published' | 'cancelled';
   /** The IANA name of the venue's time zone. */
   timeZone?: string;
   /** The organiser. */
@@ -557,7 +557,7 @@ export interface ShowUpdated {
   saleStartsAt?: string;
   startsAt: string;
   /** The status of a show. */
-  status: 'draft' | 'published';
+  status: 'draft' | 'published' | 'cancelled';
   /** The IANA name of the venue's time zone. */
   timeZone?: string;
   /** The organiser. */
@@ -577,7 +577,7 @@ export interface ShowMoved {
   saleStartsAt?: string;
   startsAt: string;
   /** The status of a show. */
-  status: 'draft' | 'published';
+  status: 'draft' | 'published' | 'cancelled';
   /** The IANA name of the venue's time zone. */
   timeZone?: string;
   /** The organiser. */
@@ -623,6 +623,281 @@ export interface CategoryUpdated {
   version: number;
 }
 
+/** A holder offered tickets to whoever has the transfer's link. */
+export interface TransferOffered {
+  /** Whether the link of an open transfer is sent by email. */
+  byEmail: boolean;
+  expiresAt: string;
+  id: string;
+  /** The reason, if the transfer was cancelled. */
+  reason?: 'withdrawn' | 'expired' | 'revoked' | 'not_captured';
+  /** The new holder, if the transfer was accepted. */
+  recipientId?: string;
+  senderId: string;
+  /** The status of a transfer. */
+  status: 'offered' | 'accepted' | 'cancelled';
+  tickets: Array<{
+    id: string;
+    /** The issue of its valid code after this event. An accepted transfer raises it. */
+    issue: number;
+  }>;
+  /** Rises by one with every event. 0 when offered. */
+  version: number;
+}
+
+/** The tickets have a new holder and new codes. The old codes are void. */
+export interface TransferAccepted {
+  /** Whether the link of an open transfer is sent by email. */
+  byEmail: boolean;
+  expiresAt: string;
+  id: string;
+  /** The reason, if the transfer was cancelled. */
+  reason?: 'withdrawn' | 'expired' | 'revoked' | 'not_captured';
+  /** The new holder, if the transfer was accepted. */
+  recipientId?: string;
+  senderId: string;
+  /** The status of a transfer. */
+  status: 'offered' | 'accepted' | 'cancelled';
+  tickets: Array<{
+    id: string;
+    /** The issue of its valid code after this event. An accepted transfer raises it. */
+    issue: number;
+  }>;
+  /** Rises by one with every event. 0 when offered. */
+  version: number;
+}
+
+/** A transfer ended without a new holder. The sender's codes are unchanged. */
+export interface TransferCancelled {
+  /** Whether the link of an open transfer is sent by email. */
+  byEmail: boolean;
+  expiresAt: string;
+  id: string;
+  /** The reason, if the transfer was cancelled. */
+  reason?: 'withdrawn' | 'expired' | 'revoked' | 'not_captured';
+  /** The new holder, if the transfer was accepted. */
+  recipientId?: string;
+  senderId: string;
+  /** The status of a transfer. */
+  status: 'offered' | 'accepted' | 'cancelled';
+  tickets: Array<{
+    id: string;
+    /** The issue of its valid code after this event. An accepted transfer raises it. */
+    issue: number;
+  }>;
+  /** Rises by one with every event. 0 when offered. */
+  version: number;
+}
+
+/** The named ticket was taken from its recipient, because its payer got the money back. */
+export interface TransferVoided {
+  /** Whether the link of an open transfer is sent by email. */
+  byEmail: boolean;
+  expiresAt: string;
+  id: string;
+  /** The reason, if the transfer was cancelled. */
+  reason?: 'withdrawn' | 'expired' | 'revoked' | 'not_captured';
+  /** The new holder, if the transfer was accepted. */
+  recipientId?: string;
+  senderId: string;
+  /** The status of a transfer. */
+  status: 'offered' | 'accepted' | 'cancelled';
+  tickets: Array<{
+    id: string;
+    /** The issue of its valid code after this event. An accepted transfer raises it. */
+    issue: number;
+  }>;
+  /** Rises by one with every event. 0 when offered. */
+  version: number;
+}
+
+/** A payer listed a ticket for resale, as a new ticket. The old code is suspended. */
+export interface ResaleListed {
+  currency: string;
+  expiresAt: string;
+  id: string;
+  /** The new ticket, which buyers order. */
+  listingId: string;
+  /** The reseller's order. */
+  orderId: string;
+  price: number;
+  /** The reason, if the resale has ended without a sale. */
+  reason?: 'withdrawn' | 'expired' | 'revoked' | 'not_captured';
+  /** The refund that the reseller is owed for the sale. Absent if other refunds return all that they have paid. */
+  refund?: number;
+  /** The status of a resale. */
+  status: 'listed' | 'sold' | 'ended';
+  /** The reseller's ticket. */
+  ticketId: string;
+  /** The reseller. */
+  userId: string;
+  /** 0 when listed, and 1 when it has ended. */
+  version: number;
+}
+
+/** The listing has the seat. The old ticket is retired, and its payer is refunded. */
+export interface ResaleSold {
+  currency: string;
+  expiresAt: string;
+  id: string;
+  /** The new ticket, which buyers order. */
+  listingId: string;
+  /** The reseller's order. */
+  orderId: string;
+  price: number;
+  /** The reason, if the resale has ended without a sale. */
+  reason?: 'withdrawn' | 'expired' | 'revoked' | 'not_captured';
+  /** The refund that the reseller is owed for the sale. Absent if other refunds return all that they have paid. */
+  refund?: number;
+  /** The status of a resale. */
+  status: 'listed' | 'sold' | 'ended';
+  /** The reseller's ticket. */
+  ticketId: string;
+  /** The reseller. */
+  userId: string;
+  /** 0 when listed, and 1 when it has ended. */
+  version: number;
+}
+
+/** A resale ended without a sale. The old code is no longer suspended. */
+export interface ResaleEnded {
+  currency: string;
+  expiresAt: string;
+  id: string;
+  /** The new ticket, which buyers order. */
+  listingId: string;
+  /** The reseller's order. */
+  orderId: string;
+  price: number;
+  /** The reason, if the resale has ended without a sale. */
+  reason?: 'withdrawn' | 'expired' | 'revoked' | 'not_captured';
+  /** The refund that the reseller is owed for the sale. Absent if other refunds return all that they have paid. */
+  refund?: number;
+  /** The status of a resale. */
+  status: 'listed' | 'sold' | 'ended';
+  /** The reseller's ticket. */
+  ticketId: string;
+  /** The reseller. */
+  userId: string;
+  /** 0 when listed, and 1 when it has ended. */
+  version: number;
+}
+
+/** A payer is owed money for tickets or an amount. A free ticket's refund is done. */
+export interface RefundRequested {
+  /** It shrinks if the money reaches the payer in another way first. */
+  amount: number;
+  /** Counts from 0, and rises with each retry under a new idempotency key. */
+  attempt: number;
+  currency: string;
+  /** The provider's code, if the refund has failed. */
+  failure?: string;
+  id: string;
+  orderId: string;
+  /** Absent for an order that cost nothing. */
+  paymentId?: string;
+  /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+  reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the payer's bank. */
+  status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
+  tickets: Array<{
+    amount: number;
+    id: string;
+    showId?: string;
+  }>;
+  /** The payer. */
+  userId: string;
+  /** Rises by one with every change. 0 when it is first owed. */
+  version: number;
+}
+
+/** A refund changed its status, or its amount shrank. */
+export interface RefundUpdated {
+  /** It shrinks if the money reaches the payer in another way first. */
+  amount: number;
+  /** Counts from 0, and rises with each retry under a new idempotency key. */
+  attempt: number;
+  currency: string;
+  /** The provider's code, if the refund has failed. */
+  failure?: string;
+  id: string;
+  orderId: string;
+  /** Absent for an order that cost nothing. */
+  paymentId?: string;
+  /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+  reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the payer's bank. */
+  status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
+  tickets: Array<{
+    amount: number;
+    id: string;
+    showId?: string;
+  }>;
+  /** The payer. */
+  userId: string;
+  /** Rises by one with every change. 0 when it is first owed. */
+  version: number;
+}
+
+/** A seller's daily summary of sales is complete. */
+export interface UserSalesSummarised {
+  banned: boolean;
+  /** Tokens with a lower epoch are no longer valid. */
+  epoch: number;
+  /** The account's personal data was erased. */
+  erased: boolean;
+  id: string;
+  /** The address was verified. */
+  verified: boolean;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** A show was cancelled for good. Its locks are ended and its payers refunded next. */
+export interface ShowCancelled {
+  currency: string;
+  id: string;
+  name: string;
+  saleEndsAt: string;
+  /** Absent if the sale starts when the show is published. */
+  saleStartsAt?: string;
+  startsAt: string;
+  /** The status of a show. */
+  status: 'draft' | 'published' | 'cancelled';
+  /** The IANA name of the venue's time zone. */
+  timeZone?: string;
+  /** The organiser. */
+  userId: string;
+  venue: string;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** A payer or holder is told of a cancellation, a move, a message or a reminder. */
+export interface NoticeCreated {
+  /** Whether all orders behind the user's tickets cost nothing. */
+  free: boolean;
+  id: string;
+  jobId: string;
+  /** The cause of a notice. */
+  kind: 'cancellation' | 'move' | 'message' | 'reminder';
+  /** One of the orders that the user has paid for. Absent if they only hold tickets, and in a reminder. */
+  orderId?: string;
+  /** What a cancellation owes the user, for all their orders. */
+  refunds: Array<{
+    amount: number;
+    currency: string;
+  }>;
+  showId: string;
+  /** The first 20 of these. */
+  ticketIds: Array<string>;
+  /** The number of the show's tickets that the user holds. */
+  ticketsHeld: number;
+  userId: string;
+  /** Always 0, because a notice never changes. */
+  version: number;
+}
+
 /** The body of each type of event, by the header `ce-type`. */
 export interface Events {
   'ticket:created': TicketCreated;
@@ -653,6 +928,18 @@ export interface Events {
   'show:moved': ShowMoved;
   'category:created': CategoryCreated;
   'category:updated': CategoryUpdated;
+  'transfer:offered': TransferOffered;
+  'transfer:accepted': TransferAccepted;
+  'transfer:cancelled': TransferCancelled;
+  'transfer:voided': TransferVoided;
+  'resale:listed': ResaleListed;
+  'resale:sold': ResaleSold;
+  'resale:ended': ResaleEnded;
+  'refund:requested': RefundRequested;
+  'refund:updated': RefundUpdated;
+  'user:sales_summarised': UserSalesSummarised;
+  'show:cancelled': ShowCancelled;
+  'notice:created': NoticeCreated;
 }
 
 export type EventType = keyof Events;

@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 
 use crate::command::{Party, Preference};
-use crate::entities::{Category, CategoryKind};
+use crate::entities::{Category, CategoryKind, Segment};
 use crate::id::CategoryId;
 use crate::limits::{PARTY_MAX, PREFERRED_CATEGORIES_MAX, RUN_CLASSES};
 use crate::money::Currency;
@@ -43,6 +43,27 @@ pub(crate) fn runs(mut free: u128) -> impl Iterator<Item = Run> {
         free &= u128::MAX.checked_shl(start + length).unwrap_or(0);
         Some(Run { start: start as u8, length: length as u8 })
     })
+}
+
+/// Returns the place of the run that a party takes. `first_run` returns the best place in a length class.
+pub(crate) fn choose_run<P: Ord, E>(
+    quantity: usize,
+    mut first_run: impl FnMut(usize) -> Result<Option<P>, E>,
+) -> Result<Option<P>, E> {
+    let mut firsts = Vec::new();
+    for length in std::iter::once(quantity).chain(quantity + 2..=RUN_CLASSES) {
+        firsts.extend(first_run(length - 1)?);
+    }
+    match firsts.into_iter().min() {
+        Some(best) => Ok(Some(best)),
+        None => first_run(quantity),
+    }
+}
+
+/// Returns the first position of a party in the run that begins at `start`, if the segment has such a run.
+pub(crate) fn first_seat(segment: &Segment, start: u8, quantity: usize) -> Option<u8> {
+    let run = runs(segment.free).find(|run| run.start == start && usize::from(run.length) >= quantity)?;
+    Some(run.window(quantity as u8, segment.best))
 }
 
 /// Returns whether a refusal is about the stock, and so may not hold for a retry.

@@ -154,4 +154,43 @@ pub enum EventBody {
         /// `None` for a seated category.
         capacity: Option<u32>,
     },
+    Transfer {
+        sender: UserId,
+        /// Each ticket with its issue after the change.
+        tickets: Vec<(TicketId, u32)>,
+        status: crate::entities::TransferStatus,
+        ends_ms: u64,
+        /// Whether the transfer has an address for its link. The sender of the email gets both from the API.
+        by_email: bool,
+    },
+    Resale {
+        reseller: UserId,
+        order: OrderId,
+        ticket: TicketId,
+        listing: TicketId,
+        price_minor: u64,
+        currency: Currency,
+        status: crate::entities::ResaleStatus,
+        ends_ms: u64,
+    },
+    Refund {
+        order: OrderId,
+        /// `None` for an order that cost nothing.
+        payment: Option<PaymentId>,
+        user: UserId,
+        reason: crate::entities::RefundReason,
+        status: crate::entities::RefundStatus,
+        lines: Vec<crate::entities::RefundLine>,
+        currency: Currency,
+        attempt: u32,
+        failure: Option<String>,
+    },
+    /// A job has news for one payer or holder. The notice is no row: its id only names the event.
+    Notice {
+        show: ShowId,
+        job: crate::id::JobId,
+        kind: crate::entities::JobKind,
+        user: UserId,
+        recipient: crate::entities::Recipient,
+    },
 }

@@ -164,6 +164,8 @@ typed_id! {
     SessionId,
     /// The id of one attempt to pay for an order.
     PaymentId,
+    /// The id of a refund of tickets or of an amount.
+    RefundId,
     /// The id of a place in the line for a ticket.
     PlaceId,
     /// The id of a request to set a new password or to verify an address.
@@ -174,8 +176,16 @@ typed_id! {
     ApiKeyId,
     /// The id of a show.
     ShowId,
+    /// The id of a transfer of tickets.
+    TransferId,
+    /// The id of a resale. Its listing has a ticket id.
+    ResaleId,
+    /// The id of a show's job.
+    JobId,
     /// The id of a category of a show.
     CategoryId,
+    /// The id of a gate of a show's door.
+    GateId,
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 
 use sha2::{Digest as _, Sha256};
 
-use crate::entities::{Listing, ShowDetails, TicketDetails};
+use crate::entities::{Listing, Show, ShowDetails, ShowStatus, TicketDetails};
 use crate::folding::folded;
 
 const DIGEST_BYTES: usize = 16;
@@ -42,6 +42,11 @@ pub(crate) fn name_and_start(name: &str, starts_ms: u64) -> Vec<u8> {
 fn key(name: &str, venue: &str, starts_ms: u64) -> ShowKey {
     let key = [&name_and_start(name, starts_ms)[..], &digest(&[venue])].concat();
     key.try_into().expect("two digests and a minute")
+}
+
+/// Returns whether these details would move a show: it is published, and they have another name, venue or start.
+pub fn is_move(show: &Show, details: &ShowDetails) -> bool {
+    show.status == ShowStatus::Published && key_of_show(&show.details) != key_of_show(details)
 }
 
 pub(crate) fn key_of_show(details: &ShowDetails) -> ShowKey {

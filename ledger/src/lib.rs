@@ -23,6 +23,7 @@ pub mod planted;
 pub mod query;
 pub mod state;
 pub mod storage;
+pub mod validity;
 pub mod version;
 
 mod apply;
@@ -34,7 +35,10 @@ mod event_type;
 mod folding;
 mod listing;
 mod meta;
+mod refund_book;
 mod sweep;
+mod takings;
+mod transfer_refusal;
 mod validate;
 
 pub use state::State;

@@ -13,6 +13,10 @@ pub const TEXT_LETTERS_MAX: usize = 200;
 pub const ZONE_BYTES_MAX: usize = 64;
 /// The length of an email address, in bytes (RFC 5321, 4.5.3.1.3).
 pub const EMAIL_BYTES_MAX: usize = 254;
+/// The number of addresses that one entry indexes after the raise to version 6. Each has about 20 rows.
+pub const EMAILS_INDEXED_PER_ENTRY_MAX: usize = 50;
+/// The length of the shop's name, in characters.
+pub const SHOP_NAME_LETTERS_MAX: usize = 60;
 /// The length of an argon2id hash in PHC format, in bytes.
 pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// The length of a seller's own id of a ticket, in bytes, before version 4 of the cluster.
@@ -69,8 +73,20 @@ pub const KEY_NAME_LETTERS_MAX: usize = 100;
 pub const REASON_LETTERS_MAX: usize = 500;
 /// The number of requests for a refund of one user. An erasure deletes their reasons in one entry.
 pub const REFUND_REQUESTS_PER_USER_MAX: usize = 1_000;
+/// The number of refunds that wait for the payments service at a time.
+pub const REFUNDS_REQUESTED_MAX: u64 = 20;
+/// The number of an order's refunds from which no further amount is refunded. Its tickets still can be.
+pub const REFUNDS_PER_ORDER_MAX: u32 = 50;
 /// The length of a gate's name, in letters.
 pub const GATE_LETTERS_MAX: usize = 40;
+/// The number of gates of one door, revoked ones included.
+pub const GATES_PER_DOOR_MAX: u32 = 500;
+/// The number of offline scans in one upload.
+pub const SCANS_PER_UPLOAD_MAX: usize = 100;
+/// The number of conflicts that are stored for one door.
+pub const CONFLICTS_PER_DOOR_MAX: u32 = 10_000;
+/// The number of times that the admission of one sold ticket can be undone. Each adds a row to the audit.
+pub const UNDOS_PER_TICKET_MAX: u32 = 5;
 /// The length of a webhook's secret, in bytes.
 pub const SECRET_BYTES: std::ops::RangeInclusive<usize> = 16..=200;
 /// The number of places in the line for one ticket, whatever the policy allows. One page counts a position.
@@ -105,8 +121,22 @@ pub const REVOKED_KEYS_MAX: usize = 64;
 pub const CLOSING_TICKETS_MAX: usize = 200;
 /// The number of tickets, or of order lines, that one entry migrates after the raise to version 6.
 pub const MIGRATED_PER_ENTRY_MAX: usize = 200;
-/// The number of sold tickets whose buyers one entry tells that their show has moved.
-pub const NOTICES_PER_ENTRY_MAX: usize = 50;
+/// The number of tickets, waiting parties or recipients that one entry reads for a show's job.
+pub const JOB_ROWS_PER_ENTRY_MAX: usize = 50;
+/// The number of tickets that a notice names.
+pub const NOTICE_TICKETS_MAX: usize = 20;
+/// The length of a message to a show's buyers, in characters.
+pub const MESSAGE_LETTERS_MAX: usize = 2_000;
+/// The number of an organiser's messages to the buyers of one show.
+pub const MESSAGES_PER_SHOW_MAX: u32 = 10;
+/// The number of moves of one show. Each sends an email to every buyer.
+pub const MOVES_PER_SHOW_MAX: u32 = 50;
+/// How long payers may return their tickets after a move, unless the organiser names a deadline, in milliseconds.
+pub const MOVE_REFUNDS_DEFAULT_MS: u64 = 14 * 24 * 60 * 60 * 1_000;
+/// The shortest such time that an organiser may name.
+pub const MOVE_REFUNDS_MIN_MS: u64 = 2 * 24 * 60 * 60 * 1_000;
+/// How long before a show its holders are reminded, in milliseconds.
+pub const REMINDER_LEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The length of a show's description, in characters.
 pub const DESCRIPTION_LETTERS_MAX: usize = 4_000;
 /// The length of a show's refund rule, in characters.
@@ -143,6 +173,20 @@ pub const TICKETS_PER_BUYER_DEFAULT: u32 = 8;
 pub const WAITING_LISTS_PER_USER_MAX: usize = 20;
 /// The number of waiting parties that one entry serves or drops.
 pub const PARTIES_PER_SWEEP_MAX: usize = 20;
+/// How long the link of a transfer is valid, in milliseconds.
+pub const TRANSFER_TTL_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+/// The number of tickets in one transfer.
+pub const TRANSFER_TICKETS_MAX: usize = 20;
+/// The number of transfers and resales that are offered for one sold ticket. So its issue fits a byte of its code.
+pub const OFFERS_PER_TICKET_MAX: u32 = 100;
+/// The number of open transfers and resales of one user. A ban ends them in one entry.
+pub const OFFERS_PER_USER_MAX: usize = 50;
+/// The number of expired transfers and resales that one entry ends.
+pub const OFFERS_PER_SWEEP_MAX: usize = 20;
+/// The age from which a charge is not refunded for a resale, in milliseconds.
+pub const RESALE_CHARGE_AGE_MS_MAX: u64 = 180 * 24 * 60 * 60 * 1_000;
+/// The number of tickets that one guest may accept. Joining an account moves them in one entry.
+pub const GUEST_RECEIVED_MAX: u32 = 100;
 /// How long a guest who has not ordered is kept, in milliseconds.
 pub const GUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The number of orders of one guest. Joining an account moves them in one entry.

@@ -66,12 +66,15 @@ pub struct Meta {
 pub struct ShowsMeta {
     pub migration: Migration,
     pub policy: ShowPolicy,
+    /// The last user whose address is in the index of parts, while the sweep adds those from before version 6.
+    pub emails_upto: Option<crate::id::UserId>,
     /// The number of shows, organised and open.
     pub count: u64,
     /// The number of seats with several tickets from before version 6.
     pub duplicate_seats: u64,
-    /// The number of moved shows whose buyers are still being told.
-    pub moves_due: u64,
+    pub refunds: crate::entities::RefundCounts,
+    /// The number of unfinished jobs of shows.
+    pub jobs_due: u64,
     /// The number of categories whose free stock fits a waiting party.
     pub waiting_due: u64,
 }

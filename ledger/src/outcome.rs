@@ -7,6 +7,7 @@ use crate::id::{
 };
 use crate::listing::TicketChange;
 use crate::money::Currency;
+pub use crate::transfer_refusal::{Obstacle, TransferRefusal};
 
 /// The decision about a command.
 pub type Settled = Result<Reply, Refusal>;
@@ -86,6 +87,24 @@ pub enum Reply {
         added: u32,
         existing: u32,
     },
+    Transfer {
+        transfer: crate::id::TransferId,
+    },
+    Refund {
+        refund: crate::id::RefundId,
+        order: OrderId,
+    },
+    Gate {
+        gate: crate::id::GateId,
+    },
+    /// For each uploaded scan, the reason why it would have been rejected, if there is one.
+    Conflicts(Vec<Option<Refusal>>),
+    /// A job has begun. `version` is the show's.
+    ShowJob {
+        show: ShowId,
+        job: crate::id::JobId,
+        version: u64,
+    },
 }
 
 /// The field with the invalid input.
@@ -129,6 +148,11 @@ pub enum Field {
     Segments,
     Quantity,
     Categories,
+    Amount,
+    Message,
+    RefundsUntil,
+    /// The name, venue and start of a show that is to be moved.
+    Move,
 }
 
 /// What is wrong with a segment of a seating plan.
@@ -156,6 +180,7 @@ pub enum Closed {
     Ended,
     /// The organiser is banned or erased.
     Organiser,
+    Cancelled,
 }
 
 /// The things whose number is bounded.
@@ -185,6 +210,18 @@ pub enum Bound {
     Seats,
     /// A guest's orders.
     GuestOrders,
+    /// A user's open transfers and resales.
+    Offers,
+    /// An order's refunds.
+    Refunds,
+    /// A door's gates.
+    Gates,
+    /// The undone admissions of a ticket.
+    Undos,
+    /// A show's moves.
+    Moves,
+    /// An organiser's messages to the buyers of a show.
+    Messages,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -438,9 +475,50 @@ pub enum Refusal {
     GuestHasOrder {
         order: OrderId,
     },
+    Transfer(TransferRefusal),
+
+    RefundNotFound,
+    /// The amount is above what is left of the order's price.
+    RefundTooLarge {
+        left_minor: u64,
+        currency: Currency,
+    },
+    /// The ticket was refunded, or is being refunded.
+    AlreadyRefunded {
+        ticket: TicketId,
+    },
+    /// A failed refund has reserved the money of these and other tickets.
+    RefundFailed {
+        refund: crate::id::RefundId,
+    },
+    /// The ticket's show accepts no more requests for a refund.
+    RefundDeadlinePassed {
+        ticket: TicketId,
+        ended_ms: u64,
+    },
+    GateNotFound,
+    /// The gate's link was revoked, or its seller is banned or erased.
+    GateRevoked,
+    /// The ticket is not for the show at whose door it was scanned.
+    OtherShow {
+        ticket: TicketId,
+    },
+    /// The scan is a retry of one that was undone.
+    ScanUndone,
+    /// The ticket is not used, or another scan than the named one has used it.
+    NotAdmitted {
+        ticket: TicketId,
+    },
+    /// Tickets and sales from before version 6 are still being assigned to their shows.
+    ShowsNotReady,
 }
 
 impl Refusal {
+    /// Returns the refusal of a ticket that cannot be transferred, resold, changed or used.
+    pub fn of_ticket(ticket: TicketId, obstacle: Obstacle) -> Refusal {
+        Refusal::Transfer(TransferRefusal::Ticket { ticket, obstacle })
+    }
+
     /// Returns the stable code for clients.
     pub fn code(&self) -> &'static str {
         use Refusal::*;
@@ -469,12 +547,18 @@ impl Refusal {
                 Bound::Watches => "too_many_watches",
                 Bound::Line => "line_full",
                 Bound::Places => "too_many_places",
+                Bound::Refunds => "too_many_refunds",
                 Bound::ApiKeys => "too_many_api_keys",
                 Bound::Listings => "too_many_listings",
                 Bound::Shows => "too_many_shows",
                 Bound::Categories => "too_many_categories",
                 Bound::Seats => "too_many_seats",
                 Bound::GuestOrders => "too_many_guest_orders",
+                Bound::Gates => "too_many_gates",
+                Bound::Undos => "too_many_undos",
+                Bound::Moves => "too_many_moves",
+                Bound::Messages => "too_many_messages",
+                Bound::Offers => "too_many_offers",
             },
             VersionMismatch { .. } => "version_mismatch",
             TicketReserved { .. } => "ticket_reserved",
@@ -511,7 +595,17 @@ impl Refusal {
             RefundAsked => "refund_asked",
             RefundRefused => "refund_refused",
             RefundNotAsked => "refund_not_asked",
+            RefundNotFound => "refund_not_found",
+            RefundTooLarge { .. } => "refund_too_large",
+            AlreadyRefunded { .. } => "already_refunded",
+            RefundFailed { .. } => "refund_failed",
+            RefundDeadlinePassed { .. } => "refund_deadline_passed",
             AlreadyAdmitted { .. } => "already_admitted",
+            GateNotFound => "gate_not_found",
+            GateRevoked => "gate_revoked",
+            OtherShow { .. } => "other_show",
+            ScanUndone => "scan_undone",
+            NotAdmitted { .. } => "not_admitted",
             ShowNotFound => "show_not_found",
             CategoryNotFound => "category_not_found",
             SeatTaken { .. } | InvalidSegment { fault: SegmentFault::SeatTaken { .. }, .. } => "seat_taken",
@@ -527,6 +621,7 @@ impl Refusal {
                 Closed::NotStarted { .. } => "sale_not_started",
                 Closed::Ended => "sale_ended",
                 Closed::Organiser => "seller_banned",
+                Closed::Cancelled => "show_cancelled",
             },
             OwnShow => "own_ticket",
             AllHeld { .. } => "all_held",
@@ -543,6 +638,8 @@ impl Refusal {
             EmailRequired => "email_required",
             EmailNotProven => "email_not_proven",
             GuestHasOrder { .. } => "guest_has_order",
+            Transfer(refusal) => refusal.code(),
+            ShowsNotReady => "shows_not_ready",
         }
     }
 }

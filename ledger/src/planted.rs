@@ -82,6 +82,8 @@ bugs! {
     CaptureBeforeComplete = "capture-before-complete",
     /// The payments service sends a new idempotency key to the provider every time.
     FreshProviderKeys = "fresh-provider-keys",
+    /// The payments service retries a refund under a new key, without looking for it at the provider.
+    RefundRetryPaysAgain = "refund-retry-pays-again",
     /// The relay publishes events without a check of the stream's last one.
     RelayWithoutFence = "relay-without-fence",
     /// A new relay continues with the newest event, not with the one after the stream's last.
@@ -125,6 +127,16 @@ bugs! {
     LimitIgnoresLocks = "limit-ignores-locks",
     /// A guest is claimed without the link that proves the email address.
     ClaimWithoutProof = "claim-without-proof",
+    /// A ticket's code stays valid after the ticket was transferred.
+    OldIssueAdmits = "old-issue-admits",
+    /// A resold ticket can be put on sale again, although its successor has the seat.
+    RelistResoldTicket = "relist-resold-ticket",
+    /// The cursor of a show's job is kept in memory, so a node that restarts begins the stage again.
+    JobCursorInMemory = "job-cursor-in-memory",
+    /// A payment in flight completes its order although the show is cancelled.
+    CompleteAfterCancel = "complete-after-cancel",
+    /// A reseller is refunded when the new payment is authorised, although its capture may still be lost.
+    RefundBeforeCapture = "refund-before-capture",
 }
 
 impl fmt::Display for Bug {

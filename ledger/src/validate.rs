@@ -43,14 +43,28 @@ pub(crate) fn is_name(text: &str, letters_max: usize) -> bool {
     !text.trim().is_empty() && is_text(text, letters_max)
 }
 
+/// Returns whether a text of several lines passes [`is_text`].
+fn is_prose(text: &str, letters_max: usize) -> bool {
+    text.chars().count() <= letters_max && text.lines().all(|line| is_text(line, letters_max))
+}
+
+/// Checks a message to the buyers of a show. It may be empty.
+pub(crate) fn check_message(message: &str) -> Result<(), Refusal> {
+    is_prose(message, crate::limits::MESSAGE_LETTERS_MAX)
+        .then_some(())
+        .ok_or(Refusal::Invalid { field: Field::Message })
+}
+
 /// Checks the texts of a show, and that its times are in order.
 pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
-    let is_prose = |text: &str, max| text.chars().count() <= max && text.lines().all(|line| is_text(line, max));
     let sale_ends_ms = show.sale_ends_ms.unwrap_or(show.starts_ms);
     let checks = [
         (is_name(&show.name, TEXT_LETTERS_MAX), Field::Name),
         (is_name(&show.venue, TEXT_LETTERS_MAX), Field::Venue),
+        (is_text(&show.city, TEXT_LETTERS_MAX), Field::Venue),
+        (is_text(&show.organiser_name, TEXT_LETTERS_MAX), Field::Details),
         (show.starts_ms <= TIME_MS_MAX, Field::Starts),
+        (show.refunds_end_ms.max(show.transfers_end_ms).is_none_or(|ms| ms <= TIME_MS_MAX), Field::Details),
         (show.doors_ms.is_none_or(|doors_ms| doors_ms <= show.starts_ms), Field::Doors),
         (sale_ends_ms <= TIME_MS_MAX, Field::SaleEnds),
         (show.sale_starts_ms.is_none_or(|starts_ms| starts_ms < sale_ends_ms), Field::SaleStarts),
@@ -61,6 +75,15 @@ pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
     match checks.into_iter().find(|(holds, _)| !holds) {
         Some((_, field)) => Err(Refusal::Invalid { field }),
         None => check_timing(&Timing { zone: show.zone.clone(), sells_after_start: false }),
+    }
+}
+
+/// Refuses a seller's change of a listing, which belongs to its reseller, and of a resold ticket, which has no seat.
+pub(crate) fn check_in_stock(id: TicketId, ticket: &Ticket) -> Result<(), Refusal> {
+    match ticket.is_resold() {
+        true => Err(Refusal::of_ticket(id, crate::outcome::Obstacle::Resold)),
+        false if ticket.is_listing() => Err(Refusal::of_ticket(id, crate::outcome::Obstacle::IsListing)),
+        false => Ok(()),
     }
 }
 

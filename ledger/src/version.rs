@@ -87,6 +87,14 @@ features! {
     UnpaidTimeCoolsDown = 6,
     /// Operators bound the tickets that one account may list.
     Quotas = 6,
+    /// Sellers choose one summary a day in place of an email for each sale.
+    SalesSummaries = 6,
+    /// Operators set the shop's name, colour and logo.
+    Branding = 6,
+    /// An index finds users by any part of their address.
+    EmailIndex = 6,
+    /// Single tickets and amounts are refunded, each refund under its own id.
+    LineRefunds = 6,
     /// API keys end at a password reset, and locks at their seller's ban. Without an administrator, the role can be
     /// claimed again.
     RightsEnd = 6,
@@ -94,6 +102,10 @@ features! {
     StartedTwiceRejections = 6,
     /// Shows, with their categories, seats and buyers.
     Shows = 6,
+    /// Holders transfer tickets, and payers resell them.
+    Transfers = 6,
+    /// Doors have gates, guest lists and counters, and scans can be uploaded and undone.
+    Gates = 6,
 }
 
 impl Feature {

@@ -4,9 +4,10 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use crate::clients::client::{Client, Clients};
-use crate::clients::{after_sale, listings, shows, workload};
+use crate::clients::{after_sale, listings, shows, staff, workload};
 use crate::schedule::{Schedule, Workload};
 use crate::setup::become_operator;
+use crate::world::clocks::elapsed;
 
 /// The work of a client.
 #[derive(Debug, Clone, Copy)]
@@ -20,11 +21,18 @@ pub enum Role {
     Organiser,
     Fan,
     Guest,
+    /// Scans old and new codes.
+    Gate,
+    /// Refunds single tickets and amounts.
+    Refunder,
+    /// Cancels shows.
+    Canceller,
 }
 
 /// Returns the roles of the clients from number 1 on.
 pub fn roles(work: &Workload) -> Vec<Role> {
     let shows = work.shows.clone().unwrap_or_default();
+    let trading = work.trading.clone().unwrap_or_default();
     let counts = [
         (Role::Buyer, work.buyers),
         (Role::Operator, u32::from(work.operator_ms > 0)),
@@ -34,32 +42,42 @@ pub fn roles(work: &Workload) -> Vec<Role> {
         (Role::Organiser, u32::from(shows.fans + shows.guests > 0)),
         (Role::Fan, shows.fans),
         (Role::Guest, shows.guests),
+        (Role::Gate, if trading.scan_ms > 0 { staff::GATES } else { 0 }),
+        (Role::Refunder, u32::from(trading.refund_ms > 0)),
+        (Role::Canceller, u32::from(trading.cancel_ms > 0)),
     ];
     counts.into_iter().flat_map(|(role, count)| repeat_n(role, count as usize)).collect()
 }
 
 /// Does the work of client `number` until closing. `tickets` are those that were on sale at the start.
 pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Schedule, tickets: Vec<String>) {
+    let began = elapsed();
     let email = format!("{role:?}{number}@example.com").to_lowercase();
     let Some(client) = sign_in(role, number, &email, clients.clone()).await else { return };
     let (work, closing) = (schedule.workload, clients.closing.clone());
     let shows = work.shows.clone().unwrap_or_default();
+    let trading = work.trading.clone().unwrap_or_default();
     match role {
         Role::Buyer => workload::buy(client, work, email, closing).await,
         Role::Operator => workload::operate(client, work, closing).await,
         Role::Reader => workload::look(client, work, schedule.nodes, tickets, closing).await,
         Role::Door => after_sale::attend(client, work, closing).await,
         Role::Lister => listings::list_and_move(client, shows).await,
-        Role::Organiser => shows::organise(client, shows).await,
+        Role::Organiser => shows::organise(client, shows, work.trading).await,
         Role::Fan => shows::buy_as_fan(client, work, email).await,
         Role::Guest => shows::buy_as_guest(client, work, email).await,
+        Role::Gate => staff::scan(client, trading.scan_ms).await,
+        Role::Refunder => staff::refund(client, trading.refund_ms).await,
+        Role::Canceller => staff::cancel_shows(client, trading.cancel_ms, began).await,
     }
 }
 
 /// Returns a client with the account that its role needs. `None` if it gave up.
 async fn sign_in(role: Role, number: u32, email: &str, clients: Arc<Clients>) -> Option<Client> {
     match role {
-        Role::Operator | Role::Door => become_operator(number, email, clients).await,
+        Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller => {
+            become_operator(number, email, clients).await
+        }
         Role::Reader | Role::Guest => Some(Client::new(number, clients).await),
         Role::Buyer | Role::Lister | Role::Organiser | Role::Fan => {
             let mut client = Client::new(number, clients).await;

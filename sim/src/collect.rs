@@ -5,7 +5,9 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::State;
-use holdfast_ledger::entities::{Holding, LostChargeStatus, OrderStatus, RefundAnswer, RefundRequest, Ticket};
+use holdfast_ledger::entities::{
+    Holding, LostChargeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundRequest, Ticket,
+};
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
@@ -16,8 +18,8 @@ use holdfast_raft::node::Node;
 use holdfast_raft::state::StateStore;
 
 use crate::checks::evidence::{
-    CopiedTicket, End, EventEvidence, Evidence, HeardEvent, ListingEnd, OrderEnd, RequestEnd, ShowEvidence, ShowTicket,
-    TicketEnd,
+    CopiedTicket, End, EventEvidence, Evidence, HeardEvent, ListingEnd, OrderEnd, RequestEnd, Row, ShowEvidence,
+    ShowTicket, Subject, TicketEnd,
 };
 use crate::clients::history::Call;
 use crate::clients::request::{Listing, Request};
@@ -52,12 +54,16 @@ pub fn work_under_way(world: &World) -> Option<String> {
     let live = world.env.live();
     let (number, node) = live.iter().next()?;
     let meta = peek(node, |state| Ok(state.meta().clone()))?;
-    let is_reconciled = peek(node, is_reconciled)?;
+    let is_reconciled = peek(node, |state| Ok(is_reconciled(state)? && knows_lost_refunds(state, world)?))?;
     let is_migrated = peek(node, |state| Ok(query::sales_are_recorded(state)))?;
     let (number, locks, payments) = (*number, meta.orders_live, meta.payments_open);
     drop(live);
     if locks + payments > 0 {
         return Some(format!("n{number} has {locks} live orders and {payments} open payments"));
+    }
+    let (jobs, refunds) = (meta.shows.jobs_due, meta.shows.refunds);
+    if jobs > 0 || refunds.owed + refunds.requested + refunds.pending > 0 {
+        return Some(format!("n{number} has {jobs} jobs of shows, and the refunds {refunds:?}"));
     }
     if !is_reconciled {
         return Some("the restored ledger is not reconciled with the bank".into());
@@ -75,6 +81,20 @@ fn is_reconciled(state: &State<StateStore>) -> Result<bool, StoreError> {
     Ok(!is_refunding && state.deployment()?.unreconciled_from.is_none())
 }
 
+/// Returns whether a restored ledger has found the refunds of its complete orders that the bank paid after the backup.
+fn knows_lost_refunds(state: &State<StateStore>, world: &World) -> Result<bool, StoreError> {
+    if state.meta().lineage == 0 {
+        return Ok(true);
+    }
+    for (intent, line) in world.env.bank.lines().iter().filter(|(_, line)| line.refunded_minor() > 0) {
+        let payment = query::payment(state, line.payment)?.filter(|it| it.intent_id.as_ref() == Some(intent));
+        if payment.is_some_and(|it| it.status == PaymentStatus::Captured && it.refunded_minor < line.refunded_minor()) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
 /// Collects everything but the calls.
 pub async fn collect(world: &World) -> Evidence {
     let (charges, clocks_misled) = (world.env.bank.lines(), world.env.observed().clocks_misled);
@@ -82,6 +102,7 @@ pub async fn collect(world: &World) -> Evidence {
     world.archive_events(&world.statuses());
     let (archived, lost, clusters) = world.env.archive.all();
     evidence.shows.migrated_index = world.env.archive.migrated_index();
+    evidence.probes = world.env.archive.probes();
     // If ledger time jumps ahead, events may be dropped before all consumers have received them.
     let may_be_dropped = clocks_misled && world.drops_events();
     evidence.events = EventEvidence {
@@ -111,6 +132,7 @@ pub async fn collect(world: &World) -> Evidence {
             let first = kept.first().map_or(u64::MAX, |row| row.seq);
             evidence.events.rows = evidence.events.archived.iter().filter(|row| row.seq < first).cloned().collect();
             evidence.events.rows.extend(kept);
+            evidence.shows.resale_of = evidence.events.rows.iter().filter_map(listing).collect();
             let stream = world.env.broker.messages(state.meta().lineage);
             evidence.events.stream = stream.iter().map(|kept| (kept.seq, HeardEvent::of(&kept.message))).collect();
             let streamed = stream.first().map_or(u64::MAX, |kept| kept.seq);
@@ -122,6 +144,12 @@ pub async fn collect(world: &World) -> Evidence {
         assert!(read.is_some(), "a state that was read a moment ago can be read");
     }
     evidence
+}
+
+/// Returns the listing of a resale's event, and the ticket that it replaces.
+fn listing(row: &Row) -> Option<(String, String)> {
+    let Subject::Resale(resale) = &row.subject else { return None };
+    Some((resale.listing.clone(), resale.ticket.clone()))
 }
 
 /// Returns the address of each account that clients know.
@@ -196,10 +224,12 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
 }
 
 fn note_show(id: String, ticket: &Ticket, shows: &mut ShowEvidence) {
-    if let Some(allocation) = ticket.allocation {
+    if let Some((show, allocation)) = ticket.show.zip(ticket.allocation) {
         let seat = ticket.details.row.clone().zip(ticket.details.seat.clone());
-        shows.tickets.insert(id, ShowTicket { category: allocation.category.to_string(), seat });
-    } else if let Some(listing) = Listing::from_title(&ticket.title) {
+        shows
+            .tickets
+            .insert(id, ShowTicket { show: show.to_string(), category: allocation.category.to_string(), seat });
+    } else if let Some(listing) = Listing::from_title(&ticket.title).filter(|_| !shows.resale_of.contains_key(&id)) {
         let show = ticket.show.map(|show| show.to_string());
         shows.listings.insert(id, ListingEnd { play: listing.place.play, show, version: ticket.version });
     }

@@ -68,6 +68,7 @@ fn run_here(schedule: &Schedule, keeps_lines: bool) -> (Report, Weak<Environment
         loss_permille: AtomicU32::new(0),
         restores: AtomicU32::new(0),
         on_sale: Mutex::default(),
+        market: Mutex::default(),
         closing: Closing::default(),
     });
     let mut config = madsim::Config::default();

@@ -128,6 +128,10 @@ fn policy(schedule: &Schedule) -> Policy {
             0 => KEPT_MS,
             retention_ms => retention_ms,
         },
+        sweep_entries_max: match schedule.cluster.sweep_rows {
+            0 => Policy::default().sweep_entries_max,
+            rows => rows,
+        },
         ..Policy::default()
     }
 }

@@ -69,11 +69,16 @@ impl Arrival {
             // The check of a ticket at the door.
             ["api", "tickets", "verify", "", ..] => None,
             ["api", "tickets", "events", "", ..] | ["api", "tickets", _, "events", ""] => Some(Arrival::Stream),
+            // The polls of a seat map.
+            ["shows", _, "seats", "free", ""] => Some(Arrival::Stream),
+            ["api", "shows", _, "offers" | "sections", ""] => Some(Arrival::Look),
             ["", ..]
             | ["api", "tickets", _, "", ..]
             | ["api", "shows", _, "" | "seats" | "tickets", ""]
             | ["shows", _, "" | "seats", "", ..]
             | ["auth", "signup", "", ..]
+            | ["api", "shows", _, "resale", ""]
+            | ["shows", _, "resale", "", ..]
             | ["events", _, _, "", ..]
             | ["tickets", _, "", ..] => Some(Arrival::Look),
             _ => None,
@@ -98,6 +103,9 @@ fn begins(steps: [&str; 5]) -> bool {
         ["api", "orders", "", ..]
             | ["api", "tickets", "" | "bulk", "", ..]
             | ["api", "tickets", _, "line" | "watch", ""]
+            | ["api", "tickets", _, "resale", ""]
+            | ["api", "transfers", "", ..]
+            | ["shows", _, "resale", "hold", ""]
             | ["api", "users", "signup" | "guest", "", ..]
             | ["api", "shows", "", ..]
             | ["api", "shows", _, "orders" | "waiting-list" | "seats" | "plan", ""]

@@ -62,6 +62,7 @@ impl CardForm {
             "default-src 'none'; script-src 'self' {origin} {STRIPE_SCRIPTS}; style-src 'self'; \
              img-src 'self' data: https://*.link.com; connect-src 'self' {origin} {STRIPE_INTERFACE} {LINK}; \
              frame-src {origin} {STRIPE_FRAMES} {LINK}; \
+             font-src 'self'; \
              form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
         );
         Policy(HeaderValue::from_str(&text).expect("an origin has no other characters"))

@@ -40,6 +40,8 @@ pub enum Purpose {
     Browser,
     /// Is in an emailed link that opens a guest's orders.
     Guest,
+    /// Is in the link with which anybody can accept a transfer of tickets.
+    Transfer,
 }
 
 impl Purpose {
@@ -52,6 +54,7 @@ impl Purpose {
             Purpose::Ticket => format!("{issuer}/ticket"),
             Purpose::Browser => format!("{issuer}/browser"),
             Purpose::Guest => format!("{issuer}/guest"),
+            Purpose::Transfer => format!("{issuer}/transfer"),
         }
     }
 }

@@ -75,3 +75,17 @@ pub async fn reject(State(routes): State<Bodiless>, request: Request, next: Next
     }
     Ok(next.run(Request::from_parts(parts, Body::empty())).await)
 }
+
+/// The body of a route that took none in earlier releases. It is read whatever its media type, and `null` is treated as
+/// no body.
+pub struct OptionalBody(pub JsonBody);
+
+impl<S: Sync> axum::extract::FromRequest<S> for OptionalBody {
+    type Rejection = ApiError;
+
+    async fn from_request(request: Request, _state: &S) -> Result<OptionalBody, ApiError> {
+        let bytes = body::read(request.into_body(), BODY_BYTES_MAX).await?;
+        let is_none = matches!(bytes.trim_ascii(), b"" | b"null");
+        Ok(OptionalBody(JsonBody::new(if is_none { bytes.slice(..0) } else { bytes })))
+    }
+}

@@ -109,6 +109,8 @@ fn complete(document: &mut Value) {
             "description": "The same token in the Authorization header."},
         "apiKey": {"type": "http", "scheme": "bearer", "bearerFormat": "hfk_…",
             "description": "The token of an API key, by which a program acts for a user. The scopes are read, sell and buy."},
+        "gate": {"type": "apiKey", "in": "header", "name": "Gate-Token",
+            "description": "The token in a gate's link. It allows scanning at one door, and nothing else."},
         "service": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT",
             "description": "A token that a registered service has signed with its own key."},
     });

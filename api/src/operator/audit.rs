@@ -28,11 +28,11 @@ struct AuditView {
     log_index: u64,
     #[schema(value_type = Time)]
     time: Rfc3339,
-    /// A user's id, or `service:` and its name, or `certificate:` and its SHA-256; `null` for the cluster itself and
-    /// for work on its machines.
+    /// A user's id, or `service:` and its name, or `certificate:` and its SHA-256, or `gate:` and its id; `null` for the
+    /// cluster itself and for work on its machines.
     actor: Option<String>,
     action: &'static str,
-    /// `cluster`, `user`, `order`, `webhook`, `key` or `node`.
+    /// `cluster`, `user`, `order`, `ticket`, `webhook`, `key` or `node`.
     subject_kind: &'static str,
     /// The id of the changed entity.
     subject: String,
@@ -48,9 +48,11 @@ impl AuditView {
             AuditSubject::Cluster => ("cluster", String::new()),
             AuditSubject::User(user) => ("user", user.to_string()),
             AuditSubject::Order(order) => ("order", order.to_string()),
+            AuditSubject::Ticket(ticket) => ("ticket", ticket.to_string()),
             AuditSubject::Webhook(webhook) => ("webhook", webhook.to_string()),
             AuditSubject::Key(key_id) => ("key", key_id.clone()),
             AuditSubject::Node(node) => ("node", node.to_string()),
+            AuditSubject::Show(show) => ("show", show.to_string()),
         };
         AuditView {
             seq,
@@ -59,6 +61,7 @@ impl AuditView {
             actor: match row.actor {
                 AuditActor::Cluster => None,
                 AuditActor::User(user) => Some(user.to_string()),
+                AuditActor::Gate(gate) => Some(format!("gate:{gate}")),
                 AuditActor::Service(Service::Payments) => Some("service:payments".into()),
                 AuditActor::Service(Service::Notifications) => Some("service:notifications".into()),
                 AuditActor::Certificate(hash) => Some(format!("certificate:{}", HEXLOWER.encode(&hash))),

@@ -32,6 +32,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(orders::show))
         .routes(routes!(orders::release))
         .routes(routes!(orders::refund))
+        .routes(routes!(orders::retry_refund))
         .routes(routes!(orders::refuse_refund))
         .routes(routes!(orders::refund_requests))
         .routes(routes!(users::search))

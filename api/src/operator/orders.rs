@@ -5,30 +5,32 @@ use axum::response::Response;
 use holdfast_events::wire::convert;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::email;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, RefundPart};
 use holdfast_ledger::entities::Order;
 use holdfast_ledger::id::{Id, OrderId, UserId};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use serde::de::{IntoDeserializer, value};
-use utoipa::IntoParams;
+use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
+use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Listing;
 use crate::extract::roles::{Onlooker, Operator};
-use crate::extract::{PageQuery, PathText, QueryOf};
+use crate::extract::{PageQuery, PathText, PathTexts, QueryOf};
 use crate::routes::orders::{OrderView, respond, respond_page};
-use crate::routes::refund_requests::ReasonBody;
+use crate::routes::refund_requests::{ReasonBody, ticket_ids};
 use crate::routes::users::account_at;
 use crate::wire::error::ApiError;
-use crate::wire::fields::path_id;
+use crate::wire::fields::{self, Members, Raw, path_id};
 use crate::wire::headers::marked;
-use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
+use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, IfNoneMatchParam, Problem};
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -37,6 +39,13 @@ pub struct OrdersQuery {
     q: Option<String>,
     /// `created`, `awaiting:payment`, `complete`, `cancelled` or `refunded`.
     status: Option<String>,
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct PartQuery {
+    /// A part of the buyer's address, in any case, in place of `q`. The orders are then grouped by buyer.
+    part: Option<String>,
 }
 
 /// The filter of a search.
@@ -99,15 +108,19 @@ pub async fn locks(
 /// next page, because each page reads a bounded number of orders.
 #[utoipa::path(
     get, path = "/api/operator/orders", tag = "operators", security(("session" = ["operator-read"])),
-    params(OrdersQuery, PageQuery),
+    params(OrdersQuery, PartQuery, PageQuery),
     responses((status = 200, description = "A page of them", body = Vec<OrderView>))
 )]
 pub async fn search(
     State(app): State<App>,
     _: Onlooker,
     QueryOf(query): QueryOf<OrdersQuery>,
+    QueryOf(PartQuery { part }): QueryOf<PartQuery>,
     listing: Listing,
 ) -> Result<Response, ApiError> {
+    if let Some(part) = part.as_deref().map(str::trim).filter(|part| !part.is_empty()) {
+        return with_part(&app, &listing, part, Wanted { status: query.status()?, id: None }).await;
+    }
     list(&app, &listing, &query, |state, wanted, after, limit| {
         let Some(id) = wanted.id else { return query::orders(state, |order| wanted.has(order), after, limit) };
         if let Some(order) = query::order(state, OrderId(id))? {
@@ -122,6 +135,19 @@ pub async fn search(
         Ok(page)
     })
     .await
+}
+
+/// Responds with the orders of the accounts and guests whose address has `part` in it.
+async fn with_part(app: &App, listing: &Listing, part: &str, wanted: Wanted) -> Result<Response, ApiError> {
+    let part = holdfast_intake::text::nfc(part);
+    let search = query::EmailPart { part: &part, shown: email::shown };
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let mut page = query::orders_by_email_part(state, search, after, limit)?;
+        page.rows.retain(|(_, order)| wanted.has(order));
+        Ok(page)
+    };
+    let seen = listing.read_long(app, find).await?;
+    Ok(respond_page(app, listing, &seen).await)
 }
 
 /// Answers with the page of orders that `find` returns.
@@ -209,13 +235,51 @@ pub async fn release(
     act(&app, operator, &headers, order, Command::ReleaseLock { order }, StatusCode::OK).await
 }
 
-/// `POST /api/operator/orders/:orderId/refund`: asks the payments service to give the money back.
+/// The part of an order to refund. Without either member, all that is left is refunded.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = RefundPart)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundBody<'a> {
+    /// Refunds what is left of these tickets' prices, and takes them back.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Vec<EntityId>>)]
+    ticket_ids: Raw<'a>,
+    /// Refunds this amount. The tickets stay valid, unless it is all that is left.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Amount>)]
+    amount: Raw<'a>,
+}
+
+impl Members for RefundBody<'_> {
+    const KNOWN: &'static [&'static str] = &["ticketIds", "amount"];
+}
+
+impl RefundBody<'_> {
+    /// A member that is `null` or empty is rejected, because leaving it out refunds everything.
+    fn part(&self) -> Result<RefundPart, ApiError> {
+        let invalid = |message| ApiError::bad_field("amount", "invalid", message);
+        match (ticket_ids(self.ticket_ids)?, self.amount) {
+            (None, None) => Ok(RefundPart::All),
+            (Some(tickets), None) => Ok(RefundPart::Tickets(tickets)),
+            (Some(_), Some(_)) => Err(invalid("Name tickets or an amount, not both")),
+            (None, amount) => {
+                let amount = fields::decimal(amount).filter(|amount| amount.digits > 0);
+                amount
+                    .map(RefundPart::Amount)
+                    .ok_or_else(|| invalid("The amount must be a number above 0, such as 10.50"))
+            }
+        }
+    }
+}
+
+/// `POST /api/operator/orders/:orderId/refund` `{ticketIds}` or `{amount}`: refunds some tickets, an amount, or without
+/// a body all that is left. Failed refunds of these tickets are retried. Parts need version 6 of the cluster.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refund", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IdempotencyParam),
+    params(IdempotencyParam), request_body = Option<RefundBody>,
     responses(
-        (status = 202, description = "The refund is requested", body = OrderView),
-        (status = 409, description = "Nothing was charged for it, or it is already refunded", body = Problem),
+        (status = 202, description = "The refund is owed; the order lists it", body = OrderView),
+        (status = 409, description = "Nothing was charged, or less is left; no money moves", body = Problem),
     )
 )]
 pub async fn refund(
@@ -223,9 +287,31 @@ pub async fn refund(
     operator: Operator,
     PathText(id): PathText,
     headers: HeaderMap,
+    OptionalBody(body): OptionalBody,
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
-    act(&app, operator, &headers, order, Command::RequestRefund { order }, StatusCode::ACCEPTED).await
+    let command = match body.parse_known::<RefundBody>()?.part()? {
+        RefundPart::All if !Feature::LineRefunds.enabled(app.node.status().version) => Command::RequestRefund { order },
+        part => Command::RefundLines { order, part },
+    };
+    act(&app, operator, &headers, order, command, StatusCode::ACCEPTED).await
+}
+
+/// `POST /api/operator/orders/:orderId/refunds/:refundId/retry`: owes a failed refund again. Any other refund stays as
+/// it is. Since version 6 of the cluster.
+#[utoipa::path(
+    post, path = "/api/operator/orders/{id}/refunds/{refundId}/retry", tag = "operators",
+    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    responses((status = 202, description = "The refund is owed again", body = OrderView))
+)]
+pub async fn retry_refund(
+    State(app): State<App>,
+    operator: Operator,
+    PathTexts(id, refund): PathTexts,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let (order, refund) = (path_id(&id, "orderId")?, path_id(&refund, "refundId")?);
+    act(&app, operator, &headers, order, Command::RetryRefund { order, refund }, StatusCode::ACCEPTED).await
 }
 
 /// `POST /api/operator/orders/:orderId/refuse-refund` `{reason}`: refuses the buyer's request for their money. The

@@ -42,6 +42,8 @@ pub struct AccountView<'a> {
     roles: Vec<&'static str>,
     banned: bool,
     erased: bool,
+    /// Whether the user bought without a password.
+    guest: bool,
     /// Whether the user has confirmed the address.
     verified: bool,
     /// The number of tickets that its live locks hold.
@@ -64,6 +66,7 @@ impl<'a> AccountView<'a> {
             roles: held.filter(|(_, has)| *has).map(|(name, _)| name).collect(),
             banned: user.banned,
             erased: user.erased,
+            guest: user.guest.is_some(),
             verified: user.verified,
             locks_live: user.locks_live,
             sessions: user.sessions,
@@ -79,8 +82,8 @@ impl<'a> AccountView<'a> {
 pub struct UsersQuery {
     /// The beginning of the address, in any case, or an id.
     q: Option<String>,
-    /// A part of the address, in any case, in place of `q`. Each request looks through a bounded number of accounts, so
-    /// a page may have few rows or none, and still a next page.
+    /// A part of the address, in any case, in place of `q`. It also finds guests. Each request reads a bounded number of
+    /// rows, so a page may have few or none, and still a next page.
     part: Option<String>,
 }
 
@@ -116,19 +119,13 @@ pub async fn search(
     Ok(listing.answer(&seen, |(id, user, personal)| AccountView::new(*id, user, personal.as_ref())))
 }
 
-/// Answers with the accounts whose address has `part` in it, sorted by address. No index helps, so all are read.
+/// Responds with the accounts and guests whose address has `part` in it.
 async fn with_part(app: &App, listing: &Listing, part: &str) -> Result<Response, ApiError> {
-    let part = nfc(part).to_lowercase();
-    // People write `müller.example`, which is stored as `xn--mller-kva.example`.
-    let has_part = |email: &str| email.contains(&part) || email::shown(email).to_lowercase().contains(&part);
-    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let page = query::users_by_email(state, "", after, limit)?;
-        let rows =
-            page.rows.into_iter().map(|(id, user, personal)| (personal.email.to_lowercase(), (id, user, personal)));
-        Ok(Page { rows: rows.filter(|(email, _)| has_part(email)).collect(), next: page.next })
-    };
-    let seen = listing.read_whole(app, find).await?;
-    Ok(listing.answer(&seen, |(_, (id, user, personal))| AccountView::new(*id, user, Some(personal))))
+    let part = nfc(part);
+    let search = query::EmailPart { part: &part, shown: email::shown };
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| query::users_by_email_part(state, search, after, limit);
+    let seen = listing.read_long(app, find).await?;
+    Ok(listing.answer(&seen, |(id, user, personal)| AccountView::new(*id, user, Some(personal))))
 }
 
 /// `GET /api/operator/users/:id`: one account.

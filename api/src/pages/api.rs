@@ -109,6 +109,13 @@ impl Api {
         Api { router, carried: HeaderMap::new(), peer: None, cookies: Arc::default(), barred: Arc::default() }
     }
 
+    /// Returns the same client with a further header in each request.
+    pub fn with_header(&self, name: HeaderName, value: HeaderValue) -> Api {
+        let mut api = self.clone();
+        api.carried.insert(name, value);
+        api
+    }
+
     pub fn get(&self, path: impl Into<String>) -> Ask<'_> {
         self.ask(Method::GET, path)
     }

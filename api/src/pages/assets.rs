@@ -15,15 +15,24 @@ use axum::routing::get;
 use http::{StatusCode, header};
 use xxhash_rust::xxh3::xxh3_64;
 
+/// The parts of the stylesheet. Later ones take precedence.
+#[rustfmt::skip]
+const STYLESHEET: &[&str] = &[
+    include_str!("../../assets/holdfast.css"),
+    include_str!("../../assets/tickets.css"),
+    include_str!("../../assets/office.css"),
+    include_str!("../../assets/shows.css"),
+];
 /// The parts of the script, in the order in which they run. Together they are one module, so no two may declare the
 /// same name.
-const SCRIPT: [&str; 8] = [
+const SCRIPT: &[&str] = &[
     include_str!("../../assets/clocks.js"),
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
     include_str!("../../assets/forms.js"),
-    include_str!("../../assets/scan.js"),
+    include_str!("../../assets/seats.js"),
     include_str!("../../assets/styles.js"),
+    include_str!("../../assets/tickets.js"),
     include_str!("../../assets/holdfast.js"),
     include_str!("../../assets/import.js"),
 ];
@@ -33,6 +42,11 @@ const AGAIN: &str = include_str!("../../assets/again.js");
 const OWN: &str = "/assets/own.js";
 /// The mark in a stylesheet that was sent in place of one of another build.
 const MARK: &str = ":root{--other-build:1}";
+
+/// The display font, under the licence in `assets/fonts/OFL.txt`. The stylesheet names it, so another font needs another
+/// name.
+const FONT_NAME: &str = "bricolage-grotesque-700.woff2";
+const FONT: &[u8] = include_bytes!("../../assets/fonts/bricolage-grotesque-700.woff2");
 
 const CSS: &str = "text/css; charset=utf-8";
 const JS: &str = "text/javascript; charset=utf-8";
@@ -58,12 +72,12 @@ impl Asset {
 
 pub fn stylesheet() -> &'static Asset {
     static ASSET: OnceLock<Asset> = OnceLock::new();
-    ASSET.get_or_init(|| Asset::new(small_css(include_str!("../../assets/holdfast.css")), "css", CSS))
+    ASSET.get_or_init(|| Asset::new(small_css(&STYLESHEET.concat()), "css", CSS))
 }
 
 pub fn script() -> &'static Asset {
     static ASSET: OnceLock<Asset> = OnceLock::new();
-    ASSET.get_or_init(|| Asset::new(without_comments(&SCRIPT), "js", JS))
+    ASSET.get_or_init(|| Asset::new(without_comments(SCRIPT), "js", JS))
 }
 
 pub fn icon() -> &'static Asset {
@@ -80,6 +94,9 @@ fn file(name: &str) -> Response {
     let is_own = |asset: &&Asset| asset.path.strip_prefix("/assets/") == Some(name);
     if let Some(asset) = [stylesheet(), script(), icon()].into_iter().find(is_own) {
         return answer(asset.content_type, FOR_EVER, asset.content);
+    }
+    if name == FONT_NAME {
+        return answer("font/woff2", FOR_EVER, FONT);
     }
     let (hash, extension) = name.split_once('.').unwrap_or_default();
     let is_hash = hash.len() == 16 && hash.bytes().all(|byte| byte.is_ascii_hexdigit());

@@ -11,7 +11,8 @@ use http_body_util::{BodyExt, Limited};
 use super::contacts::Contacts;
 use super::error::PageError;
 use super::form::is_secret;
-use super::reminders::Reminder;
+use super::locale::Locale;
+use super::reminders::Reminders;
 use super::state::Pages;
 use super::visit::{Viewer, Visit, go};
 use super::{assets, when};
@@ -21,7 +22,7 @@ use crate::extract::csrf;
 /// Allows the files of this site alone, no script or style inside a page, and no frame around it. The page with the
 /// provider's card form has another policy.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; \
-    form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
+    font-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 /// The longest error body that is turned into a page, in bytes.
 const ERROR_BYTES_MAX: usize = 64 << 10;
 
@@ -63,18 +64,35 @@ impl Chrome {
         format!("{}{path}", self.visit.pages.app.settings.public_url.trim_end_matches('/'))
     }
 
+    /// Returns whether the cluster refunds single tickets and amounts.
+    pub fn takes_ticket_refunds(&self) -> bool {
+        holdfast_ledger::version::Feature::LineRefunds.enabled(self.visit.version)
+    }
+
     pub fn is_operator(&self) -> bool {
         self.viewer().is_some_and(Viewer::is_operator)
     }
 
-    /// Returns the reminders that lead to other pages than this one.
-    pub fn reminders(&self) -> Vec<&Reminder> {
-        let here = self.visit.page().split('?').next().unwrap_or_default();
-        self.visit.reminders.iter().filter(|reminder| reminder.page != here).collect()
+    pub fn reminders(&self) -> &Reminders {
+        &self.visit.reminders
+    }
+
+    /// Returns the address of this page, without its query.
+    pub fn path(&self) -> &str {
+        self.visit.page().split('?').next().unwrap_or_default()
+    }
+
+    pub fn brand(&self) -> &super::brand::Brand {
+        &self.visit.brand
     }
 
     pub fn contacts(&self) -> &Contacts {
         &self.visit.contacts
+    }
+
+    /// Returns the language tag of the page.
+    pub fn language(&self) -> &'static str {
+        Locale::current().language()
     }
 
     pub fn is_here(&self, section: &str) -> bool {
@@ -136,6 +154,10 @@ pub fn ok(template: &impl Template) -> Result<Response, PageError> {
 
 /// Turns failures into pages, and adds the headers of every page. This is the outermost layer.
 pub async fn finish(State(pages): State<Pages>, request: Request, next: Next) -> Response {
+    Locale::of(request.headers()).scope(finished(pages, request, next)).await
+}
+
+async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     let (method, uri) = (request.method().clone(), request.uri().clone());
     let mut response = next.run(request).await;
     let visit = response.extensions_mut().remove::<Visit>();

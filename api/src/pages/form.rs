@@ -65,6 +65,12 @@ impl<const MAX: usize> Form<MAX> {
         Form(Arc::new(kept.cloned().collect()))
     }
 
+    /// Returns the form without these fields, which hold its files.
+    pub fn without(&self, names: &[&str]) -> Form {
+        let kept = self.0.iter().filter(|(name, _)| !names.contains(&name.as_str()));
+        Form(Arc::new(kept.cloned().collect()))
+    }
+
     /// Returns the form to be shown again, with everything but secrets.
     pub fn sheet(&self) -> Sheet {
         let shown = self.0.iter().filter(|(name, _)| !is_secret(name));
@@ -195,6 +201,11 @@ impl Sheet {
     /// Returns the values of all fields of this name, such as ticked boxes.
     pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
         self.values.iter().filter(move |(field, _)| field == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Returns whether one of the fields of this name has the value.
+    pub fn has(&self, name: &str, value: &str) -> bool {
+        self.all(name).any(|other| other == value)
     }
 
     pub fn is(&self, name: &str, value: &str) -> bool {

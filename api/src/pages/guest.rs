@@ -73,7 +73,9 @@ pub async fn link(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 pub async fn resume(visit: Visit, form: Form) -> Result<Response, PageError> {
     let (token, next) = (form.get("token").to_string(), form.get("next").to_string());
     match visit.api.post("/api/users/guest/link", json!({ "token": token })).send().await {
-        Ok(_) => Ok(go(if next.starts_with("/orders/") { safe_next(&next) } else { "/orders" })),
+        Ok(_) => {
+            Ok(go(if next.starts_with("/orders/") || next.starts_with("/my/") { safe_next(&next) } else { "/orders" }))
+        }
         Err(error) if error.is_mendable() => page(
             error.status,
             &LinkPage { chrome: Chrome::new(&visit, "orders"), token, next, alert: error.message().into() },

@@ -1,15 +1,17 @@
 //! The front page: shows as cards, soonest first, and then the tickets that belong to none. A search finds shows, and
-//! single tickets if no show matches.
+//! single tickets if no show matches. A shop with one show opens on it.
 
 use std::sync::Arc;
 
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
+use holdfast_intake::moment;
 use http::Uri;
 use serde::Deserialize;
 
 use super::api::{query, read_or_stale};
+use super::catalogue::Catalogue;
 use super::chrome::{Chrome, ok, page};
 use super::derived::evening::Evening;
 use super::derived::event_search::finds;
@@ -17,10 +19,12 @@ use super::derived::front::Front;
 use super::error::PageError;
 use super::form::Sheet;
 use super::loose::LooseTickets;
-use super::views::{Card, ShowList, Ticket};
+use super::money::Count;
+use super::shows::organised;
+use super::views::{Card, Show, Ticket};
 use super::visit::Visit;
 
-/// Shows or tickets on one page.
+/// Productions or tickets on one page.
 const ROWS: usize = 24;
 
 #[derive(Default, Deserialize)]
@@ -30,18 +34,21 @@ struct Search {
     min_price: String,
     max_price: String,
     currency: String,
-    /// The position in the list of shows.
-    shows: String,
+    city: String,
+    /// The first and the last day, by the calendar of each venue: `2027-07-25`.
+    from: String,
+    until: String,
     /// The position in the list of tickets, which follows the shows.
     cursor: String,
     /// `none`: that list has only tickets without a show.
     show: String,
-    /// Rows on earlier pages, in a cluster without shows.
+    /// The number of cards on earlier pages.
     after: String,
 }
 
 impl Search {
-    fn filters(&self) -> Vec<(&'static str, &str)> {
+    /// Returns the filters that the API applies.
+    fn terms(&self) -> Vec<(&'static str, &str)> {
         vec![
             ("q", self.q.trim()),
             ("minPrice", self.min_price.trim()),
@@ -50,16 +57,45 @@ impl Search {
         ]
     }
 
+    /// Returns the filters that only shows can meet.
+    fn when_and_where(&self) -> [(&'static str, &str); 3] {
+        [("city", self.city.trim()), ("from", self.from.trim()), ("until", self.until.trim())]
+    }
+
+    fn filters(&self) -> Vec<(&'static str, &str)> {
+        [self.terms().as_slice(), &self.when_and_where()].concat()
+    }
+
     fn is_filtered(&self) -> bool {
         self.filters().iter().any(|(_, value)| !value.is_empty())
     }
 
+    /// Returns whether it has more than words.
     fn has_bounds(&self) -> bool {
-        [&self.min_price, &self.max_price, &self.currency].iter().any(|field| !field.is_empty())
+        self.filters().iter().any(|(name, value)| *name != "q" && !value.is_empty())
+    }
+
+    fn is_for_shows_only(&self) -> bool {
+        self.when_and_where().iter().any(|(_, value)| !value.is_empty())
+    }
+
+    fn check_days(&self) -> Result<(), PageError> {
+        let [_, from @ (_, first), until @ (_, last)] = self.when_and_where();
+        let is_day = |day: &str| {
+            let ms = moment::read(&format!("{day}T00:00:00Z"), moment::Expected::default()).ok();
+            ms.and_then(moment::rfc3339).is_some_and(|time| time.get(..10) == Some(day))
+        };
+        if let Some((field, _)) = [from, until].into_iter().find(|(_, day)| !day.is_empty() && !is_day(day)) {
+            return Err(PageError::field(field, "invalid", "Write a day such as 2027-07-25"));
+        }
+        if !last.is_empty() && last < first {
+            return Err(PageError::field("until", "invalid", "The last day is before the first"));
+        }
+        Ok(())
     }
 
     fn is_further(&self) -> bool {
-        [&self.shows, &self.cursor, &self.after].iter().any(|position| !position.is_empty())
+        [&self.cursor, &self.after].iter().any(|position| !position.is_empty())
     }
 
     /// Returns the path of the same search at another position.
@@ -72,8 +108,12 @@ impl Search {
 #[derive(Default)]
 struct Results {
     cards: Vec<Card>,
-    /// The number of matching shows, if this page has them all.
+    /// The number of matching shows on all pages, if it is known.
     shows: Option<usize>,
+    /// The cities that the visitor can choose from.
+    cities: Vec<String>,
+    /// The id of the shop's only show, if that is an organised one and nothing else is on sale.
+    only_show: Option<String>,
     tickets: Vec<Ticket>,
     /// Buyers hold these tickets. None that matches the search can be bought.
     is_taken: bool,
@@ -93,13 +133,23 @@ struct HomePage {
 }
 
 impl HomePage {
+    /// Returns the cities of the filter. The chosen one stays even if nothing is found there.
+    fn cities(&self) -> Vec<&str> {
+        let mut cities: Vec<&str> = self.results.cities.iter().map(String::as_str).collect();
+        let chosen = self.search.city.trim();
+        if !chosen.is_empty() && !cities.contains(&chosen) {
+            cities.push(chosen);
+        }
+        cities
+    }
+
     /// `4 events for “cubs”`
     fn heading(&self) -> String {
         let events = match self.results.shows.filter(|_| self.results.tickets.is_empty()) {
             _ if !self.search.is_filtered() => return "What’s on".into(),
             Some(0) | None => "Results".into(),
             Some(1) => "1 event".into(),
-            Some(count) => format!("{count} events"),
+            Some(count) => format!("{} events", Count(count as u64)),
         };
         match self.search.q.trim() {
             "" => events,
@@ -113,6 +163,10 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let Query(search) = Query::<Search>::try_from_uri(&uri).unwrap_or_default();
     let mut sheet = Sheet::of(&search.filters());
     match results(&visit, &search).await {
+        Ok(Results { only_show: Some(id), .. }) => {
+            let (show, paused) = Show::read(&visit.api, &id).await?;
+            ok(&organised::page_of(&visit, show, paused, 0).await)
+        }
         Ok(results) => {
             ok(&HomePage { chrome: Chrome::new(&visit, "home").paused(results.paused), search, sheet, results })
         }
@@ -131,31 +185,48 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     if !search.cursor.is_empty() {
         return tickets(visit, search, &search.show).await;
     }
-    let limit = ROWS.to_string();
-    let asked = [search.filters(), vec![("limit", limit.as_str()), ("cursor", search.shows.as_str())]].concat();
-    let Some(mut list) = ShowList::read(&visit.api, &asked).await? else { return derived(visit, search).await };
-    let mut results = match &list.next {
-        Some(cursor) => Results { next: Some(search.at(&[("shows", cursor)])), ..Results::default() },
-        None if !search.is_filtered() => {
-            let loose = visit.pages.caches.loose.get(|_| LooseTickets::read(visit.public_api())).await?;
-            let next = loose.cursor.as_ref().map(|cursor| search.at(&[("show", "none"), ("cursor", cursor)]));
-            Results { tickets: loose.tickets.clone(), next, ..Results::default() }
-        }
-        // A title or a section may match where no show's name does.
-        None if list.shows.is_empty() && !search.is_further() => tickets(visit, search, "").await?,
-        None => tickets(visit, search, "none").await?,
+    search.check_days()?;
+    let (public, cache) = (visit.public_api(), &visit.pages.caches.catalogue);
+    let Some(catalogue) = Catalogue::of(&visit.api, &public, cache, &search.terms()).await? else {
+        return derived(visit, search).await;
     };
-    list.shows.sort_by(|one, other| one.starts_at.iso().cmp(other.starts_at.iso()));
-    results.shows = (list.next.is_none() && !search.is_further()).then_some(list.shows.len());
-    results.cards = Card::by_production(list.shows.iter().map(Card::of));
-    results.paused |= list.paused;
+    let [city, from, until] = search.when_and_where().map(|(_, value)| value);
+    let productions = catalogue.productions(city, from, until);
+    let after: usize = search.after.parse().unwrap_or_default();
+    let end = after.saturating_add(ROWS);
+    let mut results = match end < productions.len() {
+        true => Results { next: Some(search.at(&[("after", &end.to_string())])), ..Results::default() },
+        false => Results { is_cut: catalogue.is_cut, ..after_the_shows(visit, search, productions.is_empty()).await? },
+    };
+    results.cards = productions.iter().skip(after).take(ROWS).filter_map(|dates| Card::of_production(dates)).collect();
+    results.shows = (!catalogue.is_cut).then(|| productions.iter().map(Vec::len).sum());
+    results.cities = catalogue.cities();
+    results.paused |= catalogue.paused;
+    let is_all = !search.is_filtered() && !search.is_further() && results.tickets.is_empty();
+    if let ([only], true) = (catalogue.entries.as_slice(), is_all) {
+        results.only_show = only.show.is_organised().then(|| only.show.id.clone());
+    }
     Ok(results)
+}
+
+/// Returns the single tickets that follow the last show.
+async fn after_the_shows(visit: &Visit, search: &Search, has_no_shows: bool) -> Result<Results, PageError> {
+    if search.is_for_shows_only() {
+        return Ok(Results::default());
+    }
+    if search.is_filtered() {
+        // A title or a section may match where no show's name does.
+        return tickets(visit, search, if has_no_shows { "" } else { "none" }).await;
+    }
+    let loose = visit.pages.caches.loose.get(|_| LooseTickets::read(visit.public_api())).await?;
+    let next = loose.cursor.as_ref().map(|cursor| search.at(&[("show", "none"), ("cursor", cursor)]));
+    Ok(Results { tickets: loose.tickets.clone(), next, ..Results::default() })
 }
 
 /// Returns a page of the tickets that match a search. `show` is `none` for only those without a show.
 async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, PageError> {
     let limit = ROWS.to_string();
-    let asked = [search.filters(), vec![("show", show), ("limit", limit.as_str())]].concat();
+    let asked = [search.terms(), vec![("show", show), ("limit", limit.as_str())]].concat();
     let at_cursor = [asked.clone(), vec![("cursor", search.cursor.as_str())]].concat();
     let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &at_cursor).await;
     let response = response?;

@@ -14,25 +14,33 @@ mod account;
 mod api;
 mod assets;
 mod auth;
+mod brand;
 mod cache;
 mod calendar;
+mod catalogue;
+mod changes;
+mod checkout;
 mod chrome;
 mod contacts;
 mod derived;
-mod door;
+mod email_choices;
 mod error;
 mod form;
+mod gates;
 mod guest;
 mod home;
 mod import;
+mod locale;
 mod loose;
 mod money;
+mod my_tickets;
 mod nearest;
 mod operator;
 mod order_list;
 mod orders;
 mod password;
 mod price;
+mod refund_requests;
 mod reminders;
 mod selling;
 mod shows;
@@ -40,6 +48,8 @@ mod sign;
 mod state;
 mod tickets;
 mod time_field;
+mod transfers;
+mod upload;
 mod verify;
 mod views;
 mod visit;
@@ -67,8 +77,14 @@ pub fn around(api: Router, app: App) -> Router {
     let routes = Router::new()
         .merge(buyer())
         .merge(seller())
+        .merge(changes::routes())
+        .merge(refund_requests::routes())
         .merge(accounts())
+        .merge(my_tickets::routes())
+        .merge(email_choices::routes())
+        .merge(transfers::routes())
         .merge(operator::routes())
+        .merge(gates::routes())
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(pages.clone(), visit::open))
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
@@ -76,6 +92,10 @@ pub fn around(api: Router, app: App) -> Router {
         // Bodies are bounded where they are read.
         .layer(DefaultBodyLimit::disable())
         .with_state(pages.clone());
+    // Polls are the same for all visitors, so they open no visit.
+    let polls = Router::new().route("/shows/{id}/seats/free", get(shows::live::free_seats));
+    let routes =
+        routes.merge(polls.layer(from_fn_with_state(app.clone(), middleware::outermost)).with_state(pages.clone()));
     let nowhere = Router::new()
         .fallback(no_page)
         .layer(from_fn_with_state(pages.clone(), visit::open))
@@ -86,7 +106,12 @@ pub fn around(api: Router, app: App) -> Router {
         let service = if wants_page(&request) { nowhere.clone() } else { api.clone() };
         async move { service.oneshot(request).await.unwrap_or_else(|never| match never {}) }
     };
-    routes.merge(assets::routes()).fallback(fallback)
+    routes
+        .merge(assets::routes())
+        .merge(my_tickets::worker())
+        .merge(brand::routes())
+        .merge(gates::files::routes())
+        .fallback(fallback)
 }
 
 /// Returns whether a request for an unknown path comes from a browser rather than from a program.
@@ -122,10 +147,8 @@ fn buyer() -> Router<Pages> {
         .route("/orders/{id}/extend", post(orders::extend))
         .route("/orders/{id}/cancel", post(orders::cancel))
         .route("/orders/{id}/refund-request", post(orders::ask_refund))
-        .route("/orders/{id}/calendar.ics", get(calendar::of_order))
-        .route("/orders/{id}/door.html", get(door::save))
-        .route("/orders/{id}/tickets/{ticket}", get(orders::pass))
         .route("/verify", get(verify::show).post(verify::check))
+        .route("/verify/undo", post(verify::undo))
 }
 
 fn seller() -> Router<Pages> {
@@ -133,17 +156,7 @@ fn seller() -> Router<Pages> {
         .route("/sell", get(selling::listings))
         .route("/sell/sales", get(selling::sales))
         .route("/sell/sales.csv", get(selling::sales_file))
-        .route("/sell/shows/new", get(selling::show_form::new).post(selling::show_form::create))
-        .route("/sell/shows/{id}", get(selling::show::overview))
-        .route("/sell/shows/{id}/edit", get(selling::show_form::edit).post(selling::show_form::save))
-        .route("/sell/shows/{id}/publish", post(selling::show::publish))
-        .route("/sell/shows/{id}/picture", post(selling::show::set_picture))
-        .route("/sell/shows/{id}/remove-picture", post(selling::show::remove_picture))
-        .route("/sell/shows/{id}/categories/new", get(selling::category::new).post(selling::category::create))
-        .route(
-            "/sell/shows/{id}/categories/{category}/edit",
-            get(selling::category::edit).post(selling::category::save),
-        )
+        .merge(selling::show_routes())
         .route("/sell/shows/{id}/tickets", get(selling::event_tickets))
         .route("/sell/shows/{id}/tickets/change", post(selling::look_over_change))
         .route("/sell/shows/{id}/tickets/confirm", post(selling::confirm_change))

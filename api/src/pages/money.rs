@@ -8,6 +8,8 @@ use holdfast_ledger::money::{Currency, Decimal};
 use serde::Deserialize;
 use serde_json::Number;
 
+use super::locale::Locale;
+
 /// An amount as the interface writes it: a JSON number with no more decimals than it needs.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Amount(Number);
@@ -45,6 +47,19 @@ pub fn of_minor(minor: u64, currency: &str) -> String {
     shown(&digits(minor, currency), currency)
 }
 
+/// Formats a price like [`of_minor`], and 0 as `Free`.
+pub fn price(minor: u64, currency: &str) -> String {
+    if minor == 0 { "Free".into() } else { of_minor(minor, currency) }
+}
+
+/// Tells the pages' script how to write a sum: the currency around `#`, the separators of groups and decimals, and the
+/// number of decimals, as in `$#|,|.|2`.
+pub fn pattern(currency: &str) -> String {
+    let Locale { group, decimal, .. } = Locale::current();
+    let decimals = digits(0, currency).split_once('.').map_or(0, |(_, decimals)| decimals.len());
+    format!("{}|{group}|{decimal}|{decimals}", shown("#", currency))
+}
+
 /// Formats the lowest and the highest amount of each currency, in its smallest unit: `€5.00 and $20.00 to $62.00`.
 pub fn ranges<'a>(amounts: impl Iterator<Item = (&'a str, u64)>) -> String {
     let mut bounds: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
@@ -71,7 +86,7 @@ pub fn shown(digits: &str, currency: &str) -> String {
     let (whole, rest) = digits.split_once('.').map_or((digits, None), |(whole, rest)| (whole, Some(rest)));
     let mut grouped = in_groups(whole);
     if let Some(rest) = rest {
-        grouped.push('.');
+        grouped.push(Locale::current().decimal);
         grouped.push_str(rest);
     }
     match currency {
@@ -87,7 +102,7 @@ fn in_groups(digits: &str) -> String {
     let mut grouped = String::with_capacity(digits.len() + 8);
     for (at, digit) in digits.chars().enumerate() {
         if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            grouped.push(',');
+            grouped.push(Locale::current().group);
         }
         grouped.push(digit);
     }

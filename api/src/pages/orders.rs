@@ -11,13 +11,14 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use super::api::{encoded, read_or_stale};
-use super::chrome::{Chrome, ok, page};
+use super::checkout::Checkout;
+use super::chrome::{Chrome, page};
 use super::error::PageError;
 use super::form::{Form, Sheet, fresh_key};
+use super::my_tickets::Held;
 use super::tickets::refusal_words;
-use super::views::{Bought, Change, Order, Payment, Show, Unchanged, decline_words};
+use super::views::{Change, Order, Payment, Unchanged, decline_words};
 use super::visit::{Visit, go};
-use super::when::VenueTime;
 use crate::app::card_form::CardForm;
 
 /// The query of the order's page that leads on to the bank.
@@ -50,7 +51,7 @@ struct OrderPage {
     chrome: Chrome,
     order: Order,
     payment: Option<Payment>,
-    bought: Vec<Bought>,
+    bought: Vec<Held>,
     history: Vec<Change>,
     sheet: Sheet,
     alert: String,
@@ -67,8 +68,9 @@ struct OrderPage {
     has_answered: bool,
     /// The cluster keeps requests for refunds.
     takes_requests: bool,
-    /// The organiser's rule; empty if there is none.
+    /// The rule for refunds, in words.
     refund_rule: String,
+    checkout: Checkout,
 }
 
 impl OrderPage {
@@ -101,15 +103,15 @@ impl OrderPage {
         self.order.bank_has_s(self.payment.as_ref())
     }
 
-    /// Returns when a ticket was used, by the clocks of the venue.
-    fn admitted(&self, ticket: &Bought) -> Option<VenueTime> {
-        let line = self.order.tickets.iter().find(|line| line.id == ticket.ticket_id)?;
-        Some(line.seat.at_venue(line.admitted_at.as_ref()?))
+    /// Returns whether the buyer has a code for one of the order's tickets.
+    fn has_code(&self) -> bool {
+        self.bought.iter().any(|ticket| ticket.token.is_some())
     }
 
-    /// Returns whether the show, date or seat of a paid ticket has changed since the sale.
+    /// Returns whether the show, date or seat of a paid ticket has changed since the sale. A move has its own notice.
     fn has_changed(&self) -> bool {
-        !self.order.is_free() && self.order.tickets.iter().any(|line| line.changed_after_sale)
+        let mut lines = self.order.tickets.iter();
+        !self.order.is_free() && lines.any(|line| line.changed_after_sale && line.refundable_until.is_none())
     }
 
     /// Returns whether a calendar can have the order's event.
@@ -134,7 +136,7 @@ impl OrderPage {
     /// Returns whether all money was refunded. The status of an order that was refunded before version 2 of the cluster
     /// does not show this, but its payment does.
     fn is_refunded(&self) -> bool {
-        self.order.is_refunded() || self.has_payment(PaymentStatus::Refunded)
+        self.order.is_refunded() || (self.has_payment(PaymentStatus::Refunded) && self.order.refunds.is_empty())
     }
 
     fn has_payment(&self, status: PaymentStatus) -> bool {
@@ -142,12 +144,13 @@ impl OrderPage {
     }
 
     fn refund(&self) -> Option<RefundStatus> {
-        self.payment.as_ref()?.refund
+        // Refunds of single tickets have their own list.
+        self.payment.as_ref()?.refund.filter(|_| self.order.refunds.is_empty() || self.order.is_refunded())
     }
 
     /// Returns whether a refund was requested, and the money has not arrived yet.
     fn awaits_refund(&self) -> bool {
-        self.refund() == Some(RefundStatus::Pending)
+        self.refund() == Some(RefundStatus::Pending) || self.order.is_all_refunding()
     }
 
     fn has_failed_refund(&self) -> bool {
@@ -166,6 +169,9 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let notice = match asked {
         "done=extended" => "You have more time.",
         "done=cancelled" => "The tickets are released. Nothing was charged.",
+        "done=other-seats" => {
+            "The best seats changed while you chose. We hold the best that are free now, at the same price."
+        }
         _ => "",
     };
     let mut order = found(&visit, &id, notice).await?;
@@ -204,11 +210,12 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         OrderStatus::AwaitingPayment => Some(2),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
-    let refund_rule = refund_rule(visit, &order).await.unwrap_or_default();
+    let (checkout, refund_rule) = Checkout::of(visit, &order).await;
     let card_form = visit.card_form.clone().filter(|_| !order.is_free());
     let email = visit.buyer()?.email.as_str();
     Ok(OrderPage {
         refund_rule,
+        checkout,
         chrome: Chrome::new(visit, "orders").paused(paused),
         order,
         payment,
@@ -225,16 +232,6 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         has_answered: false,
         takes_requests: Feature::RefundRequests.enabled(visit.version),
     })
-}
-
-/// Returns the refund rule of the show that all tickets of an order are for.
-async fn refund_rule(visit: &Visit, order: &Order) -> Option<String> {
-    let show = order.tickets.first()?.seat.show_id.as_ref()?;
-    if order.tickets.iter().any(|line| line.seat.show_id.as_ref() != Some(show)) {
-        return None;
-    }
-    let show: Show = visit.api.get(format!("/api/shows/{show}?consistency=stale")).uncounted().json().await.ok()?;
-    Some(show.refund_rule)
 }
 
 /// The response to a payment, or to the confirmation of a free order.
@@ -318,11 +315,9 @@ pub async fn cancel(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Res
 /// `POST /orders/{id}/refund-request`: asks for the money back.
 pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.buyer()?;
-    let path = format!("/api/orders/{}/refund-request", encoded(&id));
-    let body = json!({ "reason": form.get("reason") });
-    match visit.api.post(path, body).once(form.get("key")).send().await {
+    match super::refund_requests::ask(&visit, &id, &form).await {
         // The page shows the state of the request.
-        Ok(_) => Ok(go(&format!("/orders/{}", encoded(&id)))),
+        Ok(()) => Ok(go(&format!("/orders/{}", encoded(&id)))),
         Err(error) if error.is_mendable() => {
             let mut order = found(&visit, &id, "").await?;
             order.sheet = form.refused(&error);
@@ -346,20 +341,4 @@ async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> Resu
         }
         Err(error) => Err(error),
     }
-}
-
-#[derive(Template)]
-#[template(path = "pass.html")]
-struct PassPage {
-    chrome: Chrome,
-    order_id: String,
-    ticket: Bought,
-}
-
-/// `GET /orders/{id}/tickets/{ticket}`: one bought ticket, for the printer.
-pub async fn pass(visit: Visit, Path((id, ticket)): Path<(String, String)>) -> Result<Response, PageError> {
-    visit.buyer()?;
-    let bought: Vec<Bought> = visit.api.get(format!("/api/orders/{}/tickets", encoded(&id))).json().await?;
-    let ticket = bought.into_iter().find(|bought| bought.ticket_id == ticket).ok_or_else(PageError::no_page)?;
-    ok(&PassPage { chrome: Chrome::new(&visit, "orders"), order_id: id, ticket })
 }

@@ -1,11 +1,13 @@
-//! The bar on top of every page: tickets that the visitor holds, offers that are theirs for a while, and lines that
-//! they stand in.
+//! The bars on top of every page: tickets that the visitor has locked, their turn, the lists and lines in which they
+//! wait, and their tickets on the day of a show.
 //!
-//! It is read from this node's own state, so it costs the cluster nothing and is there while nothing can be decided.
-//! Without it, a page is still true.
+//! They are read from this node's own state, so they cost the cluster nothing and are there while nothing can be
+//! decided. Without them, a page is still true.
+
+use std::sync::Arc;
 
 use super::api::Api;
-use super::views::{Order, Place, Seat, Standing};
+use super::views::{Order, Place, Seat, Standing, Waiting};
 use super::when;
 
 /// The newest orders, among which are those that wait for payment.
@@ -21,21 +23,40 @@ pub struct Reminder {
     pub page: String,
     /// The time that is left, in seconds: the visitor's own, or that of the buyer whom they wait for.
     pub left_s: Option<u64>,
-    /// The visitor has to act before the time is over.
+    /// The visitor has to act before the time is over. Otherwise they wait for their turn.
     pub is_due: bool,
-    /// The stream that reports the end of a wait.
-    pub stream: Option<String>,
+}
+
+/// A show for which the visitor has tickets, and which has not passed.
+#[derive(Debug, Clone)]
+pub struct NextShow {
+    pub page: String,
+    pub name: String,
+    /// `2 tickets`
+    pub count: String,
+    /// The show's day, in milliseconds since the Unix epoch.
+    pub from_ms: u64,
+    pub until_ms: u64,
+}
+
+/// The content of the bars.
+#[derive(Default)]
+pub struct Reminders {
+    /// What the visitor has to do comes first, that with the least time on top.
+    all: Vec<Reminder>,
+    pub shows: Arc<[NextShow]>,
+    pub now_ms: u64,
 }
 
 impl Reminder {
     fn of_order(order: &Order) -> Option<Reminder> {
-        let (lead, page) = ("You hold".into(), format!("/orders/{}", order.id));
+        let lead = if order.from_waiting_list { "Your turn:" } else { "You hold" }.into();
         let name = match order.tickets.as_slice() {
             [line] => named(&line.title, &line.seat),
             _ => order.title(),
         };
-        let left_s = Some(order.expires_in_seconds);
-        order.is_payable().then_some(Reminder { lead, name, page, left_s, is_due: true, stream: None })
+        let (page, left_s) = (format!("/orders/{}", order.id), Some(order.expires_in_seconds));
+        order.is_payable().then_some(Reminder { lead, name, page, left_s, is_due: true })
     }
 
     fn of_place(place: &Place) -> Option<Reminder> {
@@ -47,10 +68,13 @@ impl Reminder {
             }
             Standing::Offered | Standing::Elsewhere => return None,
         };
-        let name = named(&place.title, &place.seat);
-        let page = format!("/tickets/{}", place.ticket_id);
-        let stream = (!place.is_offered()).then(|| format!("/api{page}/events"));
-        Some(Reminder { lead, name, page, left_s, is_due: place.is_offered(), stream })
+        let (name, page) = (named(&place.title, &place.seat), format!("/tickets/{}", place.ticket_id));
+        Some(Reminder { lead, name, page, left_s, is_due: place.is_offered() })
+    }
+
+    fn of_party(party: Waiting) -> Reminder {
+        let (lead, page) = ("Waiting for tickets to".into(), format!("/shows/{}", party.show_id));
+        Reminder { lead, name: party.show_name, page, left_s: None, is_due: false }
     }
 
     pub fn countdown(&self) -> String {
@@ -64,13 +88,32 @@ fn named(title: &str, seat: &Seat) -> String {
     if place.is_empty() { title.to_string() } else { format!("{title}, {place}") }
 }
 
-/// Returns what waits for the visitor. What they have to do comes first, that with the least time on top.
-pub async fn found(api: &Api) -> Vec<Reminder> {
-    let orders: Vec<Order> = api.get(ORDERS).uncounted().json().await.unwrap_or_default();
-    let places: Vec<Place> = api.get(LINES).uncounted().json().await.unwrap_or_default();
-    let held = orders.iter().filter_map(Reminder::of_order);
-    let mut reminders: Vec<Reminder> = held.chain(places.iter().filter_map(Reminder::of_place)).collect();
-    reminders.sort_by_key(|reminder| (!reminder.is_due, reminder.left_s.unwrap_or(u64::MAX)));
-    reminders.truncate(REMINDERS_MAX);
-    reminders
+impl Reminders {
+    pub async fn read(api: &Api, shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
+        // A turn moves from a waiting list to an order. Read in this order, it is never missed.
+        let parties = Waiting::all(api).await;
+        let orders: Vec<Order> = api.get(ORDERS).uncounted().json().await.unwrap_or_default();
+        let places: Vec<Place> = api.get(LINES).uncounted().json().await.unwrap_or_default();
+        let mut all: Vec<Reminder> = orders.iter().filter_map(Reminder::of_order).collect();
+        all.extend(places.iter().filter_map(Reminder::of_place).chain(parties.into_iter().map(Reminder::of_party)));
+        all.sort_by_key(|reminder| (!reminder.is_due, reminder.left_s.unwrap_or(u64::MAX)));
+        Reminders { all, shows, now_ms }
+    }
+
+    /// Returns the first reminders that lead to other pages than `here`, one for each page.
+    pub fn elsewhere(&self, here: &str) -> Vec<&Reminder> {
+        let mut others: Vec<&Reminder> = self.all.iter().filter(|reminder| reminder.page != here).collect();
+        others.dedup_by(|a, b| a.page == b.page);
+        others.truncate(REMINDERS_MAX);
+        others
+    }
+
+    /// Returns the number of lists and lines in which the visitor's turn has not come.
+    pub fn waits(&self) -> usize {
+        self.all.iter().filter(|reminder| !reminder.is_due).count()
+    }
+
+    pub fn is_today(&self, show: &NextShow) -> bool {
+        (show.from_ms..show.until_ms).contains(&self.now_ms)
+    }
 }

@@ -4,9 +4,13 @@ use std::sync::Arc;
 
 use axum::Router;
 
+use super::brand::Brand;
 use super::cache::Cached;
+use super::catalogue::Catalogue;
 use super::derived::front::Front;
 use super::loose::LooseTickets;
+use super::my_tickets::today::NextShows;
+use super::shows::plan_cache::PlanCache;
 use super::shows::stock_cache::StockCache;
 use crate::app::App;
 
@@ -24,6 +28,10 @@ pub struct Pages {
 pub struct Caches {
     /// The front page of a cluster without shows.
     pub front: Cached<Front>,
+    pub brand: Cached<Brand>,
+    pub catalogue: Cached<Catalogue>,
+    pub plans: PlanCache,
     pub loose: Cached<LooseTickets>,
     pub stocks: StockCache,
+    pub next_shows: NextShows,
 }

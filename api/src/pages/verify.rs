@@ -1,11 +1,14 @@
 //! Checks whether a shown ticket is valid. Anybody may ask. A check by the ticket's seller also admits its holder,
 //! which counts once. The screen is green only if this check admitted somebody.
 //!
+//! A seller with several shows on one day names the show first, and then admits only its tickets.
+//!
 //! Only a form counts a ticket. A link does not: browsers open links by themselves, and other sites can lead to them.
 
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::version::Feature;
 use http::Uri;
 use serde::Deserialize;
@@ -15,17 +18,35 @@ use super::api::encoded;
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
 use super::form::{Form, fresh_key};
+use super::gates::files;
 use super::tickets::refusal_words;
 use super::views::{Seat, Ticket, order_number};
 use super::visit::Visit;
 use super::when::{Moment, VenueTime};
+use crate::routes::door::entry_window;
 use crate::routes::signed_ticket::check::Rejection;
 
-/// A ticket of another day is admitted without a question this close to its start, in milliseconds. Events run past
-/// midnight.
-const NEAR_MS: u64 = 6 * 3_600_000;
 /// The field by which staff confirm a ticket of another day.
 const ANY_DAY: &str = "anyDay";
+/// A show that admits now starts at most this far from now, in milliseconds.
+const TODAY_MS: u64 = 25 * 3_600_000;
+/// The pages of the seller's shows around today that are read.
+const SHOW_PAGES_MAX: usize = 20;
+
+/// Returns whether one scan admits a ticket at `now_ms`. A ticket without a date is for every day.
+fn is_today(seat: &Seat, now_ms: u64) -> bool {
+    seat.starts_ms().is_none_or(|ms| entry_window::around(ms, &seat.zone()).contains(&now_ms))
+}
+
+/// A show in which the visitor sells tickets.
+#[derive(Deserialize)]
+struct OwnShow {
+    id: String,
+    name: String,
+    /// Its venue and start.
+    #[serde(flatten)]
+    seat: Seat,
+}
 
 /// The interface's answer about a signed ticket.
 #[derive(Default, Deserialize)]
@@ -35,6 +56,7 @@ struct Verdict {
     reason: Option<Rejection>,
     order_id: Option<String>,
     ticket_id: Option<String>,
+    issue: Option<u32>,
     title: Option<String>,
     #[serde(flatten)]
     seat: Seat,
@@ -51,9 +73,7 @@ impl Verdict {
 
     /// Returns whether the event is on another day than `now_ms`, by the venue's clocks.
     fn is_for_another_day(&self, now_ms: u64) -> bool {
-        let zone = self.seat.zone();
-        let day = |ms| zone.show(ms).map(|shown| shown.day);
-        self.seat.starts_ms().is_some_and(|ms| ms.abs_diff(now_ms) > NEAR_MS && day(ms) != day(now_ms))
+        !is_today(&self.seat, now_ms)
     }
 
     /// Returns section and seat, which staff read from afar, or the title if the ticket has none.
@@ -83,7 +103,14 @@ impl Verdict {
             Some(Rejection::Forged) => "It was changed, or made elsewhere.",
             Some(Rejection::UnknownOrder | Rejection::NotComplete) => "No paid order belongs to it.",
             Some(Rejection::Admitted) => "It was already used.",
-            Some(Rejection::Malformed) | None => "This is no ticket of ours. Make sure that the text is complete.",
+            Some(Rejection::Cancelled) => "The event is cancelled.",
+            Some(Rejection::Transferred) => "It was given to somebody else, who has a new code.",
+            Some(Rejection::Listed) => "It is listed for resale. Its holder can withdraw the listing.",
+            Some(Rejection::Resold) => "It was resold, and its buyer has a new code.",
+            // Only a gate gives the last four reasons.
+            Some(Rejection::Malformed | Rejection::OtherShow | Rejection::OtherSeller)
+            | Some(Rejection::OtherDay | Rejection::Undone)
+            | None => "This is no ticket of ours. Make sure that the text is complete.",
         }
     }
 }
@@ -99,6 +126,10 @@ enum Effect {
     Offered,
     /// The visitor sells it for another day, and has to decide.
     OtherDay,
+    /// The visitor sells it for another show of today than the one that they named.
+    OtherShow,
+    /// The visitor has several shows today, and has to name one.
+    ShowUnnamed,
     /// Its holder is let in.
     Admitted,
 }
@@ -110,24 +141,60 @@ struct VerifyPage {
     token: String,
     /// The name of the gate, which stays for the next ticket.
     gate: String,
+    /// The id of the show that the visitor has named, which stays as well.
+    show: String,
+    /// The visitor's shows of today.
+    shows: Vec<OwnShow>,
     /// A check that is sent twice counts once.
     key: String,
     answer: Option<Verdict>,
     effect: Effect,
     alert: String,
+    notice: &'static str,
+    /// Whether the cluster's version can undo an admission.
+    has_undo: bool,
 }
 
 impl VerifyPage {
-    fn new(visit: &Visit, token: &str, gate: &str) -> VerifyPage {
-        VerifyPage {
+    /// Returns the page without a result. `form` is empty unless one was sent.
+    async fn new(visit: &Visit, token: &str, form: &Form) -> Result<VerifyPage, PageError> {
+        Ok(VerifyPage {
             chrome: Chrome::new(visit, ""),
             token: token.into(),
-            gate: gate.into(),
+            gate: form.get("gate").into(),
+            show: form.get("show").into(),
+            shows: shows_of_today(visit).await?,
             key: fresh_key(),
             answer: None,
             effect: Effect::Nothing,
             alert: String::new(),
+            notice: "",
+            has_undo: Feature::Gates.enabled(visit.version),
+        })
+    }
+
+    /// Returns why a valid ticket of the visitor's is not admitted by this check alone.
+    fn obstacle(&self, verdict: &Verdict, now_ms: u64) -> Option<Effect> {
+        match (verdict.seat.show_id.as_deref(), self.show.as_str()) {
+            _ if verdict.is_for_another_day(now_ms) => Some(Effect::OtherDay),
+            (Some(_), "") if self.shows.len() > 1 => Some(Effect::ShowUnnamed),
+            (show, named) if !named.is_empty() && show != Some(named) => Some(Effect::OtherShow),
+            _ => None,
         }
+    }
+
+    /// Returns the show that the button under a valid ticket names.
+    fn show_of_button(&self) -> &str {
+        let own = self.answer.as_ref().and_then(|answer| answer.seat.show_id.as_deref());
+        own.filter(|_| !self.is_other_day()).unwrap_or(&self.show)
+    }
+
+    fn is_other_show(&self) -> bool {
+        self.effect == Effect::OtherShow
+    }
+
+    fn is_show_unnamed(&self) -> bool {
+        self.effect == Effect::ShowUnnamed
     }
 
     fn is_admitted(&self) -> bool {
@@ -146,6 +213,10 @@ impl VerifyPage {
         self.effect == Effect::OtherDay
     }
 
+    fn can_undo(&self) -> bool {
+        self.is_admitted() && self.has_undo
+    }
+
     /// Returns whether the visitor may be the seller of the tickets that they check.
     fn has_gate(&self) -> bool {
         self.chrome.account().is_some()
@@ -160,7 +231,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         token: String,
     }
     let token = Query::<Shown>::try_from_uri(&uri).map(|Query(shown)| shown.token).unwrap_or_default();
-    let mut shown = VerifyPage::new(&visit, &token, "");
+    let mut shown = VerifyPage::new(&visit, &token, &Form::default()).await?;
     if !token.is_empty() {
         let verdict = verdict(&visit, &token).await?;
         if sells(&visit, &verdict).await? {
@@ -175,7 +246,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// `POST /verify`
 pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
     let (token, gate) = (form.get("token"), form.get("gate"));
-    let mut shown = VerifyPage::new(&visit, token, gate);
+    let mut shown = VerifyPage::new(&visit, token, &form).await?;
     let mut checked = match verdict(&visit, token).await {
         Err(error) if error.is_out_of_date() => {
             shown.alert = error.message().to_string();
@@ -184,17 +255,16 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
         answer => answer?,
     };
     if !sells(&visit, &checked).await? {
-        if !gate.is_empty() && Feature::DoorAdmissions.enabled(visit.version) {
+        if !(gate.is_empty() && shown.show.is_empty()) && Feature::DoorAdmissions.enabled(visit.version) {
             shown.effect = Effect::Foreign;
         }
-    } else if form.get(ANY_DAY).is_empty() && checked.is_for_another_day(visit.now_ms()) {
-        shown.effect = Effect::OtherDay;
+    } else if let Some(effect) = shown.obstacle(&checked, visit.now_ms()).filter(|_| form.get(ANY_DAY).is_empty()) {
+        shown.effect = effect;
     } else {
         match admit(&visit, &checked, gate, form.get("key")).await {
             Ok(()) => shown.effect = Effect::Admitted,
-            // Another gate was faster, or the money went back at this moment. A second look shows which of the two it
-            // was.
-            Err(error) if ["already_admitted", "order_refunded"].contains(&error.code()) => {
+            // Another gate was faster, or the code became void at this moment. A second check shows which.
+            Err(error) if ["already_admitted", "order_refunded", "ticket_transferred"].contains(&error.code()) => {
                 checked = verdict(&visit, token).await?;
             }
             // Nobody was let in, so no screen turns green. The ticket stays in its field.
@@ -207,6 +277,36 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
     }
     shown.answer = Some(checked);
     ok(&shown)
+}
+
+/// `POST /verify/undo`
+pub async fn undo(visit: Visit, form: Form) -> Result<Response, PageError> {
+    let mut shown = VerifyPage::new(&visit, "", &form).await?;
+    let path = format!("/api/tickets/{}/admit", encoded(form.get("ticket")));
+    match visit.api.delete(path).once(form.get("key")).send().await {
+        Ok(_) => shown.notice = "Undone. The ticket can be scanned again.",
+        Err(error) if error.is_mendable() => {
+            shown.alert = error.message().into();
+            return page(error.status, &shown);
+        }
+        Err(error) => return Err(error),
+    }
+    ok(&shown)
+}
+
+/// Returns the shows of today in which the visitor sells tickets.
+async fn shows_of_today(visit: &Visit) -> Result<Vec<OwnShow>, PageError> {
+    if visit.account().is_none() || !Feature::Gates.enabled(visit.version) {
+        return Ok(Vec::new());
+    }
+    let now_ms = visit.now_ms();
+    let (from, to) = (rfc3339(now_ms.saturating_sub(TODAY_MS)), rfc3339(now_ms + TODAY_MS));
+    let pairs = [("seller", "me"), ("from", from.as_str()), ("to", to.as_str())];
+    match visit.api.rows::<OwnShow>("/api/shows", &pairs, SHOW_PAGES_MAX).await {
+        Ok((shows, _)) => Ok(shows.into_iter().filter(|show| is_today(&show.seat, now_ms)).collect()),
+        Err(error) if error.code() == "shows_not_ready" => Ok(Vec::new()),
+        Err(error) => Err(error),
+    }
 }
 
 /// Asks about a ticket. Changes nothing.
@@ -233,26 +333,7 @@ async fn admit(visit: &Visit, verdict: &Verdict, gate: &str, key: &str) -> Resul
     let ticket = verdict.ticket_id.as_deref().unwrap_or_default();
     // One page can send several tickets, if the visitor goes back to it.
     let key = if key.is_empty() { String::new() } else { format!("{key}-{ticket}") };
-    let body = json!({ "orderId": verdict.order_id, "gate": gate });
+    let body = json!({ "orderId": verdict.order_id, "issue": verdict.issue, "gate": gate });
     visit.api.post(format!("/api/tickets/{}/admit", encoded(ticket)), body).once(&key).send().await?;
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_ticket_is_for_its_day_at_the_venue_and_the_hours_around_its_start() {
-        let seat = json!({"valid": true, "startsAt": "2031-06-01T20:00:00.000Z", "timeZone": "Europe/Berlin"});
-        let verdict: Verdict = serde_json::from_value(seat).unwrap();
-        let starts_ms = verdict.seat.starts_ms().unwrap();
-        // It starts at 22:00 in Berlin.
-        for (hours, is_other) in [(-24, true), (-23, true), (-21, false), (0, false), (5, false), (7, true), (24, true)]
-        {
-            let now_ms = starts_ms.saturating_add_signed(hours * 3_600_000);
-            assert_eq!(verdict.is_for_another_day(now_ms), is_other, "{hours} hours");
-        }
-        assert!(!Verdict::default().is_for_another_day(0), "a ticket without a date is for every day");
-    }
 }

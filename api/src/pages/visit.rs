@@ -12,16 +12,17 @@ use http::{Extensions, HeaderValue, Method, Uri, header};
 use serde::Deserialize;
 
 use super::api::{Api, encoded};
+use super::brand::Brand;
 use super::contacts::Contacts;
 use super::error::PageError;
-use super::reminders::{self, Reminder};
+use super::reminders::Reminders;
 use super::state::Pages;
 use crate::app::card_form::CardForm;
 use crate::extract::csrf;
 use crate::extract::session::{self, Identity};
 
 /// Pages with forms for their rows: the page of `/operator/webhooks/7/remove` is `/operator/webhooks`.
-const LISTS: [&str; 3] = ["/account", "/operator/payments", "/operator/webhooks"];
+const LISTS: [&str; 4] = ["/account", "/operator/payments", "/operator/webhooks", "/refund-requests"];
 /// Pages that take their own form.
 const OWN_FORMS: [&str; 5] = ["/operator/claim", "/operator/invariants", "/sell/import", "/tickets/new", "/verify"];
 /// The last segments of further such pages.
@@ -76,8 +77,9 @@ pub struct Inner {
     pub card_form: Option<CardForm>,
     /// The people behind the site.
     pub contacts: Contacts,
+    pub brand: Arc<Brand>,
     /// Held tickets, offers and lines of the visitor.
-    pub reminders: Vec<Reminder>,
+    pub reminders: Reminders,
     /// The cluster's, as far as this node knows. Pages offer only what it can do.
     pub version: Version,
 }
@@ -96,7 +98,8 @@ impl Inner {
             sent: OnceLock::new(),
             card_form: None,
             contacts: Contacts::of(&pages.app.settings),
-            reminders: Vec::new(),
+            brand: pages.caches.brand.peek().unwrap_or_default(),
+            reminders: Reminders::default(),
             version: FIRST,
         }
     }
@@ -151,11 +154,18 @@ impl Visit {
         if let Some(cookie) = form.set_cookie {
             api.set_cookie(cookie);
         }
-        let reminders = if viewer.is_some() { reminders::found(&api).await } else { Vec::new() };
+        let now_ms = pages.app.now_s() * 1_000;
+        let reminders = match &viewer {
+            Some(viewer) => {
+                Reminders::read(&api, pages.caches.next_shows.of(&api, &viewer.id, now_ms).await, now_ms).await
+            }
+            None => Reminders::default(),
+        };
         Visit(Arc::new(Inner {
             viewer,
             unsure,
             form_token: form.token,
+            brand: Brand::current(pages).await,
             card_form: pages.app.settings.card_form.clone(),
             reminders,
             version: pages.app.cluster_version(),
@@ -252,6 +262,8 @@ pub fn form_page(path: &str) -> &str {
         return list;
     }
     let has_own_form = path.starts_with("/auth/")
+        || path == "/transfers/accept"
+        || (path.starts_with("/my/tickets/") && (path.ends_with("/send") || path.ends_with("/resell")))
         || OWN_FORM_ENDS.iter().any(|end| path.ends_with(end))
         || LISTS.contains(&path)
         || OWN_FORMS.contains(&path);

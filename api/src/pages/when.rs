@@ -4,6 +4,8 @@
 use holdfast_intake::moment::{self, Zone};
 use serde::Deserialize;
 
+use super::locale::Locale;
+
 const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /// A time in the time zone of a venue.
@@ -12,6 +14,10 @@ pub struct VenueTime {
     pub iso: String,
     /// `Sun 25 Jul 2027, 19:10 Los Angeles time`
     pub text: String,
+    /// `Sun 25 Jul 2027, 19:10`, for lists and for pages that name the zone elsewhere. It has `UTC` if no zone is known.
+    pub local: String,
+    /// `Jul` and `25`, for a date block.
+    pub month_and_day: (String, String),
     /// `Sun 25 Jul`
     pub day: String,
     /// `19:10`, or `16:25 UTC` if no zone is known.
@@ -31,19 +37,22 @@ impl Moment {
 
     /// `22 Nov 2026`
     pub fn day(&self) -> String {
-        let part = |range: std::ops::Range<usize>| self.0.get(range).unwrap_or_default();
-        let month = part(5..7).parse::<usize>().ok().and_then(|month| MONTHS.get(month.wrapping_sub(1)));
-        format!("{} {} {}", part(8..10).trim_start_matches('0'), month.unwrap_or(&"?"), part(0..4))
+        Locale::current().date(&format!(
+            "{} {}",
+            self.0.get(8..10).unwrap_or_default().trim_start_matches('0'),
+            self.month()
+        ))
     }
 
     /// `Nov 2026`
     pub fn month(&self) -> String {
-        self.day().split_once(' ').map_or("", |(_, month)| month).to_string()
+        let month = self.0.get(5..7).and_then(|month| MONTHS.get(month.parse::<usize>().ok()?.wrapping_sub(1)));
+        format!("{} {}", month.unwrap_or(&"?"), self.0.get(0..4).unwrap_or_default())
     }
 
     /// `16:25 UTC`
     pub fn clock(&self) -> String {
-        format!("{} UTC", self.0.get(11..16).unwrap_or_default())
+        format!("{} UTC", Locale::current().clock(self.0.get(11..16).unwrap_or_default()))
     }
 
     /// `22 Nov 2026, 16:25 UTC`
@@ -65,11 +74,32 @@ impl Moment {
     pub fn at_venue(&self, zone: Option<&str>) -> VenueTime {
         let named = zone.and_then(|name| Zone::read(name).ok());
         let has_zone = named.is_some();
-        let shown = self.ms().and_then(|ms| named.unwrap_or_else(Zone::utc).show(ms));
-        let day = shown.as_ref().map(|shown| shown.day.rsplit_once(' ').map_or("", |(day, _)| day).to_string());
-        let clock = shown.as_ref().filter(|_| has_zone).map_or(self.clock(), |shown| shown.clock.clone());
-        let text = shown.map_or(self.full(), |shown| shown.to_string());
-        VenueTime { iso: self.0.clone(), text, day: day.unwrap_or_default(), clock, has_zone }
+        let iso = self.0.clone();
+        let Some(shown) = self.ms().and_then(|ms| named.unwrap_or_else(Zone::utc).show(ms)) else {
+            let (text, local, clock) = (self.full(), self.full(), self.clock());
+            return VenueTime {
+                iso,
+                text,
+                local,
+                month_and_day: Default::default(),
+                day: String::new(),
+                clock,
+                has_zone,
+            };
+        };
+        let locale = Locale::current();
+        let (date, time) = (locale.date(&shown.day), locale.clock(&shown.clock));
+        let clock = if has_zone { time.clone() } else { self.clock() };
+        let part = |at: usize| shown.day.split(' ').nth(at).unwrap_or_default().to_string();
+        VenueTime {
+            iso,
+            text: format!("{date}, {time} {}", shown.place),
+            local: format!("{date}, {clock}"),
+            month_and_day: (part(2), part(1)),
+            day: locale.date(shown.day.rsplit_once(' ').map_or("", |(day, _)| day)),
+            clock,
+            has_zone,
+        }
     }
 }
 

@@ -5,12 +5,13 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, Scanner};
 use holdfast_ledger::entities::Admission;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::GATE_LETTERS_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
+use holdfast_ledger::validity::Code;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -25,11 +26,11 @@ use crate::extract::{PathText, idempotency};
 use crate::routes::charge_back::is_charged_back;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
-use crate::wire::headers::{json, marked};
+use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
 
 pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(admit))
+    OpenApiRouter::new().routes(routes!(admit, undo))
 }
 
 /// The ticket's order, and the gate.
@@ -44,14 +45,18 @@ struct AdmitBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     gate: Raw<'a>,
+    /// The issue that the signed ticket names. Without it, a transferred ticket is rejected.
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>)]
+    issue: Raw<'a>,
 }
 
 impl Members for AdmitBody<'_> {
-    const KNOWN: &'static [&'static str] = &["orderId", "gate"];
+    const KNOWN: &'static [&'static str] = &["orderId", "gate", "issue"];
 }
 
 impl AdmitBody<'_> {
-    fn read(&self) -> Result<(OrderId, String), ApiError> {
+    fn read(&self) -> Result<(OrderId, u32, String), ApiError> {
         let mut complaints = Complaints::default();
         let order = complaints.require(fields::id(self.order_id), "orderId", "Send the order of the ticket");
         let gate = complaints.optional(self.gate, fields::text, "gate", "Must be a text");
@@ -59,7 +64,8 @@ impl AdmitBody<'_> {
         if gate.chars().count() > GATE_LETTERS_MAX {
             complaints.add("gate", "too_long", format!("Use at most {GATE_LETTERS_MAX} letters"));
         }
-        complaints.settle(order.map(|order| (order, gate)))
+        let issue = self.issue.and_then(|_| complaints.number(self.issue, "issue", 0..=u32::MAX));
+        complaints.settle(order.map(|order| (order, issue.unwrap_or(0), gate)))
     }
 }
 
@@ -100,8 +106,8 @@ pub fn gate(admission: &Admission) -> Option<&str> {
     Some(admission.gate.as_str()).filter(|gate| !gate.is_empty())
 }
 
-/// `POST /api/tickets/:id/admit` `{orderId, gate}`: records that the holder of a sold ticket is let in. The ticket's
-/// seller and operators may send it. Check the signed ticket first. Since version 3 of the cluster.
+/// `POST /api/tickets/:id/admit` `{orderId, issue, gate}`: records that the holder of a sold ticket is let in. The
+/// ticket's seller and operators may send it. Check the signed ticket first. Since version 3 of the cluster.
 #[utoipa::path(
     post, path = "/api/tickets/{id}/admit", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     request_body = AdmitBody,
@@ -118,9 +124,16 @@ async fn admit(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let ticket = path_id(&id, "id")?;
-    let (order, gate_name) = body.parse_known::<AdmitBody>()?.read()?;
+    let (order, issue, gate_name) = body.parse_known::<AdmitBody>()?.read()?;
     check_dispute(&app, &caller, ticket, order).await?;
-    let command = Command::AdmitTicket { ticket, order, gate: gate_name };
+    let command = match issue {
+        // Clusters below version 6 know only this command, and have no other issue.
+        0 => Command::AdmitTicket { ticket, order, gate: gate_name },
+        _ => {
+            let scanner = Scanner::Account { show: None, gate: gate_name };
+            Command::AdmitIssue { scanner, code: Code { ticket, order, issue }, scan: None }
+        }
+    };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let seen = app.read_own(done.index, |state| query::admission(state, ticket)).await?;
     // The admission is missing if a refund removed it right afterwards.
@@ -132,4 +145,25 @@ async fn admit(
         gate: gate(&admission),
     };
     Ok(marked(json(StatusCode::CREATED, &view, seen.index), done.replayed))
+}
+
+/// `DELETE /api/tickets/:id/admit`: makes a used ticket unused again. The ticket's seller and operators may send it, and
+/// the audit records it. Since version 6 of the cluster.
+#[utoipa::path(
+    delete, path = "/api/tickets/{id}/admit", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
+    responses(
+        (status = 204, description = "The ticket can be used again"),
+        (status = 409, description = "It is not used, or was undone too often", body = Problem),
+    )
+)]
+async fn undo(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let scanner = Scanner::Account { show: None, gate: String::new() };
+    let command = Command::UndoAdmission { scanner, ticket: path_id(&id, "id")?, scan: None };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(no_content(done.index), done.replayed))
 }

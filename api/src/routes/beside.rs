@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::entities::TicketAnswer;
 use holdfast_ledger::entities::{Admission, Holding, Listing, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
@@ -17,6 +18,8 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Ledger};
 use crate::routes::charge_back::is_charged_back;
+use crate::routes::line_changes::{LineChange, LineChanges};
+use crate::routes::refunds::MoneyBack;
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::Time;
 
@@ -36,6 +39,14 @@ pub struct RefundRequestView<'a> {
     /// The operator's words to the buyer, if the request was refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer_reason: Option<&'a str>,
+    /// The tickets that wait for an answer. Missing for a request from before version 6 of the cluster.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
+    open_ticket_ids: Vec<TicketId>,
+    /// The tickets that were refused, now or earlier.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
+    refused_ticket_ids: Vec<TicketId>,
 }
 
 impl<'a> RefundRequestView<'a> {
@@ -46,7 +57,17 @@ impl<'a> RefundRequestView<'a> {
             Some(RefundAnswer::Granted) => (Some("granted"), None),
             Some(RefundAnswer::Refused { reason, .. }) => (Some("refused"), given(reason)),
         };
-        RefundRequestView { asked_at: rfc3339(request.asked_ms), reason: given(&request.reason), answer, answer_reason }
+        let tickets = |is: fn(TicketAnswer) -> bool| {
+            request.tickets.iter().filter(|it| is(it.answer)).map(|it| it.ticket).collect()
+        };
+        RefundRequestView {
+            asked_at: rfc3339(request.asked_ms),
+            reason: given(&request.reason),
+            answer,
+            answer_reason,
+            open_ticket_ids: tickets(|answer| answer == TicketAnswer::Open),
+            refused_ticket_ids: tickets(TicketAnswer::is_refused),
+        }
     }
 }
 
@@ -56,9 +77,13 @@ pub struct Beside {
     tickets: BTreeMap<TicketId, Ticket>,
     /// Locked tickets as their buyers last saw them, if they have changed since.
     unseen: BTreeMap<(OrderId, TicketId), Listing>,
+    changes: BTreeMap<(OrderId, TicketId), LineChange>,
     admissions: BTreeMap<TicketId, Admission>,
     requests: BTreeMap<OrderId, RefundRequest>,
+    pub money_back: BTreeMap<OrderId, MoneyBack>,
     charged_back: BTreeSet<OrderId>,
+    /// Live orders that the ledger has placed for a party on a waiting list.
+    pub from_waiting_list: BTreeSet<OrderId>,
 }
 
 impl Beside {
@@ -70,15 +95,19 @@ impl Beside {
             let read = app.node.read(Consistency::Stale, |state| Beside::read(state, page)).await.unwrap_or_default();
             beside.tickets.extend(read.tickets);
             beside.unseen.extend(read.unseen);
+            beside.changes.extend(read.changes);
             beside.admissions.extend(read.admissions);
             beside.requests.extend(read.requests);
+            beside.money_back.extend(read.money_back);
             beside.charged_back.extend(read.charged_back);
+            beside.from_waiting_list.extend(read.from_waiting_list);
         }
         beside
     }
 
     pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<Beside, StoreError> {
         let mut beside = Beside::default();
+        let mut changes = LineChanges::default();
         for (id, order) in orders {
             for line in &order.lines {
                 if let Some(ticket) = query::ticket(state, line.ticket)? {
@@ -87,9 +116,16 @@ impl Beside {
             }
             // An order that still holds its tickets by a lock is not paid, so it has no request.
             if order.status.holds_tickets() {
+                if !order.shows.is_empty() && query::is_from_waiting_list(state, *id)? {
+                    beside.from_waiting_list.insert(*id);
+                }
                 let changes = query::unseen_changes(state, *id, order)?.into_iter();
                 beside.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
                 continue;
+            }
+            for (ticket, row) in order.lines.iter().filter_map(|line| beside.tickets.get_key_value(&line.ticket)) {
+                let change = changes.of(state, (*id, order), (*ticket, row))?;
+                beside.changes.extend(change.map(|change| ((*id, *ticket), change)));
             }
             // A refund removes the admissions.
             let paid = if order.status == OrderStatus::Complete { order.lines.as_slice() } else { &[] };
@@ -101,6 +137,7 @@ impl Beside {
             if let Some(request) = query::refund_request(state, *id)? {
                 beside.requests.insert(*id, request);
             }
+            beside.money_back.extend(MoneyBack::read(state, *id, order)?.map(|back| (*id, back)));
             if is_charged_back(state, order)? {
                 beside.charged_back.insert(*id);
             }
@@ -121,6 +158,26 @@ impl Beside {
     /// Returns whether the show, date or seat of a ticket has changed since this order bought it.
     pub fn is_changed_after_sale(&self, order: OrderId, ticket: TicketId) -> bool {
         self.tickets.get(&ticket).is_some_and(|it| it.changed_after_sale && it.holding == Holding::Sold { order })
+    }
+
+    /// Returns how the payer of an order has passed one of its tickets on, if they have.
+    pub fn custody(
+        &self,
+        order: OrderId,
+        payer: holdfast_ledger::id::UserId,
+        ticket: TicketId,
+    ) -> Option<&'static str> {
+        let custody = self.tickets.get(&ticket).filter(|it| it.bought_by() == Some(order))?.custody;
+        match custody.offer {
+            _ if custody.resold_as.is_some() => Some("resold"),
+            Some(holdfast_ledger::entities::Offer::Resale(_)) => Some("listed"),
+            _ => custody.holder.filter(|holder| *holder != payer).map(|_| "transferred"),
+        }
+    }
+
+    /// Returns what has happened to the show of a line, unless the order is still locked.
+    pub fn change(&self, order: OrderId, ticket: TicketId) -> Option<LineChange> {
+        self.changes.get(&(order, ticket)).copied()
     }
 
     /// Returns the admission with a ticket of this order, if its holder was admitted.
@@ -145,9 +202,18 @@ impl Beside {
         for request in self.requests.values().map(RefundRequestView::new) {
             serde_json::to_writer(&mut shown, &request).expect("our views have a JSON form");
         }
+        for back in self.money_back.values() {
+            serde_json::to_writer(&mut shown, back).expect("our views have a JSON form");
+        }
         for admission in self.admissions.values() {
             let told = (admission.admitted_ms, &admission.gate);
             serde_json::to_writer(&mut shown, &told).expect("our views have a JSON form");
+        }
+        for custody in self.tickets.values().map(|ticket| ticket.custody).filter(|custody| custody.offers > 0) {
+            shown.extend(holdfast_ledger::storage::codec::encode(&custody));
+        }
+        for ((_, ticket), change) in &self.changes {
+            serde_json::to_writer(&mut shown, &(ticket, change)).expect("our views have a JSON form");
         }
         for order in &self.charged_back {
             shown.extend_from_slice(order.as_bytes());

@@ -2,19 +2,26 @@
 
 pub mod admission;
 pub mod beside;
+pub mod branding;
 mod charge_back;
 pub mod cluster;
+pub mod door;
 pub mod events;
 pub mod health;
 pub mod history;
+pub mod line_changes;
 pub mod live;
 pub mod orders;
 pub mod payments;
+pub mod refund_answers;
 pub mod refund_requests;
+pub mod refunds;
 pub mod sales;
 pub mod shows;
 pub mod signed_ticket;
+pub mod takings;
 pub mod tickets;
+pub mod transfers;
 pub mod users;
 pub mod waitlist;
 pub mod watch;

@@ -1,14 +1,16 @@
-//! Buyers' requests for a refund. A buyer asks at the order, and an operator answers there.
+//! Buyers' requests for a refund. Since version 3 of the cluster.
 //!
 //! An operator grants a request by the refund itself, and refuses it with a reason that the buyer reads. Since version
-//! 3 of the cluster.
+//! 6 a request names tickets, and [their sellers](super::refund_answers) answer too.
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::limits::REASON_LETTERS_MAX;
+use holdfast_ledger::id::TicketId;
+use holdfast_ledger::limits::{ORDER_TICKETS_MAX, REASON_LETTERS_MAX};
 use holdfast_ledger::query;
+use holdfast_ledger::version::Feature;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -24,7 +26,7 @@ use crate::wire::cards;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
 use crate::wire::headers::marked;
-use crate::wire::shapes::{IdempotencyParam, Problem};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(ask))
@@ -70,14 +72,48 @@ impl ReasonBody<'_> {
     }
 }
 
-/// `POST /api/orders/:orderId/refund-request` `{reason}`: asks for the money of the caller's own complete order. An
-/// operator answers, and the order shows the answer. Since version 3 of the cluster.
+/// A request for a refund.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewRefundRequest)]
+#[serde(rename_all = "camelCase")]
+struct RequestBody<'a> {
+    /// Up to 500 characters.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    reason: Raw<'a>,
+    /// Default: all tickets that can be refunded. Since version 6 of the cluster.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Vec<EntityId>>)]
+    ticket_ids: Raw<'a>,
+}
+
+impl Members for RequestBody<'_> {
+    const KNOWN: &'static [&'static str] = &["reason", "ticketIds"];
+}
+
+/// Reads the member `ticketIds`, if it is there.
+pub fn ticket_ids(raw: Raw<'_>) -> Result<Option<Vec<TicketId>>, ApiError> {
+    let read = |raw| {
+        let ids: Vec<TicketId> = fields::array(Some(raw), ORDER_TICKETS_MAX)?
+            .into_iter()
+            .map(|id| fields::id(Some(id)))
+            .collect::<Option<_>>()?;
+        let is_repeated = (0..ids.len()).any(|at| ids[..at].contains(&ids[at]));
+        (!ids.is_empty() && !is_repeated).then_some(ids)
+    };
+    let invalid = || ApiError::bad_field("ticketIds", "invalid", "Name one or more tickets of the order, each once");
+    raw.map(|raw| read(raw).ok_or_else(invalid)).transpose()
+}
+
+/// `POST /api/orders/:orderId/refund-request` `{reason, ticketIds}`: asks for the money of tickets of the caller's own
+/// complete order. Their seller or an operator answers, and the order shows the answer. After a change of show, date or
+/// seat, it is granted at once. Since version 3 of the cluster.
 #[utoipa::path(
     post, path = "/api/orders/{id}/refund-request", tag = "orders", security(("session" = [])),
-    params(IdempotencyParam), request_body = ReasonBody,
+    params(IdempotencyParam), request_body = RequestBody,
     responses(
         (status = 201, description = "The order, with the request", body = OrderView),
-        (status = 409, description = "It is not paid, or the buyer has asked before", body = Problem),
+        (status = 409, description = "It is not paid, the deadline has passed, or the buyer has asked before", body = Problem),
     )
 )]
 async fn ask(
@@ -88,8 +124,13 @@ async fn ask(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
-    let reason = body.parse_known::<ReasonBody>()?.read()?;
-    let done = idempotency::once(&app, &caller, &headers, Command::AskRefund { order, reason }).await??;
+    let body = body.parse_known::<RequestBody>()?;
+    let reason = ReasonBody { reason: body.reason }.read()?;
+    let command = match ticket_ids(body.ticket_ids)? {
+        None if !Feature::LineRefunds.enabled(app.node.status().version) => Command::AskRefund { order, reason },
+        tickets => Command::AskTicketRefund { order, tickets, reason },
+    };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
     // The request is read from this node's state, so this node must have it.
     let seen = app.read_own(done.index, |state| query::order(state, order)).await?;
     Ok(marked(respond(&app, StatusCode::CREATED, order, seen, None).await?, done.replayed))

@@ -62,12 +62,19 @@ struct SaleView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     ticket_refunded: Option<Price>,
+    /// What is left of the price. Missing below version 6 of the cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    earned: Option<Price>,
     /// The parts of `ticketRefunded`, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     refunds: Vec<RefundView>,
     /// Present and true if the buyer's bank has returned the money after a dispute. The ticket is not valid.
     #[serde(skip_serializing_if = "Option::is_none")]
     charged_back: Option<bool>,
+    /// Present and true if a refund has taken this ticket back, while its order may still be complete.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    returned: Option<bool>,
     /// The time when the order became complete, if the ledger still has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
@@ -90,6 +97,7 @@ struct RefundView {
 }
 
 /// `not_captured`: the money never arrived. `reversal`: a refund failed, or a lost dispute was won after all.
+/// `resale`: the buyer has resold the ticket, and the new sale brings the same amount.
 #[derive(Serialize, ToSchema)]
 #[schema(as = RefundCause)]
 #[serde(rename_all = "snake_case")]
@@ -98,6 +106,7 @@ enum CauseView {
     Chargeback,
     NotCaptured,
     Reversal,
+    Resale,
 }
 
 impl RefundView {
@@ -107,6 +116,7 @@ impl RefundView {
             RefundCause::Chargeback => CauseView::Chargeback,
             RefundCause::NotCaptured => CauseView::NotCaptured,
             RefundCause::Reversal => CauseView::Reversal,
+            RefundCause::Resale => CauseView::Resale,
         };
         let amount = Price::new(refund.amount_minor.unsigned_abs(), currency);
         RefundView { amount, cause, refunded_at: rfc3339(refund.refunded_ms) }
@@ -118,6 +128,7 @@ struct StatementLine {
     record: SaleRecord,
     order: Order,
     is_charged_back: bool,
+    is_recorded: bool,
 }
 
 impl StatementLine {
@@ -133,8 +144,10 @@ impl StatementLine {
             currency: sale.currency,
             refunded: amount(order.refunded_minor),
             ticket_refunded: amount(sale.refunded_minor),
+            earned: self.is_recorded.then(|| Price::new(sale.price_minor - sale.refunded_minor, sale.currency)),
             refunds: refunds.iter().map(|refund| RefundView::new(refund, sale.currency)).collect(),
             charged_back: self.is_charged_back.then_some(true),
+            returned: order.refunds.returned.contains(&self.record.ticket).then_some(true),
             sold_at: (sale.sold_ms > 0).then(|| rfc3339(sale.sold_ms)),
             seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
         }
@@ -158,7 +171,8 @@ fn statement(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<StatementLine>, StoreError> {
-    let page = match query::sales_are_recorded(state) {
+    let is_recorded = query::sales_are_recorded(state);
+    let page = match is_recorded {
         true => query::sale_records(state, seller, after, limit)?,
         false => {
             let Page { rows, next } = query::sales_of_seller(state, seller, after, limit)?;
@@ -169,7 +183,7 @@ fn statement(
     let mut rows = Vec::with_capacity(page.rows.len());
     for record in page.rows {
         let Some(order) = query::order(state, record.order)? else { continue };
-        rows.push(StatementLine { record, is_charged_back: is_charged_back(state, &order)?, order });
+        rows.push(StatementLine { record, is_charged_back: is_charged_back(state, &order)?, order, is_recorded });
     }
     Ok(Page { rows, next: page.next })
 }

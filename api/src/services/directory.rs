@@ -58,6 +58,10 @@ struct ContactView {
     /// The URL that opens a guest's orders. Present for a guest who has given an address.
     #[serde(skip_serializing_if = "Option::is_none")]
     guest_link: Option<String>,
+    /// Present if the user gets one summary a day of the sales after this time, in place of an email for each.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    sales_summary_since: Option<Rfc3339>,
 }
 
 /// `GET /api/services/users/:id/contact`: an account's address, and whether it may get mail.
@@ -73,14 +77,24 @@ pub async fn contact(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let id: UserId = path_id(&id, "id")?;
-    let read = |state: &Ledger| Ok((query::user(state, id)?, query::personal(state, id)?));
+    let read =
+        |state: &Ledger| Ok((query::user(state, id)?, query::personal(state, id)?, query::summary_choice(state, id)?));
     let seen = app.read(freshness, read).await?;
-    let (user, personal) = seen.value;
+    let (user, personal, summary) = seen.value;
     let user = user.ok_or_else(|| ApiError::not_found("user_not_found").log_index(seen.index))?;
     let email = personal.map(|personal| personal.email);
     let contact = email.as_deref().filter(|email| user.guest.is_some() && !email.is_empty());
     let guest_link = contact.map(|email| guest_link(&app, id, email));
-    let view = ContactView { id, email, verified: user.verified, banned: user.banned, erased: user.erased, guest_link };
+    let sales_summary_since = summary.map(|choice| rfc3339(choice.since_ms));
+    let view = ContactView {
+        id,
+        email,
+        verified: user.verified,
+        banned: user.banned,
+        erased: user.erased,
+        guest_link,
+        sales_summary_since,
+    };
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 

@@ -6,8 +6,12 @@
 pub mod deployment;
 mod directory;
 pub mod lost_charges;
+mod notices;
 mod payments;
 mod payments_due;
+mod payments_refunds;
+mod sales_summaries;
+mod transfers;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;
@@ -28,8 +32,11 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(lost_charges::list, lost_charges::record))
         .routes(routes!(lost_charges::record_refunded))
         .routes(routes!(directory::order))
+        .routes(routes!(notices::show))
         .routes(routes!(directory::contact))
         .routes(routes!(directory::link))
+        .routes(routes!(sales_summaries::sales_summary))
+        .routes(routes!(transfers::invitation))
         .routes(routes!(directory::watchers))
         .routes(routes!(directory::webhooks))
         .routes(routes!(directory::remove_webhook))

@@ -12,8 +12,8 @@ use holdfast_events::wire::convert;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::command::{Actor, Command, Service};
-use holdfast_ledger::entities::{Dispute, Fence, Order, Payment, Provider};
-use holdfast_ledger::id::{OrderId, PaymentId, UserId};
+use holdfast_ledger::entities::{Dispute, Fence, Order, OrderRefund, Payment, Provider};
+use holdfast_ledger::id::{OrderId, PaymentId, RefundId, UserId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
@@ -23,6 +23,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::deployment::ProviderName;
+use super::payments_refunds::{self, RefundRow};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
@@ -49,7 +50,8 @@ struct PaymentRow<'a> {
     order_status: OrderStatus,
     #[schema(value_type = String)]
     status: PaymentStatus,
-    /// The next step: `authorize`, `capture`, `void` or `refund`. Absent if there is none.
+    /// The next step: `authorize`, `capture`, `void` or `refund`. Absent if there is none, and for the refund of a part
+    /// of the charge, which only `refunds` shows: a service that knows no `refunds` would refund all that is left.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     next: Option<PaymentStep>,
@@ -73,6 +75,9 @@ struct PaymentRow<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     refund: Option<RefundStatus>,
+    /// Since version 6 of the cluster, oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    refunds: Vec<RefundRow>,
     /// The provider's code of a refund that failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_failure: Option<&'a str>,
@@ -100,10 +105,11 @@ struct PaymentRow<'a> {
     idle_ms: u64,
 }
 
-/// A payment with its order, and the cluster's version, lineage and provider.
+/// A payment with its order and refunds, and the cluster's version, lineage and provider.
 struct PaymentAndOrder {
     payment: Payment,
     order: Order,
+    refunds: Vec<(RefundId, OrderRefund)>,
     cluster_version: Version,
     lineage: u16,
     provider: Provider,
@@ -115,21 +121,36 @@ impl PaymentAndOrder {
     }
 
     fn new(state: &Ledger, payment: Payment, order: Order) -> Result<PaymentAndOrder, StoreError> {
-        let (meta, provider) = (state.meta(), state.deployment()?.provider);
-        Ok(PaymentAndOrder { payment, order, cluster_version: meta.version, lineage: meta.lineage, provider })
+        let is_last = payment.attempt as usize == order.payments.len();
+        let refunds = if is_last { query::refunds_of_order(state, payment.order, &order)? } else { Vec::new() };
+        let (cluster_version, lineage) = (state.meta().version, state.meta().lineage);
+        Ok(PaymentAndOrder {
+            payment,
+            order,
+            refunds,
+            cluster_version,
+            lineage,
+            provider: state.deployment()?.provider,
+        })
+    }
+
+    /// Returns whether the next step refunds less than the provider still holds.
+    fn refunds_a_part(&self) -> bool {
+        let held_minor = self.payment.amount_minor - self.payment.refunded_minor;
+        self.refunds.iter().any(|(_, refund)| refund.status.is_at_provider() && refund.amount_minor() != held_minor)
     }
 
     /// Returns the entity tag of the payment. It is weak, because the answer counts milliseconds.
     fn tag(&self) -> Tag {
-        Tag::of(self.payment.version)
-            .with(&[self.order.version, self.cluster_version.into(), self.provider as u64])
-            .weak()
+        let refunds = self.refunds.iter().map(|(_, refund)| refund.version).sum();
+        let others = [self.order.version, self.cluster_version.into(), self.provider as u64, refunds];
+        Tag::of(self.payment.version).with(&others).weak()
     }
 }
 
 impl<'a> PaymentRow<'a> {
     fn new(id: PaymentId, found: &'a PaymentAndOrder, now_ms: u64) -> PaymentRow<'a> {
-        let PaymentAndOrder { payment, order, cluster_version, lineage, provider } = found;
+        let PaymentAndOrder { payment, order, refunds, cluster_version, lineage, provider } = found;
         let (refund, refund_failure) = refund_status(payment.refund.as_ref());
         PaymentRow {
             id,
@@ -137,7 +158,7 @@ impl<'a> PaymentRow<'a> {
             user_id: payment.user,
             order_status: convert::order_status(order.status),
             status: convert::payment_status(payment.status),
-            next: payment.next.map(convert::payment_step),
+            next: payment.next.filter(|_| !found.refunds_a_part()).map(convert::payment_step),
             attempt: payment.attempt,
             amount_minor: payment.amount_minor,
             currency: payment.currency,
@@ -148,6 +169,7 @@ impl<'a> PaymentRow<'a> {
             failure: payment.failure.as_deref(),
             refunded_minor: payment.refunded_minor,
             refund,
+            refunds: refunds.iter().map(|refund| RefundRow::new(refund, order)).collect(),
             refund_failure,
             dispute: payment.dispute.map(dispute_status),
             fault: payment.fault.as_deref(),
@@ -215,9 +237,8 @@ fn page_of(
     let page = list(state, after, limit)?;
     let mut rows = Vec::with_capacity(page.rows.len());
     for (id, payment) in page.rows {
-        if let Some(order) = query::order(state, payment.order)? {
-            rows.push((id, PaymentAndOrder::new(state, payment, order)?));
-        }
+        let Some(order) = query::order(state, payment.order)? else { continue };
+        rows.push((id, PaymentAndOrder::new(state, payment, order)?));
     }
     Ok(Page { rows, next: page.next })
 }
@@ -275,7 +296,9 @@ fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Respon
 
 /// The details of a step. `intent` has `intentId`, `action` has `url`, and `authorized` has `fence`. `declined`,
 /// `capture-failed` and `refund-failed` have `failure`. `refunded-outside` has `refundedMinor`, the sum so far.
-/// `dispute` has `status`, and `fault` has `reason`.
+/// `dispute` has `status`, and `fault` has `reason`. `refund-result` has `refundId`, `attempt`, `result` (`pending`,
+/// `done`, `failed` with `failure`, or `key_used`). `lost-refund` has `refundId`, `reason` and `amounts`.
+/// `outside-refunds` has the payment's `version`, `outsideMinor`, and `failure` if one of them failed.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = PaymentRecord)]
 struct RecordBody<'a> {
@@ -360,8 +383,9 @@ fn parse_dispute(name: &str) -> Option<Dispute> {
 ///
 /// Steps: `intent`, `action`, `authorized`, `declined`, `captured`, `capture-failed`, `voided`, `refunded`. Version 2
 /// of the cluster added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`,
-/// `refunded-outside`, `dispute` and `fault`. Before, these are 409 `version_too_low`. 409 where the state of the
-/// payment or of the lock does not allow the step.
+/// `refunded-outside`, `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and
+/// `outside-refunds`. Before, these are 409 `version_too_low`. 409 where the state of the payment
+/// or of the lock does not allow the step.
 #[utoipa::path(
     post, path = "/api/services/payments/{id}/{step}", tag = "services", security(("service" = [])),
     params(IfMatchParam), request_body = RecordBody,
@@ -376,7 +400,10 @@ pub async fn record(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let id: PaymentId = path_id(&id, "id")?;
-    let command = body.parse::<RecordBody>()?.command(id, &step)?.ok_or_else(|| ApiError::not_found("not_found"))?;
+    let command = match payments_refunds::command(id, &step, &body)? {
+        Some(command) => command,
+        None => body.parse::<RecordBody>()?.command(id, &step)?.ok_or_else(|| ApiError::not_found("not_found"))?,
+    };
     super::check_version(&app, &command)?;
     precondition::check_payment(&app, &headers, id).await?;
     let done = app.propose(Actor::Service(caller.0), None, command).await??;

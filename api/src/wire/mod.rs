@@ -1,6 +1,7 @@
 //! The vocabulary of the interface: headers, errors, and the encoding of values. It does not depend on the application.
 
 pub mod cards;
+pub mod colour;
 pub mod error;
 pub mod fields;
 pub mod headers;

@@ -279,7 +279,7 @@ async fn an_amount_that_a_refund_would_ignore_refunds_nothing() {
     let captured = buyer.until(&payment, |answer| answer.body["status"] == "captured").await;
     let refund = format!("/api/operator/orders/{order}/refund");
     let mut operator = Client::operator().await;
-    assert_eq!(operator.post(&refund, json!({"amount": "10"})).await.is(400).code(), "unknown_field");
+    assert_eq!(operator.post(&refund, json!({"sum": "10"})).await.is(400).code(), "unknown_field");
     operator
         .send_raw("POST", &refund, Some(("application/x-www-form-urlencoded", b"amount=10".to_vec())))
         .await

@@ -181,8 +181,11 @@ impl Things {
         let file = format!("{}.svg", self.free_ticket.as_deref().unwrap_or(NO_SUCH_ID));
         let query = if path == "/api/tickets/verify" { "?token=x" } else { "" };
         let path = path.replace("{id}", &id).replace("{file}", &file);
+        let path = path.replace("{gateId}", NO_SUCH_ID);
+        let path = path.replace("{refundId}", NO_SUCH_ID);
         let category = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
         let path = path.replace("{categoryId}", category).replace("{size}", "small");
+        let path = path.replace("{job}", NO_SUCH_ID);
         path.replace("{key}", "no-such-key").replace("{step}", "captured") + query
     }
 
@@ -203,6 +206,8 @@ impl Things {
             ("POST", "/api/shows/{id}/plan") => {
                 json!({"text": "row,seats,category,price\nP,1-2,Plan,20", "createCategories": true})
             }
+            ("POST", "/api/shows/{id}/move") => json!({"venue": "Corn Exchange"}),
+            ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
@@ -218,14 +223,23 @@ impl Things {
             ) => {
                 json!({"token": "x"})
             }
+            ("POST", "/api/tickets/{id}/resale") => json!({"price": 20}),
+            ("POST", "/api/transfers") => json!({"ticketIds": [NO_SUCH_ID]}),
+            ("POST", "/api/transfers/accept" | "/api/transfers/preview") => json!({"token": "x"}),
             ("POST", "/api/tickets/{id}/admit") => json!({ "orderId": NO_SUCH_ID }),
+            ("POST", "/api/shows/{id}/gates") => json!({"name": "Door 1"}),
+            ("POST", "/api/shows/{id}/scans") => json!({"scanId": "1", "code": "x"}),
+            ("POST", "/api/shows/{id}/scans/offline") => json!({"scans": []}),
+            ("POST", "/api/shows/{id}/scans/undo") => json!({ "ticketId": NO_SUCH_ID }),
             ("POST", "/api/operator/orders/{id}/refuse-refund") => json!({"reason": "Too late"}),
+            ("POST", "/api/refund-requests/{id}/refuse") => json!({"reason": "Too late"}),
             ("POST", "/api/orders") => json!({ "ticketId": self.free_ticket }),
             ("POST", "/api/payments") => json!({"token": "tok_visa", "orderId": self.order}),
             ("POST", "/api/users/signup") => json!({"email": new_email(), "password": PASSWORD}),
             ("POST", "/api/users/signin") => json!({"email": victim, "password": PASSWORD}),
             ("POST", "/api/users/reset") => json!({ "email": victim }),
             ("POST", "/api/users/reset/confirm") => json!({"token": "x", "password": PASSWORD}),
+            ("PUT", "/api/users/me/emails") => json!({"dailySalesSummary": true}),
             ("PUT", "/api/users/me/email") => json!({"email": new_email(), "password": PASSWORD}),
             ("PUT", "/api/users/me/password") => json!({"password": PASSWORD, "newPassword": "tr0ub4dor"}),
             ("DELETE", "/api/users/me") => password,

@@ -13,7 +13,7 @@ use crate::node;
 use crate::node::event_broker::EventBroker;
 use crate::node::notifications::MAIL;
 use crate::node::settings::{Resolved, Settings};
-use crate::testbed::shows::{FREE, SEATED, STANDING};
+use crate::testbed::showcase::PRODUCTIONS;
 
 /// Run a single node; no other program is needed, data stays in the directory
 #[derive(Debug, Args)]
@@ -27,7 +27,7 @@ pub struct DevArgs {
     /// Address that operators use [default: any free port]
     #[arg(long, env = LISTEN, value_name = "ADDR")]
     pub operator: Option<ListenAddress>,
-    /// Put three sample shows on sale, unless there are shows already
+    /// Put sample shows on sale, unless there are shows already
     #[arg(long)]
     pub sample_shows: bool,
 }
@@ -61,7 +61,7 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
 async fn add_samples(url: String) {
     match publish_samples(url).await {
         Ok(Some((email, password))) => {
-            say!("Three sample shows are on sale. Their organiser: {email}, password {password}")
+            say!("Sample shows are on sale. Their organiser: {email}, password {password}")
         }
         Ok(None) => say!("There are shows already, so no samples are added."),
         Err(failure) => say_aside!("--sample-shows: {failure}"),
@@ -79,7 +79,7 @@ async fn publish_samples(url: String) -> Result<Option<(String, String)>, Failur
     let email = format!("organiser-{:04x}@samples.example", rand::random::<u16>());
     let password = format!("{:016x}", rand::random::<u64>());
     let organiser = client.account(&email, &password, 0).await?;
-    for sample in [SEATED, STANDING, FREE] {
+    for sample in PRODUCTIONS {
         sample.publish(&client, &organiser).await?;
     }
     Ok(Some((email, password)))

@@ -10,6 +10,7 @@ pub mod money;
 pub mod nats_server;
 pub mod policy;
 pub mod sale;
+pub mod showcase;
 pub mod shows;
 pub mod stream_audit;
 pub mod tools;

@@ -1,4 +1,4 @@
-//! Sample shows, an organiser who puts them on sale, and guests who buy the best available tickets.
+//! Plain shows for drills, an organiser who puts them on sale, and guests who buy the best available tickets.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -51,14 +51,6 @@ pub const STANDING: SampleShow = SampleShow {
     venue: "The Old Depot",
     days_ahead: 21,
     categories: &[("Standing", "35.00", Stock::Standing(800))],
-};
-
-/// A talk with free tickets.
-pub const FREE: SampleShow = SampleShow {
-    name: "An Evening of Short Stories",
-    venue: "City Library",
-    days_ahead: 7,
-    categories: &[("Entry", "0", Stock::Standing(60))],
 };
 
 impl SampleShow {

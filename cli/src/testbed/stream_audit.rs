@@ -159,21 +159,42 @@ impl Scan {
         let (entity, version) = (envelope.entity.to_string(), envelope.version);
         match envelope.event_type {
             // Buyers who pay at once get no mail about their remaining time.
-            EventType::OrderCreated => drop(self.mails_may.insert(format!("locked.{entity}.{version}"))),
+            EventType::OrderCreated => {
+                self.mails_may.extend(["locked", "turn"].map(|template| format!("{template}.{entity}.{version}")));
+            }
             EventType::OrderCancelled => {
                 self.mails_may
                     .extend(["expired", "unavailable"].map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserApiKeyCreated => drop(self.mails_may.insert(format!("key-created.{entity}.{version}"))),
+            EventType::RefundRequested | EventType::RefundUpdated => {
+                let templates = ["refunded", "partly-refunded", "refund-failed", "sale-refunded"];
+                self.mails_may.extend(templates.map(|template| format!("{template}.{entity}.{version}")));
+            }
+            EventType::UserSalesSummarised => drop(self.mails_may.insert(format!("sales-summary.{entity}.{version}"))),
+            EventType::TransferOffered
+            | EventType::TransferAccepted
+            | EventType::TransferCancelled
+            | EventType::TransferVoided => {
+                let kinds = ["offered", "received", "accepted", "expired", "voided"];
+                self.mails_may.extend(kinds.map(|kind| format!("transfer-{kind}.{entity}.{version}")));
+            }
+            EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => {
+                let kinds = ["listed", "sold", "ended"];
+                self.mails_may.extend(kinds.map(|kind| format!("resale-{kind}.{entity}.{version}")));
+            }
             // Only the last of a payment's changes may be its refund.
             EventType::PaymentUpdated => {
                 let names = ["refunded", "refund-failed"].map(|template| format!("{template}.{entity}.{version}"));
                 self.mails_may.extend(names);
             }
-            EventType::OrderUpdated => drop(self.mails_may.insert(format!("refund-refused.{entity}.{version}"))),
+            EventType::OrderUpdated => {
+                let names = ["refund-asked", "refund-refused"].map(|template| format!("{template}.{entity}.{version}"));
+                self.mails_may.extend(names);
+            }
             EventType::OrderRefunded => {
-                let names =
-                    ["sale-refunded", "partly-refunded"].map(|template| format!("{template}.{entity}.{version}"));
+                let names = ["sale-refunded", "partly-refunded", "refunded"]
+                    .map(|template| format!("{template}.{entity}.{version}"));
                 self.mails_may.extend(names);
             }
             EventType::OrderCompleted | EventType::OrderReinstated => {

@@ -33,7 +33,25 @@ impl Body {
             EventBody::Order { user, status, deadline_ms, currency, tickets, reason } => {
                 Body::Order(order_body(event, *user, *status, *deadline_ms, *currency, tickets, *reason))
             }
+            EventBody::Transfer { .. } => Body::Transfer(super::types::Transfer::of(event)),
+            EventBody::Resale { .. } => Body::Resale(super::types::Resale::of(event)),
             EventBody::Expiration { order } => Body::Expiration(Expiration { order_id: *order }),
+            EventBody::Refund { order, payment, user, reason, status, lines, currency, attempt, failure } => {
+                Body::Refund(super::refunds::Refund {
+                    id: holdfast_ledger::id::RefundId(event.entity),
+                    version,
+                    order_id: *order,
+                    payment_id: *payment,
+                    user_id: *user,
+                    reason: (*reason).into(),
+                    status: (*status).into(),
+                    amount: Price::new(lines.iter().map(|line| line.amount_minor).sum(), *currency),
+                    currency: *currency,
+                    tickets: lines.iter().map(|line| super::refunds::RefundTicket::of(line, *currency)).collect(),
+                    attempt: *attempt,
+                    failure: failure.clone(),
+                })
+            }
             // The fence matters only to the ledger and the payments service.
             EventBody::Payment {
                 payment,
@@ -105,6 +123,9 @@ impl Body {
                 sale_ends_at: Time { ms: *sale_ends_ms },
                 currency: *currency,
             }),
+            EventBody::Notice { show, job, kind, user, recipient } => {
+                Body::Notice(super::types::Notice::new(event, *show, *job, *kind, *user, recipient))
+            }
             EventBody::Category { show, name, price_minor, prices, currency, capacity } => Body::Category(Category {
                 id: CategoryId(event.entity),
                 version,
@@ -283,6 +304,7 @@ pub fn show_status(status: entities::ShowStatus) -> ShowStatus {
     match status {
         entities::ShowStatus::Draft => ShowStatus::Draft,
         entities::ShowStatus::Published => ShowStatus::Published,
+        entities::ShowStatus::Cancelled => ShowStatus::Cancelled,
     }
 }
 

@@ -77,9 +77,12 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::PaymentRequested => "A buyer asked to pay.",
         EventType::PaymentCreated => "A payment was authorised and completed its order. The money is captured next.",
         EventType::PaymentUpdated => "A payment changed its status.",
+        EventType::RefundRequested => "A payer is owed money for tickets or an amount. A free ticket's refund is done.",
+        EventType::RefundUpdated => "A refund changed its status, or its amount shrank.",
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
         EventType::UserApiKeyCreated => "An API key was created for an account.",
+        EventType::UserSalesSummarised => "A seller's daily summary of sales is complete.",
         EventType::UserBanned => "An account was banned. Its tokens are no longer valid.",
         EventType::UserResetRequested => "A user asked for a link to choose a new password.",
         EventType::UserVerificationRequested => "A user asked for a link to confirm their address.",
@@ -91,8 +94,19 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::ShowCreated => "An organiser drafted a show.",
         EventType::ShowUpdated => "A show was published, or its details or picture changed.",
         EventType::ShowMoved => "A published show has a new name, venue or start. Each sold ticket is updated next.",
+        EventType::ShowCancelled => "A show was cancelled for good. Its locks are ended and its payers refunded next.",
+        EventType::NoticeCreated => "A payer or holder is told of a cancellation, a move, a message or a reminder.",
         EventType::CategoryCreated => "A show has a new category of seats or standing tickets.",
         EventType::CategoryUpdated => "The name, prices or capacity of a category changed.",
+        EventType::TransferOffered => "A holder offered tickets to whoever has the transfer's link.",
+        EventType::TransferAccepted => "The tickets have a new holder and new codes. The old codes are void.",
+        EventType::TransferCancelled => "A transfer ended without a new holder. The sender's codes are unchanged.",
+        EventType::TransferVoided => {
+            "The named ticket was taken from its recipient, because its payer got the money back."
+        }
+        EventType::ResaleListed => "A payer listed a ticket for resale, as a new ticket. The old code is suspended.",
+        EventType::ResaleSold => "The listing has the seat. The old ticket is retired, and its payer is refunded.",
+        EventType::ResaleEnded => "A resale ended without a sale. The old code is no longer suspended.",
         EventType::OrderRefunded => {
             "Money of an order was returned: all of it, or a part while the order stays complete."
         }
@@ -109,7 +123,9 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::OrderReinstated
         | EventType::OrderRefunded => of::<Order>(),
         EventType::ExpirationComplete => of::<Expiration>(),
+        EventType::RefundRequested | EventType::RefundUpdated => of::<super::types::Refund>(),
         EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => of::<Payment>(),
+        EventType::UserSalesSummarised => of::<User>(),
         EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
             of::<User>()
         }
@@ -120,7 +136,14 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::LineLeft
         | EventType::LinePassed => of::<Place>(),
         EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => of::<Show>(),
+        EventType::ShowCancelled => of::<Show>(),
+        EventType::NoticeCreated => of::<super::types::Notice>(),
         EventType::CategoryCreated | EventType::CategoryUpdated => of::<Category>(),
+        EventType::TransferOffered
+        | EventType::TransferAccepted
+        | EventType::TransferCancelled
+        | EventType::TransferVoided => of::<super::types::Transfer>(),
+        EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => of::<super::types::Resale>(),
     }
 }
 

@@ -41,11 +41,15 @@ pub enum Body {
     Order(Order),
     Expiration(Expiration),
     Payment(Payment),
+    Refund(super::types::Refund),
     User(User),
     UserRequest(UserRequest),
     Place(Place),
     Show(Show),
     Category(Category),
+    Transfer(super::types::Transfer),
+    Resale(super::types::Resale),
+    Notice(super::types::Notice),
 }
 
 /// One event as a consumer sees it.
@@ -107,10 +111,12 @@ impl Message {
             | EventType::OrderCompleted
             | EventType::OrderReinstated
             | EventType::OrderRefunded => Body::Order(json(&envelope, body)?),
+            EventType::RefundRequested | EventType::RefundUpdated => Body::Refund(json(&envelope, body)?),
             EventType::ExpirationComplete => Body::Expiration(json(&envelope, body)?),
             EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => {
                 Body::Payment(json(&envelope, body)?)
             }
+            EventType::UserSalesSummarised => Body::User(json(&envelope, body)?),
             EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
                 Body::User(json(&envelope, body)?)
             }
@@ -125,7 +131,16 @@ impl Message {
             EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => {
                 Body::Show(json(&envelope, body)?)
             }
+            EventType::ShowCancelled => Body::Show(json(&envelope, body)?),
+            EventType::NoticeCreated => Body::Notice(json(&envelope, body)?),
             EventType::CategoryCreated | EventType::CategoryUpdated => Body::Category(json(&envelope, body)?),
+            EventType::TransferOffered
+            | EventType::TransferAccepted
+            | EventType::TransferCancelled
+            | EventType::TransferVoided => Body::Transfer(json(&envelope, body)?),
+            EventType::ResaleListed | EventType::ResaleSold | EventType::ResaleEnded => {
+                Body::Resale(json(&envelope, body)?)
+            }
         };
         Ok(Message { envelope, body })
     }

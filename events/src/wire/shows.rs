@@ -13,6 +13,7 @@ use super::values::{CurrencyCode, IdText, Price, Time};
 pub enum ShowStatus {
     Draft,
     Published,
+    Cancelled,
 }
 
 /// `show:*`: an organised show after the change.

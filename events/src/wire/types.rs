@@ -8,7 +8,10 @@ use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use super::notices::{Notice, NoticeKind, OwedSum};
+pub use super::refunds::Refund;
 pub use super::shows::{Category, NamedPrice, Show, ShowStatus};
+pub use super::transfers::{OfferEnd, Resale, ResaleStatus, Transfer, TransferStatus, TransferTicket};
 use super::values::{CurrencyCode, IdText, Price, Time};
 
 /// The status of a ticket.
@@ -328,6 +331,12 @@ pub(crate) trait Entity {
     fn entity(&self) -> Id;
 }
 
+impl Entity for Notice {
+    fn entity(&self) -> Id {
+        self.id
+    }
+}
+
 macro_rules! entity {
     ($($body:ident by $field:ident),+ $(,)?) => {$(
         impl Entity for $body {
@@ -341,4 +350,6 @@ macro_rules! entity {
 entity! {
     Ticket by id, Order by id, Expiration by order_id, Payment by id, User by id, UserRequest by id, Place by id,
     Show by id, Category by id,
+    Transfer by id, Resale by id,
+    Refund by id,
 }

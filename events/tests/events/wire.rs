@@ -7,6 +7,7 @@ use holdfast_ledger::entities::{
     CancelReason, Fence, Holding, LeftReason, NamedPrice, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus,
     RefundAnswer, ShowStatus,
 };
+use holdfast_ledger::entities::{OfferEnd, ResaleStatus, TransferStatus};
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
 use holdfast_ledger::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
@@ -76,6 +77,43 @@ fn show_event(event_type: EventType) -> Event {
     event(event_type, id(7), body)
 }
 
+fn transfer_event(event_type: EventType, status: TransferStatus) -> Event {
+    let (sender, tickets, ends_ms) = (UserId(id(1)), vec![(TicketId(id(2)), 1)], 1_700_000_900_000);
+    event(event_type, id(10), EventBody::Transfer { sender, tickets, status, ends_ms, by_email: false })
+}
+
+fn resale_event(event_type: EventType, status: ResaleStatus) -> Event {
+    let (reseller, order, ticket, listing) = (UserId(id(1)), OrderId(id(3)), TicketId(id(2)), TicketId(id(12)));
+    let (price_minor, currency, ends_ms) = (1500, Currency::USD, 1_700_000_900_000);
+    let body = EventBody::Resale { reseller, order, ticket, listing, price_minor, currency, status, ends_ms };
+    event(event_type, id(11), body)
+}
+
+fn refund_event(event_type: EventType) -> Event {
+    use holdfast_ledger::entities::{RefundLine, RefundReason, RefundStatus};
+    let body = EventBody::Refund {
+        order: OrderId(id(2)),
+        payment: Some(PaymentId(id(3))),
+        user: UserId(id(4)),
+        reason: RefundReason::Request,
+        status: RefundStatus::Failed,
+        lines: vec![RefundLine { ticket: TicketId(id(1)), show: Some(ShowId(id(7))), amount_minor: 1999 }],
+        currency: Currency::USD,
+        attempt: 0,
+        failure: Some("lost_or_stolen_card".into()),
+    };
+    event(event_type, id(80), body)
+}
+
+fn notice_event() -> Event {
+    use holdfast_ledger::entities::{JobKind, Recipient};
+    let (tickets, refunds) = (vec![TicketId(id(2))], vec![(Currency::USD, 1999)]);
+    let recipient = Recipient { order: Some(OrderId(id(3))), is_paid: true, held: 1, tickets, refunds };
+    let (show, job, user) = (ShowId(id(7)), holdfast_ledger::id::JobId(id(20)), UserId(id(1)));
+    let body = EventBody::Notice { show, job, kind: JobKind::Cancellation, user, recipient };
+    event(EventType::NoticeCreated, id(21), body)
+}
+
 fn category_event(event_type: EventType) -> Event {
     let body = EventBody::Category {
         show: ShowId(id(7)),
@@ -137,17 +175,29 @@ pub fn samples() -> Vec<Event> {
         EventType::UserCreated | EventType::UserUpdated | EventType::UserApiKeyCreated => {
             event(*event_type, id(1), user(false))
         }
+        EventType::UserSalesSummarised => event(*event_type, id(1), user(false)),
         EventType::UserBanned => event(*event_type, id(1), user(true)),
         EventType::UserResetRequested | EventType::UserVerificationRequested => event(*event_type, id(1), request()),
         EventType::LineJoined => event(*event_type, id(6), place(PlaceStatus::Waiting)),
         EventType::LineOffered => {
             event(*event_type, id(6), place(PlaceStatus::Offered { deadline_ms: 1_700_000_900_000 }))
         }
+        EventType::RefundRequested | EventType::RefundUpdated => refund_event(*event_type),
         EventType::LineTaken => event(*event_type, id(6), place(PlaceStatus::Taken { order })),
         EventType::LineLeft => event(*event_type, id(6), place(PlaceStatus::Left(LeftReason::Closed))),
         EventType::LinePassed => event(*event_type, id(6), place(PlaceStatus::Passed)),
         EventType::ShowCreated | EventType::ShowUpdated | EventType::ShowMoved => show_event(*event_type),
+        EventType::ShowCancelled => show_event(*event_type),
+        EventType::NoticeCreated => notice_event(),
         EventType::CategoryCreated | EventType::CategoryUpdated => category_event(*event_type),
+        EventType::TransferOffered => transfer_event(*event_type, TransferStatus::Offered),
+        EventType::TransferAccepted | EventType::TransferVoided => {
+            transfer_event(*event_type, TransferStatus::Accepted { by: UserId(id(9)) })
+        }
+        EventType::TransferCancelled => transfer_event(*event_type, TransferStatus::Cancelled(OfferEnd::Expired)),
+        EventType::ResaleListed => resale_event(*event_type, ResaleStatus::Listed),
+        EventType::ResaleSold => resale_event(*event_type, ResaleStatus::Sold { refund_minor: 1500 }),
+        EventType::ResaleEnded => resale_event(*event_type, ResaleStatus::Ended(OfferEnd::NotCaptured)),
     };
     wire::ALL.iter().map(one).collect()
 }

@@ -10,6 +10,7 @@ use holdfast_intake::price::{self, DecimalMark, Expected};
 use holdfast_intake::{currency, spelled};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::id::{Id, OrderId, TicketId};
+use holdfast_ledger::validity::Code;
 
 use super::{BINARY, Outcome, Target, bytes_of, reason};
 
@@ -49,7 +50,8 @@ const ISSUER: &str = "holdfast";
 static KEY: LazyLock<SigningKey> = LazyLock::new(|| SigningKey::from_seed(&[1; 32]));
 static SOLD: LazyLock<(OrderId, TicketId)> =
     LazyLock::new(|| (OrderId(Id::mint(1, 12_345, 0)), TicketId(Id::mint(1, 678, 9))));
-static CODE: LazyLock<String> = LazyLock::new(|| ticket_code::sign(&KEY, ISSUER, SOLD.0, SOLD.1));
+static CODE: LazyLock<String> =
+    LazyLock::new(|| ticket_code::sign(&KEY, ISSUER, Code { order: SOLD.0, ticket: SOLD.1, issue: 0 }));
 
 fn read_price(input: &[u8]) -> Outcome {
     let text = String::from_utf8_lossy(input);
@@ -89,6 +91,9 @@ fn read_code(input: &[u8]) -> Outcome {
         unreachable!("a node registers its key")
     };
     let is_valid = code.names(&key_id) && code.is_signed_by(&public_key, ISSUER);
-    assert!(!is_valid || (code.order, code.ticket) == *SOLD, "a changed code is valid for another ticket");
+    assert!(
+        !is_valid || ((code.order, code.ticket), code.issue) == (*SOLD, 0),
+        "a changed code is valid for another ticket"
+    );
     if is_valid { Ok("valid".into()) } else { Err("not signed".into()) }
 }

@@ -28,6 +28,8 @@ impl Command {
             | Command::JoinLine { .. }
             | Command::WatchTicket { .. }
             | Command::CreateShow { .. }
+            | Command::OfferTransfer { .. }
+            | Command::ListResale { .. }
             | Command::AddSeats { .. }
             | Command::PutPicture { .. }
             | Command::PlaceBestOrder { .. }
@@ -73,6 +75,7 @@ impl Command {
             | Command::RetireNodeKey { .. }
             | Command::Tick
             | Command::SetQuotas(_)
+            | Command::SetBranding(_)
             | Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
             | Command::RecordLostCharge { .. }
@@ -99,13 +102,32 @@ impl Command {
             | Command::DisableWebhook { .. }
             | Command::EnableWebhook { .. }
             | Command::AskRefund { .. }
+            | Command::AcceptTransfer { .. }
+            | Command::CancelTransfer { .. }
+            | Command::WithdrawResale { .. }
             | Command::RefuseRefund { .. }
+            | Command::RefundLines { .. }
+            | Command::RetryRefund { .. }
+            | Command::AskTicketRefund { .. }
+            | Command::AnswerRefundRequest { .. }
+            | Command::RecordRefundResult { .. }
+            | Command::RecordLostRefund { .. }
+            | Command::RecordOutsideRefunds { .. }
             | Command::AdmitTicket { .. }
+            | Command::CreateGate { .. }
+            | Command::RevokeGate { .. }
+            | Command::AdmitIssue { .. }
+            | Command::UploadScans { .. }
+            | Command::UndoAdmission { .. }
             | Command::ReviseShow { .. }
+            | Command::MoveShow { .. }
+            | Command::CancelShow { .. }
+            | Command::MessageBuyers { .. }
             | Command::PublishShow { .. }
             | Command::PutCategory { .. }
             | Command::ConfirmOrder { .. }
             | Command::LeaveWaitingList { .. }
+            | Command::SetSalesSummary { .. }
             | Command::SetGuestEmail { .. }
             | Command::ResumeGuest { .. }
             | Command::ClaimGuest { .. }
@@ -192,12 +214,31 @@ impl Command {
             }
             Command::CreateApiKey { .. } | Command::RevokeApiKey { .. } => Feature::ApiKeys.since(),
             Command::AskRefund { .. } | Command::RefuseRefund { .. } => Feature::RefundRequests.since(),
+            Command::RefundLines { .. }
+            | Command::RetryRefund { .. }
+            | Command::AskTicketRefund { .. }
+            | Command::AnswerRefundRequest { .. }
+            | Command::RecordRefundResult { .. }
+            | Command::RecordLostRefund { .. }
+            | Command::RecordOutsideRefunds { .. } => Feature::LineRefunds.since(),
             Command::SetQuotas(_) => Feature::Quotas.since(),
+            Command::SetSalesSummary { .. } => Feature::SalesSummaries.since(),
+            Command::SetBranding(_) => Feature::Branding.since(),
             Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
             | Command::RecordLostCharge { .. }
             | Command::SettleLostCharge { .. } => Feature::Deployment.since(),
             Command::AdmitTicket { .. } => Feature::DoorAdmissions.since(),
+            Command::OfferTransfer { .. }
+            | Command::AcceptTransfer { .. }
+            | Command::CancelTransfer { .. }
+            | Command::ListResale { .. }
+            | Command::WithdrawResale { .. } => Feature::Transfers.since(),
+            Command::CreateGate { .. }
+            | Command::RevokeGate { .. }
+            | Command::AdmitIssue { .. }
+            | Command::UploadScans { .. }
+            | Command::UndoAdmission { .. } => Feature::Gates.since(),
             Command::CreateShow { .. }
             | Command::AddSeats { .. }
             | Command::PutPicture { .. }
@@ -206,6 +247,9 @@ impl Command {
             | Command::JoinWaitingList { .. }
             | Command::BeginGuest { .. }
             | Command::ReviseShow { .. }
+            | Command::MoveShow { .. }
+            | Command::CancelShow { .. }
+            | Command::MessageBuyers { .. }
             | Command::PublishShow { .. }
             | Command::PutCategory { .. }
             | Command::ConfirmOrder { .. }

@@ -7,6 +7,8 @@
 mod actor;
 mod arguments;
 mod classes;
+mod door;
+mod refunds;
 mod shows;
 mod target;
 
@@ -24,6 +26,8 @@ use crate::version::Version;
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
+pub use door::{OfflineScan, Scanner};
+pub use refunds::{RefundPart, RefundResult};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
 pub use target::Target;
 
@@ -431,7 +435,8 @@ pub enum Command {
         currency: Currency,
     },
     /// Replaces the details of a show. A new name, venue or start moves a published show, and its buyers are told.
-    /// Refused if `version` is given and the show has another one. Replies `Show`. Actor: the organiser.
+    /// Refused if `version` is given and the show has another one. Replies `Show`, or `ShowJob` after a move. Actor:
+    /// the organiser.
     ReviseShow {
         show: ShowId,
         details: Box<ShowDetails>,
@@ -502,11 +507,140 @@ pub enum Command {
     },
     /// Sets the rules for organisers. Actor: operator-admin or the system.
     SetShowPolicy(ShowPolicy),
+    /// Sets the shop's name and colour, or its logo. Actor: operator-admin or the system.
+    SetBranding(crate::entities::BrandingChange),
     /// Approves an organiser or ends the approval, and sets their own limit. Actor: operator-admin or the system.
     SetOrganiser {
         user: UserId,
         approved: bool,
         shows_max: Option<u32>,
+    },
+    /// Offers tickets to the first user who presents the transfer's link. Replies `Transfer`. Actor: their holder.
+    OfferTransfer {
+        tickets: Vec<TicketId>,
+        /// The address to which the link is sent.
+        email: Option<String>,
+    },
+    /// Makes the caller the holder, with the transfer's link, which the proposer has checked. Replies `Transfer` or
+    /// `Unchanged`. Actor: a user.
+    AcceptTransfer {
+        transfer: crate::id::TransferId,
+    },
+    /// Takes an open transfer back. Replies `Transfer` or `Unchanged`. Actor: its sender.
+    CancelTransfer {
+        transfer: crate::id::TransferId,
+    },
+    /// Lists a ticket for resale. Replies `Ticket`, with the listing. Actor: its payer, while they hold it.
+    ListResale {
+        ticket: TicketId,
+        price: Decimal,
+    },
+    /// Takes a listing off sale, or at its release if it is locked. Replies `Ticket`, with the listing. Actor: the
+    /// reseller.
+    WithdrawResale {
+        /// The reseller's ticket, or the listing.
+        ticket: TicketId,
+    },
+    /// Refunds an order, some of its tickets, or an amount. Replies `Refund`. Actor: operator-admin or the system.
+    RefundLines {
+        order: OrderId,
+        part: RefundPart,
+    },
+    /// Owes a failed refund again. Replies `Refund`. Actor: operator-admin or the system.
+    RetryRefund {
+        order: OrderId,
+        refund: crate::id::RefundId,
+    },
+    /// Asks for the money of these tickets, or of all that can be refunded. Replies `Order`. Actor: the order's user.
+    AskTicketRefund {
+        order: OrderId,
+        tickets: Option<Vec<TicketId>>,
+        reason: String,
+    },
+    /// Grants or refuses a request. Replies `Order`. Actor: a seller of its tickets, operator-admin or the system.
+    AnswerRefundRequest {
+        order: OrderId,
+        grant: bool,
+        reason: String,
+    },
+    /// Records what became of an attempt of a refund. Actor: payments or the system, as for the next two commands.
+    RecordRefundResult {
+        payment: PaymentId,
+        refund: crate::id::RefundId,
+        attempt: u32,
+        result: RefundResult,
+    },
+    /// Records a refund that the provider has, and that a restore has lost.
+    RecordLostRefund {
+        payment: PaymentId,
+        refund: crate::id::RefundId,
+        reason: crate::entities::RefundReason,
+        /// One for each line of the order, in minor units. `None` for a line that the refund does not concern.
+        amounts: Vec<Option<u64>>,
+    },
+    /// Sets the sum of the refunds that were made at the provider. Refused if the payment has another version.
+    RecordOutsideRefunds {
+        payment: PaymentId,
+        version: u64,
+        outside_minor: u64,
+        /// The provider's code, if one of those refunds has failed.
+        failure: Option<String>,
+    },
+    /// Adds a gate to the caller's door of a show. Replies `Gate`. Actor: the organiser, or a seller in an open show.
+    CreateGate {
+        show: ShowId,
+        name: String,
+        secret: crate::entities::GateSecret,
+    },
+    /// Ends a gate's link. Replies `Done` or `Unchanged`. Actor: the gate's seller.
+    RevokeGate {
+        show: ShowId,
+        gate: crate::id::GateId,
+    },
+    /// Records that the holder of a code was let in. Replies `Done`, or `Unchanged` to a retry of the same `scan`.
+    /// Actor: see [`Scanner`].
+    AdmitIssue {
+        scanner: Scanner,
+        code: crate::validity::Code,
+        scan: Option<u64>,
+    },
+    /// Records scans that were made without a network. Replies `Conflicts`. Actor: see [`Scanner`].
+    UploadScans {
+        scanner: Scanner,
+        scans: Vec<OfflineScan>,
+    },
+    /// Makes a used ticket unused again. Replies `Done` or `Unchanged`. Actor: see [`Scanner`].
+    UndoAdmission {
+        scanner: Scanner,
+        ticket: TicketId,
+        scan: Option<u64>,
+    },
+    /// Chooses one summary a day in place of an email for each sale, or goes back. Replies `Done` or `Unchanged`.
+    /// Actor: a user with an account.
+    SetSalesSummary {
+        daily: bool,
+    },
+    /// Like `ReviseShow`, with the terms of the move. Actor: the organiser.
+    MoveShow {
+        show: ShowId,
+        details: Box<ShowDetails>,
+        version: Option<u64>,
+        /// Until then, earlier payers are refunded on request. `None`: for 14 days, and at most until the start.
+        refunds_end_ms: Option<u64>,
+        /// Words to the buyers. May be empty.
+        message: String,
+    },
+    /// Cancels a show for good, and refunds its payers. Replies `ShowJob` or `Unchanged`. Actor: the organiser,
+    /// operator-admin or the system.
+    CancelShow {
+        show: ShowId,
+        /// Words to the buyers. May be empty.
+        message: String,
+    },
+    /// Sends a message to all payers and holders of a show. Replies `ShowJob`. Actor: the organiser.
+    MessageBuyers {
+        show: ShowId,
+        message: String,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

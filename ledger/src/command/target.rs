@@ -27,23 +27,32 @@ impl Command {
             Command::EditTicket { .. }
             | Command::ReviseTicket { .. }
             | Command::CancelOrder { .. }
+            | Command::MoveShow { .. }
             | Command::ReviseShow { .. } => Target::Checked,
             Command::SchedulePrice { ticket, .. }
             | Command::RelistTicket { ticket, .. }
             | Command::WithdrawTicket { ticket }
+            | Command::ListResale { ticket, .. }
+            | Command::WithdrawResale { ticket }
             | Command::JoinLine { ticket }
             | Command::LeaveLine { ticket }
             | Command::WatchTicket { ticket }
             | Command::UnwatchTicket { ticket }
             | Command::AdmitTicket { ticket, .. } => Target::Ticket(*ticket),
+            Command::AdmitIssue { code, .. } => Target::Ticket(code.ticket),
             Command::ExtendLock { order }
             | Command::ReleaseLock { order }
             | Command::RequestRefund { order }
             | Command::AskRefund { order, .. }
             | Command::RefuseRefund { order, .. }
+            | Command::RefundLines { order, .. }
+            | Command::RetryRefund { order, .. }
+            | Command::AskTicketRefund { order, .. }
+            | Command::AnswerRefundRequest { order, .. }
             | Command::ConfirmOrder { order }
             | Command::BeginPayment { order, .. } => Target::Order(*order),
             Command::PublishShow { show } | Command::PutPicture { show, .. } => Target::Show(*show),
+            Command::CancelShow { show, .. } | Command::MessageBuyers { show, .. } => Target::Show(*show),
             Command::RetryCapture { payment } => Target::Payment(*payment),
             Command::SetRoles { user, .. }
             | Command::BanUser { user }
@@ -81,6 +90,7 @@ impl Command {
             | Command::RetireNodeKey { .. }
             | Command::Tick
             | Command::SetQuotas(_)
+            | Command::SetBranding(_)
             | Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
             | Command::RecordLostCharge { .. }
@@ -97,7 +107,14 @@ impl Command {
             | Command::RecordRefundPending { .. }
             | Command::RecordRefundFailed { .. }
             | Command::RecordExternalRefund { .. }
+            | Command::RecordRefundResult { .. }
+            | Command::RecordLostRefund { .. }
+            | Command::RecordOutsideRefunds { .. }
             | Command::RecordDispute { .. }
+            | Command::CreateGate { .. }
+            | Command::RevokeGate { .. }
+            | Command::UploadScans { .. }
+            | Command::UndoAdmission { .. }
             | Command::RecordAuthorizationCancelled { .. }
             | Command::RecordFault { .. }
             | Command::CreateApiKey { .. }
@@ -105,6 +122,9 @@ impl Command {
             | Command::DisableWebhook { .. }
             | Command::EnableWebhook { .. }
             | Command::CreateShow { .. }
+            | Command::OfferTransfer { .. }
+            | Command::AcceptTransfer { .. }
+            | Command::CancelTransfer { .. }
             | Command::AddSeats { .. }
             | Command::PlaceBestOrder { .. }
             | Command::PlaceSeatOrder { .. }
@@ -112,6 +132,7 @@ impl Command {
             | Command::BeginGuest { .. }
             | Command::PutCategory { .. }
             | Command::LeaveWaitingList { .. }
+            | Command::SetSalesSummary { .. }
             | Command::ResumeGuest { .. }
             | Command::SetShowPolicy { .. }
             | Command::SetOrganiser { .. } => Target::Untagged,

@@ -1,61 +1,26 @@
 //! `AdmitTicket`: records that the holder of a ticket was let in. By the ticket's seller, an operator or the cluster.
 //! Since version 3 of the cluster.
 //!
-//! A ticket counts once. The refusal of a second admission contains the time and the gate of the first. `order` is the
-//! one that the shown ticket names: after a refund, the same ticket may belong to another buyer. Nobody is let in while
-//! a refund of the order is on its way. If it fails, the ticket is valid again.
+//! It is `AdmitIssue` for issue 0, without a show and without the id of a scan. So it rejects a transferred ticket.
+//! `order` is the one that the shown ticket names: after a refund, the same ticket may belong to another buyer.
 //!
 //! Story: "a ticket is admitted once".
 
-use crate::entities::{Admission, Holding, OrderStatus};
+use crate::command::Scanner;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{OrderId, TicketId};
-use crate::limits::GATE_LETTERS_MAX;
-use crate::outcome::{Refusal, Reply};
-use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
-use crate::storage::tables::Table;
-use crate::validate::in_one_line;
+use crate::validity::Code;
 
 pub(super) fn run<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
-    id: TicketId,
-    order_id: OrderId,
+    ticket: TicketId,
+    order: OrderId,
     gate: &str,
 ) -> Decided {
-    let user = caller.user().ok();
-    if user.is_none() {
-        caller.operator()?;
-    }
-    let gate = in_one_line(gate, GATE_LETTERS_MAX)?;
-    let ticket = entry.ticket(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
-    if user != Some(ticket.seller) && caller.operator().is_err() {
-        return Err(Refusal::NotOwner.into());
-    }
-    if ticket.holding != (Holding::Sold { order: order_id }) {
-        let buyer = entry.order(order_id)?.ok_or(Refusal::OrderNotFound)?.user;
-        entry.reclaim_user(buyer)?;
-        return Err(match entry.order_required(order_id)?.status {
-            // The order has bought other tickets.
-            OrderStatus::Complete => Refusal::TicketNotFound { ticket: id }.into(),
-            status => status.refusal(order_id).into(),
-        });
-    }
-    if let Some(paid_by) = entry.order_required(order_id)?.payments.last()
-        && entry.payment(*paid_by)?.is_some_and(|payment| payment.is_given_back())
-    {
-        return Err(Refusal::OrderRefunded { order: order_id }.into());
-    }
-    if let Some(Admission { gate, admitted_ms, .. }) = entry.state.row(Table::Admissions, id.as_bytes())? {
-        if at_work(Bug::AdmitTwice) {
-            return Ok(Reply::Done);
-        }
-        return Err(Refusal::AlreadyAdmitted { ticket: id, admitted_ms, gate }.into());
-    }
-    let admission = Admission { order: order_id, gate, admitted_ms: entry.now_ms() };
-    entry.state.insert(Table::Admissions, id.as_bytes(), &admission)?;
-    Ok(Reply::Done)
+    let scanner = Scanner::Account { show: None, gate: gate.into() };
+    super::admit_issue::run(entry, caller, &scanner, Code { ticket, order, issue: 0 }, None)
 }
 
 #[cfg(test)]

@@ -4,18 +4,17 @@
 //! did not arrive, they can. Nobody can ask for money that is on its way back, or that their bank has returned after a
 //! dispute.
 //!
-//! Since version 6, the request is granted at once if the show, date or seat of every ticket has changed since the
-//! sale, and none was used. Other orders wait for an operator, because a refund returns the whole order.
+//! Since version 6, it is an `AskTicketRefund` for all tickets if the order has refunds of single tickets, or a ticket
+//! that has a show or was changed after the sale.
 //!
 //! Stories: "a buyer asks for a refund", "commands of version 3 need version 3".
 
-use crate::entities::{Dispute, Order, OrderStatus, PaymentStatus, RefundAnswer, RefundRequest};
+use crate::entities::{Dispute, OrderStatus, RefundAnswer, RefundRequest};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::OrderId;
-use crate::limits::{REASON_LETTERS_MAX, REFUND_REQUESTS_PER_USER_MAX};
-use crate::outcome::{Bound, Refusal, Reply};
-use crate::storage::store::{StoreError, Write};
-use crate::storage::tables::Table;
+use crate::limits::REASON_LETTERS_MAX;
+use crate::outcome::{Refusal, Reply};
+use crate::storage::store::Write;
 use crate::validate::in_one_line;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, reason: &str) -> Decided {
@@ -30,6 +29,14 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
         OrderStatus::Refunded => return Err(Refusal::OrderRefunded { order: id }.into()),
         _ => return Err(Refusal::NotRefundable { order: id }.into()),
     }
+    let mut is_by_ticket = order.refunds.count > 0;
+    for line in &order.lines {
+        let ticket = entry.ticket_required(line.ticket)?;
+        is_by_ticket |= ticket.show.is_some() || ticket.changed_after_sale;
+    }
+    if is_by_ticket {
+        return super::ask_ticket_refund::run(entry, caller, id, None, &reason);
+    }
     let before = entry.state.refund_request(user, id)?;
     match before.as_ref().map(|request| &request.answer) {
         Some(None) => return Err(Refusal::RefundAsked.into()),
@@ -37,29 +44,14 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
         Some(Some(RefundAnswer::Granted)) | None => {}
     }
     let paid_by = *order.payments.last().ok_or(Refusal::NotRefundable { order: id })?;
-    let mut payment = entry.payment(paid_by)?.ok_or(Refusal::PaymentNotFound)?;
+    let payment = entry.payment(paid_by)?.ok_or(Refusal::PaymentNotFound)?;
     if payment.is_given_back() || payment.dispute == Some(Dispute::Lost) {
         return Err(Refusal::NotRefundable { order: id }.into());
     }
-    let max = REFUND_REQUESTS_PER_USER_MAX;
     // A second request for the same order replaces the first.
-    if before.is_none() && entry.state.keys(Table::RefundRequests, user.as_bytes(), max)?.len() >= max {
-        return Err(Refusal::TooMany { what: Bound::Requests, max: max as u32 }.into());
+    if before.is_none() {
+        entry.check_room_for_request(user)?;
     }
-    let request = RefundRequest { reason, asked_ms: entry.now_ms(), answer: None };
-    entry.put_refund_request(id, &mut order, &request)?;
-    if payment.status == PaymentStatus::Captured && is_entitled(entry, &order)? {
-        entry.begin_refund(paid_by, &mut payment, &mut order)?;
-    }
+    entry.put_refund_request(id, &mut order, &RefundRequest::new(reason, entry.now_ms()))?;
     Ok(Reply::Order { order: id, version: order.version })
-}
-
-fn is_entitled<S: Write>(entry: &Entry<S>, order: &Order) -> Result<bool, StoreError> {
-    for line in &order.lines {
-        let is_used = entry.state.store.get(Table::Admissions, line.ticket.as_bytes())?.is_some();
-        if is_used || !entry.ticket_required(line.ticket)?.changed_after_sale {
-            return Ok(false);
-        }
-    }
-    Ok(true)
 }

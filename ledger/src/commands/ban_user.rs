@@ -24,6 +24,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     entry.leave_waiting_lists(id)?;
     entry.leave_lines(id, LeftReason::Banned)?;
     entry.cancel_orders_of(id, CancelReason::Banned)?;
+    entry.end_offers_of(id)?;
     let mut user = entry.user_required(id)?;
     entry.close_sessions(id, &mut user)?;
     entry.end_api_keys(id)?;

@@ -18,7 +18,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, agent: &str) -> Decided {
     let id = UserId(entry.mint());
     let personal = Personal { email: String::new(), password_hash: String::new() };
     entry.state.insert(Table::Personal, id.as_bytes(), &personal)?;
-    let mut guest = Guest { expires_ms: None, orders: 0, proven: None };
+    let mut guest = Guest { expires_ms: None, orders: 0, received: 0, proven: None };
     entry.set_guest_end(id, &mut guest, Some(entry.now_ms() + GUEST_TTL_MS))?;
     let mut user = new_user(entry.now_ms());
     (user.roles.seller, user.guest) = (false, Some(guest));

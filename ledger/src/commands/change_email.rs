@@ -37,6 +37,7 @@ pub(super) fn change<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str) ->
         entry.state.insert(Table::UsersByEmail, folded.as_bytes(), &id)?;
         entry.drop_requests(id, &mut user, |_| true)?;
     }
+    entry.index_email(id, &personal.email, email)?;
     entry.state.put(Table::Personal, id.as_bytes(), &Personal { email: email.to_string(), ..personal })?;
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| user.verified &= folded == before)?;
     Ok(Reply::Done)

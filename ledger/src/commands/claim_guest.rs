@@ -63,6 +63,7 @@ fn join<S: Write>(entry: &mut Entry<S>, guest: UserId, account: UserId) -> Decid
     if requests(guest)? + requests(account)? > max {
         return Err(Refusal::TooMany { what: Bound::Requests, max: max as u32 }.into());
     }
+    entry.move_custody(guest, account)?;
     for order in entry.state.ids_under(Table::OrdersByUser, guest.as_bytes(), GUEST_ORDERS_MAX as usize)? {
         move_purchase(entry, OrderId(order), account)?;
     }

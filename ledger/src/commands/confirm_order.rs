@@ -22,6 +22,8 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
     }
     match order.status {
         OrderStatus::Created => {
+            let cancelled = entry.cancelled_show_of(&order)?;
+            entry.check_not_cancelled(cancelled)?;
             if let Some(ticket) = entry.ticket_of_closed_seller(&order)? {
                 return Err(Refusal::SellerBanned { ticket }.into());
             }

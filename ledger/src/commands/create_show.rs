@@ -44,6 +44,7 @@ pub(super) fn run<S: Write>(
         stock: Stock::default(),
         picture_version: None,
         moved: None,
+        reminder_ms: None,
         successor: None,
         created_ms: entry.now_ms(),
     };

@@ -33,9 +33,11 @@ pub(super) fn erase<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
     entry.leave_waiting_lists(id)?;
     entry.leave_lines(id, LeftReason::Erased)?;
     entry.cancel_orders_of(id, CancelReason::Buyer)?;
+    entry.end_offers_of(id)?;
     entry.unwatch_all(id)?;
     let personal: Personal = entry.state.row_required(Table::Personal, id.as_bytes())?;
     entry.state.remove(Table::Personal, id.as_bytes())?;
+    entry.index_email(id, &personal.email, "")?;
     let mut user = entry.user_required(id)?;
     if user.guest.is_none() {
         entry.state.remove(Table::UsersByEmail, email::folded(&personal.email).as_bytes())?;

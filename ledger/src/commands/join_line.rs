@@ -21,6 +21,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId)
     let user_id = caller.user()?;
     let mut ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
     check_loose(id, &ticket)?;
+    entry.check_not_cancelled(ticket.show)?;
     let stands: Option<PlaceId> = entry.state.row(Table::PlacesByUser, &keys::pair(user_id.0, id.0))?;
     if let Some(place) = stands {
         let version = entry.place_required(place)?.version;

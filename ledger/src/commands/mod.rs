@@ -10,14 +10,20 @@ use crate::id::UserId;
 use crate::outcome::Refusal;
 use crate::storage::store::Write;
 
+mod accept_transfer;
 mod ack_outbox;
 mod add_seats;
+mod admit_issue;
 mod admit_ticket;
+mod answer_refund_request;
 mod ask_refund;
+mod ask_ticket_refund;
 mod ban_user;
 mod begin_guest;
 mod begin_payment;
 mod cancel_order;
+mod cancel_show;
+mod cancel_transfer;
 mod change_email;
 mod change_password;
 mod claim_guest;
@@ -25,6 +31,7 @@ mod claim_operator;
 mod confirm_order;
 mod correct_email;
 mod create_api_key;
+mod create_gate;
 mod create_show;
 mod create_tickets;
 mod disable_webhook;
@@ -36,7 +43,10 @@ mod join_line;
 mod join_waiting_list;
 mod leave_line;
 mod leave_waiting_list;
+mod list_resale;
+mod message_buyers;
 mod note_operation;
+mod offer_transfer;
 mod place_best_order;
 mod place_order;
 mod publish_show;
@@ -56,12 +66,16 @@ mod record_external_refund;
 mod record_fault;
 mod record_intent;
 mod record_lost_charge;
+mod record_lost_refund;
+mod record_outside_refunds;
 mod record_reconciled;
 mod record_refund_failed;
 mod record_refund_pending;
+mod record_refund_result;
 mod record_refunded;
 mod record_voided;
 mod refresh_session;
+mod refund_lines;
 mod refuse_refund;
 mod register_node_key;
 mod register_service_key;
@@ -75,18 +89,22 @@ mod reset_password;
 mod resume_guest;
 mod retire_node_key;
 mod retry_capture;
+mod retry_refund;
 mod revise_show;
 mod revise_ticket;
 mod revoke_api_key;
+mod revoke_gate;
 mod revoke_service_key;
 mod schedule_price;
 mod set_bootstrap_token;
+mod set_branding;
 mod set_deployment;
 mod set_guest_email;
 mod set_organiser;
 mod set_policy;
 mod set_quotas;
 mod set_roles;
+mod set_sales_summary;
 mod set_show_policy;
 mod settle_lost_charge;
 mod sign_in;
@@ -94,9 +112,13 @@ mod sign_out;
 mod sign_up;
 mod tick;
 mod unban_user;
+mod undo_admission;
+mod untagged_refunds;
 mod unwatch_ticket;
+mod upload_scans;
 mod verify_email;
 mod watch_ticket;
+mod withdraw_resale;
 mod withdraw_ticket;
 
 /// Decides `command` of `caller`.
@@ -207,6 +229,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RevokeApiKey { key } => revoke_api_key::run(entry, caller, *key),
         Command::SetQuotas(quotas) => set_quotas::run(entry, caller, quotas),
+        Command::SetBranding(change) => set_branding::run(entry, caller, change),
         Command::SetDeployment { provider, relays_events } => {
             set_deployment::run(entry, caller, *provider, *relays_events)
         }
@@ -220,10 +243,40 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
 
         Command::AskRefund { order, reason } => ask_refund::run(entry, caller, *order, reason),
         Command::RefuseRefund { order, reason } => refuse_refund::run(entry, caller, *order, reason),
+        Command::RefundLines { order, part } => refund_lines::run(entry, caller, *order, part),
+        Command::RetryRefund { order, refund } => retry_refund::run(entry, caller, *order, *refund),
+        Command::AskTicketRefund { order, tickets, reason } => {
+            ask_ticket_refund::run(entry, caller, *order, tickets.as_deref(), reason)
+        }
+        Command::AnswerRefundRequest { order, grant, reason } => {
+            answer_refund_request::run(entry, caller, *order, *grant, reason)
+        }
+        Command::RecordRefundResult { payment, refund, attempt, result } => {
+            record_refund_result::run(entry, caller, *payment, (*refund, *attempt), result)
+        }
+        Command::RecordLostRefund { payment, refund, reason, amounts } => {
+            record_lost_refund::run(entry, caller, *payment, (*refund, *reason), amounts)
+        }
+        Command::RecordOutsideRefunds { payment, version, outside_minor, failure } => {
+            record_outside_refunds::run(entry, caller, (*payment, *version), *outside_minor, failure.as_deref())
+        }
         Command::AdmitTicket { ticket, order, gate } => admit_ticket::run(entry, caller, *ticket, *order, gate),
+        Command::CreateGate { show, name, secret } => create_gate::run(entry, caller, *show, name, *secret),
+        Command::RevokeGate { show, gate } => revoke_gate::run(entry, caller, *show, *gate),
+        Command::AdmitIssue { scanner, code, scan } => admit_issue::run(entry, caller, scanner, *code, *scan),
+        Command::UploadScans { scanner, scans } => upload_scans::run(entry, caller, scanner, scans),
+        Command::UndoAdmission { scanner, ticket, scan } => undo_admission::run(entry, caller, scanner, *ticket, *scan),
 
         Command::CreateShow { details, currency } => create_show::run(entry, caller, details, *currency),
-        Command::ReviseShow { show, details, version } => revise_show::run(entry, caller, *show, details, *version),
+        Command::ReviseShow { show, details, version } => {
+            revise_show::run(entry, caller, *show, details, *version, None)
+        }
+        Command::MoveShow { show, details, version, refunds_end_ms, message } => {
+            let terms = revise_show::MoveTerms { refunds_end_ms: *refunds_end_ms, message };
+            revise_show::run(entry, caller, *show, details, *version, Some(terms))
+        }
+        Command::CancelShow { show, message } => cancel_show::run(entry, caller, *show, message),
+        Command::MessageBuyers { show, message } => message_buyers::run(entry, caller, *show, message),
         Command::PublishShow { show } => publish_show::run(entry, caller, *show),
         Command::PutPicture { show, picture } => put_picture::run(entry, caller, *show, picture.as_ref()),
         Command::PutCategory { show, category, new } => put_category::run(entry, caller, *show, *category, new),
@@ -235,6 +288,12 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::ConfirmOrder { order } => confirm_order::run(entry, caller, *order),
         Command::JoinWaitingList { category, quantity } => join_waiting_list::run(entry, caller, *category, *quantity),
         Command::LeaveWaitingList { category } => leave_waiting_list::run(entry, caller, *category),
+        Command::OfferTransfer { tickets, email } => offer_transfer::run(entry, caller, tickets, email.as_deref()),
+        Command::AcceptTransfer { transfer } => accept_transfer::run(entry, caller, *transfer),
+        Command::CancelTransfer { transfer } => cancel_transfer::run(entry, caller, *transfer),
+        Command::ListResale { ticket, price } => list_resale::run(entry, caller, *ticket, *price),
+        Command::WithdrawResale { ticket } => withdraw_resale::run(entry, caller, *ticket),
+        Command::SetSalesSummary { daily } => set_sales_summary::run(entry, caller, *daily),
         Command::BeginGuest { agent } => begin_guest::run(entry, agent),
         Command::SetGuestEmail { email } => set_guest_email::run(entry, caller, email),
         Command::ResumeGuest { user, email, agent } => resume_guest::run(entry, *user, email, agent),

@@ -40,7 +40,9 @@ pub(super) fn run<'a, S: Write>(
         if ticket.is_standing() {
             check_loose(id, &ticket)?;
         }
+        entry.check_not_cancelled(ticket.show)?;
         check_lockable(entry, user, id, &ticket, &mut seller_checked)?;
+        entry.check_listing(user, id, &ticket)?;
         let ticket = checked_in_show(entry, user, wanted, ticket)?;
         let pick = entry.pick(id, ticket, price_name)?;
         check_seen(wanted, &pick)?;
@@ -69,6 +71,9 @@ fn checked_in_show<S: Write>(
 ) -> Result<Ticket, Stop> {
     let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok(ticket) };
     entry.check_on_sale(show, user)?;
+    if ticket.is_listing() {
+        return Ok(ticket);
+    }
     let category = entry.category_required(allocation.category)?;
     let price_minor = category.price_minor;
     if category.is_promised() {

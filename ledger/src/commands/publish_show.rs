@@ -16,11 +16,16 @@ use crate::storage::store::Write;
 
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -> Decided {
     let show = own_show(entry, caller, id)?;
+    entry.check_not_cancelled(Some(id))?;
     if show.status == ShowStatus::Published {
         return Ok(Reply::Show { show: id, version: show.version });
     }
     check_unique(entry, &show.details)?;
-    let version = entry.update_show(id, EventType::ShowUpdated, |show| show.status = ShowStatus::Published)?;
+    let now_ms = entry.now_ms();
+    let version = entry.update_show(id, EventType::ShowUpdated, |show| {
+        show.status = ShowStatus::Published;
+        show.schedule_reminder(now_ms);
+    })?;
     Ok(Reply::Show { show: id, version })
 }
 

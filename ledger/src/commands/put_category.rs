@@ -28,6 +28,7 @@ pub(super) fn run<S: Write>(
     new: &NewCategory,
 ) -> Decided {
     let show = own_show(entry, caller, show_id)?;
+    entry.check_not_cancelled(Some(show_id))?;
     if id.is_some_and(|id| !show.categories.contains(&id)) {
         return Err(Refusal::CategoryNotFound.into());
     }

@@ -28,6 +28,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
         meta.shows.migration =
             if meta.tickets == 0 { Migration::Done } else { Migration::Tickets { upto: TicketId::default() } };
     }
+    if Feature::EmailIndex.enabled(to) && !Feature::EmailIndex.enabled(meta.version) {
+        meta.shows.emails_upto = Some(Default::default());
+    }
     let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
     meta.version = to;
     if is_new && Feature::Quotas.enabled(to) {

@@ -41,11 +41,17 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     if order.status.holds_tickets() && entry.ticket_of_closed_seller(&order)?.is_some() {
         entry.cancel_order(order_id, &mut order, CancelReason::Withdrawn)?;
     }
+    if order.status.holds_tickets() && entry.cancelled_show_of(&order)?.is_some() {
+        entry.cancel_order(order_id, &mut order, CancelReason::Withdrawn)?;
+    }
     let stale_is_fine = at_work(Bug::AcceptStaleFence) && order.status != OrderStatus::Complete;
     let holds = stale_is_fine || awaits(&order, id) || may_be_reinstated(entry, &order, id, &payment)?;
     if holds && entry.is_as_seen(order_id, &order)? {
         entry.complete_order(order_id, &mut order)?;
         authorized(entry, id, &mut payment, PaymentStep::Capture)?;
+        if at_work(Bug::RefundBeforeCapture) {
+            entry.settle_resales(order_id)?;
+        }
     } else {
         authorized(entry, id, &mut payment, PaymentStep::Void)?;
     }
@@ -78,6 +84,9 @@ pub(super) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
             ticket.holding == Holding::Free && !ticket.withdrawn && ticket.identity_version <= line.ticket_version
         });
         let Some(ticket) = ticket else { return Ok(false) };
+        if entry.is_cancelled(ticket.show)? && !at_work(Bug::CompleteAfterCancel) {
+            return Ok(false);
+        }
         if !has_price(entry, &ticket, line.price_minor)? || !entry.user_required(ticket.seller)?.in_good_standing() {
             return Ok(false);
         }
@@ -88,14 +97,14 @@ pub(super) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
 
 /// Returns whether a free ticket is still offered at this price.
 fn has_price<S: Write>(entry: &mut Entry<S>, ticket: &Ticket, price_minor: u64) -> Result<bool, StoreError> {
-    let Some(allocation) = ticket.allocation else { return Ok(ticket.price_minor == price_minor) };
+    let Some(allocation) = ticket.stock_allocation() else { return Ok(ticket.price_minor == price_minor) };
     let category = entry.category_required(allocation.category)?;
     Ok(category.price_minor == price_minor || category.prices.iter().any(|price| price.price_minor == price_minor))
 }
 
 /// Returns whether the capacities, waiting lists and limits of organised shows allow the sale of these free tickets.
 fn shows_allow<S: Write>(entry: &mut Entry<S>, buyer: UserId, tickets: &[Ticket]) -> Result<bool, StoreError> {
-    let categories: Vec<_> = tickets.iter().filter_map(|ticket| Some(ticket.allocation?.category)).collect();
+    let categories: Vec<_> = tickets.iter().filter_map(|ticket| Some(ticket.stock_allocation()?.category)).collect();
     for id in &categories {
         let category = entry.category_required(*id)?;
         let wanted = categories.iter().filter(|other| *other == id).count() as u32;

@@ -24,5 +24,10 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         payment.next = None;
         payment.failure = None;
     })?;
+    entry.settle_resales(payment.order)?;
+    // Refunds that were owed before the capture can be requested now.
+    if let Some(refunding) = entry.itemised_refunds(&payment)? {
+        entry.save_refunds(refunding)?;
+    }
     Ok(Reply::Done)
 }

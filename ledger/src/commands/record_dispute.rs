@@ -28,6 +28,18 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     if payment.dispute == Some(status) || (payment.dispute.is_some() && status == Dispute::Opened) {
         return unchanged();
     }
+    if let Some(mut refunding) = entry.itemised_refunds(&payment)? {
+        let was_lost = refunding.is_charged_back();
+        refunding.payment.iter_mut().for_each(|(_, payment)| payment.dispute = Some(status));
+        if was_lost {
+            entry.reserve_returned(&mut refunding, u64::MAX, WON_AFTER_ALL);
+        }
+        entry.save_refunds(refunding)?;
+        if status != Dispute::Won {
+            entry.end_resales_of(payment.order)?;
+        }
+        return Ok(Reply::Payment { payment: id, order: payment.order });
+    }
     let has_moved = status == Dispute::Lost || payment.dispute == Some(Dispute::Lost);
     let counts = has_moved && Feature::LostDisputeEndsOrder.enabled(entry.state.meta.version);
     let refund = match counts {
@@ -38,6 +50,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         payment.dispute = Some(status);
         payment.refund = refund;
     })?;
+    if status != Dispute::Won {
+        entry.end_resales_of(payment.order)?;
+    }
     if counts {
         entry.settle_refund(&payment)?;
     }

@@ -16,6 +16,9 @@ use crate::storage::store::Write;
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, refunded_minor: u64) -> Decided {
     caller.payments()?;
     let mut payment = entry.payment(id)?.ok_or(Refusal::PaymentNotFound)?;
+    if let Some(refunding) = entry.itemised_refunds(&payment)? {
+        return super::untagged_refunds::total(entry, refunding, refunded_minor);
+    }
     match payment.status {
         PaymentStatus::Captured => {}
         PaymentStatus::Refunded => return unchanged(),

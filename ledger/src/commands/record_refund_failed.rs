@@ -22,6 +22,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     caller.payments()?;
     check_provider_text(failure, Field::Failure)?;
     let mut payment = entry.payment(id)?.ok_or(Refusal::PaymentNotFound)?;
+    if let Some(refunding) = entry.itemised_refunds(&payment)? {
+        return super::untagged_refunds::failed(entry, refunding, failure);
+    }
     let was_asked = payment.next == Some(PaymentStep::Refund) || payment.refunded_minor > 0;
     match payment.status {
         PaymentStatus::Captured if was_asked => {}

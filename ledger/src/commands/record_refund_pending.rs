@@ -5,7 +5,7 @@
 //!
 //! Story: "a failed refund can be requested again".
 
-use crate::entities::{PaymentStatus, PaymentStep, Refund};
+use crate::entities::{PaymentStatus, PaymentStep, Refund, RefundStatus};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
@@ -15,6 +15,9 @@ use crate::storage::store::Write;
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId) -> Decided {
     caller.payments()?;
     let mut payment = entry.payment(id)?.ok_or(Refusal::PaymentNotFound)?;
+    if let Some(refunding) = entry.itemised_refunds(&payment)? {
+        return super::untagged_refunds::progress(entry, refunding, RefundStatus::Pending);
+    }
     match (payment.status, payment.next) {
         (PaymentStatus::Captured, Some(PaymentStep::Refund)) => {}
         (PaymentStatus::Refunded, _) => return unchanged(),

@@ -2,7 +2,7 @@
 //!
 //! Stories: "an operator requests a refund", "a refunded seat is sold again".
 
-use crate::entities::{PaymentStatus, PaymentStep};
+use crate::entities::{PaymentStatus, PaymentStep, RefundStatus};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
@@ -13,6 +13,9 @@ use crate::version::Feature;
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId) -> Decided {
     caller.payments()?;
     let mut payment = entry.payment(id)?.ok_or(Refusal::PaymentNotFound)?;
+    if let Some(refunding) = entry.itemised_refunds(&payment)? {
+        return super::untagged_refunds::progress(entry, refunding, RefundStatus::Done);
+    }
     match (payment.status, payment.next) {
         (PaymentStatus::Captured, Some(PaymentStep::Refund)) => {}
         // The refund is older than version 2 of the cluster, and its order has not followed it yet.

@@ -1,6 +1,7 @@
 //! `RelistTicket`: puts a refunded or withdrawn ticket on sale again. By its seller. Since version 2 of the cluster.
 //!
 //! The seller may change the price of a loose ticket at the same time. Since version 6, its seat must still be free.
+//! A resold ticket and the listing of a resale never come back on sale.
 //!
 //! Story: "a refunded seat is sold again".
 
@@ -8,6 +9,7 @@ use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
+use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
 use crate::validate::{check_loose, price_minor};
 
@@ -17,6 +19,11 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if ticket.seller != seller {
         return Err(Refusal::NotOwner.into());
     }
+    let revives = ticket.is_resold() && at_work(Bug::RelistResoldTicket);
+    if !revives {
+        crate::validate::check_in_stock(id, &ticket)?;
+    }
+    entry.check_not_cancelled(ticket.show)?;
     if !ticket.withdrawn {
         return Err(Refusal::TicketNotWithdrawn { ticket: id }.into());
     }
@@ -26,13 +33,14 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if price.is_some() {
         check_loose(id, &ticket)?;
     }
-    if ticket.allocation.is_none() {
+    if ticket.allocation.is_none() && !revives {
         entry.check_seat(seller, &ticket.details)?;
     }
     let price = price.map(|price| price_minor(price, ticket.currency)).transpose()?;
     entry.change_ticket(id, &mut ticket, None, |ticket| {
         ticket.withdrawn = false;
         ticket.refunded = None;
+        ticket.custody.resold_as = None;
         if let Some(price_minor) = price {
             ticket.set_price(price_minor);
         }

@@ -7,8 +7,11 @@
 //! Since version 4, no money is requested for a payment whose dispute was lost, because the bank has returned it. If
 //! the order is older than that version, it ends now.
 //!
+//! Since version 6, the API proposes `RefundLines` instead. An order that has such refunds gets another one here.
+//!
 //! Stories: "an operator requests a refund", "a failed refund can be requested again", "a buyer asks for a refund".
 
+use crate::command::RefundPart;
 use crate::entities::{Dispute, OrderStatus, PaymentStatus, PaymentStep};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::OrderId;
@@ -19,6 +22,9 @@ use crate::version::Feature;
 pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
     caller.operator()?;
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
+    if order.refunds.count > 0 {
+        return super::refund_lines::run(entry, caller, id, &RefundPart::All);
+    }
     if order.status == OrderStatus::Complete && order.total_minor() == 0 {
         entry.return_free_order(id, &mut order)?;
         return Ok(Reply::Order { order: id, version: order.version });

@@ -20,7 +20,9 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     if ticket.seller != user {
         return Err(Refusal::NotOwner.into());
     }
+    crate::validate::check_in_stock(id, &ticket)?;
     check_loose(id, &ticket)?;
+    entry.check_not_cancelled(ticket.show)?;
     if matches!(ticket.holding, Holding::Sold { .. }) {
         return Err(Refusal::TicketNotEditable { ticket: id }.into());
     }

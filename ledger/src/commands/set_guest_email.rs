@@ -28,6 +28,7 @@ pub(super) fn change<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str) ->
     if email::folded(&personal.email) == email::folded(email) {
         return unchanged();
     }
+    entry.index_email(id, &personal.email, email)?;
     entry.state.put(Table::Personal, id.as_bytes(), &Personal { email: email.to_string(), ..personal })?;
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| {
         user.verified = false;

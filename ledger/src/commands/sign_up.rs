@@ -27,6 +27,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, email: &str, password_hash: &s
     let personal = Personal { email: email.to_string(), password_hash: password_hash.to_string() };
     entry.state.insert(Table::Personal, id.as_bytes(), &personal)?;
     entry.state.insert(Table::UsersByEmail, folded.as_bytes(), &id)?;
+    entry.index_email(id, "", email)?;
     let mut user = new_user(entry.now_ms());
     let session = entry.open_session(id, &mut user, agent)?;
     entry.create_user(id, &user)?;

@@ -18,6 +18,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId)
     if ticket.seller != user {
         return Err(Refusal::NotOwner.into());
     }
+    crate::validate::check_in_stock(id, &ticket)?;
     if ticket.is_standing() {
         check_loose(id, &ticket)?;
     }

@@ -82,6 +82,8 @@ pub struct Guest {
     pub expires_ms: Option<u64>,
     /// The number of the guest's orders.
     pub orders: u32,
+    /// The number of tickets that the guest has accepted in transfers. A guest with any is not deleted either.
+    pub received: u32,
     /// The session that the emailed link last opened. Only it has proved the address.
     pub proven: Option<SessionId>,
 }

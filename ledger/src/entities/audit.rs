@@ -14,6 +14,8 @@ pub enum AuditActor {
     Service(Service),
     /// A client of a node's operator listener, by the SHA-256 of its certificate.
     Certificate([u8; 32]),
+    /// The staff at a gate, who have no account.
+    Gate(crate::id::GateId),
 }
 
 /// An operation that a node's operator listener carries out on the cluster, without a command of the ledger.
@@ -71,7 +73,12 @@ pub enum AuditAction {
     SetDeployment,
     SettleLostCharge,
     SetShowPolicy,
+    SetBranding,
     SetOrganiser,
+    UndoAdmission,
+    MoveShow,
+    CancelShow,
+    MessageBuyers,
 }
 
 impl Operation {
@@ -126,10 +133,15 @@ impl AuditAction {
             AuditAction::EnableWebhook => "enable_webhook",
             AuditAction::RefuseRefund => "refuse_refund",
             AuditAction::AdmitTicket => "admit_ticket",
+            AuditAction::UndoAdmission => "undo_admission",
             AuditAction::SetDeployment => "set_deployment",
             AuditAction::SettleLostCharge => "settle_lost_charge",
             AuditAction::SetShowPolicy => "set_show_policy",
+            AuditAction::SetBranding => "set_branding",
             AuditAction::SetOrganiser => "set_organiser",
+            AuditAction::MoveShow => "move_show",
+            AuditAction::CancelShow => "cancel_show",
+            AuditAction::MessageBuyers => "message_buyers",
         }
     }
 }
@@ -145,6 +157,8 @@ pub enum AuditSubject {
     Key(String),
     /// A member, by its id.
     Node(u64),
+    Ticket(crate::id::TicketId),
+    Show(crate::id::ShowId),
 }
 
 /// One action of an operator.

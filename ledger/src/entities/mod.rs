@@ -5,15 +5,16 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::event_type::EventType;
-use crate::id::OrderId;
 use crate::outcome::Settled;
 
 mod accounts;
 mod admission;
 mod audit;
+mod branding;
 mod category;
+mod change;
 mod deployment;
+mod door;
 mod keys;
 mod money_back;
 mod order;
@@ -21,30 +22,46 @@ mod payment;
 mod place;
 mod policy;
 mod quotas;
+mod refund;
+mod resale;
 mod sale;
+mod sales_summary;
 mod show;
+mod show_job;
 mod ticket;
+mod transfer;
 
 pub use crate::listing::{Listing, TicketChange, TicketDetails};
 pub use accounts::{Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
 pub use admission::Admission;
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
+pub use branding::{Branding, BrandingChange, LogoInfo};
 pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
 };
+pub use change::Change;
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
+pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
+pub use money_back::{RequestedTicket, TicketAnswer};
 pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use quotas::Quotas;
-pub use sale::{RefundCause, Sale, SaleRefund};
+pub use refund::{
+    OrderRefund, OrderRefunds, RefundCounts, RefundLine, RefundReason, RefundStatus, RefundSum, RefundSums,
+};
+pub use resale::{Resale, ResaleOf, ResaleStatus};
+pub use sale::{RefundCause, Sale, SaleRefund, Takings};
+pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
+pub use show_job::{JobKind, JobStage, Recipient, ShowJob};
 #[cfg(feature = "next-version")]
 pub use ticket::TicketNext;
 pub use ticket::{Holding, Ticket, Timing};
+pub use transfer::{Custody, Offer, OfferEnd, Transfer, TransferStatus};
 
 /// The result of the first command with an idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,15 +72,4 @@ pub struct IdempotencyRecord {
     /// The index of the entry that decided.
     pub index: u64,
     pub recorded_ms: u64,
-}
-
-/// One change of an entity: the entry that decided it, and its effect.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Change {
-    pub index: u64,
-    pub time_ms: u64,
-    /// The type of the event that was emitted with the change.
-    pub event_type: EventType,
-    /// The order that a change of a ticket or payment concerns.
-    pub order: Option<OrderId>,
 }

@@ -3,6 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::id::{TicketId, UserId};
+
 /// The status of a requested refund that is not complete.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refund {
@@ -31,8 +33,55 @@ pub struct RefundRequest {
     /// The buyer's words, which may be empty. Erased with their personal data.
     pub reason: String,
     pub asked_ms: u64,
-    /// `None` until an operator answers.
+    /// `None` until every ticket in the request has an answer.
     pub answer: Option<RefundAnswer>,
+    /// Since version 6 of the cluster, like the field below. A request without tickets is for the whole order.
+    #[serde(skip)]
+    pub tickets: Vec<RequestedTicket>,
+    /// The words of those who have refused tickets so far. Erased with the buyer's personal data.
+    #[serde(skip)]
+    pub refusal: String,
+}
+
+impl RefundRequest {
+    /// Returns an open request for a whole order.
+    pub fn new(reason: String, asked_ms: u64) -> RefundRequest {
+        RefundRequest { reason, asked_ms, answer: None, tickets: Vec::new(), refusal: String::new() }
+    }
+
+    /// Derives the answer from those for the tickets.
+    pub(crate) fn conclude(&mut self, answered_ms: u64) {
+        let has = |answer| self.tickets.iter().any(|it| it.answer == answer);
+        self.answer = match (has(TicketAnswer::Open), has(TicketAnswer::Refused)) {
+            (true, _) => None,
+            (false, true) => Some(RefundAnswer::Refused { reason: self.refusal.clone(), answered_ms }),
+            (false, false) => Some(RefundAnswer::Granted),
+        };
+    }
+}
+
+/// One ticket in a request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RequestedTicket {
+    pub ticket: TicketId,
+    pub seller: UserId,
+    pub answer: TicketAnswer,
+}
+
+/// The answer for one ticket.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TicketAnswer {
+    Open,
+    Granted,
+    Refused,
+    /// It was refused in an earlier request, and is not part of this one.
+    RefusedEarlier,
+}
+
+impl TicketAnswer {
+    pub fn is_refused(self) -> bool {
+        matches!(self, TicketAnswer::Refused | TicketAnswer::RefusedEarlier)
+    }
 }
 
 /// The answer to a buyer's request.

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Change;
+use super::change::Change;
+use super::refund::OrderRefunds;
 use crate::id::{Id, OrderId, PaymentId, ShowId, TicketId, UserId};
 use crate::listing::TicketChange;
 use crate::money::Currency;
@@ -103,9 +104,21 @@ pub struct Order {
     /// The id of the last [move](super::Move) of a show that the buyer has been shown.
     #[serde(skip)]
     pub move_seen: Option<Id>,
+    #[serde(skip)]
+    pub refunds: OrderRefunds,
 }
 
 impl Order {
+    /// Returns whether a refund has taken a ticket back. A complete order keeps at least one of its tickets.
+    pub fn has_returned(&self, ticket: TicketId) -> bool {
+        self.status == OrderStatus::Refunded || self.refunds.returned.contains(&ticket)
+    }
+
+    /// Returns the lines whose tickets no refund has taken back.
+    pub fn kept_lines(&self) -> impl Iterator<Item = &OrderLine> {
+        self.lines.iter().filter(|line| !self.has_returned(line.ticket))
+    }
+
     /// Returns the price of the order, in minor units. It cannot overflow, because lines and prices are bounded.
     pub fn total_minor(&self) -> u64 {
         self.lines.iter().map(|line| line.price_minor).sum()

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Change;
+use super::change::Change;
 use super::money_back::{Dispute, Refund};
 use super::order::{Fence, Order};
 use crate::id::{OrderId, UserId};
@@ -119,7 +119,8 @@ impl Payment {
         }
     }
 
-    /// Returns whether the buyer has all the money back, or a refund is on its way to them.
+    /// Returns whether the buyer has all the money back, or a refund is on its way to them. This says nothing about
+    /// the tickets of an order that has refunds of version 6: see `State::is_being_refunded`.
     pub(crate) fn is_given_back(&self) -> bool {
         self.status == PaymentStatus::Refunded || self.next == Some(PaymentStep::Refund)
     }

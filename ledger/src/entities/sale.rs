@@ -35,6 +35,8 @@ pub enum RefundCause {
     NotCaptured,
     /// An earlier refund failed, or a lost dispute was won after all. The amount is negative.
     Reversal,
+    /// The ticket was resold. The new sale brings the same amount.
+    Resale,
 }
 
 /// One sale's share of a refund of its order. Never changed.
@@ -43,4 +45,51 @@ pub struct SaleRefund {
     pub amount_minor: i64,
     pub cause: RefundCause,
     pub refunded_ms: u64,
+}
+
+/// The running totals of sales and their refunds in one currency, of all time or of a span of time.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Takings {
+    /// The number of sales. A ticket that was resold or sold again counts each time.
+    pub sales: u64,
+    /// The number of sales whose whole price has gone back. It is negative for a span of time with more reversals.
+    pub sales_refunded: i64,
+    pub sold_minor: u64,
+    /// All money that went back, for any cause.
+    pub refunded_minor: u64,
+    /// The part of all refunds so far that came back to the seller.
+    pub reversed_minor: u64,
+}
+
+impl Takings {
+    /// Returns the money that went back and stayed so. It is negative for a span of time with more reversals.
+    pub fn returned_minor(&self) -> i128 {
+        i128::from(self.refunded_minor) - i128::from(self.reversed_minor)
+    }
+
+    /// Returns the money that the provider holds for these sales, before its fees.
+    pub fn earned_minor(&self) -> i128 {
+        i128::from(self.sold_minor) - self.returned_minor()
+    }
+
+    pub fn add(&mut self, other: &Takings) {
+        self.sales = self.sales.saturating_add(other.sales);
+        self.sales_refunded = self.sales_refunded.saturating_add(other.sales_refunded);
+        self.sold_minor = self.sold_minor.saturating_add(other.sold_minor);
+        self.refunded_minor = self.refunded_minor.saturating_add(other.refunded_minor);
+        self.reversed_minor = self.reversed_minor.saturating_add(other.reversed_minor);
+    }
+
+    pub(crate) fn of_sale(sale: &Sale) -> Takings {
+        Takings { sales: 1, sold_minor: sale.price_minor, ..Takings::default() }
+    }
+
+    /// `is_whole` tells whether the sale's whole price had gone back before the refund, and after it.
+    pub(crate) fn of_refund(refund: &SaleRefund, is_whole: [bool; 2]) -> Takings {
+        let sales = Takings { sales_refunded: i64::from(is_whole[1]) - i64::from(is_whole[0]), ..Takings::default() };
+        match refund.amount_minor.unsigned_abs() {
+            reversed_minor if refund.amount_minor < 0 => Takings { reversed_minor, ..sales },
+            refunded_minor => Takings { refunded_minor, ..sales },
+        }
+    }
 }

@@ -5,14 +5,18 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{CategoryId, Id, ShowId, UserId};
+use super::order::Order;
+use crate::id::{CategoryId, Id, OrderId, ShowId, UserId};
+use crate::limits::{MOVE_REFUNDS_DEFAULT_MS, MOVE_REFUNDS_MIN_MS, REMINDER_LEAD_MS, TIME_MS_MAX};
 use crate::money::Currency;
 
-/// The status of a show. An open show is always published.
+/// The status of a show. An open show is never a draft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ShowStatus {
     Draft,
     Published,
+    /// Final. Nothing is sold, transferred or admitted, and every payer is refunded.
+    Cancelled,
 }
 
 /// What an organiser says about a show. An open show has the name, venue, zone and start of its first ticket.
@@ -21,6 +25,10 @@ pub struct ShowDetails {
     pub name: String,
     /// Empty for an open show whose tickets name no venue.
     pub venue: String,
+    /// Empty if the organiser has named none.
+    pub city: String,
+    /// The seller's name as buyers read it. May be empty.
+    pub organiser_name: String,
     /// The IANA name of the venue's time zone. The proposer has checked that it exists.
     pub zone: Option<String>,
     pub starts_ms: u64,
@@ -32,6 +40,11 @@ pub struct ShowDetails {
     /// May have several lines.
     pub description: String,
     pub refund_rule: String,
+    /// Buyers may request a refund until this time. `None`: there is no deadline.
+    pub refunds_end_ms: Option<u64>,
+    /// The end of transfers and resale. `None`: they end when the show starts.
+    pub transfers_end_ms: Option<u64>,
+    pub resale_forbidden: bool,
     /// The most tickets that one user may have locked or bought. `None`:
     /// [`TICKETS_PER_BUYER_DEFAULT`](crate::limits::TICKETS_PER_BUYER_DEFAULT). Open shows have no limit.
     pub tickets_per_buyer_max: Option<u32>,
@@ -84,11 +97,13 @@ impl Stock {
 /// The last change of a published show's name, venue or start, with the values before it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Move {
-    /// Minted by the change, so orders with a lower id were placed before it.
+    /// The id of the move's job. It was minted by the change, so orders with a lower id were placed before it.
     pub id: Id,
     pub name: String,
     pub venue: String,
     pub starts_ms: u64,
+    /// Until this time, payers who bought before the move are refunded on request.
+    pub refunds_end_ms: u64,
 }
 
 /// A show.
@@ -113,6 +128,8 @@ pub struct Show {
     /// The show's version when its picture was set, if it has one.
     pub picture_version: Option<u64>,
     pub moved: Option<Move>,
+    /// When the holders are reminded. `None` for a draft, after the reminder, and if it was too late for one.
+    pub reminder_ms: Option<u64>,
     /// The open show to which an edit last moved one of this open show's tickets.
     pub successor: Option<ShowId>,
     pub created_ms: u64,
@@ -122,6 +139,44 @@ impl Show {
     /// Returns whether lists and searches contain the show.
     pub fn is_listed(&self) -> bool {
         self.status == ShowStatus::Published && (self.organiser.is_some() || self.stock.live() > 0)
+    }
+
+    pub fn is_cancelled(&self) -> bool {
+        self.status == ShowStatus::Cancelled
+    }
+
+    /// Returns the time from which tickets can be neither transferred nor resold.
+    pub fn transfers_end_ms(&self) -> u64 {
+        self.details.transfers_end_ms.unwrap_or(self.details.starts_ms)
+    }
+
+    /// Returns the last move, if the buyer of this order paid without having seen it.
+    pub fn move_after(&self, id: OrderId, order: &Order) -> Option<&Move> {
+        self.moved.as_ref().filter(|moved| moved.id > order.move_seen.unwrap_or(id.0))
+    }
+
+    /// Returns whether a move entitles the payer of this order to a refund at `now_ms`.
+    pub fn move_entitles(&self, id: OrderId, order: &Order, now_ms: u64) -> bool {
+        self.move_after(id, order).is_some_and(|moved| now_ms < moved.refunds_end_ms)
+    }
+
+    /// Returns the deadline for refunds after a move to `starts_ms`: the wanted one, or the default. `None` if the wanted
+    /// one leaves buyers too little time. Neither is required to be after the start.
+    pub fn move_refunds_end_ms(&self, starts_ms: u64, wanted_ms: Option<u64>, now_ms: u64) -> Option<u64> {
+        let after = |span_ms| starts_ms.min(now_ms + span_ms);
+        let end_ms = wanted_ms.unwrap_or(after(MOVE_REFUNDS_DEFAULT_MS));
+        let earlier_ms = self.moved.as_ref().map_or(0, |moved| moved.refunds_end_ms);
+        (after(MOVE_REFUNDS_MIN_MS)..=TIME_MS_MAX).contains(&end_ms).then_some(end_ms.max(earlier_ms))
+    }
+
+    /// Sets the reminder to a day before the start, if that is after `now_ms`.
+    pub(crate) fn schedule_reminder(&mut self, now_ms: u64) {
+        self.reminder_ms = self.details.starts_ms.checked_sub(REMINDER_LEAD_MS).filter(|at_ms| *at_ms > now_ms);
+    }
+
+    /// Lets the reminder follow a move. Holders who were just reminded are not reminded again within a day.
+    pub(crate) fn reschedule_reminder(&mut self, now_ms: u64) {
+        self.schedule_reminder(now_ms + if self.reminder_ms.is_some() { 0 } else { REMINDER_LEAD_MS });
     }
 
     /// Returns the time from which no new lock is granted.

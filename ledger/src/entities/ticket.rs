@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Allocation, Change, StockClass};
+use super::{Allocation, Change, Custody, Offer, Order, ResaleOf, StockClass};
 use crate::id::{OrderId, PlaceId, ShowId, UserId};
 use crate::listing::{Listing, TicketDetails};
 use crate::money::Currency;
 use crate::version::{Feature, Version};
 
-/// The holder of a ticket.
+/// The order or offer that has a ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Holding {
     Free,
@@ -87,6 +87,12 @@ pub struct Ticket {
     /// Whether its show, date or seat has changed since it was sold, which entitles the buyer to a refund.
     #[serde(skip)]
     pub changed_after_sale: bool,
+    /// Who may use the sold ticket, and its transfer or resale.
+    #[serde(skip)]
+    pub custody: Custody,
+    /// Present if a resale has created the ticket. Its seller is that of the reseller's ticket.
+    #[serde(skip)]
+    pub resale_of: Option<ResaleOf>,
     /// The additional fields of the tests' next version, which are not part of the first form.
     #[cfg(feature = "next-version")]
     #[serde(skip)]
@@ -129,6 +135,8 @@ impl Ticket {
             allocation: None,
             identity_version: 0,
             changed_after_sale: false,
+            custody: Custody::default(),
+            resale_of: None,
             #[cfg(feature = "next-version")]
             next: TicketNext::default(),
         }
@@ -147,9 +155,58 @@ impl Ticket {
         }
     }
 
-    /// Returns whether the ticket belongs to a standing category.
+    /// Returns whether the ticket is in the stock of a standing category.
     pub fn is_standing(&self) -> bool {
-        self.allocation.is_some_and(|allocation| allocation.seat.is_none())
+        self.stock_allocation().is_some_and(|allocation| allocation.seat.is_none())
+    }
+
+    /// Returns the allocation of a ticket that its category counts and prices.
+    pub fn stock_allocation(&self) -> Option<Allocation> {
+        self.allocation.filter(|_| self.is_in_stock())
+    }
+
+    /// Returns whether the ticket stands for its seat. In a resale, only one of the two tickets does.
+    pub fn is_in_stock(&self) -> bool {
+        !self.is_listing() && !self.is_resold()
+    }
+
+    /// Returns whether the ticket is the listing of a resale that has not been completed.
+    pub fn is_listing(&self) -> bool {
+        self.resale_of.is_some_and(|of| !of.has_seat)
+    }
+
+    /// Returns whether a resale has retired the ticket for good.
+    pub fn is_resold(&self) -> bool {
+        self.custody.resold_as.is_some()
+    }
+
+    /// Returns the order that has bought the ticket, or whose refund has taken it off sale.
+    pub fn bought_by(&self) -> Option<OrderId> {
+        match self.holding {
+            Holding::Sold { order } => Some(order),
+            _ => self.refunded,
+        }
+    }
+
+    /// Returns who may use the ticket that `order` has bought.
+    pub fn holder(&self, order: &Order) -> UserId {
+        self.custody.holder.unwrap_or(order.user)
+    }
+
+    /// Notes a new transfer or resale, within a change.
+    pub(crate) fn open_offer(&mut self, offer: Offer) {
+        assert!(self.custody.offer.is_none(), "a ticket has one open offer");
+        self.custody.offer = Some(offer);
+        self.custody.offers += 1;
+    }
+
+    /// Forgets the holder of a ticket that is taken from its buyer, within that change. A ticket without a seat goes
+    /// off sale for good. One that a resale has created becomes an ordinary ticket of its seller.
+    pub(crate) fn end_custody(&mut self) {
+        assert!(self.custody.offer.is_none(), "an offer ends before its ticket is taken back");
+        self.withdrawn |= !self.is_in_stock();
+        self.custody = Custody { resold_as: self.custody.resold_as, ..Custody::default() };
+        self.resale_of = self.resale_of.filter(|of| !of.has_seat);
     }
 
     /// Returns the time from which no new lock is granted, in a cluster at `version`. The seller's own end of the sale
@@ -159,9 +216,10 @@ impl Ticket {
         self.details.sale_ends_ms.or(self.details.starts_ms.filter(|_| at_start))
     }
 
-    /// Sets the buyer, title and price of a category's ticket, within a change. A loose ticket has its own.
+    /// Sets the buyer, title and price of a category's ticket, within a change. A loose ticket has its own. A resold
+    /// ticket keeps counting against its buyer's limit, although its price goes back.
     pub(crate) fn allocate(&mut self, buyer: Option<UserId>, title: &str, price_minor: u64) {
-        let Some(allocation) = &mut self.allocation else { return };
+        let (Some(allocation), None) = (&mut self.allocation, self.custody.resold_as) else { return };
         allocation.buyer = buyer;
         title.clone_into(&mut self.title);
         self.set_price(price_minor);

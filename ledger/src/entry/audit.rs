@@ -10,6 +10,7 @@
 use sha2::{Digest, Sha256};
 
 use crate::command::Command;
+use crate::command::Scanner;
 use crate::entities::{AuditAction, AuditActor, AuditRow, AuditSubject};
 use crate::entry::{Caller, Entry};
 use crate::outcome::{Reply, Settled};
@@ -40,6 +41,11 @@ impl<S: Write> Entry<'_, S> {
         {
             return Ok(());
         }
+        if let Command::AdmitIssue { scanner, code, .. } = command
+            && (matches!(scanner, Scanner::Gate(_)) || caller.user() == Ok(self.ticket_required(code.ticket)?.seller))
+        {
+            return Ok(());
+        }
         let Some((action, subject)) = audited(caller, command, reply) else { return Ok(()) };
         let actor = match caller {
             Caller::User { id, .. } => AuditActor::User(*id),
@@ -49,6 +55,10 @@ impl<S: Write> Entry<'_, S> {
                 | Command::RaiseVersion { certificate: Some(shown), .. } => AuditActor::Certificate(*shown),
                 _ => AuditActor::Cluster,
             },
+        };
+        let actor = match command {
+            Command::UndoAdmission { scanner: Scanner::Gate(gate), .. } => AuditActor::Gate(*gate),
+            _ => actor,
         };
         let meta = &mut self.state.meta;
         meta.audit_seq += 1;
@@ -117,8 +127,26 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         Command::DisableWebhook { webhook, .. } => (AuditAction::DisableWebhook, AuditSubject::Webhook(*webhook)),
         Command::EnableWebhook { webhook } => (AuditAction::EnableWebhook, AuditSubject::Webhook(*webhook)),
         Command::RefuseRefund { order, .. } => (AuditAction::RefuseRefund, AuditSubject::Order(*order)),
+        Command::RefundLines { order, .. } | Command::RetryRefund { order, .. } => {
+            (AuditAction::RequestRefund, AuditSubject::Order(*order))
+        }
+        // Sellers who answer for their own tickets do not act as operators.
+        Command::AnswerRefundRequest { .. } if caller.operator().is_err() => return None,
+        Command::AnswerRefundRequest { order, grant, .. } => {
+            (if *grant { AuditAction::RequestRefund } else { AuditAction::RefuseRefund }, AuditSubject::Order(*order))
+        }
         Command::AdmitTicket { order, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(*order)),
+        Command::AdmitIssue { code, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(code.order)),
+        Command::UndoAdmission { ticket, .. } => (AuditAction::UndoAdmission, AuditSubject::Ticket(*ticket)),
+        Command::CreateGate { .. } | Command::RevokeGate { .. } | Command::UploadScans { .. } => return None,
+        Command::CancelShow { show, .. } => (AuditAction::CancelShow, AuditSubject::Show(*show)),
+        Command::MessageBuyers { show, .. } => (AuditAction::MessageBuyers, AuditSubject::Show(*show)),
+        Command::ReviseShow { .. } | Command::MoveShow { .. } => {
+            let Reply::ShowJob { show, .. } = reply else { return None };
+            (AuditAction::MoveShow, AuditSubject::Show(*show))
+        }
         Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
+        Command::SetBranding(_) => (AuditAction::SetBranding, AuditSubject::Cluster),
         Command::SetOrganiser { user, .. } => (AuditAction::SetOrganiser, AuditSubject::User(*user)),
         Command::SignUp { .. }
         | Command::SignIn { .. }
@@ -163,6 +191,10 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::RecordRefundPending { .. }
         | Command::RecordRefundFailed { .. }
         | Command::RecordExternalRefund { .. }
+        | Command::RecordRefundResult { .. }
+        | Command::RecordLostRefund { .. }
+        | Command::RecordOutsideRefunds { .. }
+        | Command::AskTicketRefund { .. }
         | Command::RecordDispute { .. }
         | Command::RecordAuthorizationCancelled { .. }
         | Command::RecordFault { .. }
@@ -170,17 +202,22 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::RevokeApiKey { .. }
         | Command::AskRefund { .. }
         | Command::CreateShow { .. }
+        | Command::OfferTransfer { .. }
+        | Command::AcceptTransfer { .. }
+        | Command::CancelTransfer { .. }
+        | Command::ListResale { .. }
+        | Command::WithdrawResale { .. }
         | Command::AddSeats { .. }
         | Command::PutPicture { .. }
         | Command::PlaceBestOrder { .. }
         | Command::PlaceSeatOrder { .. }
         | Command::JoinWaitingList { .. }
         | Command::BeginGuest { .. }
-        | Command::ReviseShow { .. }
         | Command::PublishShow { .. }
         | Command::PutCategory { .. }
         | Command::ConfirmOrder { .. }
         | Command::LeaveWaitingList { .. }
+        | Command::SetSalesSummary { .. }
         | Command::SetGuestEmail { .. }
         | Command::ResumeGuest { .. }
         | Command::ClaimGuest { .. } => return None,

@@ -9,6 +9,7 @@ use crate::entities::{
     Holding, Order, OrderStatus, Payment, PaymentStatus, Place, PlaceStatus, RefundRequest, Ticket, User,
 };
 use crate::entry::Entry;
+use crate::entry::custody::CustodyRows;
 use crate::entry::emit::{Emitted, order_event, payment_event, place_event, ticket_event, user_event};
 use crate::entry::open_shows::indexed_seat;
 use crate::entry::stock::Footprint;
@@ -99,14 +100,20 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<(), StoreError> {
         let (was_available, was_listed, was_sold) = (is_available(ticket), is_listed(ticket), is_sold(ticket));
         let was_withdrawn = ticket.withdrawn;
+        let guest = self.state.guest_key(id, ticket)?;
         let footprint = Footprint::of(id, ticket);
+        let custody = CustodyRows::of(id, ticket);
         ticket.version += 1;
         change(ticket);
+        if was_sold && !is_sold(ticket) {
+            ticket.end_custody();
+        }
         self.follow(footprint, Footprint::of(id, ticket))?;
         if was_withdrawn != ticket.withdrawn && ticket.show.is_some() {
             let seat = indexed_seat(&Ticket { withdrawn: was_withdrawn, ..ticket.clone() });
             self.follow_seat(id, seat, indexed_seat(ticket))?;
         }
+        self.follow_guest(guest, id, ticket)?;
         match (was_available, is_available(ticket)) {
             (true, false) => self.state.unmark(Table::TicketsAvailable, id.as_bytes())?,
             (false, true) => self.state.mark(Table::TicketsAvailable, id.as_bytes())?,
@@ -127,7 +134,8 @@ impl<S: Write> Entry<'_, S> {
         meta.tickets_withdrawn = meta.tickets_withdrawn + u64::from(withdrawn) - u64::from(was_withdrawn);
         let updated = ticket_event(EventType::TicketUpdated, id, ticket);
         self.emit_before_row(updated, about, &mut ticket.last_changes)?;
-        self.state.put(Table::Tickets, id.as_bytes(), ticket)
+        self.state.put(Table::Tickets, id.as_bytes(), ticket)?;
+        self.follow_custody(custody, id, ticket)
     }
 
     /// Changes title, price or description of a loose ticket; `change` sees its new version. The price changes only
@@ -157,6 +165,7 @@ impl<S: Write> Entry<'_, S> {
         if let (true, Holding::Locked { order }) = (is_other, ticket.holding) {
             self.note_edit(order, id, before.listing(), ticket.listing())?;
         }
+        self.correct_listing(ticket)?;
         if !is_listed(ticket) {
             return Ok(());
         }
@@ -219,8 +228,13 @@ impl<S: Write> Entry<'_, S> {
         change: impl FnOnce(&mut Order),
     ) -> Result<(), StoreError> {
         let (was, was_deadline_ms) = (order.status, order.deadline_ms);
+        let payer = order.user;
         order.version += 1;
         change(order);
+        if payer != order.user {
+            self.state.put(Table::Orders, id.as_bytes(), order)?;
+            self.follow_payer(id, order, payer)?;
+        }
         let holds = order.status.holds_tickets();
         assert!(was.holds_tickets() || !holds, "a lock that ended does not come back");
         assert!(

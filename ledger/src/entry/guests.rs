@@ -86,6 +86,8 @@ impl<S: Write> Entry<'_, S> {
     fn delete_guest(&mut self, id: UserId, user: &mut User) -> Result<(), StoreError> {
         self.close_sessions(id, user)?;
         if !user.erased {
+            let personal: Personal = self.state.row_required(Table::Personal, id.as_bytes())?;
+            self.index_email(id, &personal.email, "")?;
             self.state.remove(Table::Personal, id.as_bytes())?;
         }
         for key in self.state.keys(Table::History, id.as_bytes(), usize::MAX)? {

@@ -156,6 +156,7 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
             Feature::RetryableRefusals.enabled(version)
         }
         Refusal::LineClosed { .. } => Feature::RetryableLineClosed.enabled(version),
+        Refusal::Transfer(refusal) => refusal.is_temporary(),
         Refusal::NotSignedIn
         | Refusal::Banned
         | Refusal::Forbidden
@@ -169,6 +170,7 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::VersionTooLow { .. }
         | Refusal::EntryTooLarge
         | Refusal::NotOnSale { .. }
+        | Refusal::ShowsNotReady
         | Refusal::BuyerLimit { .. }
         | Refusal::OrganiserNotApproved
         | Refusal::VerifiedAccountRequired

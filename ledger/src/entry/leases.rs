@@ -81,6 +81,7 @@ impl<S: Write> Entry<'_, S> {
             })?;
             self.close_line_if_gone(line.ticket, &mut ticket)?;
         }
+        self.summarise_sales(order)?;
         self.record_sales(id, order, self.now_ms())
     }
 
@@ -101,6 +102,7 @@ impl<S: Write> Entry<'_, S> {
     /// Returns the ticket, after its lock or offer was reclaimed if it was due.
     pub fn ticket_seen(&mut self, id: TicketId) -> Result<Option<Ticket>, StoreError> {
         let Some(ticket) = self.ticket(id)? else { return Ok(None) };
+        let ticket = self.with_offer_reclaimed(id, ticket)?;
         if !self.state.lock_is_due() {
             return Ok(Some(ticket));
         }

@@ -31,7 +31,7 @@ pub(crate) fn count_by_show<'a>(tickets: impl Iterator<Item = &'a Ticket>) -> BT
 impl<S: Write> Entry<'_, S> {
     /// Returns a ticket with its price: its own, or the named one of its category.
     pub fn pick(&mut self, id: TicketId, ticket: Ticket, price_name: Option<&str>) -> Result<Pick, Stop> {
-        let terms = match ticket.allocation {
+        let terms = match ticket.stock_allocation() {
             Some(allocation) => self.terms(allocation.category, price_name)?,
             None => price_name.is_none().then(|| (ticket.title.clone(), ticket.price_minor)),
         };
@@ -119,6 +119,7 @@ impl<S: Write> Entry<'_, S> {
             shows: count_by_show(picks.iter().map(|pick| &pick.ticket)).into_keys().collect(),
             unseen: Vec::new(),
             move_seen: None,
+            refunds: Default::default(),
         };
         self.create_order(id, order)?;
         for Pick { id: ticket, ticket: mut row, title, price_minor } in picks {

@@ -60,6 +60,7 @@ impl<S: Write> Entry<'_, S> {
             if ticket.show.is_some() {
                 self.follow(None, Footprint::of(id, &ticket))?;
                 self.follow_seat(id, None, indexed_seat(&ticket))?;
+                self.follow_guest(None, id, &ticket)?;
                 self.put_ticket_counters(id, &ticket)?;
             }
         }

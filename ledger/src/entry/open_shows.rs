@@ -16,7 +16,7 @@ use crate::version::Feature;
 
 /// Returns the seat under which a ticket is indexed. A withdrawn loose ticket gives up its seat; a seat of a plan stays.
 pub(crate) fn indexed_seat(ticket: &Ticket) -> Option<(ShowId, Digest)> {
-    let show = ticket.show?;
+    let show = ticket.show.filter(|_| ticket.is_in_stock())?;
     let seat = match ticket.allocation {
         Some(allocation) => allocation.seat.map(|_| identity::digest(&identity::labels(&ticket.details))),
         None if ticket.withdrawn => None,
@@ -49,6 +49,7 @@ impl<S: Write> Entry<'_, S> {
             if self.show_required(show)?.organiser.is_some() {
                 return Err(Refusal::ShowIsOrganised { show }.into());
             }
+            self.check_not_cancelled(Some(show))?;
             let Some(seat) = identity::seat_key(details) else { continue };
             if let Some(other) = self.state.tickets_at_seat(show, &seat, 1)?.pop() {
                 let is_own = self.ticket_required(other)?.seller == seller;
@@ -75,7 +76,7 @@ impl<S: Write> Entry<'_, S> {
             starts_ms: ticket.details.starts_ms.unwrap_or_default(),
             ..ShowDetails::default()
         };
-        let show = Show {
+        let mut show = Show {
             version: 0,
             organiser: None,
             status: ShowStatus::Published,
@@ -87,9 +88,11 @@ impl<S: Write> Entry<'_, S> {
             stock: Stock::default(),
             picture_version: None,
             moved: None,
+            reminder_ms: None,
             successor: None,
             created_ms: self.now_ms(),
         };
+        show.schedule_reminder(self.now_ms());
         let id = ShowId(self.mint());
         self.create_show(id, show)?;
         Ok(Some(id))

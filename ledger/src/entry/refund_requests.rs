@@ -1,12 +1,16 @@
 //! Buyers' requests for a refund, and their answers. Since version 3 of the cluster.
 //!
 //! Each request and each answer is a change of the order. Before version 3 there are no requests, so refunds change
-//! nothing here.
+//! nothing here. Since version 6 a request names tickets, and each of their sellers answers for their own.
 
-use crate::entities::{Order, RefundAnswer, RefundRequest};
-use crate::entry::Entry;
-use crate::id::{OrderId, UserId};
+use std::collections::BTreeSet;
+
+use crate::entities::{Order, OrderRefunds, RefundAnswer, RefundRequest, TicketAnswer};
+use crate::entry::{Entry, Stop};
+use crate::id::{OrderId, TicketId, UserId};
 use crate::limits::REFUND_REQUESTS_PER_USER_MAX;
+use crate::outcome::{Bound, Refusal};
+use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError, Write};
@@ -19,6 +23,17 @@ impl<S: Read> State<S> {
     }
 }
 
+/// Returns the index rows of a request. Only an open one has any.
+pub(crate) fn index_keys(id: OrderId, request: &RefundRequest) -> BTreeSet<(Table, Vec<u8>)> {
+    if request.answer.is_some() {
+        return BTreeSet::new();
+    }
+    let key = keys::deadline(request.asked_ms, id.0);
+    let open = request.tickets.iter().filter(|it| it.answer == TicketAnswer::Open);
+    let of_sellers = open.map(|it| (Table::RefundRequestsBySeller, [&it.seller.as_bytes()[..], &key].concat()));
+    of_sellers.chain([(Table::RefundRequestsOpen, key.to_vec())]).collect()
+}
+
 impl<S: Write> Entry<'_, S> {
     /// Writes a request, or one with its answer.
     pub fn put_refund_request(
@@ -28,8 +43,8 @@ impl<S: Write> Entry<'_, S> {
         request: &RefundRequest,
     ) -> Result<(), StoreError> {
         self.unlist_refund_request(id, order)?;
-        if request.answer.is_none() {
-            self.state.mark(Table::RefundRequestsOpen, &keys::deadline(request.asked_ms, id.0))?;
+        for (table, key) in index_keys(id, request) {
+            self.state.mark(table, &key)?;
         }
         self.state.put(Table::RefundRequests, &keys::pair(order.user.0, id.0), request)?;
         self.update_order_asked(id, order, request)
@@ -46,6 +61,63 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
+    /// Grants the requested tickets that are being refunded, or were.
+    pub(super) fn grant_requested_tickets(
+        &mut self,
+        id: OrderId,
+        order: &mut Order,
+        refunds: &OrderRefunds,
+    ) -> Result<(), StoreError> {
+        let Some(before) = self.state.refund_request(order.user, id)? else { return Ok(()) };
+        let is_refunded = |ticket: TicketId| refunds.refunding.contains(&ticket) || refunds.returned.contains(&ticket);
+        if before.tickets.is_empty() {
+            let is_all = order.lines.iter().all(|line| is_refunded(line.ticket));
+            return if is_all { self.grant_refund_request(id, order) } else { Ok(()) };
+        }
+        let mut request = before.clone();
+        request.tickets.iter_mut().filter(|it| is_refunded(it.ticket)).for_each(|it| it.answer = TicketAnswer::Granted);
+        request.conclude(self.now_ms());
+        // The event of a refusal causes an email, so a refusal that stands is not reported again.
+        let is_news = before.answer.is_none() || request.answer == Some(RefundAnswer::Granted);
+        if request != before && is_news { self.put_refund_request(id, order, &request) } else { Ok(()) }
+    }
+
+    /// Refuses the open ones of these tickets, or a whole request that names none.
+    pub fn refuse_requested_tickets(
+        &mut self,
+        id: OrderId,
+        order: &mut Order,
+        mut request: RefundRequest,
+        tickets: &[TicketId],
+        mut reason: String,
+    ) -> Result<(), StoreError> {
+        if at_work(Bug::AskAgain) {
+            return self.drop_refund_request(id, order);
+        }
+        if self.user_required(order.user)?.erased {
+            // Nobody can read it any more, and it may be about them.
+            reason.clear();
+        }
+        if request.tickets.is_empty() {
+            request.answer = Some(RefundAnswer::Refused { reason, answered_ms: self.now_ms() });
+            return self.put_refund_request(id, order, &request);
+        }
+        let open = request.tickets.iter_mut().filter(|it| it.answer == TicketAnswer::Open);
+        open.filter(|it| tickets.contains(&it.ticket)).for_each(|it| it.answer = TicketAnswer::Refused);
+        request.refusal = [request.refusal.as_str(), &reason].join(" ").trim().to_string();
+        request.conclude(self.now_ms());
+        self.put_refund_request(id, order, &request)
+    }
+
+    /// Rejects a user's first request for an order, if they have as many requests as allowed.
+    pub fn check_room_for_request(&self, user: UserId) -> Result<(), Stop> {
+        let max = REFUND_REQUESTS_PER_USER_MAX;
+        if self.state.keys(Table::RefundRequests, user.as_bytes(), max)?.len() >= max {
+            return Err(Refusal::TooMany { what: Bound::Requests, max: max as u32 }.into());
+        }
+        Ok(())
+    }
+
     /// Removes the request for the money of an order, because there is none. The order turned out to be unpaid, or the
     /// buyer's bank has returned the money.
     pub fn drop_refund_request(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
@@ -58,12 +130,8 @@ impl<S: Write> Entry<'_, S> {
 
     /// Removes the order's request from the list of those without an answer, if it is there.
     fn unlist_refund_request(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
-        match self.state.refund_request(order.user, id)? {
-            Some(RefundRequest { answer: None, asked_ms, .. }) => {
-                self.state.unmark(Table::RefundRequestsOpen, &keys::deadline(asked_ms, id.0))
-            }
-            _ => Ok(()),
-        }
+        let Some(request) = self.state.refund_request(order.user, id)? else { return Ok(()) };
+        index_keys(id, &request).into_iter().try_for_each(|(table, key)| self.state.unmark(table, &key))
     }
 
     /// Erases the words in a user's requests and their answers. The requests remain, as the orders do.
@@ -71,6 +139,7 @@ impl<S: Write> Entry<'_, S> {
         for key in self.state.keys(Table::RefundRequests, user.as_bytes(), REFUND_REQUESTS_PER_USER_MAX)? {
             let mut request: RefundRequest = self.state.row_required(Table::RefundRequests, &key)?;
             request.reason.clear();
+            request.refusal.clear();
             if let Some(RefundAnswer::Refused { reason, .. }) = &mut request.answer {
                 reason.clear();
             }

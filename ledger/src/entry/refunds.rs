@@ -4,9 +4,11 @@
 //! sale until their seller puts them on sale again, because the seller may have promised the seat to another buyer.
 //!
 //! Since version 4, a lost dispute ends the order like a full refund, because the bank has returned the money.
+//!
+//! Since version 6, an order with refunds of single tickets follows them in `owed_refunds.rs` instead.
 
 use crate::entities::{
-    CancelReason, Dispute, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, RefundCause,
+    CancelReason, Dispute, Holding, Order, OrderLine, OrderStatus, Payment, PaymentStatus, PaymentStep, RefundCause,
 };
 use crate::entry::Entry;
 use crate::event::EventType;
@@ -72,6 +74,10 @@ impl<S: Write> Entry<'_, S> {
     pub fn cancel_unpaid(&mut self, id: OrderId) -> Result<(), StoreError> {
         let mut order = self.order_required(id)?;
         assert!(order.status == OrderStatus::Complete, "only a complete order has lost its authorisation");
+        if order.refunds.count > 0 {
+            self.save_refunds(self.open_refunds(id, order)?)?;
+            order = self.order_required(id)?;
+        }
         self.migrate_order(id, &order)?;
         self.record_refund(id, &order, (order.total_minor(), RefundCause::NotCaptured), self.now_ms())?;
         self.update_order(id, &mut order, EventType::OrderCancelled, |order| {
@@ -81,22 +87,26 @@ impl<S: Write> Entry<'_, S> {
         self.take_tickets_back(id, &order)
     }
 
-    /// Takes an order's tickets from their buyer, with their admissions. They stay off sale, except for standing
-    /// tickets, which are no particular seat.
     fn take_tickets_back(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
-        for line in &order.lines {
-            let mut ticket = self.ticket_required(line.ticket)?;
-            assert_eq!(ticket.holding, Holding::Sold { order: id }, "a complete order has its tickets");
-            self.change_ticket(line.ticket, &mut ticket, Some(id), |ticket| {
-                ticket.holding = Holding::Free;
-                ticket.withdrawn = !ticket.is_standing();
-                ticket.refunded = ticket.withdrawn.then_some(id);
-                ticket.changed_after_sale = false;
-                ticket.allocate(None, &line.title, line.price_minor);
-            })?;
-            if self.state.store.get(Table::Admissions, line.ticket.as_bytes())?.is_some() {
-                self.state.remove(Table::Admissions, line.ticket.as_bytes())?;
-            }
+        let mut lines = order.lines.iter().filter(|line| !order.refunds.returned.contains(&line.ticket));
+        lines.try_for_each(|line| self.take_ticket_back(id, line))
+    }
+
+    /// Takes a ticket from its buyer, with its admission. It stays off sale, except for a standing ticket, which is no
+    /// particular seat.
+    pub(super) fn take_ticket_back(&mut self, id: OrderId, line: &OrderLine) -> Result<(), StoreError> {
+        self.end_transfer_and_listing(line.ticket)?;
+        let mut ticket = self.ticket_required(line.ticket)?;
+        assert_eq!(ticket.holding, Holding::Sold { order: id }, "a complete order has its tickets");
+        self.change_ticket(line.ticket, &mut ticket, Some(id), |ticket| {
+            ticket.holding = Holding::Free;
+            ticket.withdrawn = !ticket.is_standing();
+            ticket.refunded = ticket.withdrawn.then_some(id);
+            ticket.changed_after_sale = false;
+            ticket.allocate(None, &line.title, line.price_minor);
+        })?;
+        if self.state.store.get(Table::Admissions, line.ticket.as_bytes())?.is_some() {
+            self.state.remove(Table::Admissions, line.ticket.as_bytes())?;
         }
         Ok(())
     }

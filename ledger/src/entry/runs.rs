@@ -3,17 +3,34 @@
 //! A change of a seat only sets its bit. The index follows before it is next read, so an order of ten seats deletes
 //! one key and adds at most two.
 
-use crate::best_available::{Run, runs};
+use crate::best_available::{Run, choose_run, first_seat, runs};
 use crate::entities::{Allocation, CategoryKind, RunClass, SeatPosition, Segment, SegmentSeats, Ticket};
 use crate::entry::Entry;
 use crate::entry::shows::{describe, title};
 use crate::id::{CategoryId, ID_BYTES, ShowId, TicketId};
 use crate::limits::RUN_CLASSES;
 use crate::planted::{Bug, at_work};
+use crate::state::State;
 use crate::storage::keys::{self, RunPlace};
 use crate::storage::rows::damaged;
-use crate::storage::store::{Order as Direction, StoreError, Write, prefix_end};
+use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
+
+impl<S: Read> State<S> {
+    /// Returns the rank, segment and first position of the best of a category's `runs` in one length class.
+    pub(crate) fn first_run(
+        &self,
+        id: CategoryId,
+        class: usize,
+        runs: RunClass,
+    ) -> Result<Option<RunPlace>, StoreError> {
+        let RunClass { count: 1.., from } = runs else { return Ok(None) };
+        let from = keys::run(id, class, from, 0);
+        let to = prefix_end(&from[..=ID_BYTES]);
+        let rows = self.store.range(Table::FreeRuns, &from, to.as_deref(), Direction::Ascending, 1)?;
+        Ok(rows.first().and_then(|(key, _)| keys::run_parts(key)))
+    }
+}
 
 impl<S: Write> Entry<'_, S> {
     /// Marks a seat as free or taken.
@@ -104,31 +121,20 @@ impl<S: Write> Entry<'_, S> {
 
     /// Returns the best adjacent seats, with at most one seek for each length class.
     fn best_seats(&mut self, show: ShowId, id: CategoryId, quantity: usize) -> Result<Vec<TicketId>, StoreError> {
-        let mut firsts = Vec::new();
-        for length in std::iter::once(quantity).chain(quantity + 2..=RUN_CLASSES) {
-            firsts.extend(self.first_run(id, length - 1)?);
-        }
-        let best = match firsts.into_iter().min() {
-            Some(best) => Some(best),
-            None => self.first_run(id, quantity)?,
-        };
+        let best = choose_run(quantity, |class| self.first_run(id, class))?;
         let missing = || damaged(Table::FreeRuns, id.as_bytes(), "the counted run is missing");
         let ((_, number), start) = best.ok_or_else(missing)?;
         let key = keys::segment(show, number);
         let segment = *self.cached.segments.required(self.state, key)?;
-        let run = runs(segment.free).find(|run| run.start == start && usize::from(run.length) >= quantity);
-        let first = run.ok_or_else(missing)?.window(quantity as u8, segment.best);
+        let first = first_seat(&segment, start, quantity).ok_or_else(missing)?;
         let seats: SegmentSeats = self.state.row_required(Table::Seats, &key)?;
         Ok(seats.seats.iter().skip(first.into()).take(quantity).map(|(_, ticket)| *ticket).collect())
     }
 
-    /// Returns the rank, segment and first position of the best run in a length class.
+    /// Returns the best run in a length class, and lets the next search start there.
     fn first_run(&mut self, id: CategoryId, class: usize) -> Result<Option<RunPlace>, StoreError> {
-        let RunClass { count: 1.., from } = self.run_classes(id)?[class] else { return Ok(None) };
-        let from = keys::run(id, class, from, 0);
-        let to = prefix_end(&from[..=ID_BYTES]);
-        let rows = self.state.store.range(Table::FreeRuns, &from, to.as_deref(), Direction::Ascending, 1)?;
-        let first = rows.first().and_then(|(key, _)| keys::run_parts(key));
+        let runs = self.run_classes(id)?[class];
+        let first = self.state.first_run(id, class, runs)?;
         if let Some((place, _)) = first {
             self.run_classes(id)?[class].from = place;
         }

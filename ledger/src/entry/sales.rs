@@ -1,14 +1,16 @@
 //! Records sales and refunds as facts. Since version 6 of the cluster.
 //!
-//! The provider refunds an amount of an order, not a ticket. Each change of that amount is shared among the order's
-//! sales in proportion, so that what all sellers lose is exactly what went back.
+//! A refund of ours names its tickets. Money that goes back at the provider does not, and is shared among the order's
+//! sales in proportion. So what all sellers lose is exactly what went back.
 
-use crate::entities::{Order, RefundCause, Sale, SaleRefund};
+use crate::entities::{Order, RefundCause, Sale, SaleRefund, Takings};
 use crate::entry::Entry;
-use crate::id::OrderId;
+use crate::id::{OrderId, TicketId, UserId};
+use crate::refund_book::shares;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::takings::Scope;
 
 impl<S: Write> Entry<'_, S> {
     /// Records the sales of an order, unless it has them. An older order may already have a refunded amount.
@@ -34,6 +36,7 @@ impl<S: Write> Entry<'_, S> {
                 refunds: 0,
             };
             self.state.insert(Table::Sales, &key, &sale)?;
+            self.count_takings(ticket.seller, &sale, Takings::of_sale(&sale), sold_ms)?;
         }
         Ok(())
     }
@@ -52,49 +55,46 @@ impl<S: Write> Entry<'_, S> {
         let mut sales = Vec::with_capacity(order.lines.len());
         for line in &order.lines {
             let key = keys::sale(self.ticket_required(line.ticket)?.seller, id, line.ticket);
-            sales.push((key, self.state.row_required::<Sale>(Table::Sales, &key)?));
+            sales.push(self.state.row_required::<Sale>(Table::Sales, &key)?);
         }
-        let was_minor: u64 = sales.iter().map(|(_, sale)| sale.refunded_minor).sum();
-        let (sign, cause) = if refunded_minor < was_minor { (-1, RefundCause::Reversal) } else { (1, cause) };
+        let was_minor: u64 = sales.iter().map(|sale| sale.refunded_minor).sum();
+        let sign = if refunded_minor < was_minor { -1 } else { 1 };
         let room = |sale: &Sale| if sign < 0 { sale.refunded_minor } else { sale.price_minor - sale.refunded_minor };
-        let weights: Vec<u64> = sales.iter().map(|(_, sale)| room(sale)).collect();
-        let shares = shares(refunded_minor.abs_diff(was_minor), &weights);
-        for ((key, mut sale), share) in sales.into_iter().zip(shares).filter(|(_, share)| *share > 0) {
-            let refund = SaleRefund { amount_minor: sign * share as i64, cause, refunded_ms };
-            self.state.insert(Table::SaleRefunds, &keys::sale_refund(&key, sale.refunds), &refund)?;
-            sale.refunds += 1;
-            sale.refunded_minor = sale.refunded_minor.saturating_add_signed(refund.amount_minor);
-            self.state.put(Table::Sales, &key, &sale)?;
+        let weights: Vec<u64> = sales.iter().map(room).collect();
+        let shares = shares(refunded_minor.abs_diff(was_minor), &weights, order.currency);
+        for (line, share) in order.lines.iter().zip(shares).filter(|(_, share)| *share > 0) {
+            self.record_sale_refund(id, line.ticket, (sign * share as i64, cause), refunded_ms)?;
         }
         Ok(())
     }
-}
 
-/// Divides an amount in proportion to weights whose sum is at least the amount. The shares add up exactly, and none
-/// exceeds its weight.
-fn shares(amount: u64, weights: &[u64]) -> Vec<u64> {
-    let total = u128::from(weights.iter().sum::<u64>().max(1));
-    let (mut weighed, mut given) = (0, 0);
-    let share = |weight: &u64| {
-        weighed += u128::from(*weight);
-        let due = (u128::from(amount) * weighed / total) as u64;
-        due - std::mem::replace(&mut given, due)
-    };
-    weights.iter().map(share).collect()
-}
+    /// Records money of one sale that went back. A negative amount is a reversal, whatever its cause.
+    pub(super) fn record_sale_refund(
+        &mut self,
+        order: OrderId,
+        ticket: TicketId,
+        (amount_minor, cause): (i64, RefundCause),
+        refunded_ms: u64,
+    ) -> Result<(), StoreError> {
+        let seller = self.ticket_required(ticket)?.seller;
+        let key = keys::sale(seller, order, ticket);
+        let mut sale: Sale = self.state.row_required(Table::Sales, &key)?;
+        let cause = if amount_minor < 0 { RefundCause::Reversal } else { cause };
+        let refund = SaleRefund { amount_minor, cause, refunded_ms };
+        self.state.insert(Table::SaleRefunds, &keys::sale_refund(&key, sale.refunds), &refund)?;
+        let was_minor = sale.refunded_minor;
+        sale.refunds += 1;
+        sale.refunded_minor = sale.refunded_minor.saturating_add_signed(amount_minor);
+        self.state.put(Table::Sales, &key, &sale)?;
+        let is_whole = [was_minor, sale.refunded_minor].map(|minor| minor == sale.price_minor);
+        self.count_takings(seller, &sale, Takings::of_refund(&refund, is_whole), refunded_ms)
+    }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn shares_add_up_and_stay_within_their_weights() {
-        assert_eq!(shares(5_000, &[5_000, 5_000]), [2_500, 2_500]);
-        let weights = [333, 0, 1, 666];
-        for amount in 0..=1_000 {
-            let shares = shares(amount, &weights);
-            assert_eq!(shares.iter().sum::<u64>(), amount);
-            assert!(shares.iter().zip(weights).all(|(share, weight)| *share <= weight), "{amount}: {shares:?}");
+    fn count_takings(&mut self, seller: UserId, sale: &Sale, more: Takings, time_ms: u64) -> Result<(), StoreError> {
+        for scope in Scope::all_of(seller, sale) {
+            let key = scope.key(time_ms, sale.currency);
+            self.cached.takings.change(self.state, key, Some(Takings::default()))?.add(&more);
         }
+        Ok(())
     }
 }

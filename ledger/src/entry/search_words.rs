@@ -162,11 +162,11 @@ fn folded_ticket_words(title: &str, details: &TicketDetails) -> Vec<String> {
     words
 }
 
-/// Returns the words under which a show is indexed: those of its name and venue.
+/// Returns the words under which a show is indexed: those of its name, venue and city.
 pub(crate) fn show_index_words(details: &ShowDetails) -> Vec<String> {
     folded_ticket_words(
         &details.name,
-        &TicketDetails { venue: Some(details.venue.clone()), ..TicketDetails::default() },
+        &TicketDetails { venue: Some(format!("{} {}", details.venue, details.city)), ..TicketDetails::default() },
     )
 }
 

@@ -2,14 +2,14 @@
 //!
 //! Their rows are cached for the entry, as users are, because every lock of an on-sale changes the same few.
 
-use crate::entities::{Category, Show, ShowStatus, Stock, Ticket};
-use crate::entry::Entry;
+use crate::entities::{Category, Order, Show, ShowStatus, Stock, Ticket};
 use crate::entry::emit::{category_event, show_event};
 use crate::entry::search_words::show_index_words;
+use crate::entry::{Entry, Stop};
 use crate::event::EventType;
-use crate::id::{CategoryId, ShowId};
+use crate::id::{CategoryId, OrderId, ShowId};
 use crate::identity::{self, ShowKey};
-use crate::outcome::Closed;
+use crate::outcome::{Closed, Refusal};
 use crate::state::State;
 use crate::storage::keys::{self, LotKey};
 use crate::storage::rows::damaged;
@@ -34,6 +34,31 @@ impl<S: Write> Entry<'_, S> {
     /// Returns a show that another row refers to.
     pub fn show_required(&mut self, id: ShowId) -> Result<&Show, StoreError> {
         self.cached.shows.required(self.state, *id.as_bytes())
+    }
+
+    /// Returns whether a ticket's show is cancelled.
+    pub fn is_cancelled(&mut self, show: Option<ShowId>) -> Result<bool, StoreError> {
+        show.map_or(Ok(false), |id| Ok(self.show_required(id)?.is_cancelled()))
+    }
+
+    /// Rejects a command about a cancelled show or one of its tickets.
+    pub fn check_not_cancelled(&mut self, show: Option<ShowId>) -> Result<(), Stop> {
+        match show {
+            Some(id) if self.is_cancelled(show)? => {
+                Err(Refusal::NotOnSale { show: id, reason: Closed::Cancelled }.into())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns whether a change since the sale entitles a ticket's payer to a refund: an edit of a loose ticket, or a
+    /// move of its show until the move's deadline.
+    pub fn change_entitles(&mut self, id: OrderId, order: &Order, ticket: &Ticket) -> Result<bool, StoreError> {
+        let now_ms = self.now_ms();
+        match ticket.show.map(|show| self.show_required(show)).transpose()? {
+            Some(show) if show.organiser.is_some() => Ok(show.move_entitles(id, order, now_ms)),
+            _ => Ok(ticket.changed_after_sale),
+        }
     }
 
     /// Returns a show, to change fields that have neither an index nor a version.
@@ -84,7 +109,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Changes an organised show; `change` sees its new version, which is returned.
+    /// Changes a show; `change` sees its new version, which is returned. An open show has no versions and no events.
     pub fn update_show(
         &mut self,
         id: ShowId,
@@ -93,12 +118,12 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<u64, StoreError> {
         let show = self.show_counters(id)?;
         let before = index_keys(id, show);
-        show.version += 1;
+        show.version += u64::from(show.organiser.is_some());
         change(show);
         let (after, version) = (index_keys(id, show), show.version);
-        let updated = show_event(event_type, id, show).expect("only organised shows have versions");
+        let updated = show_event(event_type, id, show);
         self.reindex_show(&before, &after)?;
-        self.emit(updated)?;
+        updated.map_or(Ok(()), |updated| self.emit(updated))?;
         Ok(version)
     }
 
@@ -109,7 +134,8 @@ impl<S: Write> Entry<'_, S> {
         for (table, key) in after.iter().filter(|row| !before.contains(row)) {
             self.state.mark(*table, key)?;
         }
-        Ok(())
+        let reminder = |rows: &[(Table, Vec<u8>)]| rows.iter().find(|row| row.0 == Table::ShowReminders).cloned();
+        if reminder(before) == reminder(after) { Ok(()) } else { self.state.read_reminder_front() }
     }
 
     /// Writes a new category, or a changed one whose version the caller has raised.
@@ -133,6 +159,7 @@ impl<S: Write> Entry<'_, S> {
             self.list_seller(&lot)?;
         }
         self.cached.buyers.flush(self.state, |tickets| *tickets == 0)?;
+        self.cached.takings.flush(self.state, |_| false)?;
         self.cached.segments.flush(self.state, |_| false)?;
         self.cached.categories.flush(self.state, |_| false)?;
         self.cached.shows.flush(self.state, |_| false).map(drop)
@@ -152,7 +179,9 @@ pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
     let starts_ms = show.details.starts_ms;
     let mut rows = Vec::new();
     rows.extend(show.organiser.map(|user| (Table::ShowsBySeller, keys::show_of_seller(user, starts_ms, id))));
-    if show.status == ShowStatus::Published {
+    rows.extend(show.reminder_ms.map(|at_ms| (Table::ShowReminders, keys::deadline(at_ms, id.0).to_vec())));
+    // A cancelled open show keeps its key, so that nobody lists tickets for it again. An organiser may start anew.
+    if show.status == ShowStatus::Published || show.organiser.is_none() {
         rows.push((Table::ShowsByKey, [&identity::key_of_show(&show.details)[..], id.as_bytes()].concat()));
     }
     if !show.is_listed() {
@@ -173,6 +202,7 @@ pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
 pub(crate) fn why_closed(show: &Show, organiser_stands: bool, now_ms: u64) -> Option<Closed> {
     match show.details.sale_starts_ms {
         _ if show.status == ShowStatus::Draft => Some(Closed::Draft),
+        _ if show.is_cancelled() => Some(Closed::Cancelled),
         _ if now_ms >= show.sale_ends_ms() => Some(Closed::Ended),
         _ if !organiser_stands => Some(Closed::Organiser),
         Some(sale_starts_ms) if now_ms < sale_starts_ms => Some(Closed::NotStarted { sale_starts_ms }),

@@ -1,6 +1,6 @@
 //! The counters and indexes of a show that follow from its tickets. Only `changes.rs` and the migration call this.
 
-use crate::entities::{Allocation, CategoryKind, Show, Stock, StockClass, Ticket};
+use crate::entities::{Allocation, CategoryKind, Holding, Show, Stock, StockClass, Ticket};
 use crate::entry::Entry;
 use crate::entry::shows::index_keys;
 use crate::id::{ShowId, TicketId};
@@ -16,11 +16,18 @@ use crate::version::Feature;
 pub(crate) struct Footprint {
     pub key: ShowTicketKey,
     pub allocation: Option<Allocation>,
+    /// Whether the show counts the ticket. A listing or a resold ticket counts only against its buyer's limit.
+    pub in_stock: bool,
 }
 
 impl Footprint {
     /// Returns `None` for a ticket without a show, and for a standing ticket between its minting and its first lock.
+    /// A ticket outside the stock has a footprint only while it has a buyer.
     pub fn of(id: TicketId, ticket: &Ticket) -> Option<Footprint> {
+        let in_stock = ticket.is_in_stock();
+        if !in_stock && ticket.holding == Holding::Free && ticket.allocation.is_none_or(|it| it.buyer.is_none()) {
+            return None;
+        }
         let show = ticket.show.filter(|_| ticket.version > 0 || !ticket.is_standing())?;
         let (price_minor, sale_ends_ms) = match ticket.allocation {
             Some(_) => (0, 0),
@@ -28,7 +35,7 @@ impl Footprint {
         };
         let (class, currency, seller) = (ticket.stock_class(), ticket.currency, ticket.seller);
         let key = ShowTicketKey { show, class, currency, price_minor, seller, sale_ends_ms, ticket: id };
-        Some(Footprint { key, allocation: ticket.allocation })
+        Some(Footprint { key, allocation: ticket.allocation, in_stock })
     }
 
     /// Returns the ticket's index row.
@@ -61,20 +68,30 @@ impl<S: Write> Entry<'_, S> {
         if before == after {
             return Ok(());
         }
+        let keeps_row = before.zip(after).is_some_and(|(before, after)| before.key == after.key);
         // Entering first keeps an open show listed while its only ticket changes class.
         for (footprint, step) in [(after, Step::Enter), (before, Step::Leave)] {
             let Some(footprint) = footprint else { continue };
             let (table, key) = footprint.index_row();
             match step {
+                _ if keeps_row => {}
                 Step::Enter => self.state.mark(table, &key)?,
                 Step::Leave => self.state.unmark(table, &key)?,
             }
+            if let Some(buyer) = footprint.allocation.and_then(|allocation| allocation.buyer) {
+                step.count(self.cached.buyers.change(
+                    self.state,
+                    keys::pair(footprint.key.show.0, buyer.0),
+                    Some(0),
+                )?);
+            }
             match footprint.allocation {
+                _ if !footprint.in_stock => {}
                 Some(allocation) => self.count_in_category(&footprint.key, &allocation, step)?,
                 None => self.count_in_open_show(&footprint.key, step)?,
             }
         }
-        let Some(Footprint { key, allocation: Some(allocation) }) = after else { return Ok(()) };
+        let Some(Footprint { key, allocation: Some(allocation), in_stock: true }) = after else { return Ok(()) };
         if at_work(Bug::ReleaseCountsTwice) && key.class == StockClass::Free && allocation.seat.is_none() {
             let stock = &mut self.category_counters(allocation.category)?.stock;
             stock.free += 1;
@@ -88,9 +105,6 @@ impl<S: Write> Entry<'_, S> {
         allocation: &Allocation,
         step: Step,
     ) -> Result<(), StoreError> {
-        if let Some(buyer) = allocation.buyer {
-            step.count(self.cached.buyers.change(self.state, keys::pair(key.show.0, buyer.0), Some(0))?);
-        }
         let category = self.category_counters(allocation.category)?;
         let CategoryKind::Standing { capacity, .. } = category.kind else {
             step.count(category.stock.of(key.class));

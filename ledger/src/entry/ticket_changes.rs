@@ -4,22 +4,13 @@
 //! on its show. The order's next payment is refused once with both descriptions, and a payment in flight is voided.
 //! After a sale, the change entitles the buyer to a refund.
 
-use crate::entities::{Holding, Listing, Order, Show, StockClass, Ticket, TicketChange, TicketDetails};
+use crate::entities::{Listing, Order, Show, Ticket, TicketChange, TicketDetails};
 use crate::entry::{Entry, Stop};
 use crate::event::EventType;
 use crate::id::{Id, OrderId, ShowId, TicketId};
 use crate::identity;
-use crate::limits::NOTICES_PER_ENTRY_MAX;
 use crate::planted::{Bug, at_work};
-use crate::storage::keys;
-use crate::storage::rows::damaged;
-use crate::storage::store::{Order as Direction, StoreError, Write, prefix_end};
-use crate::storage::tables::Table;
-
-/// Returns the id after which moves are news to an order's buyer.
-fn seen_until(id: OrderId, order: &Order) -> Id {
-    order.move_seen.unwrap_or(id.0)
-}
+use crate::storage::store::{StoreError, Write};
 
 /// Returns the changes that the buyer of an order has not been shown. `shows` are the order's.
 pub(crate) fn unseen_in(
@@ -30,7 +21,7 @@ pub(crate) fn unseen_in(
 ) -> Result<Vec<TicketChange>, StoreError> {
     let mut changes = order.unseen.clone();
     for (show_id, show) in shows {
-        let Some(moved) = show.moved.as_ref().filter(|moved| moved.id > seen_until(id, order)) else { continue };
+        let Some(moved) = show.move_after(id, order) else { continue };
         for line in &order.lines {
             let row = ticket(line.ticket)?;
             if row.show != Some(*show_id) {
@@ -87,7 +78,7 @@ impl<S: Write> Entry<'_, S> {
         let mut moved = Vec::new();
         for show_id in &order.shows {
             let show = self.show_required(*show_id)?;
-            if show.moved.as_ref().is_some_and(|moved| moved.id > seen_until(id, order)) {
+            if show.move_after(id, order).is_some() {
                 moved.push((*show_id, show.clone()));
             }
         }
@@ -111,48 +102,5 @@ impl<S: Write> Entry<'_, S> {
             order.move_seen = last_move.or(order.move_seen);
         })?;
         Err(crate::outcome::Refusal::TicketChanged { order: id, changes }.into())
-    }
-
-    /// Begins, or begins again, to tell the buyers of a show that it has moved.
-    pub fn begin_move_notices(&mut self, show: ShowId) -> Result<(), StoreError> {
-        if self.state.store.get(Table::MoveNotices, show.as_bytes())?.is_none() {
-            self.meta().shows.moves_due += 1;
-        }
-        self.state.put(Table::MoveNotices, show.as_bytes(), &keys::show_tickets(show, StockClass::Sold).to_vec())
-    }
-
-    /// Reports a move as a correction of each sold ticket, at most `max` of them.
-    pub fn sweep_move_notices(&mut self, max: usize) -> Result<(), StoreError> {
-        if self.state.meta.shows.moves_due == 0 {
-            return Ok(());
-        }
-        let show = self.state.ids_under(Table::MoveNotices, &[], 1)?.pop();
-        let show = ShowId(show.ok_or_else(|| damaged(Table::MoveNotices, &[], "no show has moved"))?);
-        let moved = self.show_required(show)?.moved.as_ref().map(|moved| moved.id).unwrap_or_default();
-        let mut from: Vec<u8> = self.state.row_required(Table::MoveNotices, show.as_bytes())?;
-        from.push(0);
-        let (to, limit) = (prefix_end(&keys::show_tickets(show, StockClass::Sold)), max.min(NOTICES_PER_ENTRY_MAX));
-        let rows = self.state.store.range(Table::TicketsByShow, &from, to.as_deref(), Direction::Ascending, limit)?;
-        for (key, _) in &rows {
-            let parts = keys::ShowTicketKey::parse(key);
-            self.tell_of_move(parts.ok_or_else(|| damaged(Table::TicketsByShow, key, "malformed key"))?.ticket, moved)?;
-        }
-        if let Some((last, _)) = rows.last().filter(|_| rows.len() == limit) {
-            return self.state.put(Table::MoveNotices, show.as_bytes(), &last.to_vec());
-        }
-        self.meta().shows.moves_due -= 1;
-        self.state.remove(Table::MoveNotices, show.as_bytes())
-    }
-
-    fn tell_of_move(&mut self, id: TicketId, moved: Id) -> Result<(), StoreError> {
-        let mut ticket = self.ticket_required(id)?;
-        let Holding::Sold { order } = ticket.holding else { return Ok(()) };
-        if seen_until(order, &self.order_required(order)?) >= moved {
-            return Ok(());
-        }
-        self.update_ticket(id, &mut ticket, None, |ticket| {
-            ticket.details_version = ticket.version;
-            ticket.changed_after_sale = true;
-        })
     }
 }

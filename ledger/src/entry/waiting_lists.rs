@@ -8,6 +8,7 @@ use crate::entities::WaitingParty;
 use crate::entry::{Entry, settle};
 use crate::id::{CategoryId, ID_BYTES, Id, PlaceId, UserId};
 use crate::limits::{PARTIES_PER_SWEEP_MAX, WAITING_LISTS_PER_USER_MAX};
+use crate::outcome::Reply;
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::rows::damaged;
@@ -94,6 +95,9 @@ impl<S: Write> Entry<'_, S> {
         self.reclaim_user(user)?;
         let prices = vec![None; self.remove_party(user, id)? as usize];
         let (show, ttl_ms) = (self.category_required(id)?.show, self.state.meta.policy.offer_ttl_ms);
-        settle(self.check_on_sale(show, user).and_then(|()| self.lock_party(user, id, &prices, ttl_ms))).map(drop)
+        match settle(self.check_on_sale(show, user).and_then(|()| self.lock_party(user, id, &prices, ttl_ms)))? {
+            Ok(Reply::Order { order, .. }) => self.state.mark(Table::WaitingListOrders, order.as_bytes()),
+            _ => Ok(()),
+        }
     }
 }

@@ -40,7 +40,10 @@ impl<S: Write> Entry<'_, S> {
     /// gets an offer.
     pub fn free_ticket(&mut self, id: TicketId, ticket: &mut Ticket, about: Option<OrderId>) -> Result<(), StoreError> {
         if let Some(allocation) = ticket.allocation {
-            let (title, price_minor) = self.terms(allocation.category, None)?.expect("a category has a standard price");
+            let (title, price_minor) = match ticket.is_listing() {
+                true => (ticket.title.clone(), ticket.price_minor),
+                false => self.terms(allocation.category, None)?.expect("a category has a standard price"),
+            };
             return self.update_ticket(id, ticket, about, |ticket| {
                 release(ticket, Holding::Free);
                 ticket.allocate(None, &title, price_minor);
@@ -48,7 +51,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let sale_ends_ms = ticket.sale_ends_ms(self.state.meta.version).unwrap_or(u64::MAX);
         let offered = ticket.waiting > 0 && !ticket.closing && !ticket.withdraw_at_release;
-        if !offered || sale_ends_ms <= self.now_ms() {
+        if !offered || sale_ends_ms <= self.now_ms() || self.is_cancelled(ticket.show)? {
             self.update_ticket(id, ticket, about, |ticket| release(ticket, Holding::Free))?;
             return self.close_line(id, ticket);
         }

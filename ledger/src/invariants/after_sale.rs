@@ -3,7 +3,6 @@
 use super::Scan;
 use crate::entities::{Admission, Holding, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket, User};
 use crate::id::{ID_BYTES, OrderId, TicketId, UserId};
-use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -14,8 +13,8 @@ impl<S: Read> Scan<'_, S> {
         let id = OrderId(self.id(Table::RefundRequests, key, ID_BYTES)?);
         let order: Order = self.state.row_required(Table::Orders, id.as_bytes())?;
         let is_open = request.answer.is_none();
-        if is_open {
-            self.index(Table::RefundRequestsOpen, &keys::deadline(request.asked_ms, id.0), &())?;
+        for (table, key) in crate::entry::refund_requests::index_keys(id, request) {
+            self.index(table, &key, &())?;
         }
         let fits = order.status == OrderStatus::Complete || (order.status == OrderStatus::Refunded && !is_open);
         self.holds(fits && order.user == buyer, || {
@@ -23,7 +22,7 @@ impl<S: Read> Scan<'_, S> {
         });
         let user: User = self.state.row_required(Table::Users, buyer.as_bytes())?;
         let answered = matches!(&request.answer, Some(RefundAnswer::Refused { reason, .. }) if !reason.is_empty());
-        self.holds(!user.erased || (request.reason.is_empty() && !answered), || {
+        self.holds(!user.erased || (request.reason.is_empty() && request.refusal.is_empty() && !answered), || {
             format!("user {buyer} is erased and has a reason for a refund of order {id}")
         });
         Ok(())

@@ -28,10 +28,15 @@ use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
 mod after_sale;
+mod door;
 mod record;
+mod refunds;
 mod sales;
+mod sales_summaries;
+mod show_jobs;
 mod shows;
 mod trade;
+mod transfers;
 mod waitlist;
 
 /// The highest number of violations in a report.
@@ -52,6 +57,8 @@ pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
         events: 0,
         chain: (0, [0; 32]),
         recount: shows::Recount::default(),
+        money: refunds::MoneyRecount::default(),
+        doors: door::Recount::default(),
     };
     if let Err(error) = scan.run() {
         scan.violation(error.to_string());
@@ -72,6 +79,8 @@ struct Scan<'a, S> {
     /// The number and hash of the last checked row of the audit.
     chain: (u64, [u8; 32]),
     recount: shows::Recount,
+    money: refunds::MoneyRecount,
+    doors: door::Recount,
 }
 
 /// The counters of the meta row, recounted.
@@ -119,6 +128,7 @@ const INDEXES: &[Table] = &[
     Table::LostChargesUnsettled,
     Table::Personal,
     Table::UsersByEmail,
+    Table::UsersByEmailPart,
     Table::TicketsAvailable,
     Table::TicketsBySeller,
     Table::TicketsByExternalId,
@@ -129,6 +139,11 @@ const INDEXES: &[Table] = &[
     Table::PaymentsOpen,
     Table::PaymentsTroubled,
     Table::RefundRequestsOpen,
+    Table::RefundRequestsBySeller,
+    Table::Refunds,
+    Table::RefundQueue,
+    Table::RefundSums,
+    Table::Takings,
     Table::IdempotencyByAge,
     Table::History,
     Table::RequestsByEnd,
@@ -141,6 +156,9 @@ const INDEXES: &[Table] = &[
     Table::ShowsByWord,
     Table::ShowsSellingLate,
     Table::ShowsBySeller,
+    Table::ShowJobsDue,
+    Table::JobRecipients,
+    Table::ShowReminders,
     Table::Pictures,
     Table::TicketsByShow,
     Table::Lots,
@@ -154,6 +172,14 @@ const INDEXES: &[Table] = &[
     Table::Buyers,
     Table::WaitingLists,
     Table::GuestsByEnd,
+    Table::SummariesByEnd,
+    Table::OffersByEnd,
+    Table::OffersByUser,
+    Table::TicketsReceived,
+    Table::ResaleOffers,
+    Table::Doors,
+    Table::GatesByDoor,
+    Table::GuestLists,
     Table::Sales,
     Table::SaleRefunds,
 ];
@@ -176,10 +202,16 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Tickets, Scan::check_ticket)?;
         self.each(Table::Orders, Scan::check_order)?;
         self.each(Table::Payments, Scan::check_payment)?;
+        self.check_money_counters()?;
         self.each(Table::Places, Scan::check_place)?;
+        self.each(Table::Transfers, Scan::check_transfer)?;
+        self.each(Table::Resales, Scan::check_resale)?;
         self.each(Table::RefundRequests, Scan::check_refund_request)?;
         self.each(Table::LostCharges, Scan::check_lost_charge)?;
+        self.each(Table::SummaryChoices, Scan::check_summary_choice)?;
+        self.each(Table::SalesSummaries, Scan::check_sales_summary)?;
         self.each(Table::Admissions, Scan::check_admission)?;
+        self.check_doors()?;
         self.check_shows()?;
         let (counted, said) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == said, || format!("counters: the meta row has {said:?}, a scan {counted:?}"));
@@ -281,6 +313,9 @@ impl<S: Read> Scan<'_, S> {
             (Table::RequestsByEnd, self.state.fronts.request_ms),
             (Table::IdempotencyByAge, self.state.fronts.idempotency_ms),
             (Table::GuestsByEnd, self.state.fronts.guest_ms),
+            (Table::SummariesByEnd, self.state.fronts.summary_ms),
+            (Table::OffersByEnd, self.state.fronts.offer_ms),
+            (Table::ShowReminders, self.state.fronts.reminder_ms),
         ] {
             let first = self.state.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key));
             let in_time = first.is_none_or(|first_ms| front.is_some_and(|front_ms| front_ms <= first_ms));
@@ -335,6 +370,10 @@ impl<S: Read> Scan<'_, S> {
         }
         let personal: Personal = self.state.row_required(Table::Personal, key)?;
         self.index(Table::Personal, key, &personal)?;
+        if self.state.email_is_indexed(id) {
+            let parts = crate::entry::email_index::index_keys(id, &personal.email);
+            parts.iter().try_for_each(|part| self.index(Table::UsersByEmailPart, part, &()))?;
+        }
         self.holds(personal.password_hash.is_empty() == user.guest.is_some(), || {
             format!("user {id} is a guest with a password, or an account without one")
         });
@@ -349,7 +388,8 @@ impl<S: Read> Scan<'_, S> {
         let Some(guest) = user.guest else { return Ok(()) };
         let orders = self.count(Table::OrdersByUser, id.as_bytes())?;
         let counted = orders == u64::from(guest.orders) || user.erased;
-        let fits = counted && guest.expires_ms.is_some() == (guest.orders == 0) && user.locks.len() <= 1;
+        let fits =
+            counted && guest.expires_ms.is_some() == (guest.orders + guest.received == 0) && user.locks.len() <= 1;
         self.holds(fits && !user.roles.seller, || format!("guest {id} has {orders} orders: {user:?}"));
         guest.expires_ms.map_or(Ok(()), |end_ms| self.index(Table::GuestsByEnd, &keys::deadline(end_ms, id.0), &()))
     }

@@ -44,11 +44,18 @@ impl<S: Read> Scan<'_, S> {
                 Migration::Orders { .. } | Migration::Done => true,
             };
             let has_none = !is_migrated || identity::show_key(&ticket.details).is_none();
-            self.holds(has_none && ticket.allocation.is_none(), || format!("ticket {id} is in no show"));
+            let fits = !ticket.is_in_stock() || (has_none && ticket.allocation.is_none());
+            self.holds(fits, || format!("ticket {id} is in no show"));
             return Ok(());
         };
         let (key, (table, index_key)) = (footprint.key, footprint.index_row());
         self.index(table, &index_key, &())?;
+        if let Some(buyer) = ticket.allocation.and_then(|allocation| allocation.buyer) {
+            *self.recount.buyers.entry((key.show, buyer)).or_default() += 1;
+        }
+        if !footprint.in_stock {
+            return Ok(());
+        }
         if let Some((show, seat)) = indexed_seat(ticket) {
             self.index(Table::TicketsBySeat, &keys::seat_ticket(show, &seat, id), &())?;
             if self.state.tickets_at_seat(show, &seat, 2)?.len() > 1 {
@@ -77,9 +84,6 @@ impl<S: Read> Scan<'_, S> {
     ) -> Result<(), StoreError> {
         let class = ticket.stock_class();
         *self.recount.categories.entry(it.category).or_default().of(class) += 1;
-        if let Some(buyer) = it.buyer {
-            *self.recount.buyers.entry((show, buyer)).or_default() += 1;
-        }
         let category: Category = self.state.row_required(Table::Categories, it.category.as_bytes())?;
         let fits = category.show == show && category.capacity().is_some() == it.seat.is_none();
         let is_held = matches!(class, StockClass::Locked | StockClass::Sold);
@@ -100,6 +104,7 @@ impl<S: Read> Scan<'_, S> {
     pub(super) fn check_shows(&mut self) -> Result<(), StoreError> {
         self.each(Table::WaitingByUser, Scan::check_party)?;
         self.each(Table::Shows, Scan::check_show)?;
+        self.each(Table::ShowJobs, Scan::check_job)?;
         self.each(Table::Organisers, Scan::check_organiser)?;
         let Recount { lots, buyers, duplicates, organisers, .. } = std::mem::take(&mut self.recount);
         self.holds(organisers.is_empty(), || format!("organisers without a row: {organisers:?}"));
@@ -119,7 +124,7 @@ impl<S: Read> Scan<'_, S> {
         for (table, said) in [
             (Table::Shows, meta.count),
             (Table::DuplicateSeats, meta.duplicate_seats),
-            (Table::MoveNotices, meta.moves_due),
+            (Table::ShowJobsDue, meta.jobs_due),
             (Table::WaitingDue, meta.waiting_due),
         ] {
             let rows = self.count(table, &[])?;
@@ -152,6 +157,9 @@ impl<S: Read> Scan<'_, S> {
         index_keys(id, show).iter().try_for_each(|(table, key)| self.index(*table, key, &()))?;
         let stock = self.recount.open_shows.remove(&id).unwrap_or_default();
         self.holds(stock == show.stock, || format!("show {id} has {:?}, a scan {stock:?}", show.stock));
+        if show.is_cancelled() {
+            self.check_cancelled(id, show)?;
+        }
         let Some(organiser) = show.organiser else { return Ok(()) };
         *self.recount.organisers.entry(organiser).or_default() += 1;
         self.check_versions(id.0, show.version, &[])?;

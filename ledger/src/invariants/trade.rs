@@ -17,7 +17,9 @@ impl<S: Read> Scan<'_, S> {
         self.check_versions(id.0, ticket.version, &ticket.last_changes)?;
         self.check_holding(id, ticket)?;
         self.check_line(id, ticket)?;
+        self.check_custody(id, ticket)?;
         self.check_ticket_in_show(id, ticket)?;
+        self.check_ticket_at_door(id, ticket)?;
         let watchers = self.count(Table::Watchers, key)?;
         self.holds(u64::from(ticket.watchers) == watchers, || {
             format!("ticket {id} has {} watchers, a scan {watchers}", ticket.watchers)
@@ -85,6 +87,7 @@ impl<S: Read> Scan<'_, S> {
         }
         self.check_lines(id, order)?;
         self.check_sales(id, order)?;
+        self.check_refunds(id, order)?;
         self.check_attempts(id, order)
     }
 
@@ -96,6 +99,9 @@ impl<S: Read> Scan<'_, S> {
             let ticket: Ticket = self.state.row_required(Table::Tickets, line.ticket.as_bytes())?;
             let fits = match order.status {
                 OrderStatus::Created | OrderStatus::AwaitingPayment => ticket.holding == Holding::Locked { order: id },
+                OrderStatus::Complete if order.has_returned(line.ticket) => {
+                    ticket.holding != Holding::Sold { order: id }
+                }
                 OrderStatus::Complete => ticket.holding == Holding::Sold { order: id },
                 OrderStatus::Cancelled(_) | OrderStatus::Refunded => {
                     ticket.holding != Holding::Locked { order: id } && ticket.holding != Holding::Sold { order: id }

@@ -158,7 +158,9 @@ pub fn tickets_of_show<S: Read>(
         return Ok(Page { rows: rows.iter().map(|key| with_row(key.ticket)).collect::<Result<_, _>>()?, next });
     }
     let list = List { table: Table::TicketsByShow, prefix: &prefix, order: Direction::Ascending };
-    page(state, &list, after, limit, |key| with_row(TicketId(id_at_end(list.table, key)?)).map(Some))
+    // A resold ticket whose price went back is not a seat that its seller has withdrawn.
+    let is_seat = |(_, ticket): &(TicketId, Ticket)| class != StockClass::Withdrawn || ticket.is_in_stock();
+    page(state, &list, after, limit, |key| Ok(Some(with_row(TicketId(id_at_end(list.table, key)?))?).filter(is_seat)))
 }
 
 /// Returns the ticket that is on sale, locked or sold for the show and seat of a loose ticket with these details.

@@ -10,17 +10,25 @@
 mod accounts;
 mod after_sale;
 mod availability;
+mod branding;
 mod contested;
+mod door;
+mod email_search;
+mod emails;
 mod lost_charges;
 mod operators;
 mod orders;
 mod pages;
 mod record;
+mod refunds;
 mod sales;
 mod seating;
 mod services;
+mod show_jobs;
 mod shows;
+mod takings;
 mod tickets;
+mod transfers;
 mod waitlist;
 
 pub use accounts::{
@@ -31,26 +39,42 @@ pub use after_sale::{admission, refund_request, refund_requests_open};
 pub use availability::{
     Availability, DuplicateSeat, availability, duplicate_seats, stock_of_seller, ticket_at_seat, tickets_of_show,
 };
+pub use branding::{branding, logo};
 pub use contested::{refusal_of_order, refusal_of_party};
+pub use door::{DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guests, guests_of_order, show_of_door};
+pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
+pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     audit, locks_live, orders, payments, payments_stuck, payments_troubled, sales_of_seller, users_by_email,
 };
-pub use orders::{HeldTickets, order, orders_of_user, payment, payments_open, tickets_held, unseen_changes};
+pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use pages::{Cursor, CursorError, Page};
 pub use record::{Events, change, events, history};
+pub use refunds::{
+    is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines, refunds_of_order,
+};
 pub use sales::{SaleRecord, sale_records, sales_are_recorded};
 pub use seating::{
     SegmentView, categories, category, segment, segments, tickets_of_buyer, waiting_lists_of_user, waiting_party,
 };
+pub use seating::{best_seats, segment_stock};
 pub use services::{node_key, node_keys, service_key, service_keys, webhooks};
+pub use show_jobs::{Stake, show_job, show_jobs, stakes};
 pub use shows::{
     ShowFilter, closed, organiser, picture, show, show_words, shows, shows_are_ready, shows_named, shows_of_seller,
     shows_running,
 };
+pub use takings::{
+    TakingsRow, takings_by_day, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show,
+};
 pub use tickets::{
     SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, ticket, ticket_by_external_id, tickets_available,
     tickets_of_seller, watchers, watches_of_user,
+};
+pub use transfers::{
+    HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer, valid_code,
+    validity,
 };
 pub use waitlist::{Position, line_position, place, places_of_user};
 

@@ -2,9 +2,9 @@
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
-use crate::entities::{Order, OrderStatus, Payment, Ticket, TicketChange};
+use crate::entities::{Order, Payment, TicketChange};
 use crate::entry::ticket_changes::unseen_in;
-use crate::id::{OrderId, PaymentId, TicketId, UserId};
+use crate::id::{OrderId, PaymentId, UserId};
 use crate::state::State;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
@@ -24,34 +24,6 @@ pub fn orders_of_user<S: Read>(
     page(state, &list, after, limit, |key| {
         let id = OrderId(id_at_end(list.table, key)?);
         Ok(Some((id, state.row_required(Table::Orders, id.as_bytes())?)))
-    })
-}
-
-/// The tickets that a user has bought with one order.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HeldTickets {
-    pub order: OrderId,
-    pub row: Order,
-    /// In the order of the order's lines.
-    pub tickets: Vec<(TicketId, Ticket)>,
-}
-
-/// Returns the tickets that a user holds, by order, newest first. `limit` counts orders.
-pub fn tickets_held<S: Read>(
-    state: &State<S>,
-    user: UserId,
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<HeldTickets>, StoreError> {
-    let list = List { table: Table::OrdersByUser, prefix: user.as_bytes(), order: Direction::Descending };
-    page(state, &list, after, limit, |key| {
-        let order = OrderId(id_at_end(list.table, key)?);
-        let row: Order = state.row_required(Table::Orders, order.as_bytes())?;
-        if row.status != OrderStatus::Complete {
-            return Ok(None);
-        }
-        let tickets = row.lines.iter().map(|line| Ok((line.ticket, ticket_required(state, line.ticket)?)));
-        Ok(Some(HeldTickets { order, tickets: tickets.collect::<Result<_, StoreError>>()?, row }))
     })
 }
 

@@ -1,7 +1,8 @@
 //! Queries about the stock of organised shows: categories, segments, buyers' counts and waiting lists.
 
 use super::pages::{Cursor, List, Page, page};
-use crate::entities::{Category, Segment, SegmentSeats, Show, WaitingParty};
+use crate::best_available::{choose_run, first_seat};
+use crate::entities::{Category, CategoryKind, Segment, SegmentSeats, Show, WaitingParty};
 use crate::id::{CategoryId, ShowId, UserId};
 use crate::state::State;
 use crate::storage::keys;
@@ -31,6 +32,32 @@ pub fn segment<S: Read>(state: &State<S>, show: ShowId, number: u32) -> Result<O
     let key = keys::segment(show, number);
     let Some(segment) = state.row(Table::Segments, &key)? else { return Ok(None) };
     Ok(Some(SegmentView { number, segment, seats: state.row_required(Table::Seats, &key)? }))
+}
+
+/// Returns the category and the free seats of a segment, without reading its labels.
+pub fn segment_stock<S: Read>(state: &State<S>, show: ShowId, number: u32) -> Result<Option<Segment>, StoreError> {
+    state.row(Table::Segments, &keys::segment(show, number))
+}
+
+/// Returns the seats that a party would get now, as a part of their segment. `None` if the category has no seats, or
+/// none for the party.
+pub fn best_seats<S: Read>(
+    state: &State<S>,
+    id: CategoryId,
+    category: &Category,
+    quantity: u32,
+) -> Result<Option<SegmentSeats>, StoreError> {
+    let CategoryKind::Seated { runs, .. } = &category.kind else { return Ok(None) };
+    if !(1..=category.largest_party()).contains(&quantity) || category.is_promised() {
+        return Ok(None);
+    }
+    let (quantity, missing) =
+        (quantity as usize, || damaged(Table::FreeRuns, id.as_bytes(), "the counted run is missing"));
+    let ((_, number), start) =
+        choose_run(quantity, |class| state.first_run(id, class, runs[class]))?.ok_or_else(missing)?;
+    let SegmentView { segment, seats, .. } = segment(state, category.show, number)?.ok_or_else(missing)?;
+    let first = first_seat(&segment, start, quantity).ok_or_else(missing)?;
+    Ok(Some(SegmentSeats { seats: seats.seats.into_iter().skip(first.into()).take(quantity).collect(), ..seats }))
 }
 
 /// Returns the segments of a show by number: all, or those of one category.

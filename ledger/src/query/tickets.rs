@@ -47,7 +47,7 @@ fn current<S: Read>(state: &State<S>, mut ticket: Ticket) -> Result<Ticket, Stor
     let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok(ticket) };
     let show: Show = state.row_required(Table::Shows, show.as_bytes())?;
     describe(&mut ticket, &show);
-    if ticket.holding == Holding::Free {
+    if ticket.holding == Holding::Free && ticket.is_in_stock() {
         let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
         (ticket.title, ticket.price_minor) = (title(&show, &category, None), category.price_minor);
     }

@@ -96,7 +96,6 @@ of_one_form!(
     Personal,
     Place,
     PlaceId,
-    RefundRequest,
     Request,
     ServiceKey,
     Session,
@@ -104,7 +103,13 @@ of_one_form!(
     UserId,
 );
 of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSeats, Show, Stock, WaitingParty);
+of_one_form!(crate::entities::Resale, crate::entities::Transfer);
+of_one_form!(crate::entities::SalesSummary, crate::entities::SummaryChoice);
 of_one_form!(u32, Vec<u8>);
+of_one_form!(crate::entities::Branding);
+of_one_form!(crate::entities::OrderRefund, crate::entities::RefundSums, crate::entities::Takings);
+of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::entities::Gate, crate::entities::LastScan);
+of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
 of_several_forms! {
     Event {
         EXTENDED: more;
@@ -114,7 +119,7 @@ of_several_forms! {
         EXTENDED: words, payments_troubled;
     }
     Order {
-        SHOWS: refunded_minor, last_changes, shows, unseen, move_seen;
+        SHOWS: refunded_minor, last_changes, shows, unseen, move_seen, refunds;
         INLINE: refunded_minor, last_changes;
         EXTENDED: refunded_minor;
     }
@@ -122,8 +127,12 @@ of_several_forms! {
         INLINE: refunded_minor, refund, dispute, fault, tries, troubled, last_changes;
         EXTENDED: refunded_minor, refund, dispute, fault, tries, troubled;
     }
+    RefundRequest {
+        SHOWS: tickets, refusal;
+    }
     Ticket {
-        SHOWS: timing, details_version, refunded, last_changes, show, allocation, identity_version, changed_after_sale;
+        SHOWS: timing, details_version, refunded, last_changes, show, allocation, identity_version, changed_after_sale,
+            custody, resale_of;
         INLINE: timing, details_version, refunded, last_changes;
         EXTENDED: timing, details_version, refunded;
     }
@@ -136,5 +145,6 @@ of_several_forms! {
     }
 }
 as_shipped!(Event, Meta, Order, Payment, User, Webhook);
+as_shipped!(RefundRequest);
 #[cfg(not(feature = "next-version"))]
 as_shipped!(Ticket);

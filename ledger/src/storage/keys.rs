@@ -1,6 +1,6 @@
 //! The keys of the tables: fixed-width big-endian parts, so that byte order is the order of pages and sweeps.
 
-use crate::entities::{PictureSize, StockClass};
+use crate::entities::{Door, PictureSize, StockClass};
 use crate::id::{CategoryId, ID_BYTES, Id, OrderId, PlaceId, ShowId, TicketId, UserId};
 use crate::identity::Digest;
 use crate::money::Currency;
@@ -11,6 +11,13 @@ pub(crate) fn pair(first: Id, second: Id) -> [u8; 2 * ID_BYTES] {
     key[..ID_BYTES].copy_from_slice(first.as_bytes());
     key[ID_BYTES..].copy_from_slice(second.as_bytes());
     key
+}
+
+impl Door {
+    /// Returns the key of the door's counters, which is also the prefix of its rows in other tables.
+    pub(crate) fn key(&self) -> [u8; 2 * ID_BYTES] {
+        pair(self.show.0, self.seller.0)
+    }
 }
 
 /// Returns the key of an entity at a version.

@@ -15,6 +15,7 @@ pub(crate) struct ShowRows {
     pub segments: RowCache<SegmentKey, Segment>,
     pub lots: RowCache<LotKey, Stock>,
     pub buyers: RowCache<[u8; 2 * ID_BYTES], u32>,
+    pub takings: RowCache<crate::takings::TakingsKey, crate::entities::Takings>,
     /// The segments whose runs are out of date, each with the bitmap that the index still has.
     pub unindexed: BTreeMap<(ShowId, u32), u128>,
 }
@@ -27,6 +28,7 @@ impl ShowRows {
             segments: RowCache::new(Table::Segments),
             lots: RowCache::new(Table::Lots),
             buyers: RowCache::new(Table::Buyers),
+            takings: RowCache::new(Table::Takings),
             unindexed: BTreeMap::new(),
         }
     }

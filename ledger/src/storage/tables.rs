@@ -141,8 +141,6 @@ tables! {
     FreeStanding = 55,
     /// show, user → the number of tickets of an organised show that the user has locked or bought.
     Buyers = 56,
-    /// show → the last key of `TicketsByShow` whose buyer was told of the show's move, while others remain.
-    MoveNotices = 57,
     /// user, category → [`WaitingParty`](crate::entities::WaitingParty).
     WaitingByUser = 58,
     /// category, quantity, place → user: the waiting list.
@@ -167,6 +165,62 @@ tables! {
     Administrators = 74,
     /// seller → the last ticket that was checked, while the locks on a banned or erased seller's tickets are being ended.
     SellersClosing = 75,
+    /// transfer → [`Transfer`](crate::entities::Transfer), with those that have ended.
+    Transfers = 90,
+    /// resale → [`Resale`](crate::entities::Resale), with those that have ended.
+    Resales = 91,
+    /// end, transfer or resale → `()`, for those that expire.
+    OffersByEnd = 92,
+    /// sender or reseller, transfer or resale → `()`, for open ones.
+    OffersByUser = 93,
+    /// holder, order, ticket → `()`, for sold tickets that were transferred.
+    TicketsReceived = 94,
+    /// show, price, ticket → `()`, for free listings of resales.
+    ResaleOffers = 95,
+    /// seller → [`SummaryChoice`](crate::entities::SummaryChoice).
+    SummaryChoices = 125,
+    /// end, seller → `()`, for open summaries of sales.
+    SummariesByEnd = 126,
+    /// seller, their version → [`SalesSummary`](crate::entities::SalesSummary): closed summaries.
+    SalesSummaries = 127,
+    /// order → `()`, for orders that the ledger has placed for a party on a waiting list.
+    WaitingListOrders = 128,
+    /// `()` → [`Branding`](crate::entities::Branding). At most one row.
+    Branding = 130,
+    /// `()` → the shop's logo, a [`Picture`](crate::entities::Picture). At most one row.
+    Logo = 131,
+    /// suffix of the folded email, 0, user → `()`, also for guests. Erased with `Personal`.
+    UsersByEmailPart = 132,
+    /// order, refund → [`OrderRefund`](crate::entities::OrderRefund).
+    Refunds = 80,
+    /// lane, order → `()`, for orders with an owed refund that waits only for its turn.
+    RefundQueue = 81,
+    /// show, currency → [`RefundSums`](crate::entities::RefundSums).
+    RefundSums = 82,
+    /// seller, time, order → `()`, for requests for a refund that wait for this seller's answer.
+    RefundRequestsBySeller = 83,
+    /// scope, seller, show, time, currency → [`Takings`](crate::entities::Takings). See `takings.rs`.
+    Takings = 84,
+    /// show, seller → [`DoorCounts`](crate::entities::DoorCounts).
+    Doors = 100,
+    /// gate → [`Gate`](crate::entities::Gate).
+    Gates = 101,
+    /// show, seller, gate → `()`.
+    GatesByDoor = 102,
+    /// show, seller, holder, ticket → `()`, for sold tickets that were not resold.
+    GuestLists = 103,
+    /// ticket → [`LastScan`](crate::entities::LastScan), for tickets that were admitted since version 6.
+    LastScans = 104,
+    /// show, seller, time of the scan, id of the scan, ticket → [`Conflict`](crate::entities::Conflict).
+    Conflicts = 105,
+    /// show, job → [`ShowJob`](crate::entities::ShowJob).
+    ShowJobs = 110,
+    /// priority, job, show → `()`, for unfinished jobs.
+    ShowJobsDue = 111,
+    /// job, user → [`Recipient`](crate::entities::Recipient), until the job has emitted the user's notice.
+    JobRecipients = 112,
+    /// time, show → `()`, for shows whose holders are still to be reminded.
+    ShowReminders = 113,
 }
 
 #[cfg(test)]

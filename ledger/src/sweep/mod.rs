@@ -16,6 +16,9 @@ impl<S: Read> State<S> {
         self.read_request_front()?;
         self.read_idempotency_front()?;
         self.read_guest_front()?;
+        self.read_summary_front()?;
+        self.read_offer_front()?;
+        self.read_reminder_front()?;
         self.read_outbox_front()
     }
 
@@ -44,6 +47,11 @@ impl<S: Read> State<S> {
         Ok(())
     }
 
+    pub(crate) fn read_reminder_front(&mut self) -> Result<(), StoreError> {
+        self.fronts.reminder_ms = self.first_time_ms(Table::ShowReminders)?;
+        Ok(())
+    }
+
     fn first_time_ms(&self, table: Table) -> Result<Option<u64>, StoreError> {
         Ok(self.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key)))
     }
@@ -60,9 +68,14 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_idempotency(max)?;
         self.sweep_words(max)?;
         self.sweep_guests(max)?;
+        self.sweep_summaries(max)?;
+        self.sweep_offers(max)?;
+        self.sweep_emails()?;
         self.sweep_migration(max)?;
-        self.sweep_move_notices(max)?;
+        self.sweep_reminders(max)?;
+        self.sweep_jobs(max)?;
         self.sweep_waiting_lists(max)?;
+        self.sweep_refunds()?;
         self.sweep_outbox(max)
     }
 }

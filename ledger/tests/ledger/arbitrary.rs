@@ -241,6 +241,35 @@ fn since_version_3() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+/// Generates commands at the door.
+fn at_the_door() -> BoxedStrategy<Command> {
+    use holdfast_ledger::command::{OfflineScan, Scanner};
+    use holdfast_ledger::entities::GateSecret;
+    use holdfast_ledger::id::GateId;
+    use holdfast_ledger::validity::Code;
+    let show = || prop_oneof![Just(Id::mint(0, SHOW_INDEX, 0)), id()].prop_map(ShowId);
+    let account = (maybe(show()), name()).prop_map(|(show, gate)| Scanner::Account { show, gate });
+    let scanner = prop_oneof![id().prop_map(|gate| Scanner::Gate(GateId(gate))), account].boxed();
+    let code = || (ticket(), order(), small()).prop_map(|(ticket, order, issue)| Code { ticket, order, issue });
+    let offline = (number(), code(), number()).prop_map(|(id, code, scanned_ms)| OfflineScan { id, code, scanned_ms });
+    prop_oneof![
+        (show(), name()).prop_map(|(show, name)| Command::CreateGate { show, name, secret: GateSecret([7; 16]) }),
+        (show(), id()).prop_map(|(show, gate)| Command::RevokeGate { show, gate: GateId(gate) }),
+        (scanner.clone(), code(), maybe(number())).prop_map(|(scanner, code, scan)| Command::AdmitIssue {
+            scanner,
+            code,
+            scan
+        }),
+        (scanner.clone(), vec(offline, 0..4)).prop_map(|(scanner, scans)| Command::UploadScans { scanner, scans }),
+        (scanner, ticket(), maybe(number())).prop_map(|(scanner, ticket, scan)| Command::UndoAdmission {
+            scanner,
+            ticket,
+            scan
+        }),
+    ]
+    .boxed()
+}
+
 /// Generates commands of users and operators about accounts.
 fn accounts() -> BoxedStrategy<Command> {
     let roles = any::<(bool, bool, bool)>().prop_map(|(seller, operator_read, operator_admin)| Roles {
@@ -382,6 +411,11 @@ fn show_details() -> BoxedStrategy<Box<ShowDetails>> {
                 sale_ends_ms,
                 description,
                 refund_rule,
+                city: String::new(),
+                organiser_name: String::new(),
+                refunds_end_ms: doors_ms,
+                transfers_end_ms: sale_ends_ms,
+                resale_forbidden: verified_only,
                 tickets_per_buyer_max,
                 verified_only,
             })
@@ -434,6 +468,11 @@ pub fn about_shows() -> BoxedStrategy<Command> {
             details,
             version
         }),
+        (show(), show_details(), maybe(number()), name()).prop_map(|(show, details, refunds_end_ms, message)| {
+            Command::MoveShow { show, details, version: None, refunds_end_ms, message }
+        }),
+        (show(), name()).prop_map(|(show, message)| Command::CancelShow { show, message }),
+        (show(), name()).prop_map(|(show, message)| Command::MessageBuyers { show, message }),
         show().prop_map(|show| Command::PublishShow { show }),
         (show(), maybe(picture)).prop_map(|(show, picture)| Command::PutPicture { show, picture }),
         (show(), maybe(category()), new_category()).prop_map(|(show, category, new)| Command::PutCategory {
@@ -451,8 +490,21 @@ pub fn about_shows() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+fn about_transfers() -> BoxedStrategy<Command> {
+    let transfer = || id().prop_map(holdfast_ledger::id::TransferId);
+    prop_oneof![
+        (vec(ticket(), 0..3), maybe(text())).prop_map(|(tickets, email)| Command::OfferTransfer { tickets, email }),
+        transfer().prop_map(|transfer| Command::AcceptTransfer { transfer }),
+        transfer().prop_map(|transfer| Command::CancelTransfer { transfer }),
+        (ticket(), decimal()).prop_map(|(ticket, price)| Command::ListResale { ticket, price }),
+        ticket().prop_map(|ticket| Command::WithdrawResale { ticket }),
+    ]
+    .boxed()
+}
+
 fn about_guests() -> BoxedStrategy<Command> {
     prop_oneof![
+        any::<bool>().prop_map(|daily| Command::SetSalesSummary { daily }),
         text().prop_map(|agent| Command::BeginGuest { agent }),
         text().prop_map(|email| Command::SetGuestEmail { email }),
         (user(), text(), text()).prop_map(|(user, email, agent)| Command::ResumeGuest { user, email, agent }),
@@ -461,7 +513,58 @@ fn about_guests() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+fn about_branding() -> BoxedStrategy<Command> {
+    use holdfast_ledger::entities::BrandingChange::{Logo, NameAndColour, RemoveLogo};
+    let picture = vec(any::<u8>(), 0..3).prop_map(Picture);
+    prop_oneof![
+        (maybe(text()), maybe(any::<[u8; 3]>())).prop_map(|(name, colour)| NameAndColour { name, colour }),
+        (picture, small(), small()).prop_map(|(picture, width, height)| Logo { picture, width, height }),
+        Just(RemoveLogo),
+    ]
+    .prop_map(Command::SetBranding)
+    .boxed()
+}
+
 /// Generates the settings of version 6, and the reconciliation of a restored ledger.
+fn about_refunds() -> BoxedStrategy<Command> {
+    use holdfast_ledger::command::{RefundPart, RefundResult};
+    use holdfast_ledger::entities::RefundReason;
+    let refund = || id().prop_map(holdfast_ledger::id::RefundId);
+    let part = prop_oneof![
+        Just(RefundPart::All),
+        vec(ticket(), 0..3).prop_map(RefundPart::Tickets),
+        (number(), any::<u8>()).prop_map(|(digits, decimals)| RefundPart::Amount(Decimal { digits, decimals })),
+    ];
+    let result = prop_oneof![
+        prop::sample::select(vec![RefundResult::Pending, RefundResult::Done, RefundResult::KeyUsed]),
+        text().prop_map(RefundResult::Failed),
+    ];
+    prop_oneof![
+        (order(), part).prop_map(|(order, part)| Command::RefundLines { order, part }),
+        (order(), refund()).prop_map(|(order, refund)| Command::RetryRefund { order, refund }),
+        (order(), maybe(vec(ticket(), 0..3)), text()).prop_map(|(order, tickets, reason)| Command::AskTicketRefund {
+            order,
+            tickets,
+            reason
+        }),
+        (order(), any::<bool>(), text()).prop_map(|(order, grant, reason)| Command::AnswerRefundRequest {
+            order,
+            grant,
+            reason
+        }),
+        (payment(), refund(), small(), result).prop_map(|(payment, refund, attempt, result)| {
+            Command::RecordRefundResult { payment, refund, attempt, result }
+        }),
+        (payment(), refund(), vec(maybe(number()), 0..3)).prop_map(|(payment, refund, amounts)| {
+            Command::RecordLostRefund { payment, refund, reason: RefundReason::Operator, amounts }
+        }),
+        (payment(), number(), number(), maybe(text())).prop_map(|(payment, version, outside_minor, failure)| {
+            Command::RecordOutsideRefunds { payment, version, outside_minor, failure }
+        }),
+    ]
+    .boxed()
+}
+
 fn about_settings() -> BoxedStrategy<Command> {
     use LostChargeStatus::{Open, Refunded, Refunding};
     let provider = prop::sample::select(vec![Provider::Sandbox, Provider::StripeTest, Provider::StripeLive]);
@@ -481,6 +584,7 @@ fn about_settings() -> BoxedStrategy<Command> {
         (maybe(provider), maybe(any::<bool>()))
             .prop_map(|(provider, relays_events)| Command::SetDeployment { provider, relays_events }),
         (0..3u16).prop_map(|lineage| Command::RecordReconciled { lineage }),
+        about_branding(),
         (name(), order(), amount_minor, currency()).prop_map(|(intent_id, order, amount_minor, currency)| {
             Command::RecordLostCharge { intent_id, order, amount_minor, currency }
         }),
@@ -495,8 +599,10 @@ fn command() -> BoxedStrategy<Command> {
     prop_oneof![
         3 => since_version_2(),
         1 => since_version_3(),
+        1 => about_refunds(),
+        1 => at_the_door(),
         2 => about_shows(),
-        1 => about_guests(),
+        2 => prop_oneof![about_guests(), about_transfers()].boxed(),
         1 => about_settings(),
         3 => accounts(),
         3 => tickets(),

@@ -8,6 +8,7 @@ mod events;
 mod hash_store;
 mod model;
 mod raising;
+mod refund_walks;
 mod replicas;
 mod shows;
 mod story;

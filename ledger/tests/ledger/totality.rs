@@ -53,7 +53,8 @@ fn substance(state: &State<MemoryStore>, guests: &[Bytes], is_migrating: bool) -
     ];
     let is_swept = |table: &Table, key: &Bytes| match table {
         Table::Personal | Table::History => guests.iter().any(|guest| key.starts_with(guest)),
-        Table::Sales | Table::SaleRefunds => is_migrating,
+        Table::UsersByEmailPart => guests.iter().any(|guest| key.ends_with(guest)),
+        Table::Sales | Table::SaleRefunds | Table::Takings => is_migrating,
         _ => ages.contains(table),
     };
     rows(state.store()).into_iter().filter(|(table, key, _)| !is_swept(table, key)).collect()

@@ -3,7 +3,7 @@
 //! Anybody can sign up with a stranger's address, and cause emails with words of their choice at no cost. Emails about
 //! money are never limited. The others count by address, whichever account has it, as names in the [`SentLog`].
 
-use super::content::{Letter, Template};
+use super::letter::{Letter, Limit};
 use super::sent_log::{SendState, Sending, SentLog};
 
 const DAY_S: u64 = 86_400;
@@ -41,21 +41,10 @@ impl DailyLimit {
 
 /// Returns the group that a letter counts in. Reminders must not use up the allowance of free tickets or of warnings.
 fn group(letter: &Letter) -> Option<&'static str> {
-    match letter.template {
-        Template::Locked | Template::Expired | Template::Unavailable | Template::PriceChanged => Some("reminders"),
-        Template::Offer => Some("offers"),
-        Template::KeyCreated => Some("keys"),
-        Template::Confirmed => letter.is_free.then_some("free-tickets"),
-        Template::Corrected => letter.is_free.then_some("free-changes"),
-        Template::Sale => letter.is_free.then_some("free-sales"),
-        // The routes limit requests for links, and the owner of an address must always be able to get one.
-        Template::Reset | Template::Verification => None,
-        Template::Refunded
-        | Template::PartlyRefunded
-        | Template::RefundFailed
-        | Template::ChargedBack
-        | Template::RefundRefused
-        | Template::SaleRefunded => None,
+    match letter.template.limit {
+        Limit::Never => None,
+        Limit::Always(group) => Some(group),
+        Limit::IfFree(group) => letter.is_free.then_some(group),
     }
 }
 

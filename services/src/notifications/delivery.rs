@@ -4,19 +4,23 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::consumer::HandlerError;
+use holdfast_events::wire::Time;
 use holdfast_ledger::id::UserId;
 use serde::Deserialize;
 
-use super::content::{Letter, Template};
+use super::brand::BrandCache;
 use super::daily_limit::{Allowance, DailyLimit};
+use super::letter::{Letter, Limit, Template};
+use super::lookup::found;
 use super::mime::{Mail, Sender};
 use super::sent_log::{SendState, Sending, SentLog};
 use super::transport::{DeliveryError, Post};
-use super::{RETRY_MAX, found};
 use crate::client::Signed;
 
 /// The shortest time between two tries of a mail that waits for an operator.
 const REFUSED_PAUSE_MIN: Duration = Duration::from_secs(10);
+/// The longest backoff of an email.
+pub(super) const RETRY_MAX: Duration = Duration::from_secs(300);
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -28,6 +32,8 @@ struct ContactView {
     verified: bool,
     banned: bool,
     erased: bool,
+    /// The time since which the user's sales go into a daily summary.
+    sales_summary_since: Option<Time>,
 }
 
 /// Sends letters as emails.
@@ -37,28 +43,59 @@ pub(super) struct Delivery {
     pub(super) sent: SentLog,
     pub(super) sender: Sender,
     pub(super) limit: DailyLimit,
+    pub(super) brand: BrandCache,
 }
 
 impl Delivery {
-    /// Posts the letter to its reader, once. Banned and erased users get no mail.
+    /// Posts the letter to its reader, once. Banned and erased users get no email.
     pub(super) async fn send(&self, reader: UserId, letter: &Letter) -> Result<(), HandlerError> {
-        let sending = match self.sent.begin(&letter.name) {
-            SendState::Sent => return Ok(()),
-            SendState::Busy => return Err(HandlerError::Away("it is being sent".into())),
-            SendState::New(sending) => sending,
-        };
+        let Some(sending) = self.begin(letter)? else { return Ok(()) };
         let contact = self.api.get::<ContactView>(&format!("/api/services/users/{reader}/contact")).await;
-        let contact = found(contact)?.filter(|contact| !contact.banned && !contact.erased);
-        let address = contact.as_ref().and_then(|contact| contact.email.as_deref()).unwrap_or_default();
-        let for_guest =
-            contact.as_ref().and_then(|contact| contact.guest_link.as_ref()).map(|link| letter.for_guest(link));
-        let letter = for_guest.as_ref().unwrap_or(letter);
-        // A guest's address is empty until they give one.
-        let Some(Ok(mail)) = (!address.is_empty()).then(|| Mail::write(letter, &self.sender, address)) else {
+        let Some(contact) = found(contact)?.filter(|contact| !contact.banned && !contact.erased) else {
             count(letter, "no_reader");
             return Ok(());
         };
-        let is_confirmed = contact.as_ref().is_some_and(|contact| contact.verified);
+        if letter.is_in_summary && contact.sales_summary_since.is_some_and(|since| since.ms < letter.time_ms) {
+            return Ok(());
+        }
+        let letter = match &contact.guest_link {
+            Some(link) => letter.clone().for_guest(link),
+            None => letter.clone(),
+        };
+        self.post(sending, &letter, &contact.email.unwrap_or_default(), contact.verified).await
+    }
+
+    /// Posts the letter to an address that may have no account, once and within the daily limit.
+    pub(super) async fn send_to_address(&self, address: &str, letter: &Letter) -> Result<(), HandlerError> {
+        let Some(sending) = self.begin(letter)? else { return Ok(()) };
+        let mut letter = letter.clone();
+        if !matches!(letter.template.limit, Limit::Always(_)) {
+            letter.template.limit = Limit::Always(letter.template.name);
+        }
+        self.post(sending, &letter, address, false).await
+    }
+
+    /// Returns the right to send the letter; `None` if it was sent.
+    fn begin(&self, letter: &Letter) -> Result<Option<Sending>, HandlerError> {
+        match self.sent.begin(&letter.name) {
+            SendState::Sent => Ok(None),
+            SendState::Busy => Err(HandlerError::Away("it is being sent".into())),
+            SendState::New(sending) => Ok(Some(sending)),
+        }
+    }
+
+    async fn post(
+        &self,
+        sending: Sending,
+        letter: &Letter,
+        address: &str,
+        is_confirmed: bool,
+    ) -> Result<(), HandlerError> {
+        // A guest's address is empty until they give one.
+        if address.is_empty() {
+            count(letter, "no_reader");
+            return Ok(());
+        }
         let slot = match self.limit.reserve(&self.sent, letter, address, is_confirmed, self.api.now_s()) {
             Allowance::Unlimited => None,
             Allowance::Slot(slot) => Some(slot),
@@ -66,6 +103,10 @@ impl Delivery {
                 count(letter, "limited");
                 return Ok(());
             }
+        };
+        let Ok(mail) = Mail::write(letter, self.brand.get(&self.api).await?, &self.sender, address).await else {
+            count(letter, "no_reader");
+            return Ok(());
         };
         match self.post.deliver(&mail).await {
             Ok(()) => count(letter, "sent"),
@@ -95,8 +136,8 @@ fn refused_pause(waited_ms: u64) -> Duration {
 }
 
 /// Lets the counters of mails begin at 0, so that the first refused one is an increase.
-pub(super) fn begin_counters() {
-    for template in Template::ALL {
+pub(super) fn begin_counters(templates: Vec<Template>) {
+    for template in templates {
         for outcome in ["sent", "no_reader", "limited", "refused", "waits", "later"] {
             mails(template, outcome).increment(0);
         }
@@ -108,7 +149,7 @@ fn count(letter: &Letter, outcome: &'static str) {
 }
 
 fn mails(template: Template, outcome: &'static str) -> metrics::Counter {
-    metrics::counter!("holdfast_mails_total", "template" => template.name(), "outcome" => outcome)
+    metrics::counter!("holdfast_mails_total", "template" => template.name, "outcome" => outcome)
 }
 
 #[cfg(test)]

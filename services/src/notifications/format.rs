@@ -1,15 +1,17 @@
-//! Times, amounts and tickets, as mails name them.
+//! Times, amounts and tickets, as emails name them.
 
 use holdfast_events::wire::{Price, Time};
 use holdfast_intake::moment::{Shown, Zone};
+use holdfast_ledger::id::ShowId;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
 /// The description of a ticket. All but the title is optional.
-#[derive(Debug, Clone, Default, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Details {
     pub(super) title: String,
+    pub(super) show_id: Option<ShowId>,
     pub(super) event_name: Option<String>,
     pub(super) venue: Option<String>,
     pub(super) section: Option<String>,
@@ -21,12 +23,56 @@ pub(super) struct Details {
 }
 
 impl Details {
+    /// Returns the name of the show, or else the title.
+    pub(super) fn event(&self) -> &str {
+        self.event_name.as_deref().unwrap_or(&self.title)
+    }
+
+    /// Returns the place as the pages write it: `Section 12, row 4, seat 7` or `Balcony, row A, seat 1`.
+    pub(super) fn place(&self) -> String {
+        let is_name = |section: &&String| section.chars().filter(|character| character.is_alphabetic()).count() > 2;
+        let named = self.section.as_ref().filter(is_name);
+        let numbered = if named.is_some() { &None } else { &self.section };
+        let mut parts: Vec<String> = named.cloned().into_iter().collect();
+        for (label, value) in [("Section", numbered), ("Row", &self.row), ("Seat", &self.seat)] {
+            let label = if parts.is_empty() { label.into() } else { label.to_lowercase() };
+            parts.extend(value.as_ref().map(|value| format!("{label} {value}")));
+        }
+        parts.join(", ")
+    }
+
+    /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
+    pub(super) fn kind(&self) -> &str {
+        let event = self.event();
+        let kind = self.title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(&self.title);
+        if event.contains(kind) || self.place().to_lowercase().contains(&kind.to_lowercase()) {
+            return "";
+        }
+        let in_section = || kind.strip_prefix(self.section.as_deref()?)?.strip_prefix(" (")?.strip_suffix(')');
+        in_section().unwrap_or(kind)
+    }
+
+    /// Returns what tells the ticket apart from others of its show.
+    pub(super) fn short_name(&self) -> String {
+        match (self.place(), self.kind()) {
+            (place, "") if place.is_empty() => "Ticket".into(),
+            (place, "") => place,
+            (place, kind) if place.is_empty() => kind.into(),
+            (place, kind) => format!("{place} · {kind}"),
+        }
+    }
+
+    /// `Sun 25 Jul 2027, 19:10 Los Angeles time`
+    pub(super) fn starts_in_full(&self) -> Option<String> {
+        self.starts().map(|starts| starts.to_string())
+    }
+
     /// Returns the event and its day: `Dodgers @ Giants, Sun 25 Jul 2027`. Without the venue's time zone, the day is
     /// not known.
     pub(super) fn event_and_day(&self) -> String {
-        let event = self.event_name.as_ref().unwrap_or(&self.title);
-        let day = self.starts().filter(|_| self.time_zone.is_some()).map(|starts| starts.day);
-        day.map_or_else(|| event.clone(), |day| format!("{event}, {day}"))
+        let event = self.event();
+        let day = self.zone().zip(self.starts_at).and_then(|(zone, starts)| zone.show(starts.ms));
+        day.map_or_else(|| event.into(), |shown| format!("{event}, {}", shown.day))
     }
 
     /// Returns everything that distinguishes the ticket from others. An example:
@@ -48,8 +94,15 @@ impl Details {
 
     /// Returns the start by the clocks of the venue; in UTC if its time zone is not known.
     fn starts(&self) -> Option<Shown> {
-        let zone = self.time_zone.as_ref().and_then(|name| Zone::read(name).ok());
-        zone.unwrap_or_else(Zone::utc).show(self.starts_at?.ms)
+        self.zone().unwrap_or_else(Zone::utc).show(self.starts_at?.ms)
+    }
+
+    /// Returns the zone that the seller chose, or that of the city in the venue's name, as on the pages.
+    fn zone(&self) -> Option<Zone> {
+        match &self.time_zone {
+            Some(name) => Zone::read(name).ok(),
+            None => Zone::of_venue(self.venue.as_ref()?),
+        }
     }
 }
 
@@ -65,12 +118,23 @@ pub(super) fn duration(ms: u64) -> String {
     format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
 }
 
-/// `19.99 USD`. An amount with more decimals than its currency is shown as it is.
-pub(super) fn money(price: Price, currency: Currency) -> String {
-    match price.minor(currency) {
-        Some(minor) => format!("{} {currency}", currency.display(minor)),
-        None => format!("{price} {currency}"),
+/// Formats an amount as the pages do: `$1,250.00`, `5,000 JPY`. One with more decimals than its currency keeps them.
+pub(super) fn money(amount: Price, currency: Currency) -> String {
+    let digits = amount.minor(currency).map_or_else(|| amount.to_string(), |minor| currency.display(minor).to_string());
+    let mut grouped = digits.clone();
+    let whole = digits.find('.').unwrap_or(digits.len());
+    (1..whole).rev().filter(|at| (whole - at).is_multiple_of(3)).for_each(|at| grouped.insert(at, ','));
+    match currency.to_string().as_str() {
+        "USD" => format!("${grouped}"),
+        "EUR" => format!("€{grouped}"),
+        "GBP" => format!("£{grouped}"),
+        code => format!("{grouped}\u{a0}{code}"),
     }
+}
+
+/// Like [`money`], but `Free` for 0.
+pub(super) fn price(amount: Price, currency: Currency) -> String {
+    if amount.minor(currency) == Some(0) { "Free".into() } else { money(amount, currency) }
 }
 
 #[cfg(test)]
@@ -82,6 +146,7 @@ mod tests {
         let text = |text: &str| Some(text.to_string());
         let mut details = Details {
             title: "Dodgers @ Giants".into(),
+            show_id: None,
             event_name: text("Dodgers @ Giants"),
             venue: text("Oracle Park"),
             section: text("12"),
@@ -101,14 +166,34 @@ mod tests {
 
         let bare = Details { title: "Floor".into(), ..Details::default() };
         assert_eq!((bare.whole(), bare.event_and_day()), ("Floor".into(), "Floor".into()));
+        assert_eq!(bare.short_name(), "Ticket");
+    }
+
+    #[test]
+    fn a_ticket_is_named_without_its_show() {
+        for (title, section, row, name) in [
+            ("Hamlet, Stalls", Some("Stalls"), Some("C"), "Stalls, row C"),
+            ("Hamlet, Stalls (Reduced)", Some("Stalls"), Some("C"), "Stalls, row C · Reduced"),
+            ("Hamlet, Standing", None, None, "Standing"),
+            ("Hamlet", Some("12"), Some("4"), "Section 12, row 4"),
+            ("With a drink", None, Some("4"), "Row 4 · With a drink"),
+        ] {
+            let (event_name, section, row) = (Some("Hamlet".into()), section.map(Into::into), row.map(Into::into));
+            assert_eq!(
+                Details { title: title.into(), event_name, section, row, ..Details::default() }.short_name(),
+                name
+            );
+        }
     }
 
     #[test]
     fn times_and_amounts_are_written_for_people() {
         let spans = [5_000, 900_000, 3_600_000, 7_200_000, 259_200_000].map(duration);
         assert_eq!(spans, ["5 seconds", "15 minutes", "60 minutes", "2 hours", "3 days"]);
-        assert_eq!(money(Price::new(2000, Currency::USD), Currency::USD), "20.00 USD");
+        assert_eq!(money(Price::new(2000, Currency::USD), Currency::USD), "$20.00");
+        assert_eq!(money(Price::new(123_456_750, Currency::USD), Currency::USD), "$1,234,567.50");
+        assert_eq!(price(Price::new(0, Currency::USD), Currency::USD), "Free");
         let yen = "JPY".parse().expect("a currency");
-        assert_eq!(money(Price::new(500, yen), yen), "500 JPY");
+        assert_eq!(money(Price::new(5_000, yen), yen), "5,000\u{a0}JPY");
     }
 }

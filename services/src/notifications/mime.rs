@@ -1,4 +1,4 @@
-//! The bytes of a mail: headers, a plain part and an HTML part.
+//! The bytes of an email: headers, a plain part, an HTML part with the pictures of its codes, and attachments.
 //!
 //! The `Message-ID`, the date and the boundary follow from the letter's name and its event. So a mail that is sent
 //! again is the same mail for its reader's server. A mail loads nothing from elsewhere when it is read.
@@ -7,15 +7,23 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use askama::Template as _;
 use base64::Engine as _;
+use holdfast_ledger::id::TicketId;
+use holdfast_printing::{calendar, pdf};
 use lettre::address::Envelope;
-use lettre::message::header::{HeaderName, HeaderValue};
-use lettre::message::{Mailbox, Message, MultiPart, SinglePart};
+use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Body, Mailbox, Message, MultiPart, SinglePart};
+use tokio::sync::Semaphore;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::content::Letter;
+use super::attachments::Attachments;
+use super::brand::Brand;
+use super::letter::{Letter, Line};
 
 /// The bytes of text in one encoded word, so that its line stays within 76 characters (RFC 2047, section 2).
 const ENCODED_WORD_BYTES: usize = 39;
+
+/// Emails whose attachments are made at the same time. Each takes a core, and the service may share a node's process.
+static PRINTING: Semaphore = Semaphore::const_new(2);
 
 /// The sender of all mails.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,29 +61,103 @@ pub struct Mail {
 #[error("the reader's address is not valid")]
 pub(super) struct NoAddress;
 
+/// What both parts of an email are rendered from.
+struct Content<'a> {
+    letter: &'a Letter,
+    brand: &'a Brand,
+    files: &'a Attachments,
+    domain: &'a str,
+}
+
 #[derive(askama::Template)]
 #[template(path = "mail.txt", escape = "none")]
 struct Plain<'a> {
-    letter: &'a Letter,
+    content: &'a Content<'a>,
 }
 
 #[derive(askama::Template)]
 #[template(path = "mail.html")]
 struct Html<'a> {
-    letter: &'a Letter,
+    content: &'a Content<'a>,
+}
+
+impl Content<'_> {
+    /// Returns the `Content-ID` of the picture of a ticket's code, which is unique in the world (RFC 2392).
+    fn picture_id(&self, ticket: TicketId) -> String {
+        format!("{ticket}.{:08x}@{}", xxh3_128(self.letter.name.as_bytes()) as u32, self.domain)
+    }
+
+    /// Returns the `Content-ID` of a line's code, if the email has it.
+    fn picture(&self, line: &Line) -> Option<String> {
+        let ticket = line.ticket.filter(|ticket| self.files.pictures.iter().any(|(id, _)| id == ticket))?;
+        Some(self.picture_id(ticket))
+    }
+
+    /// Returns whether the email carries codes, and the reader has none for this line.
+    fn is_void(&self, line: &Line) -> bool {
+        let passes = self.letter.passes.as_ref();
+        passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.ticket))
+    }
+
+    /// Returns the sentence about the attachments.
+    fn attached(&self) -> Option<&'static str> {
+        self.files.pdf.as_ref().map(|_| match self.files.calendar {
+            Some(_) => "A PDF to print and a calendar file are attached.",
+            None => "A PDF to print is attached.",
+        })
+    }
+
+    fn body(&self) -> MultiPart {
+        let boundary = |level: &str| format!("{level}-{:032x}", xxh3_128(self.letter.name.as_bytes()));
+        let plain = SinglePart::plain(Plain { content: self }.render().expect("a letter has a plain form"));
+        let html = SinglePart::html(Html { content: self }.render().expect("a letter has an HTML form"));
+        let text = MultiPart::alternative().boundary(boundary("text")).singlepart(plain);
+        let Attachments { pictures, pdf, calendar } = self.files;
+        let text = if pictures.is_empty() {
+            text.singlepart(html)
+        } else {
+            let related = MultiPart::related().boundary(boundary("html")).singlepart(html);
+            text.multipart(pictures.iter().zip(1..).fold(related, |related, ((ticket, png), number)| {
+                let picture = Attachment::new_inline_with_name(self.picture_id(*ticket), format!("code-{number}.png"));
+                related.singlepart(file(picture, png, "image/png"))
+            }))
+        };
+        let named = |name: &str| Attachment::new(name.into());
+        let pdf = pdf.as_ref().map(|bytes| file(named("tickets.pdf"), bytes, pdf::CONTENT_TYPE));
+        let calendar = calendar.as_ref().map(|text| file(named("event.ics"), text.as_bytes(), calendar::CONTENT_TYPE));
+        if pdf.is_none() && calendar.is_none() {
+            return text;
+        }
+        let mixed = MultiPart::mixed().boundary(boundary("all")).multipart(text);
+        pdf.into_iter().chain(calendar).fold(mixed, MultiPart::singlepart)
+    }
+}
+
+fn file(attachment: Attachment, bytes: &[u8], content_type: &str) -> SinglePart {
+    let body =
+        Body::new_with_encoding(bytes.to_vec(), ContentTransferEncoding::Base64).expect("base64 takes all bytes");
+    attachment.body(body, ContentType::parse(content_type).expect("our own content type is valid"))
 }
 
 impl Mail {
-    /// Writes `letter` to the reader at `address`.
-    pub(super) fn write(letter: &Letter, sender: &Sender, address: &str) -> Result<Mail, NoAddress> {
+    /// Writes `letter` to the reader at `address`. Attachments are made on a blocking thread.
+    pub(super) async fn write(
+        letter: &Letter,
+        brand: Brand,
+        sender: &Sender,
+        address: &str,
+    ) -> Result<Mail, NoAddress> {
         let to = Mailbox::new(None, in_ascii(address).parse().map_err(|_| NoAddress)?);
+        let mut files = Attachments::default();
+        if letter.passes.as_ref().is_some_and(|passes| !passes.is_empty()) {
+            let _permit = PRINTING.acquire().await.expect("the semaphore is never closed");
+            let (own_letter, own_brand) = (letter.clone(), brand.clone());
+            // After a panic of the PDF library, which is logged, the email still leads to the tickets.
+            let made = tokio::task::spawn_blocking(move || Attachments::of(&own_letter, &own_brand)).await;
+            files = made.unwrap_or_default();
+        }
         let domain = sender.mailbox.email.domain();
-        let plain = Plain { letter }.render().expect("a letter has a plain form");
-        let html = Html { letter }.render().expect("a letter has an HTML form");
-        let body = MultiPart::alternative()
-            .boundary(format!("{:032x}", xxh3_128(letter.name.as_bytes())))
-            .singlepart(SinglePart::plain(plain))
-            .singlepart(SinglePart::html(html));
+        let body = Content { letter, brand: &brand, files: &files, domain }.body();
         // RFC 3834: automatic repliers do not answer this.
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
         let mut builder = Message::builder();

@@ -1,6 +1,7 @@
 //! A mail as the simulator posts it: the letter's name, its reader and its words, without the bytes of a mail.
 
-use super::content::Letter;
+use super::brand::Brand;
+use super::letter::Letter;
 
 /// The sender of all mails.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,15 +34,19 @@ pub struct Mail {
 pub(super) struct NoAddress;
 
 impl Mail {
-    /// Writes `letter` to the reader at `address`.
-    pub(super) fn write(letter: &Letter, sender: &Sender, address: &str) -> Result<Mail, NoAddress> {
+    /// Writes `letter` to the reader at `address`. The brand and the codes are left out: they may change between two
+    /// attempts, and the simulator compares those.
+    pub(super) async fn write(letter: &Letter, _: Brand, sender: &Sender, address: &str) -> Result<Mail, NoAddress> {
         if !address.contains('@') {
             return Err(NoAddress);
         }
-        let lines = letter.lines.iter().map(|line| format!("{}: {}", line.title, line.price));
+        let shows = letter.groups.iter().map(|group| format!("{}, {}", group.name, group.facts.join(", ")));
+        let lines = letter.groups.iter().flat_map(|group| &group.lines).chain(&letter.lines);
+        let lines = shows.chain(lines.map(|line| format!("{}: {}", line.title, line.price)));
+        let paragraphs = letter.paragraphs.iter().map(|paragraph| paragraph.text.clone());
         let link = letter.link.iter().map(|link| format!("{}: {}", link.label, link.url));
         let head = [format!("from {} at {}", sender.0, letter.time_ms), letter.subject.clone()];
-        let parts = head.into_iter().chain(letter.paragraphs.iter().cloned()).chain(lines).chain(link);
+        let parts = head.into_iter().chain(paragraphs).chain(lines).chain(link);
         let text = parts.chain([letter.reason.to_string()]).collect::<Vec<_>>().join("\n");
         Ok(Mail { name: letter.name.clone(), reader: address.into(), text })
     }

@@ -8,18 +8,23 @@
 //! A copy keeps nothing that matters. It reads addresses and tickets when it writes a mail. A node signs the links of
 //! resets and verifications at that moment. The broker keeps the events that are still to be sent.
 
-mod content;
+#[cfg(not(madsim))]
+mod attachments;
+mod brand;
 mod daily_limit;
 mod delivery;
-mod dispatch;
+mod emails;
 mod format;
+mod letter;
+mod lookup;
+mod mailer;
 #[cfg(not(madsim))]
 mod mime;
 #[cfg(madsim)]
 #[path = "mime_simulated.rs"]
 mod mime;
-mod occasion;
 mod orders;
+mod passes;
 mod sent_log;
 pub mod transport;
 #[cfg(not(madsim))]
@@ -32,12 +37,16 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::consumer::{self, Consumer, Handler, HandlerError, Inbox, InboxError, Key, OnGap, Received};
+use holdfast_events::wire;
+use holdfast_ledger::event::EventType;
 use tokio::sync::watch;
 
-use crate::client::{RequestError, Signed};
+use crate::client::Signed;
+use brand::BrandCache;
 use daily_limit::DailyLimit;
-use delivery::Delivery;
-use dispatch::Mailer;
+use delivery::{Delivery, RETRY_MAX};
+use emails::locks::Unpaid;
+use mailer::Mailer;
 use transport::Post;
 #[cfg(not(madsim))]
 use webhooks::Webhooks;
@@ -47,6 +56,12 @@ pub use sent_log::{SentLog, SentLogError};
 
 /// The name of the consumer that the copies of this service share.
 const DURABLE: &str = "notifications";
+/// The name of the consumer in which emails about locks wait.
+const LOCKS_DURABLE: &str = "notifications-locks";
+/// The name of the consumer for the emails to all buyers of a show.
+const NOTICES_DURABLE: &str = "notifications-notices";
+/// The time after which the buyer of an unpaid order gets an email, by default.
+const LOCK_EMAIL_DELAY: Duration = Duration::from_secs(3 * 60);
 /// Workers of one copy, so that a slow mail does not delay the others.
 const WORKERS: usize = 2;
 /// The time for one event. It is longer than a whole conversation with a slow mail server, so that no mail is sent
@@ -54,11 +69,12 @@ const WORKERS: usize = 2;
 const HANDLE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 /// How long mails and posts may take to finish when the service stops. A mail server may be silent for minutes.
 const DRAIN: Duration = Duration::from_secs(20);
-/// The first and the longest pause before a mail is tried again.
+/// The first backoff of an email.
 const RETRY_MIN: Duration = Duration::from_millis(500);
-const RETRY_MAX: Duration = Duration::from_secs(300);
 /// Events whose mails wait for their next try. Beyond that no new mails are written.
 const PUT_OFF_MAX: usize = 5_000;
+/// Events in one fetch of a consumer whose handler waits: as many as a worker handles at the same time.
+const WAITING_BATCH_MAX: usize = 16;
 
 /// Emails of one kind that an unconfirmed address gets in a day, by default.
 pub const UNCONFIRMED_PER_DAY: u32 = 5;
@@ -99,6 +115,7 @@ pub struct Notifications {
     settings: Settings,
     patience: Patience,
     limit: DailyLimit,
+    lock_email_delay: Duration,
 }
 
 impl Notifications {
@@ -117,6 +134,7 @@ impl Notifications {
             settings,
             patience: Patience::default(),
             limit: DailyLimit(UNCONFIRMED_PER_DAY),
+            lock_email_delay: LOCK_EMAIL_DELAY,
         }
     }
 
@@ -130,28 +148,30 @@ impl Notifications {
         Notifications { limit: DailyLimit(emails), ..self }
     }
 
+    /// Sets the time after which the buyer of an unpaid order gets an email.
+    pub fn lock_email_delay(self, lock_email_delay: Duration) -> Notifications {
+        Notifications { lock_email_delay, ..self }
+    }
+
     /// Runs until `stop` becomes true. Then it finishes the mails and posts that are on their way, as far as they get
     /// an answer soon.
     pub async fn run(&self, stop: watch::Receiver<bool>) {
-        delivery::begin_counters();
+        delivery::begin_counters(emails::templates());
         let delivery = Delivery {
             api: self.api.clone(),
             post: self.post.clone(),
             sent: self.sent.clone(),
             sender: self.settings.sender.clone(),
             limit: self.limit,
+            brand: BrandCache::default(),
         };
         let mailer = Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery });
-        let workers = (0..WORKERS).map(|_| {
-            let mut settings = consumer::Settings::new(DURABLE, None);
-            settings.handle_timeout = HANDLE_TIMEOUT;
-            settings.put_off_max = PUT_OFF_MAX;
-            settings.ack_wait = self.patience.ack_wait;
-            (settings.retry_min, settings.retry_max) = (self.patience.retry_min, self.patience.retry_max);
-            let inbox = consumer::shared(Unordered::default());
-            Consumer::new(self.broker.clone(), settings, inbox, Mails(mailer.clone()))
-        });
-        let workers: Vec<Consumer> = workers.collect();
+        let mut workers: Vec<Consumer> =
+            (0..WORKERS).map(|_| self.consumer(DURABLE, None, Mails(mailer.clone()))).collect();
+        let unpaid = Unpaid { mailer: mailer.clone(), delay: self.lock_email_delay, stop: stop.clone() };
+        workers.push(self.consumer(LOCKS_DURABLE, Some(EventType::OrderCreated), unpaid));
+        let notices = emails::notices::Notices::new(mailer.clone());
+        workers.push(self.consumer(NOTICES_DURABLE, Some(EventType::NoticeCreated), notices));
         let mails = futures_util::future::join_all(workers.iter().map(|worker| worker.run(stop.clone())));
         let work = futures_util::future::join(mails, self.post_to_webhooks(stop.clone()));
         tokio::select! {
@@ -161,6 +181,17 @@ impl Notifications {
                 tracing::warn!("stopped before all mails and posts had an answer: their events come again");
             }
         }
+    }
+
+    fn consumer(&self, durable: &str, only: Option<EventType>, handler: impl Handler) -> Consumer {
+        let mut settings = consumer::Settings::new(durable, only.map(wire::filter_of));
+        settings.handle_timeout = HANDLE_TIMEOUT;
+        settings.put_off_max = PUT_OFF_MAX;
+        settings.ack_wait = self.patience.ack_wait;
+        (settings.retry_min, settings.retry_max) = (self.patience.retry_min, self.patience.retry_max);
+        // The broker hears only of the events that are being handled, so none may wait in a batch.
+        settings.batch_max = if only.is_some() { WAITING_BATCH_MAX } else { settings.batch_max };
+        Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), handler)
     }
 
     #[cfg(not(madsim))]
@@ -187,7 +218,7 @@ struct Mails(Arc<Mailer>);
 
 impl Handler for Mails {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
-        self.0.handle(received).boxed()
+        emails::handle(&self.0, received).boxed()
     }
 
     fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
@@ -217,25 +248,5 @@ impl Inbox for Unordered {
 
     fn record(&mut self, _: Key, _: u64) -> Result<(), InboxError> {
         Ok(())
-    }
-}
-
-/// Converts a failed request to its meaning for the event that needed it. A missing answer, or a key that is not
-/// registered yet, can pass.
-fn trouble(error: RequestError) -> HandlerError {
-    match error {
-        RequestError::Unreachable(_) | RequestError::Refused { status: 401 | 403, .. } => {
-            HandlerError::Away(error.to_string())
-        }
-        RequestError::Refused { .. } | RequestError::Malformed(_) => HandlerError::Failed(error.to_string()),
-    }
-}
-
-/// Returns `None` if the answer is 404.
-fn found<T>(answer: Result<T, RequestError>) -> Result<Option<T>, HandlerError> {
-    match answer {
-        Ok(found) => Ok(Some(found)),
-        Err(RequestError::Refused { status: 404, .. }) => Ok(None),
-        Err(error) => Err(trouble(error)),
     }
 }

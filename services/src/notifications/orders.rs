@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use holdfast_events::consumer::HandlerError;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::types::OrderStatus;
-use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
-use super::content::{Line, Purchase};
-use super::format::{Details, money};
-use super::found;
+use super::format::{Details, price};
+use super::letter::{Group, Line, Purchase};
+use super::lookup::found;
 use crate::client::Signed;
 
 /// The parts of an order that letters need. Its titles and prices are those of the lock.
@@ -24,6 +24,8 @@ struct OrderView {
     total: Price,
     currency: Currency,
     refund_request: Option<RefundRequestView>,
+    #[serde(default)]
+    from_waiting_list: bool,
 }
 
 #[derive(Deserialize)]
@@ -50,17 +52,17 @@ pub(super) struct TicketView {
     #[serde(default)]
     pub(super) price_version: u64,
     #[serde(default)]
-    details_version: u64,
+    pub(super) details_version: u64,
     #[serde(flatten)]
     pub(super) details: Details,
 }
 
 /// An order with the descriptions of its tickets.
 pub(super) struct Order {
-    id: OrderId,
+    pub(super) id: OrderId,
     pub(super) buyer: UserId,
-    /// The buyer has paid, or their time is over.
-    pub(super) is_decided: bool,
+    /// The ledger has placed it for a party on a waiting list.
+    pub(super) is_from_waiting_list: bool,
     pub(super) currency: Currency,
     total: Price,
     tickets: Vec<Ticket>,
@@ -78,42 +80,80 @@ struct Ticket {
     price: Price,
 }
 
+/// Lists tickets with the text of their price. Each show is named once.
+fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) -> Purchase {
+    let (mut groups, mut first) = (Vec::<Group>::new(), None);
+    for (id, details, price) in tickets {
+        first.get_or_insert_with(|| details.event_and_day());
+        let line = Line { title: details.short_name(), price, ticket: Some(id) };
+        let facts: Vec<String> = [details.starts_in_full(), details.venue.clone()].into_iter().flatten().collect();
+        match groups.iter_mut().find(|group| group.name == details.event() && group.facts == facts) {
+            Some(group) => group.lines.push(line),
+            None => groups.push(Group { name: details.event().into(), facts, lines: vec![line] }),
+        }
+    }
+    let event = match (first, groups.len()) {
+        (None, _) => "your order".to_string(),
+        (Some(event), 1) => event,
+        (Some(event), shows) => format!("{event}, and {} more", shows - 1),
+    };
+    Purchase { order: None, event, groups, total: String::new(), is_free: false }
+}
+
+/// Returns the current descriptions of tickets, without prices; `None` if the ledger has none of them.
+pub(super) async fn unpriced(api: &Signed, ids: &[TicketId]) -> Result<Option<Purchase>, HandlerError> {
+    let mut views = Vec::with_capacity(ids.len());
+    for id in ids {
+        views.extend(TicketView::read(api, *id).await?.map(|view| (*id, view)));
+    }
+    let is_free = views.iter().all(|(_, view)| view.price.minor(view.currency) == Some(0));
+    let purchase = listed(views.iter().map(|(id, view)| (*id, &view.details, String::new())));
+    Ok((!views.is_empty()).then_some(Purchase { is_free, ..purchase }))
+}
+
 impl Order {
     /// Returns the whole order, for its buyer.
     pub(super) fn purchase(&self) -> Purchase {
-        self.purchase_of(&self.tickets.iter().collect::<Vec<_>>(), self.total)
+        self.priced(&self.tickets.iter().collect::<Vec<_>>(), self.total)
     }
 
-    fn purchase_of(&self, tickets: &[&Ticket], total: Price) -> Purchase {
-        let line = |ticket: &&Ticket| Line { title: ticket.details.whole(), price: money(ticket.price, self.currency) };
-        let mut events: Vec<String> = Vec::new();
-        for event in tickets.iter().map(|ticket| ticket.details.event_and_day()) {
-            if !events.contains(&event) {
-                events.push(event);
-            }
-        }
-        let event = match events.as_slice() {
-            [] => "your order".to_string(),
-            [event] => event.clone(),
-            [event, others @ ..] => format!("{event}, and {} more", others.len()),
-        };
-        let (is_free, total) = (total.minor(self.currency) == Some(0), money(total, self.currency));
-        Purchase { order: self.id, event, lines: tickets.iter().map(line).collect(), total, is_free }
+    /// Returns some of the order's tickets, with the sum of their prices.
+    pub(super) fn purchase_of(&self, ids: &[TicketId]) -> Purchase {
+        let tickets: Vec<&Ticket> = self.tickets.iter().filter(|ticket| ids.contains(&ticket.id)).collect();
+        let minor = tickets.iter().filter_map(|ticket| ticket.price.minor(self.currency)).sum();
+        self.priced(&tickets, Price::new(minor, self.currency))
+    }
+
+    fn priced(&self, tickets: &[&Ticket], total: Price) -> Purchase {
+        let lines = tickets.iter().map(|ticket| (ticket.id, &ticket.details, price(ticket.price, self.currency)));
+        let (is_free, total) = (total.minor(self.currency) == Some(0), price(total, self.currency));
+        Purchase { order: Some(self.id), total, is_free, ..listed(lines) }
     }
 
     /// Returns the part of the order that each seller has sold.
     pub(super) fn sales(&self) -> BTreeMap<UserId, Purchase> {
-        let mut sold: BTreeMap<UserId, Vec<&Ticket>> = BTreeMap::new();
+        let mut sold: BTreeMap<UserId, Vec<TicketId>> = BTreeMap::new();
         for ticket in &self.tickets {
             if let Some(seller) = ticket.seller {
-                sold.entry(seller).or_default().push(ticket);
+                sold.entry(seller).or_default().push(ticket.id);
             }
         }
-        let purchase = |tickets: Vec<&Ticket>| {
-            let minor = tickets.iter().filter_map(|ticket| ticket.price.minor(self.currency)).sum();
-            self.purchase_of(&tickets, Price::new(minor, self.currency))
-        };
-        sold.into_iter().map(|(seller, tickets)| (seller, purchase(tickets))).collect()
+        sold.into_iter().map(|(seller, tickets)| (seller, self.purchase_of(&tickets))).collect()
+    }
+
+    pub(super) fn ticket_ids(&self) -> Vec<TicketId> {
+        self.tickets.iter().map(|ticket| ticket.id).collect()
+    }
+
+    /// Returns the show that all tickets are for.
+    pub(super) fn show(&self) -> Option<ShowId> {
+        let show = self.tickets.first()?.details.show_id?;
+        self.tickets.iter().all(|ticket| ticket.details.show_id == Some(show)).then_some(show)
+    }
+
+    /// Returns everything that distinguishes the tickets from others, a line for each.
+    pub(super) fn description(&self) -> String {
+        self.tickets.iter().map(|ticket| format!("{}\n", ticket.details.whole())).collect()
     }
 
     /// Returns the version at which the ticket's details were last corrected.
@@ -126,12 +166,22 @@ impl Order {
         self.tickets.iter().fold(0, |sum, ticket| sum.wrapping_add(ticket.details_version))
     }
 
-    /// Returns an order with the present descriptions of its tickets; `None` if the ledger does not have it.
+    /// Returns an order with the current descriptions of its tickets; `None` if the ledger does not have it.
     pub(super) async fn read(api: &Signed, id: OrderId) -> Result<Option<Order>, HandlerError> {
-        let Some(view) = found(api.get::<OrderView>(&format!("/api/services/orders/{id}")).await)? else {
-            return Ok(None);
-        };
-        let OrderView { user_id: buyer, status, tickets: lines, total, currency, refund_request } = view;
+        Order::read_if(api, id, |_| true).await
+    }
+
+    /// Like [`Order::read`], but `None` once the buyer has paid or their time is over.
+    pub(super) async fn read_live(api: &Signed, id: OrderId) -> Result<Option<Order>, HandlerError> {
+        let is_live =
+            |view: &OrderView| matches!(view.status, None | Some(OrderStatus::Created | OrderStatus::AwaitingPayment));
+        Order::read_if(api, id, is_live).await
+    }
+
+    async fn read_if(api: &Signed, id: OrderId, wanted: fn(&OrderView) -> bool) -> Result<Option<Order>, HandlerError> {
+        let view = found(api.get::<OrderView>(&format!("/api/services/orders/{id}")).await)?;
+        let Some(view) = view.filter(wanted) else { return Ok(None) };
+        let OrderView { user_id: buyer, tickets: lines, total, currency, refund_request, .. } = view;
         let mut tickets = Vec::with_capacity(lines.len());
         for LineView { id, title, price } in lines {
             let (seller, details_version, details) = match TicketView::read(api, id).await? {
@@ -141,12 +191,17 @@ impl Order {
             tickets.push(Ticket { id, details_version, seller, details, price });
         }
         let refusal = refund_request.and_then(|request| request.answer_reason);
-        let is_decided = !matches!(status, None | Some(OrderStatus::Created | OrderStatus::AwaitingPayment));
-        Ok(Some(Order { id, buyer, is_decided, currency, total, tickets, refusal }))
+        let is_from_waiting_list = view.from_waiting_list;
+        Ok(Some(Order { id, buyer, is_from_waiting_list, currency, total, tickets, refusal }))
     }
 }
 
 impl TicketView {
+    /// Returns the ticket with its price, for a reader who has not ordered it.
+    pub(super) fn on_sale(&self, id: TicketId) -> Purchase {
+        listed([(id, &self.details, price(self.price, self.currency))].into_iter())
+    }
+
     pub(super) async fn read(api: &Signed, id: TicketId) -> Result<Option<TicketView>, HandlerError> {
         found(api.get::<TicketView>(&format!("/api/tickets/{id}")).await)
     }

@@ -18,8 +18,10 @@ use tracing::{error, info, warn};
 
 use super::lost_charges;
 use super::provider::{Intent, MoneyBack, PaymentProvider, ProviderError, Standing};
+use super::refunds::{self, Refunds};
 use super::row::{PaymentRow, payments_of};
 use super::saga::Saga;
+use super::step::StepError;
 use crate::client::{RequestError, Signed};
 
 /// Types of events after which a charge is looked at.
@@ -191,6 +193,9 @@ impl AccountWatch {
 
     /// Brings the ledger in line with the charge. `false`: that is to be tried again.
     async fn settle(&self, row: PaymentRow, intent: &Intent) -> bool {
+        if !row.refunds.is_empty() && matches!(row.status, PaymentStatus::Captured | PaymentStatus::Refunded) {
+            return self.settle_refunds(row, intent).await;
+        }
         if let Some(step) = row.next {
             self.saga.wake(row.id);
             return !is_early(&row, step, intent);
@@ -220,6 +225,9 @@ impl AccountWatch {
                 return true;
             }
         };
+        if back.refunds.iter().any(|refund| refunds::lost(&row, refund).is_some()) {
+            return self.settle_refunds(row, intent).await;
+        }
         let (payment, order) = (row.id, row.order_id);
         match self.record(row, back).await {
             Ok(()) => true,
@@ -230,6 +238,20 @@ impl AccountWatch {
                 true
             }
         }
+    }
+
+    /// Settles a charge that has refunds with ids. `false`: that is to be tried again.
+    async fn settle_refunds(&self, row: PaymentRow, intent: &Intent) -> bool {
+        let (payment, order) = (row.id, row.order_id);
+        match (Refunds { api: &self.api, provider: &*self.provider, intent_id: &intent.id }).synchronise(row).await {
+            Ok(row) if row.step().is_some() => self.saga.wake(payment),
+            Ok(_) => {}
+            Err(StepError::Fault(why)) => {
+                error!(%payment, %order, %why, "refunds and disputes of a charge cannot be read")
+            }
+            Err(_) => return false,
+        }
+        true
     }
 
     /// Records that the provider no longer holds money whose capture has failed. `false`: that is to be tried again.

@@ -15,6 +15,8 @@ mod lost_charges;
 pub mod provider;
 pub mod reconcile;
 mod recovery;
+mod refund_tag;
+mod refunds;
 mod restores;
 mod rests;
 pub mod row;

@@ -8,6 +8,8 @@ use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 
+pub use super::refund_tag::RefundTag;
+
 /// The decline code of a token that the provider does not know.
 pub const UNKNOWN_TOKEN: &str = "resource_missing";
 
@@ -84,6 +86,39 @@ pub enum Refund {
     Failed(String),
 }
 
+/// A refund of a part of a charge.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewRefund {
+    pub tag: RefundTag,
+    pub amount_minor: u64,
+    pub currency: Currency,
+}
+
+/// The provider's response to a [`NewRefund`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Submission {
+    Made(Refund),
+    /// The key replays an error, or was used with another amount. The next attempt needs another key.
+    KeyUsed,
+}
+
+/// A refund, as the provider knows it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProviderRefund {
+    /// `None` for a refund of a whole charge, and for one that was made without the ledger.
+    pub tag: Option<RefundTag>,
+    /// In the ledger's minor units.
+    pub amount_minor: u64,
+    pub state: Refund,
+}
+
+impl ProviderRefund {
+    /// Returns whether the money has arrived or is on its way.
+    pub fn is_live(&self) -> bool {
+        !matches!(self.state, Refund::Failed(_))
+    }
+}
+
 /// The state of a charge at the provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Standing {
@@ -141,6 +176,8 @@ pub struct MoneyBack {
     pub refund_failure: Option<String>,
     /// `Lost` only if the buyer has the whole price back.
     pub dispute: Option<DisputeStatus>,
+    /// The refunds that were added up, the newest first.
+    pub refunds: Vec<ProviderRefund>,
 }
 
 impl MoneyBack {
@@ -160,12 +197,31 @@ impl MoneyBack {
         let returned_minor = refunded_minor.saturating_add(lost_minor);
         let left_minor = price_minor.saturating_sub(returned_minor);
         if lost_minor > 0 && left_minor.saturating_mul(10) < price_minor {
-            return MoneyBack { refunded_minor, refund_failure, dispute: Some(DisputeStatus::Lost) };
+            return MoneyBack {
+                refunded_minor,
+                refund_failure,
+                dispute: Some(DisputeStatus::Lost),
+                refunds: Vec::new(),
+            };
         }
         let is_open = disputes.iter().any(|dispute| dispute.status == DisputeStatus::Opened);
         let decided = (!disputes.is_empty()).then_some(DisputeStatus::Won);
         let dispute = if is_open { Some(DisputeStatus::Opened) } else { decided };
-        MoneyBack { refunded_minor: returned_minor, refund_failure, dispute }
+        MoneyBack { refunded_minor: returned_minor, refund_failure, dispute, refunds: Vec::new() }
+    }
+
+    /// Adds up the refunds of a charge, the newest first, and its disputes. An older refund may fail after a newer one
+    /// has arrived.
+    pub fn of(price_minor: u64, refunds: Vec<ProviderRefund>, disputes: &[Dispute]) -> MoneyBack {
+        let (mut arrived_minor, mut failure) = (0u64, None);
+        for refund in &refunds {
+            match &refund.state {
+                Refund::Arrived => arrived_minor = arrived_minor.saturating_add(refund.amount_minor),
+                Refund::Failed(why) => failure = failure.or_else(|| Some(why.clone())),
+                Refund::Pending => {}
+            }
+        }
+        MoneyBack { refunds, ..MoneyBack::new(price_minor, arrived_minor, failure, disputes) }
     }
 }
 
@@ -200,6 +256,22 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Refunds all captured money that was not refunded yet. A repeated call returns the state of the refund.
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>>;
 
+    /// Refunds a part of a charge. Under a new or forgotten key it pays again, so callers read
+    /// [`refunds`](PaymentProvider::refunds) first. [`ProviderError::Refused`] concerns only this charge.
+    fn refund_part<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        refund: &'a NewRefund,
+    ) -> BoxFuture<'a, Result<Submission, ProviderError>>;
+
+    /// Returns all refunds of a charge in `currency`, the newest first.
+    fn refunds<'a>(
+        &'a self,
+        intent_id: &'a str,
+        currency: &'a str,
+    ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>>;
+
     /// Returns the present state of a charge.
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>>;
 
@@ -209,7 +281,8 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Returns the refunded amount of a charge.
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         let dispute = intent.disputed.then_some(DisputeStatus::Opened);
-        let back = MoneyBack { refunded_minor: intent.refunded_minor, refund_failure: None, dispute };
+        let back =
+            MoneyBack { refunded_minor: intent.refunded_minor, refund_failure: None, dispute, refunds: Vec::new() };
         std::future::ready(Ok(back)).boxed()
     }
 

@@ -16,7 +16,8 @@ use serde::Serialize;
 use super::deployment::Deployment;
 use super::lost_charges;
 use super::provider::{Intent, PaymentProvider, ProviderError, Standing};
-use super::row::PaymentRow;
+use super::refunds::attempts;
+use super::row::{PaymentRow, RefundRow};
 use crate::client::{RequestError, Signed};
 
 /// Payments and charges that are compared in one run.
@@ -44,6 +45,8 @@ pub enum Kind {
     RefundDiffers,
     /// The buyer has disputed the charge, and the ledger has no record of it.
     Disputed,
+    /// The provider has paid one of the ledger's refunds more than once.
+    RefundedTwice,
 }
 
 /// One difference.
@@ -111,6 +114,9 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
         intent.refunded_minor = back.refunded_minor;
     }
     let mut report = Report { others, ..compare(&before, &own, &after) };
+    for row in after.values() {
+        report.differences.extend(paid_twice(provider, row).await?);
+    }
     report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !kept.contains(id)));
     Ok(report)
 }
@@ -154,8 +160,7 @@ fn compare(
     }
     let by_id: BTreeMap<&str, &Intent> = intents.iter().map(|intent| (intent.id.as_str(), intent)).collect();
     for row in after.values() {
-        let settled = row.next.is_none() && before.get(&row.id).is_some_and(|earlier| earlier.status == row.status);
-        if !settled {
+        if !is_settled(row, before) {
             report.under_way += 1;
             continue;
         }
@@ -170,6 +175,32 @@ fn compare(
     }
     report.differences.sort_by_key(|difference| (difference.kind, difference.payment));
     report
+}
+
+/// Returns whether a payment has no step to come, and had the same money before the provider was read.
+fn is_settled(row: &PaymentRow, before: &BTreeMap<PaymentId, PaymentRow>) -> bool {
+    let is_same = |earlier: &PaymentRow| (earlier.status, earlier.refunded_minor) == (row.status, row.refunded_minor);
+    row.step().is_none() && before.get(&row.id).is_some_and(is_same)
+}
+
+/// Compares the refunds of a payment with the provider's, one by one. A second payment of a refund counts as made
+/// without the ledger, so the sums alone would agree.
+async fn paid_twice(provider: &dyn PaymentProvider, row: &PaymentRow) -> Result<Vec<Difference>, ProviderError> {
+    let Some(intent_id) = row.intent_id.as_ref().filter(|_| !row.refunds.is_empty() && row.outside_minor() > 0) else {
+        return Ok(Vec::new());
+    };
+    let listed = provider.refunds(intent_id, &row.currency).await?;
+    let difference = |refund: &RefundRow| {
+        let paid = attempts(refund, &listed).filter(|(_, it)| it.is_live()).count();
+        (paid > 1).then(|| Difference {
+            kind: Kind::RefundedTwice,
+            payment: Some(row.id),
+            intent_id: Some(intent_id.clone()),
+            ledger: format!("refund {} of {} minor units", refund.id, refund.amount_minor),
+            provider: format!("{paid} refunds"),
+        })
+    };
+    Ok(row.refunds.iter().filter_map(difference).collect())
 }
 
 fn has_money(standing: Standing) -> bool {
@@ -216,6 +247,10 @@ fn against(row: &PaymentRow, intent_id: &str, intent: Option<&Intent>) -> Vec<Di
     let standing = match intent.refunded_minor {
         0 => format!("{:?}", intent.standing),
         refunded_minor => format!("{:?}, {refunded_minor} minor units given back", intent.standing),
+    };
+    let status = match (row.status, row.refunded_minor) {
+        (PaymentStatus::Captured, minor @ 1..) => format!("{status}, {minor} minor units given back"),
+        _ => status,
     };
     found.extend(kind.map(|kind| difference(kind, status, standing)));
     found

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
 use holdfast_events::wire::types::PaymentStep;
-use holdfast_ledger::id::PaymentId;
+use holdfast_ledger::id::{PaymentId, RefundId};
 use tokio::time::Instant;
 
 use super::row::PaymentRow;
@@ -53,9 +53,9 @@ pub enum Cause {
     Failed,
 }
 
-/// The part of a payment that decides about its next step: the step, whether the order waits, and how often it was
-/// requested again.
-type State = (Option<PaymentStep>, bool, u32);
+/// The part of a payment that decides about its next step: the step, whether the order waits, how often it was
+/// requested again, and the current refund.
+type State = (Option<PaymentStep>, bool, u32, Option<RefundId>);
 
 struct Rest {
     state: State,
@@ -71,7 +71,7 @@ pub struct Rests {
 }
 
 fn state_of(row: &PaymentRow) -> State {
-    (row.next, row.is_awaited(), row.tries)
+    (row.step(), row.is_awaited(), row.tries, row.current_refund().map(|refund| refund.id))
 }
 
 impl Rests {
@@ -108,7 +108,7 @@ impl Rests {
             Cause::Failed => (longest, Duration::ZERO),
             Cause::Waits => {
                 let others = resting.values().filter(|rest| rest.cause == Cause::Waits).count();
-                let max = if row.next == Some(PaymentStep::Refund) { pending_refund } else { waiting };
+                let max = if row.step() == Some(PaymentStep::Refund) { pending_refund } else { waiting };
                 (max, each_waiting * u32::try_from(others).unwrap_or(u32::MAX))
             }
         };

@@ -1,12 +1,28 @@
 //! A payment of the ledger, as the routes for services show it.
 
+use holdfast_events::wire::refunds::{RefundReason, RefundState};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
-use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::id::{OrderId, PaymentId, RefundId};
 use holdfast_ledger::version::{Feature, Version};
 use serde::Deserialize;
 
 use super::provider::ProviderKind;
 use crate::client::{RequestError, Signed};
+
+/// One refund of a payment.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundRow {
+    pub id: RefundId,
+    pub status: RefundState,
+    pub reason: RefundReason,
+    pub attempt: u32,
+    pub amount_minor: u64,
+    /// One for each line of the order.
+    pub amounts: Vec<Option<u64>>,
+    /// Whether a service that knows no refund ids has made it.
+    pub untagged: bool,
+}
 
 /// One attempt to pay for an order.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -16,6 +32,7 @@ pub struct PaymentRow {
     pub order_id: OrderId,
     pub order_status: OrderStatus,
     pub status: PaymentStatus,
+    /// Leaves out the refund of a part of the charge: see [`PaymentRow::step`].
     #[serde(default)]
     pub next: Option<PaymentStep>,
     pub attempt: u32,
@@ -39,6 +56,11 @@ pub struct PaymentRow {
     pub refunded_minor: u64,
     #[serde(default)]
     pub refund: Option<RefundStatus>,
+    /// Since version 6 of the cluster, oldest first.
+    #[serde(default)]
+    pub refunds: Vec<RefundRow>,
+    #[serde(default)]
+    pub version: u64,
     #[serde(default)]
     pub dispute: Option<DisputeStatus>,
     /// The recorded fault on our side that keeps the service from asking the provider.
@@ -67,6 +89,26 @@ pub struct PaymentRow {
 }
 
 impl PaymentRow {
+    /// Returns the next step.
+    pub fn step(&self) -> Option<PaymentStep> {
+        self.current_refund().map(|_| PaymentStep::Refund).or(self.next)
+    }
+
+    /// Returns the refund that waits for this service or for the provider.
+    pub fn current_refund(&self) -> Option<&RefundRow> {
+        self.refunds.iter().find(|refund| matches!(refund.status, RefundState::Requested | RefundState::Pending))
+    }
+
+    /// Returns the part of the refunded amount that is not from [`PaymentRow::refunds`].
+    pub fn outside_minor(&self) -> u64 {
+        let done = self.refunds.iter().filter(|refund| refund.status == RefundState::Done);
+        self.refunded_minor.saturating_sub(done.map(|refund| refund.amount_minor).sum())
+    }
+
+    pub fn takes_line_refunds(&self) -> bool {
+        Feature::LineRefunds.enabled(self.cluster_version)
+    }
+
     /// Returns whether the order still waits for this payment.
     pub fn is_awaited(&self) -> bool {
         self.order_status == OrderStatus::AwaitingPayment
@@ -113,12 +155,14 @@ impl PaymentRow {
             failure: None,
             refunded_minor: 0,
             refund: None,
+            refunds: Vec::new(),
+            version: 0,
+            provider: ProviderKind::Sandbox,
             dispute: None,
             fault: None,
             tries: 0,
             cluster_version: Feature::OrderRefunds.since(),
             lineage: 0,
-            provider: ProviderKind::Sandbox,
             created_at: String::new(),
             age_ms: 0,
             idle_ms: 0,

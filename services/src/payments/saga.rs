@@ -327,7 +327,7 @@ impl Saga {
             if self.0.stopping.load(Ordering::Relaxed) {
                 return PaymentProgress::Busy;
             }
-            let Some(step) = row.next else { return PaymentProgress::Done };
+            let Some(step) = row.step() else { return PaymentProgress::Done };
             let ledger_name = match self.0.gate.clear(&row).await {
                 Ok(Clearance::Granted { ledger_name }) => ledger_name,
                 Ok(Clearance::Withheld) => return PaymentProgress::Waits,

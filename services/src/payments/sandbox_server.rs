@@ -22,7 +22,10 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::provider::{Charge, Dispute, Intent, PaymentProvider, ProviderError, Standing};
+use super::provider::{
+    Charge, Dispute, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Standing,
+    Submission,
+};
 use super::sandbox::{ChargeLine, Sandbox};
 
 /// The longest body that is read, in bytes.
@@ -44,6 +47,9 @@ pub struct ChargeView {
     pub held: bool,
     /// How often money was taken. More than once is a fault.
     pub captures: u32,
+    /// The money that went back.
+    #[serde(default)]
+    pub refunded_minor: u64,
 }
 
 impl From<ChargeLine> for ChargeView {
@@ -54,6 +60,7 @@ impl From<ChargeLine> for ChargeView {
             captured: line.standing == Standing::Captured,
             held: line.standing == Standing::Held,
             captures: line.captures,
+            refunded_minor: line.refunded_minor,
             intent_id: line.intent_id,
         }
     }
@@ -271,8 +278,23 @@ async fn refund(
 ) -> Result<Json<Value>, ErrorAnswer> {
     signed_in(&headers)?;
     let intent = sandbox.known(field(&form, "payment_intent").ok_or_else(|| invalid("parameter_missing"))?)?;
-    let part_minor = sandbox.give_back(&intent.id, part_minor(&form, &intent)?)?;
-    Ok(Json(refund_view(&intent, part_minor)))
+    let metadata = form.iter().filter_map(|(key, value)| {
+        Some((key.strip_prefix("metadata[")?.strip_suffix(']')?.to_string(), value.clone()))
+    });
+    let tag = RefundTag::from_metadata(&metadata.collect());
+    let amount_minor = match (tag.clone(), part_minor(&form, &intent)?) {
+        (Some(tag), Some(amount_minor)) => {
+            let currency = intent.currency.parse().map_err(|_| invalid("invalid_currency"))?;
+            let refund = NewRefund { tag, amount_minor, currency };
+            if sandbox.refund_part(key_of(&headers), &intent.id, &refund).await? == Submission::KeyUsed {
+                return Err(ErrorAnswer(StatusCode::BAD_REQUEST, "idempotency_error", "key_reused".into()));
+            }
+            amount_minor
+        }
+        (_, part_minor) => sandbox.give_back(&intent.id, part_minor)?,
+    };
+    let number = sandbox.refunds_of(&intent.id).len();
+    Ok(Json(refund_view(&intent, number, &ProviderRefund { tag, amount_minor, state: Refund::Arrived })))
 }
 
 /// Returns the part of a charge that `amount` names, in the ledger's minor units.
@@ -284,10 +306,16 @@ fn part_minor(form: &Fields, intent: &Intent) -> Result<Option<u64>, ErrorAnswer
     part.map(|part| part.ok_or_else(|| invalid("parameter_invalid_integer"))).transpose()
 }
 
-/// Returns the refunds of a charge as a single one.
-fn refund_view(intent: &Intent, minor: u64) -> Value {
-    let (id, amount) = (format!("re_{}", intent.id), units(intent, minor));
-    json!({ "id": id, "object": "refund", "payment_intent": intent.id, "amount": amount, "status": "succeeded" })
+/// `number` counts the charge's refunds from 1. The sandbox's refunds arrive at once.
+fn refund_view(intent: &Intent, number: usize, refund: &ProviderRefund) -> Value {
+    json!({
+        "id": format!("re_{}_{number}", intent.id),
+        "object": "refund",
+        "payment_intent": intent.id,
+        "amount": units(intent, refund.amount_minor),
+        "status": "succeeded",
+        "metadata": refund.tag.as_ref().map(RefundTag::metadata).unwrap_or_default(),
+    })
 }
 
 fn page(data: Vec<Value>, has_more: bool) -> Json<Value> {
@@ -301,8 +329,9 @@ async fn refunds(
 ) -> Result<Json<Value>, ErrorAnswer> {
     signed_in(&headers)?;
     let intent = sandbox.known(&asked.payment_intent.ok_or_else(|| invalid("parameter_missing"))?)?;
-    let is_refunded = intent.refunded_minor > 0;
-    Ok(page(is_refunded.then(|| refund_view(&intent, intent.refunded_minor)).into_iter().collect(), false))
+    let refunds = sandbox.refunds_of(&intent.id);
+    let views = refunds.iter().zip((1..=refunds.len()).rev()).map(|(it, number)| refund_view(&intent, number, it));
+    Ok(page(views.collect(), false))
 }
 
 /// The statuses of disputes in Stripe's words.

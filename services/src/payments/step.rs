@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 use tracing::{error, warn};
 
 use super::provider::{Authorization, Charge, Intent, PaymentProvider, ProviderError, Refund, Standing, UNKNOWN_TOKEN};
+use super::refunds::Refunds;
 use super::row::PaymentRow;
 use crate::client::{RequestError, Signed};
 
@@ -76,7 +77,13 @@ pub async fn advance(
         PaymentStep::Authorize => work.authorize(intent_id).await,
         PaymentStep::Capture => work.capture(intent_id).await,
         PaymentStep::Void => work.void(intent_id).await,
-        PaymentStep::Refund => work.refund(intent_id).await,
+        PaymentStep::Refund => match row.current_refund() {
+            Some(refund) => {
+                let key = work.key(&format!("refund-{}-{}", refund.id, refund.attempt));
+                Refunds { api, provider, intent_id }.advance(row, refund, &key).await
+            }
+            None => work.refund(intent_id).await,
+        },
     }
 }
 
@@ -294,6 +301,7 @@ impl Work<'_> {
         }
     }
 
+    /// Refunds all that is left, as clusters below version 6 request it.
     async fn refund(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let refusal = match self.provider.refund(&self.key_of_try("refund"), intent_id).await {
             Ok(Refund::Arrived) => return self.record_done("refunded").await,
@@ -374,7 +382,7 @@ pub fn unknown_tokens() -> metrics::Counter {
 }
 
 /// Shortens a provider's code to the length that the ledger stores.
-fn cut(code: &str) -> &str {
+pub(super) fn cut(code: &str) -> &str {
     let end = (0..=PROVIDER_TEXT_BYTES_MAX).rev().find(|end| code.is_char_boundary(*end)).unwrap_or_default();
     if code.is_empty() { "declined" } else { &code[..end.min(code.len())] }
 }

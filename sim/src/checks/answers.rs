@@ -2,8 +2,10 @@
 
 use super::evidence::Evidence;
 use super::lineages;
+use super::trading::Model;
 use crate::clients::history::Call;
 use crate::clients::request::Request;
+use crate::clients::trade::Trade;
 
 /// Checks that log indexes respect real time: the state behind an answer includes everything that was answered before
 /// the call began.
@@ -74,21 +76,42 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::ListRequests => &[200],
             Request::RefuseRefund { .. } => &[200, 409],
             Request::Ban { .. } | Request::Unban { .. } => &[200],
+            Request::Trade(trade) => statuses_of(trade),
         }
     };
     // A banned user is signed out and cannot sign in.
     let (users, banned) = (evidence.users(), evidence.banned());
+    let sales = Model::of(evidence);
     let may_be_banned = |call: &Call| users.get(&call.client).is_some_and(|user| banned.contains(user));
     let is_allowed = |call: &Call, status: u16| {
         allowed(&call.request).contains(&status)
             || matches!(status, 401 | 403) && may_be_banned(call)
             || matches!(status, 400 | 401 | 404) && names_a_lost_entity(evidence, call)
-            || status == 410 && names_a_refunded_ticket(evidence, call)
+            || status == 409 && reprices_a_resold_ticket(&sales, call)
+            || status == 410 && names_a_withdrawn_ticket(evidence, &sales, call)
     };
     let unexpected = evidence.answered().filter(|(call, answer)| !is_allowed(call, answer.status));
     unexpected
         .map(|(call, answer)| format!("{:?} was answered {} {:?}", call.request, answer.status, answer.code))
         .collect()
+}
+
+/// Returns the possible statuses. A 409 also rejects a request below the version that has it.
+fn statuses_of(trade: &Trade) -> &'static [u16] {
+    match trade {
+        Trade::ListHeld | Trade::ListFreeSeats { .. } | Trade::Scan { .. } => &[200],
+        Trade::OfferTransfer { .. } | Trade::ListResale { .. } => &[201, 409],
+        // The order of a received ticket is another user's.
+        Trade::AskTicketRefund { .. } => &[201, 401, 409],
+        Trade::AcceptTransfer { .. } | Trade::CancelTransfer { .. } => &[200, 409],
+        Trade::WithdrawResale { .. } => &[200, 202, 404, 409],
+        Trade::CreateGate { .. } => &[201],
+        // The ticket may be another seller's. The check `codes` judges a success.
+        Trade::Relist { .. } => &[200, 401, 409],
+        Trade::Admit { .. } => &[201, 404, 409],
+        Trade::MoveShow { .. } | Trade::RefundTicket { .. } | Trade::RefundAmount { .. } => &[202, 409],
+        Trade::CancelShow { .. } => &[202],
+    }
 }
 
 /// Returns whether the call names an entity that a restore has undone, or its client's account is lost.
@@ -100,16 +123,27 @@ fn names_a_lost_entity(evidence: &Evidence, call: &Call) -> bool {
     call.request.names().into_iter().any(|id| evidence.is_lost(id)) || of_account()
 }
 
-/// Returns whether the call is for a ticket that a refund may have taken off sale. A restore may have undone the
-/// refund.
-fn names_a_refunded_ticket(evidence: &Evidence, call: &Call) -> bool {
+/// Returns whether the call is for a ticket that a refund, the end of its resale or a cancellation may have taken off
+/// sale. A restore may have undone that.
+fn names_a_withdrawn_ticket(evidence: &Evidence, sales: &Model, call: &Call) -> bool {
     let wants_it =
         matches!(call.request, Request::ChangePrice { .. } | Request::MoveSeat { .. } | Request::JoinLine { .. })
             || !call.request.wants().is_empty();
     let names = call.request.names();
     let mut refunded = evidence.orders.values().filter(|order| order.refunded);
     let was_refunded = refunded.any(|order| order.tickets.iter().any(|ticket| names.contains(&ticket.as_str())));
-    wants_it && (was_refunded || lineages::is_before(&evidence.ended_lineages, call.invoked_ns))
+    let is_withdrawn = |ticket: &&str| {
+        sales.is_withdrawn(evidence, ticket) || sales.sales_of(ticket).any(|sale| sale.returned_by().is_some())
+    };
+    wants_it
+        && (was_refunded
+            || names.iter().any(is_withdrawn)
+            || lineages::is_before(&evidence.ended_lineages, call.invoked_ns))
+}
+
+fn reprices_a_resold_ticket(sales: &Model, call: &Call) -> bool {
+    let Request::ChangePrice { ticket, .. } = &call.request else { return false };
+    sales.sales_of(ticket).any(|sale| sale.last().is_resold)
 }
 
 /// Returns the account that a call has created or found.

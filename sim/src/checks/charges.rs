@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Evidence, OrderEnd};
+use super::evidence::{Evidence, OrderEnd, Subject};
 use super::lineages;
 use crate::clients::history::Call;
 use crate::clients::request::Request;
@@ -40,8 +40,12 @@ fn refunds<'a>(calls: &'a [Call], order: &'a str) -> impl Iterator<Item = Option
     calls.iter().filter(is_refund).map(|call| call.answer.as_ref().map(|answer| answer.status))
 }
 
+/// Returns whether a refund of the whole order was requested, or it has refunds with ids, whose causes the checks
+/// `refunds`, `resales` and `cancellations` judge.
 fn may_be_refunded(evidence: &Evidence, order: &str) -> bool {
+    let mut subjects = evidence.events.rows.iter().map(|row| &row.subject);
     refunds(&evidence.calls, order).chain(refunds(&evidence.lost, order)).any(|status| status != Some(409))
+        || subjects.any(|subject| matches!(subject, Subject::Refund(refund) if refund.order == order))
 }
 
 fn is_before_restore(evidence: &Evidence, at_ns: u64) -> bool {
@@ -56,6 +60,9 @@ fn charge_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'st
     match line.standing {
         Standing::Authorized => Some("was neither captured nor voided"),
         Standing::Captured if !evidence.orders.contains_key(&line.order) => Some("was charged, and there is no order"),
+        Standing::Captured if line.refunded_minor() > 0 && !may_be_refunded(evidence, &line.order) => {
+            (!is_before_restore(evidence, line.created_ns)).then_some("was refunded in part without a request")
+        }
         Standing::Captured => {
             let is_owed = refunds(&evidence.calls, &line.order).any(|status| status == Some(202));
             is_owed.then_some("was to be refunded and was not")

@@ -1,14 +1,16 @@
 //! The evidence of a run: plain data that the checks judge.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 use holdfast_events::broker::Message;
 use serde_json::Value;
 
 use super::lineages::{self, EndedLineage, lineage_of_event};
+use super::linearizability::Survey;
 use crate::clients::history::{Answer, Call};
 use crate::clients::request::{Place, Request};
-
+use crate::clients::trade::Code;
 use crate::world::bank::Line;
 
 /// The final state of one machine.
@@ -75,10 +77,14 @@ pub struct Evidence {
     /// The intents that the ledger reports to operators, because a restore has lost their orders.
     pub reported_charges: BTreeSet<String>,
     pub shows: ShowEvidence,
+    /// The codes that the ledger called valid during the run.
+    pub probes: Vec<Probe>,
     /// The events of the run, and the results of programs that follow them.
     pub events: EventEvidence,
     /// Whether so many clocks ever had the same error that a majority may have agreed on a wrong time.
     pub clocks_misled: bool,
+    /// The result of the linearizability checker, once it has run.
+    pub survey: OnceLock<Survey>,
 }
 
 impl Evidence {
@@ -96,6 +102,20 @@ impl Evidence {
     /// Returns whether a restore has undone the entity with this id.
     pub(super) fn is_lost(&self, id: &str) -> bool {
         lineages::is_lost(&self.ended_lineages, id)
+    }
+
+    /// Returns the order of a payment that did not succeed while one of its seats or shows was moved. Such a payment is
+    /// voided, which ends the order if it was the last attempt.
+    pub(super) fn voided_by_a_move<'a>(&self, payment: &'a Call) -> Option<&'a str> {
+        let Request::Pay { order, declined: false } = &payment.request else { return None };
+        let tickets = &self.orders.get(order)?.tickets;
+        let moves_a_seat = |edit: &Call| {
+            edit.request.moves().is_some_and(|moved| tickets.iter().any(|ticket| self.shows.is_part_of(ticket, moved)))
+                && edit.returned_ns.is_none_or(|at_ns| at_ns > payment.invoked_ns)
+                && payment.returned_ns.is_none_or(|at_ns| at_ns > edit.invoked_ns)
+        };
+        let is_paid = payment.answer.as_ref().is_some_and(|answer| answer.status == 201);
+        (!is_paid && self.calls.iter().any(moves_a_seat)).then_some(order.as_str())
     }
 
     /// Returns the accounts that an operator tried to ban.
@@ -120,13 +140,13 @@ pub struct Row {
     pub version: u64,
     /// The user that the event concerns.
     pub user: String,
-    /// The reason of a cancellation, the status of a payment, `price` if a ticket's price has changed, or `banned` if
-    /// an account is banned.
+    /// The reason of a cancellation, the kind of a notice, `refunded` for a payment or a resale whose money goes back,
+    /// `price` if a ticket's price has changed, or `banned` if an account is banned.
     pub detail: String,
     pub subject: Subject,
 }
 
-/// The state of an event's entity after the change, as far as the checks of shows need it.
+/// The state of an event's entity after the change, as far as the checks need it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub enum Subject {
     #[default]
@@ -138,7 +158,28 @@ pub enum Subject {
     },
     Order {
         tickets: Vec<String>,
+        /// The locked price of each ticket.
+        prices_minor: Vec<u64>,
         stage: Stage,
+    },
+    /// A payment whose money is captured.
+    Payment {
+        order: String,
+        /// Whether it has a refund in progress, or is refunded in full.
+        is_refunding: bool,
+    },
+    Refund(Refund),
+    /// An accepted transfer.
+    Transfer {
+        tickets: Vec<String>,
+        recipient: String,
+    },
+    Resale(Resale),
+    /// A cancelled show.
+    Cancellation,
+    /// A notice to one payer or holder of a show's tickets.
+    Notice {
+        show: String,
     },
     /// A standing category.
     Category {
@@ -155,6 +196,64 @@ pub enum Stage {
     Refunded,
 }
 
+/// A refund with an id.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Refund {
+    pub order: String,
+    pub cause: Cause,
+    /// The amount for each ticket, in minor units.
+    pub lines: Vec<(String, u64)>,
+    pub is_done: bool,
+}
+
+impl Refund {
+    pub fn amount_minor(&self) -> u64 {
+        self.lines.iter().map(|(_, amount_minor)| amount_minor).sum()
+    }
+
+    pub fn amount_of(&self, ticket: &str) -> Option<u64> {
+        self.lines.iter().find(|(own, _)| own == ticket).map(|(_, amount_minor)| *amount_minor)
+    }
+}
+
+/// Why money goes back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Cause {
+    /// An operator or the payer has requested it for these tickets.
+    Tickets,
+    /// An operator has requested an amount, and the tickets stay valid.
+    Amount,
+    Resale,
+    Cancellation,
+    /// The provider has reported it.
+    Provider,
+}
+
+/// The resale of `ticket`, which `order` has bought, as the new ticket `listing`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Resale {
+    pub order: String,
+    pub ticket: String,
+    pub listing: String,
+    pub price_minor: u64,
+    pub stage: ResaleStage,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ResaleStage {
+    Listed,
+    Sold,
+    Ended,
+}
+
+/// The codes of one ticket that the ledger called valid after an entry.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Probe {
+    pub index: u64,
+    pub ticket: String,
+    pub valid: Vec<Code>,
+}
+
 /// The final state of shows.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ShowEvidence {
@@ -164,11 +263,31 @@ pub struct ShowEvidence {
     pub listings: BTreeMap<String, ListingEnd>,
     /// An index at which the migration had brought all tickets into shows. `None` if it has not.
     pub migrated_index: Option<u64>,
+    /// The listings of resales, each with the ticket that it replaces.
+    pub resale_of: BTreeMap<String, String>,
+}
+
+impl ShowEvidence {
+    /// Returns the organised show of a ticket.
+    pub fn show_of(&self, ticket: &str) -> Option<&str> {
+        self.tickets.get(ticket).map(|ticket| ticket.show.as_str())
+    }
+
+    /// Returns whether a ticket is for this organised show, or has the seat of this ticket.
+    pub fn is_part_of(&self, ticket: &str, show_or_seat: &str) -> bool {
+        self.seat_of(ticket) == show_or_seat || self.show_of(ticket) == Some(show_or_seat)
+    }
+
+    /// Returns the first ticket of a seat, which names the seat through all its resales.
+    pub fn seat_of<'a>(&'a self, ticket: &'a str) -> &'a str {
+        self.resale_of.get(ticket).map_or(ticket, |before| self.seat_of(before))
+    }
 }
 
 /// A ticket of an organised show.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShowTicket {
+    pub show: String,
     pub category: String,
     /// The labels of its row and its seat. `None` for a standing ticket.
     pub seat: Option<(String, String)>,

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Evidence, Row, Stage, Subject};
+use super::evidence::{Evidence, ResaleStage, Row, Stage, Subject};
 use crate::clients::request::{Place, Request};
 
 /// Checks that after the migration every ticket is in the one show of its play, with its version unchanged.
@@ -36,10 +36,19 @@ fn is_migrated(evidence: &Evidence, index: u64) -> bool {
     evidence.shows.migrated_index.is_some_and(|migrated| index > migrated)
 }
 
-/// Returns the events of loose tickets with seats, each with the seat, which a withdrawn ticket does not occupy.
-fn moves(evidence: &Evidence) -> impl Iterator<Item = (&Row, Option<Place>)> {
-    evidence.events.rows.iter().filter_map(|row| match row.subject {
-        Subject::Listing { place, is_withdrawn } => Some((row, Some(place).filter(|_| !is_withdrawn))),
+/// Returns the events of loose tickets with seats, each with its ticket and the seat, which a withdrawn ticket does not
+/// occupy. The listing of a resale continues the ticket that it replaces, from its sale on.
+fn moves(evidence: &Evidence) -> impl Iterator<Item = (&Row, &str, Option<Place>)> {
+    let mut without_seat: BTreeSet<&str> = evidence.shows.resale_of.keys().map(String::as_str).collect();
+    evidence.events.rows.iter().filter_map(move |row| match &row.subject {
+        Subject::Resale(resale) if resale.stage == ResaleStage::Sold => {
+            without_seat.remove(resale.listing.as_str());
+            without_seat.insert(&resale.ticket);
+            None
+        }
+        Subject::Listing { place, is_withdrawn } if !without_seat.contains(row.entity.as_str()) => {
+            Some((row, evidence.shows.seat_of(&row.entity), Some(*place).filter(|_| !is_withdrawn)))
+        }
         _ => None,
     })
 }
@@ -47,8 +56,8 @@ fn moves(evidence: &Evidence) -> impl Iterator<Item = (&Row, Option<Place>)> {
 /// Returns each ticket's seats during the entry `index`: the one before it, and those that it gave the ticket.
 fn places_at(evidence: &Evidence, index: u64) -> BTreeMap<&str, Vec<Place>> {
     let mut places: BTreeMap<&str, Vec<Place>> = BTreeMap::new();
-    for (row, place) in moves(evidence).take_while(|(row, _)| row.index <= index) {
-        let own = places.entry(&row.entity).or_default();
+    for (row, ticket, place) in moves(evidence).take_while(|(row, ..)| row.index <= index) {
+        let own = places.entry(ticket).or_default();
         if row.index < index {
             own.clear();
         }
@@ -61,10 +70,10 @@ fn places_at(evidence: &Evidence, index: u64) -> BTreeMap<&str, Vec<Place>> {
 pub fn seats(evidence: &Evidence) -> Vec<String> {
     let mut places: BTreeMap<&str, Option<Place>> = BTreeMap::new();
     let mut wrong = Vec::new();
-    for (row, place) in moves(evidence) {
-        let has_moved = places.insert(&row.entity, place) != Some(place);
+    for (row, ticket, place) in moves(evidence) {
+        let has_moved = places.insert(ticket, place) != Some(place);
         let Some(place) = place.filter(|_| has_moved && is_migrated(evidence, row.index)) else { continue };
-        if let Some((other, _)) = places.iter().find(|(other, held)| **other != row.entity && **held == Some(place)) {
+        if let Some((other, _)) = places.iter().find(|(other, held)| **other != ticket && **held == Some(place)) {
             wrong.push(format!("ticket {} got {place:?} at index {}, which ticket {other} has", row.entity, row.index));
         }
     }
@@ -93,12 +102,12 @@ pub fn seen_seats(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
     for row in &evidence.events.rows {
         let (tickets, stage) = match &row.subject {
-            Subject::Order { tickets, stage } => (tickets, *stage),
+            Subject::Order { tickets, stage, .. } => (tickets, *stage),
             Subject::Listing { place, .. } => {
                 places.insert(&row.entity, *place);
                 continue;
             }
-            Subject::Category { .. } | Subject::Other => continue,
+            _ => continue,
         };
         let now: Vec<Option<Place>> = tickets.iter().map(|ticket| places.get(ticket.as_str()).copied()).collect();
         let (locked_index, at_lock) = locked.entry(&row.entity).or_insert_with(|| (row.index, now.clone()));
@@ -107,7 +116,7 @@ pub fn seen_seats(evidence: &Evidence) -> Vec<String> {
         }
         for ((ticket, place), seen) in tickets.iter().zip(now).zip(&*at_lock) {
             if let Some(place) = place.filter(|_| place != *seen)
-                && !was_shown(evidence, &row.entity, ticket, place)
+                && !was_shown(evidence, &row.entity, evidence.shows.seat_of(ticket), place)
             {
                 wrong.push(format!("order {} bought ticket {ticket} for {place:?}, unseen by its buyer", row.entity));
             }
@@ -122,7 +131,7 @@ fn was_shown(evidence: &Evidence, order: &str, ticket: &str, place: Place) -> bo
         let is_own = matches!(&call.request, Request::Pay { order: paid, .. } if paid == order);
         // A replayed rejection has a later index than the one at which it was decided.
         let shows = |index| match answer.replayed {
-            true => moves(evidence).any(|(row, to)| row.index <= index && row.entity == ticket && to == Some(place)),
+            true => moves(evidence).any(|(row, moved, to)| row.index <= index && moved == ticket && to == Some(place)),
             false => places_at(evidence, index).get(ticket).is_some_and(|places| places.contains(&place)),
         };
         is_own && answer.code.as_deref() == Some("ticket_changed") && answer.log_index.is_some_and(shows)

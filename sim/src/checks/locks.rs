@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::Evidence;
 use super::lineages::index_of;
+use super::trading::Model;
 use crate::clients::history::{Answer, Call};
 use crate::clients::request::Request;
 use crate::world::clocks::EPOCH_MS;
@@ -66,26 +67,21 @@ impl<'a> Locks<'a> {
 }
 
 /// Returns the orders whose locks may end before their promised end. Their buyer cancelled them or was banned, an
-/// operator released them, the bank declined, or the seller moved a seat while they were being paid.
+/// operator released them, the bank declined, a seat or a show moved while they were being paid, or one of their
+/// tickets went off sale.
 fn may_end_early(evidence: &Evidence) -> BTreeSet<&str> {
-    let is_moved_during = |payment: &Call, order: &str| {
-        let tickets = evidence.orders.get(order).map_or(&[][..], |end| &end.tickets);
-        evidence.calls.iter().any(|edit| {
-            let overlaps = edit.returned_ns.is_none_or(|at_ns| at_ns > payment.invoked_ns)
-                && payment.returned_ns.is_none_or(|at_ns| at_ns > edit.invoked_ns);
-            overlaps && matches!(&edit.request, Request::MoveSeat { ticket, .. } if tickets.contains(ticket))
-        })
-    };
     let ended = evidence.calls.iter().filter_map(|call| match &call.request {
-        Request::Pay { order, .. } if is_moved_during(call, order) => Some(order.as_str()),
         Request::CancelOrder { order } | Request::ReleaseLock { order } | Request::Pay { order, declined: true } => {
             Some(order.as_str())
         }
-        _ => None,
+        _ => evidence.voided_by_a_move(call),
     });
     let banned = evidence.banned();
     let of_banned = evidence.orders.iter().filter(|(_, end)| banned.contains(end.user.as_str()));
-    ended.chain(of_banned.map(|(order, _)| order.as_str())).collect()
+    ended
+        .chain(Model::of(evidence).withdrawn_orders(evidence))
+        .chain(of_banned.map(|(order, _)| order.as_str()))
+        .collect()
 }
 
 /// Checks that two locks on a ticket never overlap in ledger time. It compares the expiry promised to one buyer with

@@ -20,6 +20,7 @@ mod shows;
 #[cfg(test)]
 mod tests;
 mod time;
+mod trading;
 
 use std::collections::BTreeMap;
 
@@ -62,7 +63,7 @@ pub const CHECKS: &[Check] = &[
     Check::safety("refusals", sales::refusals),
     Check::liveness("nothing left open", nothing_left_open),
     Check::safety("releases", sales::releases),
-    Check::safety("admissions", after_sale::admissions),
+    Check::safety("admissions", trading::codes::admissions),
     Check::safety("refund requests", after_sale::refund_requests),
     Check::safety("offers", locks::offers),
     Check::safety("events", events::events),
@@ -83,6 +84,10 @@ pub const CHECKS: &[Check] = &[
     Check::safety("best available", shows::best_available),
     Check::safety("buyer limit", shows::buyer_limit),
     Check::safety("guests", shows::guests),
+    Check::safety("codes", trading::codes::codes),
+    Check::safety("refunds", trading::refunds::refunds),
+    Check::safety("resales", trading::refunds::resales),
+    Check::safety("cancellations", trading::cancellations::cancellations),
 ];
 
 /// Returns the findings of all checks.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::Evidence;
 use super::lineages;
+use super::trading::Model;
 use crate::clients::history::Call;
 use crate::clients::request::Request;
 use crate::world::bank::Standing;
@@ -50,11 +51,13 @@ pub fn purchases(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that a ticket is in at most one complete order, and both agree.
+/// Checks that a ticket is in at most one complete order that has not returned it, and both agree.
 pub fn sold_once(evidence: &Evidence) -> Vec<String> {
+    let sales = Model::of(evidence);
     let mut buyers: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (id, order) in evidence.orders.iter().filter(|(_, order)| order.complete && !order.refunded) {
-        order.tickets.iter().for_each(|ticket| buyers.entry(ticket).or_default().push(id));
+        let kept = order.tickets.iter().filter(|ticket| !sales.is_returned(ticket, id));
+        kept.for_each(|ticket| buyers.entry(ticket).or_default().push(id));
     }
     let mut wrong = Vec::new();
     for (ticket, orders) in &buyers {
@@ -159,19 +162,24 @@ fn tickets_at_most_once(evidence: &Evidence) -> Vec<String> {
         _ => 0..0,
     };
     let mut requested: BTreeSet<u64> = evidence.calls.iter().flat_map(seats).collect();
-    let loose = evidence.tickets.iter().filter(|(id, _)| !evidence.shows.tickets.contains_key(*id));
+    let loose = evidence
+        .tickets
+        .iter()
+        .filter(|(id, _)| !evidence.shows.tickets.contains_key(*id) && !evidence.shows.resale_of.contains_key(*id));
     let surplus = loose.filter(|(_, end)| !end.seat.is_some_and(|seat| requested.remove(&seat)));
     surplus.map(|(id, end)| format!("ticket {id} for seat {:?} was requested once less", end.seat)).collect()
 }
 
 /// Checks that a buyer was refused for a sold ticket only if it was sold.
 pub fn refusals(evidence: &Evidence) -> Vec<String> {
+    let sales = Model::of(evidence);
     let mut wrong = Vec::new();
     for (call, answer) in evidence.answered() {
         let wants = call.request.wants();
         // A refund takes the ticket from its buyer.
         let was_sold = |ticket: &str| {
             evidence.orders.values().any(|order| order.refunded && order.tickets.iter().any(|own| own == ticket))
+                || sales.sales_of(ticket).any(|sale| sale.returned_by().is_some())
         };
         let is_sold =
             |ticket: &str| evidence.tickets.get(ticket).is_some_and(|end| end.sold_to.is_some()) || was_sold(ticket);

@@ -62,6 +62,8 @@ enum Command {
     Replay {
         file: PathBuf,
         #[command(flatten)]
+        changes: Changes,
+        #[command(flatten)]
         output: Output,
     },
     /// Runs many seeds, several at a time, and groups failures by class.
@@ -130,6 +132,8 @@ enum Command {
     /// Removes and shortens faults as long as the run still fails in the same way.
     Shrink {
         file: PathBuf,
+        #[command(flatten)]
+        changes: Changes,
         /// Where to write the smaller schedule; default: beside the file, with `.shrunk.toml`.
         #[arg(long)]
         out: Option<PathBuf>,
@@ -194,6 +198,23 @@ impl SizeArgs {
     }
 }
 
+/// Values that replace those of a schedule file.
+#[derive(Args)]
+struct Changes {
+    /// Use this seed instead of the file's.
+    #[arg(long)]
+    seed: Option<u64>,
+    /// Plant this bug; `mutants --list` prints the names.
+    #[arg(long, value_name = "BUG", value_parser = |name: &str| Planted::try_from(name.to_string()))]
+    plant: Option<Planted>,
+}
+
+impl Changes {
+    fn apply(&self, schedule: Schedule) -> Schedule {
+        Schedule { seed: self.seed.unwrap_or(schedule.seed), planted: self.plant.or(schedule.planted), ..schedule }
+    }
+}
+
 #[derive(Args, Clone)]
 struct Output {
     /// Write every event, with its virtual time in nanoseconds, to this file.
@@ -216,7 +237,8 @@ pub fn main() -> ExitCode {
     panics::capture();
     let done = match cli.command {
         Command::Run { seed, size, output } => once(&from_seed(seed, size.size()), &output),
-        Command::Replay { file, output } => read(&file).and_then(|schedule| {
+        Command::Replay { file, changes, output } => read(&file).and_then(|schedule| {
+            let schedule = changes.apply(schedule);
             let class = once(&schedule, &output)?;
             compare_transcript(&schedule, &transcript_of(&file))?;
             Ok(class)
@@ -239,12 +261,12 @@ pub fn main() -> ExitCode {
             Class::Passed
         }),
         Command::Coverage { seeds, jobs, size } => Ok(coverage::coverage(seeds, jobs, size.size())),
-        Command::Shrink { file, out, runs_max, unlike } => read(&file).and_then(|schedule| {
+        Command::Shrink { file, changes, out, runs_max, unlike } => read(&file).and_then(|schedule| {
             let out = out.unwrap_or_else(|| file.with_extension("shrunk.toml"));
             if unlike {
                 plant_divergence();
             }
-            shrink::shrink(&schedule, &out, runs_max)
+            shrink::shrink(&changes.apply(schedule), &out, runs_max)
         }),
         Command::View { file, out } => write_view(&file, out),
         Command::Export { file, format, out } => write_calls(&file, format, out),

@@ -1,11 +1,12 @@
 //! Finds a smaller schedule that fails in the same way.
 //!
 //! Every candidate is run. The first ones lack halves, quarters and so on of the faults, the next ones single faults.
-//! The last ones have fewer clients that do less, an earlier end and shorter faults. A candidate that still fails in
+//! The last ones have fewer clients that do less, a shorter run and shorter faults. A candidate that still fails in
 //! the same class is kept. The rounds repeat as long as they help.
 //!
 //! A schedule that passes may still give two different runs. Then every candidate is run twice.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use holdfast_sim::finding::Class;
@@ -17,10 +18,14 @@ use super::{describe, explain_divergence, transcript_of, write};
 
 /// Number of seeds for a schedule with fewer faults.
 const SEEDS: u64 = 3;
+/// The time before the first fault that is left to the clients, in milliseconds.
+const LEAD_MS: u64 = 1_000;
 
 struct Shrinker {
     class: Class,
     best: Schedule,
+    /// The hashes of the schedules that have been run. Later rounds propose many of them again.
+    tried: BTreeSet<u64>,
     runs: u32,
     /// Maximum number of candidates.
     runs_max: u32,
@@ -29,7 +34,7 @@ struct Shrinker {
 impl Shrinker {
     /// Keeps the candidate if it fails in the same class.
     fn try_out(&mut self, candidate: Schedule) -> bool {
-        if self.runs >= self.runs_max || candidate.check().is_err() || candidate == self.best {
+        if self.runs >= self.runs_max || candidate.check().is_err() || !self.tried.insert(candidate.hash()) {
             return false;
         }
         self.runs += 1;
@@ -89,9 +94,20 @@ impl Shrinker {
         }
     }
 
+    /// Moves the faults towards the start, so that the run can end earlier.
+    fn start_earlier(&mut self) {
+        let first_ms = self.best.faults.iter().map(|fault| fault.at_ms).min().unwrap_or(0);
+        let by_ms = first_ms.saturating_sub(LEAD_MS);
+        let mut candidate = self.best.clone();
+        candidate.faults.iter_mut().for_each(|fault| fault.at_ms -= by_ms);
+        candidate.duration_ms -= by_ms;
+        self.try_out(candidate);
+    }
+
     /// Removes parts of the workload that the failure does not need.
     fn simpler_work(&mut self) {
-        let simpler: [fn(&mut Workload); 8] = [
+        let simpler: [fn(&mut Workload); 9] = [
+            |work| work.trading = None,
             |work| work.shows = None,
             |work| work.operator_ms = 0,
             |work| work.reading_ms = 0,
@@ -128,6 +144,7 @@ impl Shrinker {
             self.leave_out(length);
             length /= 2;
         }
+        self.start_earlier();
         self.shorten();
         self.fewer_clients();
         self.simpler_work();
@@ -147,7 +164,7 @@ pub fn shrink(schedule: &Schedule, out: &Path, runs_max: u32) -> Result<Class, S
         Class::Passed => return Err("this schedule passes: there is nothing to shrink".into()),
         class => class,
     };
-    let mut shrinker = Shrinker { class, best: schedule.clone(), runs: 0, runs_max };
+    let mut shrinker = Shrinker { class, best: schedule.clone(), tried: [schedule.hash()].into(), runs: 0, runs_max };
     loop {
         let before = shrinker.best.clone();
         shrinker.round();

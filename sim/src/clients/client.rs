@@ -12,7 +12,9 @@ use serde_json::Value;
 use tokio::time::sleep;
 
 use super::history::{Answer, History};
+use super::market::Market;
 use super::request::Request;
+use super::trade::Trade;
 use super::wire::read;
 use crate::random::stream;
 use crate::trace::Trace;
@@ -47,6 +49,7 @@ pub struct Clients {
     pub restores: AtomicU32,
     /// The show that is on sale.
     pub on_sale: Mutex<Option<OnSale>>,
+    pub market: Mutex<Market>,
     /// Whether the clients have to finish their work.
     pub closing: Arc<AtomicBool>,
 }
@@ -54,6 +57,10 @@ pub struct Clients {
 impl Clients {
     pub fn on_sale(&self) -> MutexGuard<'_, Option<OnSale>> {
         self.on_sale.lock().expect("nothing panics while it holds the show")
+    }
+
+    fn market(&self) -> MutexGuard<'_, Market> {
+        self.market.lock().expect("nothing panics while it holds the market")
     }
 }
 
@@ -105,6 +112,15 @@ impl Client {
         &self.shared
     }
 
+    pub fn market(&self) -> MutexGuard<'_, Market> {
+        self.shared.market()
+    }
+
+    /// Picks something from the market, with this client's random numbers.
+    pub fn pick<T>(&mut self, pick: impl FnOnce(&mut SmallRng, &Market) -> T) -> T {
+        pick(&mut self.rng, &self.shared.market())
+    }
+
     pub fn is_closing(&self) -> bool {
         self.shared.closing.load(Ordering::Relaxed)
     }
@@ -124,6 +140,11 @@ impl Client {
         self.send(request, KEYLESS_PERCENT).await
     }
 
+    /// The same, for a request about sold tickets.
+    pub async fn trade(&mut self, trade: Trade) -> Option<(Answer, Value)> {
+        self.call(Request::Trade(trade)).await
+    }
+
     /// The same, but never without an idempotency key.
     pub async fn call_with_key(&mut self, request: Request) -> Option<(Answer, Value)> {
         self.send(request, 0).await
@@ -140,10 +161,12 @@ impl Client {
         self.calls += 1;
         let keyless = wire.keyed && self.rng.random_range(0..100) < keyless_percent;
         let wait = if keyless { KEYLESS_WAIT } else { wait };
+        let gate = if let Request::Trade(Trade::Scan { gate, .. }) = &request { Some(gate) } else { None };
         let call = HttpCall {
             method: wire.method.into(),
             path: wire.path,
-            token: self.token.clone(),
+            token: self.token.clone().filter(|_| gate.is_none()),
+            gate_token: gate.map(|gate| gate.token.clone()),
             idempotency_key: (wire.keyed && !keyless).then(|| format!("c{}-{}", self.number, self.calls)),
             body: if wire.body.is_null() { String::new() } else { wire.body.to_string() },
         };
@@ -177,9 +200,7 @@ impl Client {
     /// Asks one node, once, without retries.
     pub async fn look(&mut self, request: Request, node: u32) -> Option<Answer> {
         let wire = request.wire();
-        let path = wire.path;
-        let call =
-            HttpCall { method: wire.method.into(), path, token: None, idempotency_key: None, body: String::new() };
+        let call = HttpCall { method: wire.method.into(), path: wire.path, ..HttpCall::default() };
         self.node = node;
         self.shared.trace.note(format_args!("c{} asks n{node} {request:?}", self.number));
         let number = self.shared.history.begin(self.number, request.clone(), elapsed().as_nanos() as u64);

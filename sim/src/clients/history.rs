@@ -8,6 +8,7 @@ use std::sync::{Mutex, MutexGuard};
 use serde::Serialize;
 
 use super::request::Request;
+use super::trade::Code;
 
 /// The final answer to a call.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -17,7 +18,7 @@ pub struct Answer {
     pub log_index: Option<u64>,
     /// Whether it repeats the answer to an earlier attempt.
     pub replayed: bool,
-    /// The code of a refusal.
+    /// The code of a rejection, or the reason for which a scan admitted nobody.
     pub code: Option<String>,
     /// The created or read entity, if the answer names one.
     pub id: Option<String>,
@@ -33,6 +34,9 @@ pub struct Answer {
     /// The stock of a show's categories.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub stock: Vec<(String, Stock)>,
+    /// The codes of the tickets that the caller holds.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub codes: Vec<Code>,
 }
 
 /// The numbers of a category's tickets.

@@ -4,9 +4,13 @@ pub mod after_sale;
 pub mod client;
 pub mod export;
 pub mod history;
+mod holders;
 pub mod listings;
+pub mod market;
 pub mod request;
 pub mod shows;
+pub mod staff;
+pub mod trade;
 pub mod wire;
 pub mod workload;
 

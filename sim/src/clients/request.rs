@@ -4,6 +4,8 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::trade::{Code, Trade};
+
 /// A request of a client.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -138,6 +140,8 @@ pub enum Request {
     Unban {
         user: String,
     },
+    #[serde(untagged)]
+    Trade(Trade),
 }
 
 impl Request {
@@ -153,6 +157,25 @@ impl Request {
     /// Returns whether a successful response names the client's account.
     pub fn opens_session(&self) -> bool {
         matches!(self, Request::SignUp { .. } | Request::SignIn { .. } | Request::BeginGuest)
+    }
+
+    /// Returns the loose ticket whose seat the call changes, or the show whose date it does.
+    pub fn moves(&self) -> Option<&str> {
+        match self {
+            Request::MoveSeat { ticket: id, .. } | Request::Trade(Trade::MoveShow { show: id, .. }) => Some(id),
+            _ => None,
+        }
+    }
+
+    /// Returns the code that the call shows at the door.
+    pub fn shown_code(&self) -> Option<Code> {
+        match self {
+            Request::AdmitTicket { ticket, order } => {
+                Some(Code { ticket: ticket.clone(), order: order.clone(), issue: 0 })
+            }
+            Request::Trade(Trade::Scan { code, .. } | Trade::Admit { code }) => Some(code.clone()),
+            _ => None,
+        }
     }
 
     /// Returns the ids in the request.
@@ -184,6 +207,7 @@ impl Request {
             | Request::PlaceBest { show, category: Some(category), .. } => {
                 vec![show.as_str(), category.as_str()]
             }
+            Request::Trade(trade) => trade.names(),
             _ => self.wants().into_iter().map(|(ticket, _)| ticket).collect(),
         }
     }

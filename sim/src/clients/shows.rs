@@ -4,10 +4,13 @@
 use rand::RngExt;
 
 use super::client::{Client, OnSale};
+use super::holders;
+use super::market::recent;
 use super::request::{Request, Segment};
+use super::trade::{Gate, Trade};
 use super::wire::SHOW_PRICE_MINOR;
 use super::workload::{CREATED, UNAUTHORIZED, come_back, id_of, pause, settle};
-use crate::schedule::{Shows, Workload};
+use crate::schedule::{Shows, Trading, Workload};
 
 /// The mean pause of the organiser between two reads of the stock, in milliseconds.
 const WATCH_MS: u64 = 300;
@@ -24,12 +27,15 @@ const BY_ID_PERCENT: u32 = 15;
 const CLAIMS_PERCENT: u32 = 30;
 
 /// Publishes shows and reads their stock until closing.
-pub async fn organise(mut organiser: Client, shows: Shows) {
+pub async fn organise(mut organiser: Client, shows: Shows, trading: Option<Trading>) {
     while !organiser.is_closing() {
         match publish(&mut organiser, &shows).await {
             Some(on_sale) => {
+                if trading.is_some() {
+                    open_gate(&mut organiser, &on_sale.show).await;
+                }
                 *organiser.shared().on_sale() = Some(on_sale.clone());
-                watch(&mut organiser, on_sale, shows.standing).await;
+                watch(&mut organiser, on_sale, shows.standing, trading.as_ref()).await;
             }
             // The cluster's version has no shows yet, or a response was lost.
             None => pause(&mut organiser, WATCH_MS).await,
@@ -53,6 +59,13 @@ async fn publish(organiser: &mut Client, shows: &Shows) -> Option<OnSale> {
     Some(OnSale { show, seated, standing })
 }
 
+async fn open_gate(organiser: &mut Client, show: &str) -> Option<()> {
+    let (_, body) = organiser.trade(Trade::CreateGate { show: show.into() }).await?;
+    let gate = Gate { show: show.into(), token: body["token"].as_str()?.into() };
+    organiser.market().gates.insert(show.into(), gate);
+    Some(())
+}
+
 /// Sends a request. If it succeeds, returns the id in the response.
 async fn succeed(client: &mut Client, request: Request) -> Option<Option<String>> {
     let (answer, _) = client.call_with_key(request).await?;
@@ -73,22 +86,40 @@ fn plan(organiser: &mut Client, rows: u32) -> Vec<Segment> {
     segments
 }
 
-/// Reads a show's stock until it is nearly sold out, or lost. Now and then the organiser lowers the standing capacity to
-/// what is taken, so that a late payment finds no room, or raises it to `capacity_max` again.
-async fn watch(organiser: &mut Client, OnSale { show, standing, .. }: OnSale, capacity_max: u32) {
+/// Reads a show's stock until it is nearly sold out, cancelled or lost. Now and then the organiser lowers the standing
+/// capacity to what is taken, so that a late payment finds no room, or raises it to `capacity_max` again.
+async fn watch(organiser: &mut Client, on_sale: OnSale, capacity_max: u32, trading: Option<&Trading>) {
+    let OnSale { show, standing, .. } = on_sale;
     while !organiser.is_closing() {
         pause(organiser, WATCH_MS).await;
-        let Some((answer, _)) = organiser.call(Request::ReadShow { show: show.clone() }).await else { continue };
+        let Some((answer, body)) = organiser.call(Request::ReadShow { show: show.clone() }).await else { continue };
         let (stands, seats): (Vec<_>, Vec<_>) = answer.stock.iter().partition(|(id, _)| *id == standing);
         let Some((_, stock)) = stands.first() else { return };
         let unsold_seats: u64 = seats.iter().map(|(_, stock)| stock.free + stock.locked).sum();
-        if unsold_seats + u64::from(capacity_max).saturating_sub(stock.sold) < UNSOLD_MIN {
+        if unsold_seats + u64::from(capacity_max).saturating_sub(stock.sold) < UNSOLD_MIN
+            || body["status"] == "cancelled"
+        {
             return;
+        }
+        if let Some(trading) = trading {
+            move_or_relist(organiser, &show, trading).await;
         }
         if organiser.rng().random_range(0..100) < RESIZES_PERCENT {
             let capacity = if organiser.rng().random() { capacity_max } else { (stock.locked + stock.sold) as u32 };
             organiser.call(Request::SetCapacity { show: show.clone(), category: standing.clone(), capacity }).await;
         }
+    }
+}
+
+/// Moves the show now and then. Otherwise tries to sell a resold ticket a second time, which has to be rejected.
+async fn move_or_relist(organiser: &mut Client, show: &str, trading: &Trading) {
+    let request = if organiser.rng().random_range(0..100) < trading.move_percent {
+        Some(Trade::MoveShow { show: show.into(), day: organiser.rng().random_range(2..=30) })
+    } else {
+        organiser.pick(|rng, market| recent(rng, &market.resold)).map(|ticket| Trade::Relist { ticket })
+    };
+    if let Some(request) = request {
+        organiser.trade(request).await;
     }
 }
 
@@ -128,6 +159,7 @@ pub async fn buy_as_guest(mut guest: Client, work: Workload, email: String) {
 /// Places one order, and pays, cancels or abandons it. Returns the status of the response. `known_seats` are the
 /// tickets with a seat that the buyer has had.
 async fn order(buyer: &mut Client, work: &Workload, known_seats: &mut Vec<String>) -> Option<u16> {
+    holders::trade(buyer, work).await;
     pause(buyer, work.think_ms).await;
     let OnSale { show, seated, standing } = buyer.shared().on_sale().clone()?;
     let category = match buyer.rng().random_range(0..6) {

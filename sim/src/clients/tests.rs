@@ -16,6 +16,7 @@ pub fn answer(status: u16, log_index: u64, id: &str) -> Answer {
         expires_ms: None,
         offered_until_ms: None,
         stock: Vec::new(),
+        codes: Vec::new(),
     }
 }
 

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use super::history::{Answer, Stock};
 use super::request::{Listing, Request, Segment};
+use super::trade::Code;
 use crate::world::bank::{BAD_TOKEN, GOOD_TOKEN};
 use crate::world::rpc::HttpAnswer;
 
@@ -22,7 +23,7 @@ pub(super) struct Wire {
     pub keyed: bool,
 }
 
-fn price(minor: u64) -> String {
+pub(super) fn price(minor: u64) -> String {
     format!("{}.{:02}", minor / 100, minor % 100)
 }
 
@@ -156,6 +157,7 @@ impl Request {
             }
             Request::Ban { user } => wire("POST", format!("/api/operator/users/{user}/ban"), Value::Null, true),
             Request::Unban { user } => wire("POST", format!("/api/operator/users/{user}/unban"), Value::Null, true),
+            Request::Trade(trade) => trade.wire(),
         }
     }
 }
@@ -175,7 +177,7 @@ pub(super) fn read(http: &HttpAnswer, body: &Value) -> Answer {
         status: http.status,
         log_index: http.log_index,
         replayed: http.replayed,
-        code: text(&body["errors"][0]["code"]),
+        code: text(&body["errors"][0]["code"]).or_else(|| text(&body["reason"]).filter(|_| body["admitted"] == false)),
         id: text(&body["id"]),
         ids: body.as_array().into_iter().flatten().map(|row| text(&row["id"])).collect(),
         price_minor: minor(&body["total"]).or_else(|| minor(&body["price"])),
@@ -183,6 +185,7 @@ pub(super) fn read(http: &HttpAnswer, body: &Value) -> Answer {
         expires_ms: body["expiresAt"].as_str().and_then(parse_rfc3339),
         offered_until_ms: body["offeredUntil"].as_str().and_then(parse_rfc3339),
         stock: body["categories"].as_array().into_iter().flatten().filter_map(stock).collect(),
+        codes: body.as_array().into_iter().flatten().filter_map(Code::of).collect(),
     }
 }
 

@@ -11,6 +11,7 @@ use tokio::time::sleep;
 
 use super::client::Client;
 use super::history::Answer;
+use super::holders;
 use super::request::Request;
 use super::wire::minor;
 use crate::schedule::Workload;
@@ -104,6 +105,7 @@ pub async fn buy(mut buyer: Client, work: Workload, email: String, closing: Clos
         if std::mem::replace(&mut restores_seen, restores) < restores {
             revisit(&mut buyer, &orders).await;
         }
+        holders::trade(&mut buyer, &work).await;
         // Sometimes the buyer uses an old list, whose prices may have changed.
         if on_sale.is_empty() || buyer.rng().random_range(0..3) > 0 {
             let Some((_, list)) = buyer.call(Request::ListTickets).await else { continue };
@@ -274,7 +276,7 @@ async fn pay(buyer: &mut Client, order: &str, declined: bool) -> Option<Answer> 
     buyer.call(request).await.map(|(answer, _)| answer)
 }
 
-fn offer(ticket: &Value) -> Option<(String, u64)> {
+pub(super) fn offer(ticket: &Value) -> Option<(String, u64)> {
     Some((ticket["id"].as_str()?.to_string(), minor(&ticket["price"])?))
 }
 

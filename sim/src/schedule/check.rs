@@ -6,7 +6,7 @@ use holdfast_ledger::version::Versions;
 
 use super::{
     CALLERS_MAX, COPIES, DURATION_MS_MAX, FAULTS_MAX, FOUNDING_VERSION_MIN, FaultKind, Invalid, LOSING_NODES_MIN,
-    NODES_MAX, Schedule, ScheduledFault, Scope, Shows, Target,
+    NODES_MAX, Schedule, ScheduledFault, Scope, Shows, Target, Trading,
 };
 
 impl Schedule {
@@ -43,12 +43,14 @@ impl Schedule {
             expect(least < most && most <= 60_000_000, format!("cluster.{name}: the first below the second"));
         }
         expect(self.cluster.snapshot_entries > 0, "cluster.snapshot_entries: above 0".into());
+        expect(self.cluster.sweep_rows <= 1_000, "cluster.sweep_rows: at most 1000".into());
         let versions = FOUNDING_VERSION_MIN..=Versions::SHIPPED.max;
         expect(
             versions.contains(&self.cluster.founding_version()),
             format!("cluster.version: {} to {}", versions.start(), versions.end()),
         );
         wrong.extend(work.shows.iter().flat_map(Shows::problems));
+        wrong.extend(work.trading.iter().flat_map(Trading::problems));
         for fault in &self.faults {
             self.check_fault(fault, &mut wrong);
         }

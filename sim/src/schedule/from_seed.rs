@@ -8,8 +8,8 @@ use rand::rngs::SmallRng;
 
 use super::families::FAMILIES;
 use super::{
-    Cluster, FOUNDING_VERSION_MIN, FaultKind, LOSING_NODES_MIN, Schedule, ScheduledFault, Shows, Target, VERSION,
-    Workload,
+    Cluster, FOUNDING_VERSION_MIN, FaultKind, LOSING_NODES_MIN, Schedule, ScheduledFault, Shows, Target, Trading,
+    VERSION, Workload,
 };
 use crate::random::stream;
 
@@ -35,6 +35,8 @@ const AFTER_SALE_EVERY: u64 = 10;
 const SHOWS_EVERY: u64 = 3;
 /// One of this many runs with shows begins at the version before them.
 const MIGRATING_EVERY: u32 = 3;
+/// One of this many runs with shows has no trading.
+const NO_TRADING_EVERY: u32 = 3;
 
 /// Returns the schedule of a seed.
 pub fn from_seed(seed: u64, size: Size) -> Schedule {
@@ -75,6 +77,7 @@ pub fn from_seed(seed: u64, size: Size) -> Schedule {
     };
     if seed % SHOWS_EVERY == SHOWS_EVERY - 1 {
         add_shows(&mut stream(seed, "shows"), &mut schedule);
+        add_trading(&mut stream(seed, "trading"), &mut schedule);
     }
     schedule.faults.sort_by_key(|fault| fault.at_ms);
     schedule.faults.iter_mut().zip(1..).for_each(|(fault, id)| fault.id = id);
@@ -129,6 +132,7 @@ fn workload(rng: &mut SmallRng) -> Workload {
         after_sale_ms: 0,
         refund_requests_percent: 0,
         shows: None,
+        trading: None,
     }
 }
 
@@ -160,6 +164,14 @@ fn add_shows(rng: &mut SmallRng, schedule: &mut Schedule) {
     faults.push(ScheduledFault { id: 0, at_ms: *duration_ms / 4, for_ms: *duration_ms / 2, what: FaultKind::Raise {} });
 }
 
+/// Adds trading to most runs, with jobs that take several entries for a small show.
+fn add_trading(rng: &mut SmallRng, schedule: &mut Schedule) {
+    if rng.random_range(0..NO_TRADING_EVERY) > 0 {
+        schedule.workload.trading = Some(Trading::draw(rng));
+        schedule.cluster.sweep_rows = rng.random_range(2..10);
+    }
+}
+
 fn cluster(rng: &mut SmallRng) -> Cluster {
     let latency_us = rng.random_range(50..2_000);
     let sync_us = rng.random_range(50..2_000);
@@ -177,6 +189,7 @@ fn cluster(rng: &mut SmallRng) -> Cluster {
         clock_offset_ms: rng.random_range(0..900),
         // Longer than any outage of the broker, and than the age of any copy that it gets back.
         outbox_retention_ms: if rng.random_range(0..3) == 0 { rng.random_range(15_000..40_000) } else { 0 },
+        sweep_rows: 0,
         version: None,
     }
 }
@@ -219,7 +232,8 @@ mod tests {
     fn one_of_three_seeds_sells_shows_and_some_migrate() {
         let schedules: Vec<Schedule> = (0..60).map(|seed| from_seed(seed, Size::default())).collect();
         assert_eq!(schedules.iter().filter(|schedule| schedule.workload.shows.is_some()).count(), 20);
-        assert!(schedules.iter().any(|schedule| schedule.cluster.version == Some(FOUNDING_VERSION_MIN)));
+        let mut migrating = schedules.iter().filter(|schedule| schedule.cluster.version == Some(FOUNDING_VERSION_MIN));
+        assert!(migrating.any(|schedule| schedule.workload.trading.is_some()), "tickets are traded across the raise");
     }
 
     #[test]

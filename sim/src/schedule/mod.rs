@@ -12,6 +12,7 @@ mod fault;
 pub mod from_seed;
 pub mod planted;
 mod shows;
+mod trading;
 
 use std::fmt;
 use std::time::Duration;
@@ -23,6 +24,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 pub use fault::{COPIES, FaultKind, Harm, Part, Program, ScheduledFault, Scope, Target};
 pub use shows::Shows;
+pub use trading::Trading;
 
 /// The version of the file's format. A file with another one is refused.
 pub const VERSION: u32 = 1;
@@ -134,6 +136,9 @@ pub struct Workload {
     /// The sale of shows, in addition to that of plain tickets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shows: Option<Shows>,
+    /// Transfers, resale, partial refunds, scans and cancelled shows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trading: Option<Trading>,
 }
 
 impl Workload {
@@ -171,6 +176,10 @@ pub struct Cluster {
     /// How long the ledger keeps events that the broker has, in milliseconds of ledger time. 0 to keep all.
     #[serde(default, skip_serializing_if = "is_none_ms")]
     pub outbox_retention_ms: u64,
+    /// The number of rows that one entry's sweep handles. With few, the job of a show takes many entries. 0 for the
+    /// ledger's default.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub sweep_rows: u32,
     /// The version at which the cluster is founded; by default the newest that is shipped. The older build knows none
     /// above it, and the newer build knows the next one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -45,6 +45,12 @@ traps! {
     RunAcrossAisle in "shows-sell-while-leaders-die" by "best available",
     LimitIgnoresLocks in "shows-sell-while-leaders-die" by "buyer limit",
     ClaimWithoutProof in "shows-sell-while-leaders-die" by "guests",
+    OldIssueAdmits in "tickets-change-hands-while-leaders-die" by "codes",
+    RelistResoldTicket in "tickets-change-hands-while-leaders-die" by "codes",
+    RefundBeforeCapture in "tickets-change-hands-while-leaders-die" by "resales",
+    RefundRetryPaysAgain in "refunds-are-retried-while-payments-die" by "refunds",
+    CompleteAfterCancel in "show-is-cancelled-while-buyers-pay" by "cancellations",
+    JobCursorInMemory in "nodes-restart-during-a-cancellation" by "observer",
 }
 
 /// Returns a run with the bug: its scenario under `seed` if it has one, and otherwise the schedule of `seed`.

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use crate::clients::history::Call;
-use crate::clients::request::Request;
 use crate::report::Report;
 use crate::schedule::Schedule;
 
@@ -168,14 +167,7 @@ fn suspects(findings: &[String]) -> BTreeSet<String> {
 
 fn bar(call: &Call, suspects: &BTreeSet<String>) -> CallBar {
     let ms = |ns: u64| ns as f64 / 1e6;
-    let about = match &call.request {
-        Request::ReadTicket { ticket } | Request::ChangePrice { ticket, .. } | Request::PlaceOrder { ticket, .. } => {
-            Some(ticket)
-        }
-        Request::ReadOrder { order } | Request::CancelOrder { order } | Request::Pay { order, .. } => Some(order),
-        _ => None,
-    };
-    let answered = call.answer.as_ref().and_then(|answer| answer.id.as_ref());
+    let answered = call.answer.as_ref().and_then(|answer| answer.id.as_deref());
     CallBar {
         client: call.client,
         from_ms: ms(call.invoked_ns),
@@ -183,7 +175,7 @@ fn bar(call: &Call, suspects: &BTreeSet<String>) -> CallBar {
         request: format!("{:?}", call.request),
         answer: call.answer.as_ref().map_or("no answer".into(), |answer| format!("{answer:?}")),
         attempts: call.attempts,
-        suspect: about.into_iter().chain(answered).any(|id| suspects.contains(id)),
+        suspect: call.request.names().into_iter().chain(answered).any(|id| suspects.contains(id)),
     }
 }
 

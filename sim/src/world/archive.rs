@@ -7,16 +7,15 @@ use std::sync::{Mutex, MutexGuard};
 
 use futures_util::FutureExt;
 use holdfast_ledger::State;
-use holdfast_ledger::entities::{CancelReason, OrderStatus, PaymentStatus};
-use holdfast_ledger::event::{Event, EventBody};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::{Consistency, Node, Status};
 use holdfast_raft::state::StateStore;
 
-use crate::checks::evidence::{Row, Stage, Subject};
-use crate::clients::request::Listing;
+use super::event_rows::row;
+use super::probe::Prober;
+use crate::checks::evidence::{Probe, Row};
 
 /// Reads the current state of a machine.
 pub fn peek<T>(node: &Node, query: impl FnOnce(&State<StateStore>) -> Result<T, StoreError>) -> Option<T> {
@@ -38,6 +37,7 @@ struct Archived {
     migrated_index: Option<u64>,
     /// The cluster of each lineage, as events' ids name it.
     clusters: BTreeMap<u16, String>,
+    prober: Prober,
 }
 
 impl Archive {
@@ -59,7 +59,12 @@ impl Archive {
             let migrated = peek(node, |state| Ok(query::shows_are_ready(state).then_some(state.meta().index)));
             archived.migrated_index = migrated.flatten();
         }
-        if let Some(rows) = peek(node, |state| rows(state, after, &archived.clusters)) {
+        let Archived { clusters, prober, .. } = &mut *archived;
+        let read = |state: &State<StateStore>| {
+            let rows = rows(state, after, clusters)?;
+            prober.follow(state, &rows).map(|()| rows)
+        };
+        if let Some(rows) = peek(node, read) {
             archived.rows.extend(rows);
             archived.index = status.applied_index;
         }
@@ -69,6 +74,10 @@ impl Archive {
     pub fn all(&self) -> (Vec<Row>, Vec<Row>, BTreeMap<u16, String>) {
         let archived = self.archived();
         (archived.rows.clone(), archived.lost.clone(), archived.clusters.clone())
+    }
+
+    pub fn probes(&self) -> Vec<Probe> {
+        self.archived().prober.probes.clone()
     }
 
     pub fn migrated_index(&self) -> Option<u64> {
@@ -82,6 +91,7 @@ impl Archive {
         archived.rows = left;
         archived.lost.extend::<Vec<Row>>(lost);
         archived.index = index;
+        archived.prober.probes.retain(|probe| probe.index <= index);
         archived.migrated_index.take_if(|migrated| *migrated > index);
     }
 }
@@ -96,54 +106,5 @@ pub fn rows(state: &State<StateStore>, after: u64, clusters: &BTreeMap<u16, Stri
             return Ok(rows);
         }
         rows.extend(page.into_iter().map(|event| row(event, clusters)));
-    }
-}
-
-fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
-    let cluster = clusters.get(&event.lineage).map_or("", String::as_str);
-    let subject = subject(&event.body);
-    let (user, detail) = match event.body {
-        EventBody::Ticket { user, price_version, .. } => {
-            (user.to_string(), if price_version == event.version { "price" } else { "" })
-        }
-        EventBody::Order { user, reason, .. } => {
-            (user.to_string(), if reason == Some(CancelReason::Expired) { "expired" } else { "" })
-        }
-        EventBody::Payment { user, status, .. } => {
-            (user.to_string(), if status == PaymentStatus::Refunded { "refunded" } else { "" })
-        }
-        EventBody::User { user, banned, .. } => (user.to_string(), if banned { "banned" } else { "" }),
-        EventBody::UserRequest { user, .. } | EventBody::Place { user, .. } => (user.to_string(), ""),
-        EventBody::Expiration { .. } | EventBody::Show { .. } | EventBody::Category { .. } => (String::new(), ""),
-    };
-    Row {
-        seq: event.seq,
-        index: event.index,
-        time_ms: event.time_ms,
-        id: format!("{cluster}:{}:{}", event.lineage, event.seq),
-        kind: event.event_type.name().into(),
-        entity: event.entity.to_string(),
-        version: event.version,
-        user,
-        detail: detail.into(),
-        subject,
-    }
-}
-
-fn subject(body: &EventBody) -> Subject {
-    match body {
-        EventBody::Ticket { title, withdrawn, .. } => Listing::from_title(title)
-            .map_or(Subject::Other, |listing| Subject::Listing { place: listing.place, is_withdrawn: *withdrawn }),
-        EventBody::Order { status, tickets, .. } => {
-            let stage = match status {
-                OrderStatus::Created | OrderStatus::AwaitingPayment => Stage::Locked,
-                OrderStatus::Complete => Stage::Sold,
-                OrderStatus::Cancelled(_) => Stage::Released,
-                OrderStatus::Refunded => Stage::Refunded,
-            };
-            Subject::Order { tickets: tickets.iter().map(|(ticket, _)| ticket.to_string()).collect(), stage }
-        }
-        EventBody::Category { capacity: Some(capacity), .. } => Subject::Category { capacity: *capacity },
-        _ => Subject::Other,
     }
 }

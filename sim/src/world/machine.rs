@@ -141,7 +141,7 @@ async fn register(node: Node, command: Command) {
     }
 }
 
-/// Compares every state that it sees with those of the other machines.
+/// Compares every state that it sees with those of the other machines, and archives its events.
 async fn observe(env: Arc<Environment>, number: u32, node: Node) {
     let mut index = 0;
     loop {
@@ -152,7 +152,11 @@ async fn observe(env: Arc<Environment>, number: u32, node: Node) {
         });
         let Ok((place, hash, time_ms)) = read.await else { return };
         // Raft's own entries advance the applied index, and not the state.
-        index = node.status().applied_index.max(index + 1);
+        let status = node.status();
+        index = status.applied_index.max(index + 1);
+        if env.live().contains_key(&number) {
+            env.archive.update(&node, &status);
+        }
         env.trace.note(format_args!("n{number} has applied {} {hash:032x}", place.1));
         env.observed().state(number, place, hash, time_ms);
     }

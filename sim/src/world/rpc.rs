@@ -19,12 +19,14 @@ use tower::ServiceExt;
 use super::backup::{self, Backup};
 
 /// A request of a client.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HttpCall {
     pub method: String,
     pub path: String,
     /// The session token.
     pub token: Option<String>,
+    /// The token of a gate, in place of a session.
+    pub gate_token: Option<String>,
     pub idempotency_key: Option<String>,
     pub body: String,
 }
@@ -127,6 +129,9 @@ async fn answer(router: Router, call: HttpCall) -> HttpAnswer {
     request = request.header("content-type", "application/json");
     if let Some(token) = call.token {
         request = request.header("authorization", format!("Bearer {token}"));
+    }
+    if let Some(token) = call.gate_token {
+        request = request.header("gate-token", token);
     }
     if let Some(key) = call.idempotency_key {
         request = request.header("idempotency-key", key);

@@ -75,6 +75,7 @@ fn call(request: &Request<Bytes>) -> HttpCall {
         method: request.method().to_string(),
         path: request.uri().to_string(),
         token: token.and_then(|token| token.strip_prefix("Bearer ")).map(str::to_string),
+        gate_token: None,
         idempotency_key: None,
         body: String::from_utf8_lossy(request.body()).into_owned(),
     }

@@ -17,6 +17,7 @@ use holdfast_ledger::command::{Command, Service as LedgerService};
 use holdfast_services::client::Signed;
 use holdfast_services::key::ServiceKey;
 use holdfast_services::notifications::{Notifications, Patience, SentLog, Settings};
+use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::follow::{DURABLE as PAYMENTS, Follow};
 use holdfast_services::payments::{self, Saga};
 use rand::RngExt;
@@ -42,7 +43,8 @@ const INBOX_ENTITIES_MAX: usize = 10_000;
 /// The number of mails' names that one copy stores.
 const NAMES_MAX: u64 = 10_000;
 /// The durable consumers that must have handled everything before a run is at rest.
-pub const DURABLES: [&str; 4] = [PAYMENTS, "notifications", "mirror", LISTENER];
+pub const DURABLES: [&str; 6] =
+    [PAYMENTS, "notifications", "notifications-locks", "notifications-notices", "mirror", LISTENER];
 /// The durable name of the consumer that receives all events.
 pub const LISTENER: &str = "listener";
 /// The pause between two attempts of the listener.
@@ -103,13 +105,15 @@ async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let api = signed(&env, payments_key(&env), copy).await;
     let pauses = payments::Pauses { longest: RETRY_MAX, ..payments::Pauses::default() };
     let saga_settings = payments::Settings { sweep_age_ms: SWEEP_AGE_MS, pauses, ..payments::Settings::default() };
-    let saga = Saga::new(api, env.bank.clone(), saga_settings);
+    let saga = Saga::new(api.clone(), env.bank.clone(), saga_settings);
+    let account = AccountWatch { api, provider: env.bank.clone(), saga: saga.clone(), has_webhooks: false };
+    let (_webhooks, watching) = account.start();
     let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
     let follow = Follow { saga: saga.clone() };
     let settings = settings(PAYMENTS, Some(wire::filter("payment")));
     let consumer = Consumer::new(env.broker.broker(), settings, inbox, follow);
     let (_never, stop) = watch::channel(false);
-    futures_util::future::join(consumer.run(stop), saga.run(std::future::pending())).await;
+    futures_util::future::join3(consumer.run(stop), saga.run(std::future::pending()), watching).await;
 }
 
 async fn notify(env: Arc<Environment>, copy: u32) {

@@ -1,8 +1,7 @@
 //! Tests of the command: its output for a run, and its exit code for each class.
 
 use std::fs;
-use std::path::PathBuf;
-use std::process::{Command, Output};
+use std::process::Output;
 
 use holdfast_ledger::planted::Bug;
 use holdfast_sim::finding::Class;
@@ -10,28 +9,14 @@ use holdfast_sim::run::run;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 use holdfast_sim::schedule::{Planted, Schedule};
 
+use crate::{directory, printed, sim};
+
 /// The seeds within which a bug must show. A search ends at the first that does.
 const SEEDS: u64 = 30;
 
-fn sim(arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_sim")).args(arguments).output().expect("the command starts")
-}
-
-fn printed(output: &Output) -> String {
-    String::from_utf8_lossy(&output.stdout).into_owned()
-}
-
-/// Creates an empty folder for this test.
-fn folder(name: &str) -> PathBuf {
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).expect("a folder");
-    folder
-}
-
 /// Runs a schedule through the command.
 fn replay(name: &str, schedule: &Schedule) -> Output {
-    let file = folder(name).join("schedule.toml");
+    let file = directory(name).join("schedule.toml");
     fs::write(&file, schedule.to_text()).expect("room");
     sim(&["replay", file.to_str().expect("a path of letters")])
 }
@@ -87,8 +72,8 @@ fn an_invalid_schedule_is_an_error_and_no_verdict() {
 
 #[test]
 fn swarms_add_up_and_keep_failures() {
-    let folder = folder("swarms");
-    let (log, failures) = (folder.join("log.txt"), folder.join("failures"));
+    let directory = directory("swarms");
+    let (log, failures) = (directory.join("log.txt"), directory.join("failures"));
     let swarm = |from: &str| {
         let paths = [log.to_str().expect("letters"), failures.to_str().expect("letters")];
         let output = sim(&[
@@ -111,7 +96,7 @@ fn swarms_add_up_and_keep_failures() {
     assert_eq!(code, Some(0));
     assert!(said.contains(": 3 seeds of this size, 0 failed"), "{said}");
     assert_eq!(fs::read_to_string(&log).expect("the log").lines().count(), 3, "a heading and a line for each swarm");
-    assert_eq!(fs::read_dir(failures).expect("the folder").count(), 0);
+    assert_eq!(fs::read_dir(failures).expect("the directory").count(), 0);
 }
 
 #[test]
@@ -131,34 +116,11 @@ fn mutants_names_the_first_seed_that_shows_a_bug() {
 
 #[test]
 fn a_schedule_whose_runs_differ_is_shrunk_as_well() {
-    let file = folder("divergence").join("schedule.toml");
+    let file = directory("divergence").join("schedule.toml");
     fs::write(&file, from_seed(7, Size { nodes: 3, duration_ms: 10_000 }).to_text()).expect("room");
     let output = sim(&["shrink", file.to_str().expect("letters"), "--runs-max", "2", "--unlike"]);
     let said = printed(&output);
     assert_eq!(output.status.code(), Some(13), "{said}");
     assert!(said.contains("divergence at event "), "{said}");
     assert!(file.with_extension("shrunk.toml").exists(), "{said}");
-}
-
-/// Only a machine that dies reveals this bug, so the schedule needs a fault, but few.
-#[test]
-fn a_failing_schedule_shrinks_to_at_most_five_faults() {
-    let bug = Some(Planted(Bug::AcknowledgeBeforeSync));
-    let failing = (0..SEEDS).find_map(|seed| {
-        let schedule = Schedule { planted: bug, ..from_seed(seed, Size { nodes: 3, duration_ms: 15_000 }) };
-        let class = run(&schedule, false).class;
-        (class != Class::Passed && schedule.faults.len() > 5).then_some((schedule, class))
-    });
-    let (schedule, class) = failing.expect("the bug shows in some seed");
-    let folder = folder("shrink");
-    let (file, small) = (folder.join("all.toml"), folder.join("small.toml"));
-    fs::write(&file, schedule.to_text()).expect("room");
-    let paths = [&file, &small].map(|path| path.to_str().expect("letters"));
-    let output = sim(&["shrink", paths[0], "--out", paths[1], "--runs-max", "120"]);
-    assert_eq!(output.status.code(), Some(i32::from(class.exit_code())), "{}", printed(&output));
-    let shrunk = Schedule::parse(&fs::read_to_string(&small).expect("the smaller schedule")).expect("a schedule");
-    assert!((1..=5).contains(&shrunk.faults.len()), "{} faults: {}", shrunk.faults.len(), printed(&output));
-    let story = fs::read_to_string(folder.join("small.transcript.txt")).expect("its story");
-    assert!(story.lines().any(|line| line.starts_with(&format!("{}: ", class.name()))), "{story}");
-    assert!(printed(&sim(&["replay", paths[1]])).contains("transcript: as in "), "the transcript is the same");
 }

@@ -21,6 +21,15 @@ const TELL: &[(&str, &[&str])] = &[
     ("seats-are-edited-while-locked", &["seat_taken", "ticket_changed"]),
     ("late-payments-for-a-full-show", &["asks SetCapacity", "all_held"]),
     ("tickets-become-shows-while-leaders-die", &["operator raises the version: Ok(Ok(6))", "asks PlaceBest"]),
+    (
+        "tickets-change-hands-while-leaders-die",
+        &["Some(\"transferred\")", "Some(\"admitted\")", "transfer_used", "mail resale-sold", "Trade(Relist"],
+    ),
+    ("refunds-are-retried-while-payments-die", &["Trade(RefundTicket", "refund_too_large", "payments 2 starts"]),
+    ("show-is-cancelled-while-buyers-pay", &["show_cancelled", "Some(\"cancelled\")"]),
+    ("nodes-restart-during-a-cancellation", &["Trade(CancelShow", "strikes n2 at after_apply"]),
+    ("tickets-of-version-5-are-traded", &["operator raises the version: Ok(Ok(6))", "mail resale-sold"]),
+    ("backup-restored-while-tickets-are-traded", &["lineage 1", "Trade(RefundAmount", "Trade(AcceptTransfer"]),
     ("wiped-node-comes-back-with-its-old-id", &["its log is gone", "operator replaces", "operator removes node"]),
     ("wiped-leader-joins-as-somebody-new", &["operator removes node"]),
     ("old-copy-of-a-folder-put-back", &["a peer has seen more of this folder than it holds", "operator replaces"]),
@@ -82,6 +91,10 @@ const TELL: &[(&str, &[&str])] = &[
 /// single seed can be relied on. Every run that is tried must pass.
 const SEEDS: usize = 20;
 
+/// Scenarios whose subject is an order of events. Each runs in a test of its own.
+const LATE_FIRST_VERSION: &str = "first-version-fails-and-comes-after-the-third";
+const SALE_BEFORE_LOCK: &str = "what-was-taken-is-heard-before-what-was-given";
+
 fn read_step(line: &str) -> Option<(&str, u64, &str, bool)> {
     let (told, is_written) = match line.split_once("mirror has ") {
         Some((_, told)) => (told, true),
@@ -114,7 +127,7 @@ fn directory() -> PathBuf {
 
 #[test]
 fn a_late_first_version_does_not_overwrite_the_third() {
-    assert!(shows_subject("first-version-fails-and-comes-after-the-third", |lines| {
+    assert!(shows_subject(LATE_FIRST_VERSION, |lines| {
         let steps = mirrored(lines);
         steps.iter().enumerate().any(|(at, (ticket, first, _, is_written))| {
             let has = |version, status| steps[at..].contains(&(*ticket, version, status, true));
@@ -126,7 +139,7 @@ fn a_late_first_version_does_not_overwrite_the_third() {
 
 #[test]
 fn a_sale_may_be_written_before_its_lock() {
-    assert!(shows_subject("what-was-taken-is-heard-before-what-was-given", |lines| {
+    assert!(shows_subject(SALE_BEFORE_LOCK, |lines| {
         let steps = mirrored(lines);
         steps.iter().enumerate().any(|(at, (ticket, version, status, is_written))| {
             !is_written && *status == "locked" && steps[at..].contains(&(*ticket, version + 1, "sold", true))
@@ -146,6 +159,7 @@ fn every_named_scenario_passes() {
         let words = TELL.iter().find(|(scenario, _)| scenario == name).map_or(&[][..], |(_, words)| words);
         !shows_subject(name, |lines| words.iter().all(|word| lines.iter().any(|line| line.contains(word))))
     };
-    let silent: Vec<&String> = names.iter().filter(is_silent).collect();
+    let others = names.iter().filter(|name| ![LATE_FIRST_VERSION, SALE_BEFORE_LOCK].contains(&name.as_str()));
+    let silent: Vec<&String> = others.filter(is_silent).collect();
     assert!(silent.is_empty(), "these show their subject in none of {SEEDS} seeds: {silent:#?}");
 }

@@ -1,5 +1,7 @@
 //! Twenty seeds of the whole cluster under faults, each run twice. All promises hold, and both runs are the same.
 
+use std::collections::BTreeSet;
+
 use holdfast_sim::finding::Class;
 use holdfast_sim::report::Report;
 use holdfast_sim::run::run;
@@ -31,19 +33,15 @@ fn passed(schedule: &Schedule) -> Report {
 
 #[test]
 fn runs_with_a_partition_and_a_power_loss_repeat() {
+    let mut hashes = BTreeSet::new();
     for seed in 0..SEEDS {
         let schedule = partition_and_crash(seed);
         let one = passed(&schedule);
         let other = passed(&schedule);
         assert_eq!(one.trace.hash, other.trace.hash, "seed {seed}: the same schedule gave two different runs");
         assert_eq!(one.calls, other.calls);
+        assert!(hashes.insert(one.trace.hash), "seed {seed} gave the run of another seed");
         assert!(one.purchases > 0, "seed {seed}: nobody bought anything");
         assert!(one.leaders > 1, "seed {seed}: the faults never moved leadership");
     }
-}
-
-#[test]
-fn another_seed_is_another_run() {
-    let hash = |seed| run(&partition_and_crash(seed), false).trace.hash;
-    assert_ne!(hash(1), hash(2));
 }

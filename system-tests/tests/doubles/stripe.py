@@ -36,6 +36,9 @@ class Api:
         self.lock = threading.Lock()
         self.keys: dict[str, Thing] = {}
         self.faults: list[Params] = []
+        # An outage begins after a request to this endpoint, and then rejects all requests.
+        self.outage_after: str | None = None
+        self.is_down = False
         self.log: list[Thing] = []
         self.arrivals: dict[str, collections.deque[float]] = collections.defaultdict(
             collections.deque
@@ -61,6 +64,10 @@ class Api:
                     401, "invalid_request_error", None, "No valid API key provided."
                 )
             is_live = secret[3:8] == "live_"
+            if self.is_down:
+                raise Refused(503, "api_error", None, "Stripe is unavailable.")
+            if endpoint == self.outage_after:
+                self.is_down = True
             self.limit(endpoint, target, is_live)
             if key is None:
                 status, body, more = self.work(endpoint, target, query, params, is_live)
@@ -279,6 +286,8 @@ class Api:
             match what:
                 case "fault":
                     self.faults.append(params)
+                case "outage":
+                    self.outage_after, self.is_down = params.get("after"), False
                 case "refund":
                     return account.refund(None, params)
                 case "agree":

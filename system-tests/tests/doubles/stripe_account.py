@@ -285,7 +285,17 @@ class Account:
             raise unexpected(intent, "refunded")
         charge = self.charges[intent["latest_charge"]]
         left = charge["amount"] - charge["amount_refunded"]
-        amount = int(params.get("amount") or left)
+        # https://docs.stripe.com/api/refunds/create#create_refund-amount
+        asked = params.get("amount")
+        if asked is not None and not (asked.isdecimal() and int(asked) > 0):
+            raise invalid(
+                "parameter_invalid_integer", "Invalid positive integer.", "amount"
+            )
+        amount = int(asked or left)
+        # https://docs.stripe.com/metadata#data
+        pairs = metadata(params).items()
+        if len(pairs) > 50 or any(len(k) > 40 or len(v) > 500 for k, v in pairs):
+            raise invalid(None, "The metadata is too large.", "metadata")
         if charge["disputed"]:
             raise Refused(
                 400,

@@ -156,8 +156,8 @@ async fn the_page_of_a_large_plan_continues_by_itself() {
     browser.css("main form button").await.click().await.expect("a click");
     browser.wait_until_signed_in().await;
     browser.go(&format!("/sell/shows/{show}/plan")).await;
-    browser.fill("Or its lines", "rows,seats,category,price\n1-101,1-100,Upper,30").await;
-    browser.press("Check the plan").await;
+    browser.fill("Or paste rows", "rows,seats,category,price\n1-101,1-100,Upper,30").await;
+    browser.press("Preview").await;
     browser.wait_for("Seats to add: 10100").await;
     assert_eq!(browser.violations().await, Vec::<String>::new());
     browser.press("Add to the show").await;

@@ -53,9 +53,17 @@ impl Need {
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         match (is_safe, parts.as_slice()) {
             (true, ["api", "users", "currentuser"]) => Need::Nothing,
-            (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets"]) => Need::DoorCodes,
+            (true, ["api", "refund-requests"]) => Need::Read,
+            (false, ["api", "refund-requests", ..]) => Need::Sell,
+            (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets", ..]) => Need::DoorCodes,
+            // A transfer's link yields the codes of its tickets.
+            (_, ["api", "transfers", ..]) => Need::DoorCodes,
+            (false, ["api", "tickets", _, "resale"]) => Need::Buy,
+            // These have the links of gates, or the addresses of guests.
+            (true, ["api", "shows", _, "gates" | "guests" | "door-list" | "conflicts"]) => Need::Sell,
             (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
+            (true, ["api", "users", "me", "waiting-list", "events"]) => Need::Read,
             (false, ["api", "tickets", "verify"]) => Need::Read,
             (false, ["api", "tickets", _, "line" | "watch"] | ["api", "orders" | "payments", ..]) => Need::Buy,
             (false, ["api", "shows", _, "orders" | "waiting-list"]) => Need::Buy,

@@ -117,7 +117,8 @@ impl ImportPage {
 
     /// Returns whether times cannot be read without the time zone of the venues.
     fn lacks_zone(&self) -> bool {
-        self.faults.iter().any(|fault| fault.code == "no_zone")
+        let is_asked_again = self.sheet.is("asked", "timeZone") && Zone::read(self.sheet.value("timeZone")).is_err();
+        is_asked_again || self.faults.iter().any(|fault| fault.code == "no_zone")
     }
 
     fn encodings(&self) -> &'static [(&'static str, &'static str)] {
@@ -167,7 +168,7 @@ fn options(form: &ImportForm) -> Result<Options, ParseError> {
 }
 
 /// Runs a job of the visitor in the pool for files, off the threads that serve requests.
-async fn off_thread<T: Send + 'static>(
+pub async fn off_thread<T: Send + 'static>(
     pages: &Pages,
     visit: &Visit,
     job: impl FnOnce() -> T + Send + 'static,

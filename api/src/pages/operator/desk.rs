@@ -12,6 +12,42 @@ use crate::pages::visit::{Viewer, Visit, go};
 /// Rows of one page.
 pub const ROWS: &str = "50";
 
+/// A page: its name in [`Desk::tab`], its label and its path.
+type Entry = (&'static str, &'static str, &'static str);
+
+/// The tabs with their pages. A tab leads to its first page.
+const TABS: [(&str, &[Entry]); 4] = [
+    ("Overview", &[("overview", "Overview", "/operator")]),
+    (
+        "Orders",
+        &[
+            ("orders", "All orders", "/operator/orders"),
+            ("locks", "Held now", "/operator/locks"),
+            ("refunds", "Refund requests", "/operator/refunds"),
+            ("payments", "Payments", "/operator/payments"),
+        ],
+    ),
+    ("People", &[("users", "People", "/operator/users")]),
+    (
+        "System",
+        &[
+            ("cluster", "Cluster", "/operator/system"),
+            ("branding", "Name and logo", "/operator/branding"),
+            ("webhooks", "Webhooks", "/operator/webhooks"),
+            ("outbox", "Outbox", "/operator/outbox"),
+            ("invariants", "Invariants", "/operator/invariants"),
+            ("audit", "Audit log", "/operator/audit"),
+        ],
+    ),
+];
+
+/// A link of the navigation.
+pub struct Tab {
+    pub name: &'static str,
+    pub path: &'static str,
+    pub is_current: bool,
+}
+
 /// The data that all pages of operators share.
 pub struct Desk {
     /// Which of the pages this is.
@@ -21,6 +57,8 @@ pub struct Desk {
     /// The reason why the last action failed, or its result.
     pub alert: String,
     pub notice: &'static str,
+    /// The link to this page asked for the form of a refund.
+    pub opens_refund: bool,
 }
 
 impl Desk {
@@ -43,16 +81,31 @@ impl Desk {
             "roles" => "The roles are set.",
             "email" => "The address is corrected. The user can now ask for a new password with it.",
             "check" => "The check has started.",
+            "saved" => "Your changes are saved.",
             "removed" => "The webhook is removed.",
             _ => "",
         };
         let is_admin = visit.viewer.as_ref().is_some_and(Viewer::is_admin);
-        let desk = Desk { tab, is_admin, alert: String::new(), notice };
+        let desk = Desk { tab, is_admin, alert: String::new(), notice, opens_refund: asked.open == "refund" };
         Ok((Chrome::new(visit, "operator"), desk))
     }
 
     pub fn is(&self, tab: &str) -> bool {
         self.tab == tab
+    }
+
+    pub fn tabs(&self) -> Vec<Tab> {
+        TABS.iter().map(|(name, pages)| Tab { name, path: pages[0].2, is_current: self.is_among(pages) }).collect()
+    }
+
+    /// Returns the pages of the current tab, if it has several.
+    pub fn sub_tabs(&self) -> Vec<Tab> {
+        let pages = TABS.iter().map(|(_, pages)| *pages).find(|pages| pages.len() > 1 && self.is_among(pages));
+        pages.unwrap_or_default().iter().map(|(tab, name, path)| Tab { name, path, is_current: self.is(tab) }).collect()
+    }
+
+    fn is_among(&self, pages: &[Entry]) -> bool {
+        pages.iter().any(|(tab, ..)| self.is(tab))
     }
 
     /// Shows why an action failed.
@@ -68,9 +121,8 @@ pub struct Asked {
     pub q: String,
     pub status: String,
     pub cursor: String,
-    /// Continues a search inside of addresses.
-    pub inside: String,
     pub done: String,
+    pub open: String,
 }
 
 impl Asked {

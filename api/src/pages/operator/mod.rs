@@ -1,15 +1,18 @@
-//! The operators' pages: the state of the cluster, live locks, users, payments that need an operator, and the audit of
-//! operators' actions.
+//! The operators' pages: an overview, orders and payments, people, and the system.
 //!
 //! An operator who may only read sees the same pages without the forms. The interface refuses what they must not do,
 //! even if a page shows a form for it.
 
+mod branding;
 mod cluster;
 mod desk;
 mod health;
 mod lost_charges;
 mod orders;
+mod overview;
 mod payments;
+mod refunds;
+mod search;
 mod users;
 mod webhooks;
 
@@ -20,12 +23,15 @@ use super::state::Pages;
 
 pub fn routes() -> Router<Pages> {
     Router::new()
-        .route("/operator", get(cluster::show))
+        .route("/operator", get(overview::show))
+        .route("/operator/search", get(search::show))
+        .route("/operator/system", get(cluster::show))
         .route("/operator/locks", get(orders::locks))
         .route("/operator/orders", get(orders::search))
         .route("/operator/orders/{id}", get(orders::show))
         .route("/operator/orders/{id}/release", post(orders::release))
         .route("/operator/orders/{id}/refund", post(orders::refund))
+        .merge(refunds::routes())
         .route("/operator/orders/{id}/refuse-refund", post(orders::refuse_refund))
         .route("/operator/refunds", get(orders::refund_requests))
         .route("/operator/users", get(users::search))
@@ -37,6 +43,9 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/payments", get(payments::show))
         .route("/operator/payments/{id}/capture", post(payments::capture))
         .route("/operator/payments/lost/{charge}/{decision}", post(payments::settle_lost))
+        .route("/operator/branding", get(branding::show))
+        .route("/operator/branding/save", post(branding::save))
+        .route("/operator/branding/remove-logo", post(branding::remove_logo))
         .route("/operator/outbox", get(health::outbox))
         .route("/operator/invariants", get(health::invariants).post(health::check))
         .route("/operator/audit", get(health::audit))

@@ -10,22 +10,18 @@ use serde_json::json;
 
 use super::desk::{Asked, Desk, ROWS, done};
 use super::payments::Payment;
-use super::users::{User, inside};
+use super::search::{self, Found, OrderRow};
 use crate::pages::api::{encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
 use crate::pages::form::{Form, Sheet};
-use crate::pages::views::{Order, order_id};
+use crate::pages::views::Order;
 use crate::pages::visit::Visit;
-
-/// Buyers with the same text in their addresses, and the orders of each that are shown.
-const BUYERS_MAX: usize = 5;
-const BUYERS_ORDERS: &str = "10";
 
 /// The states that orders are searched by, with the words that the table has for them.
 const STATUSES: [(&str, &str); 5] = [
     ("created", "Waiting for payment"),
-    ("awaiting:payment", "Bank is asked"),
+    ("awaiting:payment", "Waiting for the bank"),
     ("complete", "Paid"),
     ("refunded", "Refunded"),
     ("cancelled", "Cancelled, declined or ran out"),
@@ -37,11 +33,9 @@ struct OrdersPage {
     chrome: Chrome,
     desk: Desk,
     asked: Asked,
-    orders: Vec<Order>,
+    orders: Vec<OrderRow>,
     next: Option<String>,
     statuses: &'static [(&'static str, &'static str)],
-    /// The accounts of further buyers whose addresses match.
-    accounts: Option<String>,
 }
 
 /// `GET /operator/locks`: soonest deadline first.
@@ -51,8 +45,8 @@ pub async fn locks(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let path = format!("/api/operator/locks{}", query(&[("limit", ROWS), ("cursor", &asked.cursor)]));
     let answer = visit.api.get(path).send().await?;
     let next = answer.next_cursor().map(|cursor| format!("/operator/locks{}", query(&[("cursor", &cursor)])));
-    let orders: Vec<Order> = answer.json()?;
-    ok(&OrdersPage { chrome, desk, asked, orders, next, statuses: &STATUSES, accounts: None })
+    let orders = OrderRow::all(&visit.api, answer.json()?).await;
+    ok(&OrdersPage { chrome, desk, asked, orders, next, statuses: &STATUSES })
 }
 
 #[derive(Template)]
@@ -60,7 +54,7 @@ pub async fn locks(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 struct RefundsPage {
     chrome: Chrome,
     desk: Desk,
-    orders: Vec<Order>,
+    orders: Vec<OrderRow>,
     next: Option<String>,
 }
 
@@ -70,14 +64,8 @@ pub async fn refund_requests(visit: Visit, uri: Uri) -> Result<Response, PageErr
     let asked = query(&[("limit", ROWS), ("cursor", &Asked::of(&uri).cursor)]);
     let answer = visit.api.get(format!("/api/operator/refund-requests{asked}")).send().await?;
     let next = answer.next_cursor().map(|cursor| format!("/operator/refunds{}", query(&[("cursor", &cursor)])));
-    let orders: Vec<Order> = answer.json()?;
+    let orders = OrderRow::all(&visit.api, answer.json()?).await;
     ok(&RefundsPage { chrome, desk, orders, next })
-}
-
-/// Returns the order with this short number, if there is one.
-async fn numbered(visit: &Visit, number: &str) -> Option<Order> {
-    let id = order_id(number)?;
-    visit.api.get(format!("/api/operator/orders/{id}")).json().await.ok()
 }
 
 #[derive(Deserialize)]
@@ -86,56 +74,18 @@ struct Buyer {
     email: Option<String>,
 }
 
-/// Returns the newest orders of the first buyers whose address has `q` in it. Those whose address begins with it come
-/// first. The second value tells whether there may be more such buyers.
-async fn of_buyers(visit: &Visit, q: &str, status: &str) -> Result<(Vec<Order>, bool), PageError> {
-    let asked = query(&[("q", q), ("limit", ROWS)]);
-    let answer = visit.api.get(format!("/api/operator/users{asked}")).send().await?;
-    let (mut buyers, mut has_more): (Vec<User>, bool) = (answer.json()?, answer.next_cursor().is_some());
-    if buyers.len() < BUYERS_MAX {
-        let (others, next) = inside(visit, q, "").await?;
-        buyers.extend(others);
-        has_more = next.is_some();
-    }
-    has_more |= buyers.len() > BUYERS_MAX;
-    let mut orders: Vec<Order> = Vec::new();
-    for buyer in buyers.into_iter().take(BUYERS_MAX) {
-        let asked = query(&[("q", buyer.id.as_str()), ("status", status), ("limit", BUYERS_ORDERS)]);
-        let found = visit.api.get(format!("/api/operator/orders{asked}")).json::<Vec<Order>>().await;
-        orders.extend(found.unwrap_or_default());
-    }
-    Ok((orders, has_more))
-}
-
 /// `GET /operator/orders`: by number, by id of order, ticket or user, by any part of an address, or by status.
 pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, mut desk) = Desk::new(&visit, "orders", &uri)?;
     let asked = Asked::of(&uri);
-    let (q, status) = (asked.q.trim(), asked.status.as_str());
-    let pairs = [("q", q), ("status", status), ("limit", ROWS), ("cursor", &asked.cursor)];
-    let (mut orders, next): (Vec<Order>, _) =
-        match visit.api.get(format!("/api/operator/orders{}", query(&pairs))).send().await {
-            Ok(answer) => (answer.json()?, answer.next_cursor()),
-            Err(error) if error.is_mendable() => {
-                desk.alert(&error);
-                (Vec::new(), None)
-            }
-            Err(error) => return Err(error),
-        };
-    let mut accounts = None;
-    if orders.is_empty() && next.is_none() && asked.cursor.is_empty() && !q.is_empty() {
-        let (found, has_more) = of_buyers(&visit, q, status).await?;
-        orders = found;
-        accounts = has_more.then(|| format!("/operator/users{}", query(&[("q", q)])));
-    }
-    // An address may begin like a number, so both are found.
-    if let Some(order) = numbered(&visit, q).await.filter(|_| asked.cursor.is_empty()) {
-        orders.retain(|other| other.id != order.id);
-        orders.insert(0, order);
-    }
-    let link = |cursor: String| query(&[("q", q), ("status", status), ("cursor", &cursor)]);
-    let next = next.map(|cursor| format!("/operator/orders{}", link(cursor)));
-    ok(&OrdersPage { chrome, desk, asked, orders, next, statuses: &STATUSES, accounts })
+    let Found { rows: orders, next } = match search::orders(&visit.api, &asked).await {
+        Err(error) if error.is_mendable() => {
+            desk.alert(&error);
+            Found { rows: Vec::new(), next: None }
+        }
+        found => found?,
+    };
+    ok(&OrdersPage { chrome, desk, asked, orders, next, statuses: &STATUSES })
 }
 
 #[derive(Template)]
@@ -157,6 +107,10 @@ impl OrderPage {
     /// payment cannot be read, the order decides.
     fn refund_offer(&self) -> Option<&'static str> {
         match &self.payment {
+            // Failed refunds of single tickets have their own button.
+            Some(_) if !self.order.refunds.is_empty() => {
+                (self.order.is_complete() && !self.order.is_all_refunding()).then_some("Refund")
+            }
             Some(payment) => payment.is_refundable().then(|| payment.refund_words()),
             None => self.order.is_complete().then_some("Refund"),
         }
@@ -207,8 +161,21 @@ async fn act(
 ) -> Result<Response, PageError> {
     visit.signed_in()?;
     let body = form.map_or(json!({}), |form| json!({ "reason": form.get("reason") }));
-    match visit.api.post(format!("/api/operator/orders/{}/{action}", encoded(id)), body).send().await {
-        Ok(_) => done(&format!("/operator/orders/{}", encoded(id)), what),
+    let result = visit.api.post(format!("/api/operator/orders/{}/{action}", encoded(id)), body).send().await;
+    show_result(visit, id, uri, what, form, result.map(drop)).await
+}
+
+/// Leads to the order after an action, or shows it with the reason why the action was rejected.
+pub(super) async fn show_result(
+    visit: &Visit,
+    id: &str,
+    uri: &Uri,
+    what: &str,
+    form: Option<&Form>,
+    result: Result<(), PageError>,
+) -> Result<Response, PageError> {
+    match result {
+        Ok(()) => done(&format!("/operator/orders/{}", encoded(id)), what),
         Err(error) if error.is_mendable() => {
             let mut order = found(visit, id, uri).await?;
             order.desk.alert(&error);

@@ -128,7 +128,7 @@ impl Payment {
             });
         }
         if self.has_failed_refund() {
-            let action = format!("/operator/orders/{}/refund", self.order_id);
+            let action = format!("/operator/orders/{}/retry-refunds", self.order_id);
             let remedy = Remedy { action, words: self.refund_words() };
             troubles.push(Trouble {
                 what: "A refund did not reach the buyer",
@@ -234,7 +234,7 @@ mod tests {
             (json!({ "fault": "url_invalid" }), None),
             (json!({ "fault": "amount_too_small" }), None),
             (json!({ "status": "capture_failed", "failure": "x" }), Some("/operator/payments/p/capture")),
-            (json!({ "refund": "failed", "refundFailure": "expired_card" }), Some("/operator/orders/o/refund")),
+            (json!({ "refund": "failed", "refundFailure": "expired_card" }), Some("/operator/orders/o/retry-refunds")),
             (json!({ "dispute": "opened" }), None),
         ] {
             let payment = payment(more.clone());

@@ -3,22 +3,18 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_ledger::id::Id;
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{Asked, Desk, ROWS, done};
+use super::search::{Found, find};
 use crate::pages::api::{encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
 use crate::pages::form::{Form, Sheet};
 use crate::pages::visit::Visit;
 use crate::pages::when::Moment;
-
-/// Requests that one search inside of addresses makes until it finds one. Each looks through thousands of accounts.
-const LOOKS_MAX: usize = 8;
-const LOOK_ROWS: &str = "100";
 
 /// Roles that can be given and taken, and their names.
 const ROLES: [(&str, &str); 3] =
@@ -31,30 +27,36 @@ pub struct User {
     /// `None` if the account was erased.
     email: Option<String>,
     roles: Vec<String>,
-    banned: bool,
-    erased: bool,
-    verified: bool,
-    created_at: Moment,
-    locks_live: u64,
+    #[serde(default)]
+    guest: bool,
+    pub banned: bool,
+    pub erased: bool,
+    pub verified: bool,
+    pub created_at: Moment,
+    pub locks_live: u64,
     sessions: u64,
 }
 
 impl User {
-    /// Returns whether the address begins with this text.
-    fn begins_with(&self, text: &str) -> bool {
-        self.email.as_ref().is_some_and(|email| email.to_lowercase().starts_with(&text.to_lowercase()))
-    }
-
-    fn name(&self) -> &str {
-        self.email.as_deref().unwrap_or("Erased account")
+    pub fn name(&self) -> &str {
+        match self.email.as_deref() {
+            None => "Erased account",
+            Some("") => "Guest without an address",
+            Some(email) => email,
+        }
     }
 
     fn has(&self, role: &str) -> bool {
         self.roles.iter().any(|has| has == role)
     }
 
-    fn roles(&self) -> String {
-        self.roles.join(", ")
+    pub fn roles(&self) -> String {
+        let names: Vec<&str> = ROLES.iter().filter(|(role, _)| self.has(role)).map(|(_, name)| *name).collect();
+        match (self.guest, names.is_empty()) {
+            (true, _) => "Guest".into(),
+            (_, true) => "Buyer".into(),
+            _ => names.join("; "),
+        }
     }
 }
 
@@ -68,44 +70,12 @@ struct UsersPage {
     next: Option<String>,
 }
 
-/// Returns accounts whose address has `q` in it and does not begin with it. The second value continues the search.
-pub async fn inside(visit: &Visit, q: &str, cursor: &str) -> Result<(Vec<User>, Option<String>), PageError> {
-    let mut cursor = cursor.to_string();
-    // An id is in no address.
-    if q.is_empty() || q.parse::<Id>().is_ok() {
-        return Ok((Vec::new(), None));
-    }
-    for _ in 0..LOOKS_MAX {
-        let asked = query(&[("part", q), ("limit", LOOK_ROWS), ("cursor", &cursor)]);
-        let answer = visit.api.get(format!("/api/operator/users{asked}")).uncounted().send().await?;
-        let mut users: Vec<User> = answer.json()?;
-        users.retain(|user| !user.begins_with(q));
-        match answer.next_cursor() {
-            Some(next) if users.is_empty() => cursor = next,
-            next => return Ok((users, next)),
-        }
-    }
-    Ok((Vec::new(), Some(cursor)))
-}
-
-/// `GET /operator/users`: by any part of the address. Those that begin with it come first.
+/// `GET /operator/users`: all accounts by address, or the accounts and guests that match a search.
 pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, desk) = Desk::new(&visit, "users", &uri)?;
     let asked = Asked::of(&uri);
-    let q = asked.q.trim();
-    let (mut users, mut next): (Vec<User>, _) = (Vec::new(), None);
-    if asked.inside.is_empty() {
-        let path = format!("/api/operator/users{}", query(&[("q", q), ("limit", ROWS), ("cursor", &asked.cursor)]));
-        let answer = visit.api.get(path).send().await?;
-        users = answer.json()?;
-        next = answer.next_cursor().map(|cursor| query(&[("q", q), ("cursor", &cursor)]));
-    }
-    if next.is_none() {
-        let (others, further) = inside(&visit, q, &asked.inside).await?;
-        users.extend(others);
-        next = further.map(|cursor| query(&[("q", q), ("inside", &cursor)]));
-    }
-    let next = next.map(|link| format!("/operator/users{link}"));
+    let Found { rows: users, next } = find(&visit.api, "users", &asked, ROWS).await?;
+    let next = next.map(|cursor| format!("/operator/users{}", query(&[("q", asked.q.trim()), ("cursor", &cursor)])));
     ok(&UsersPage { chrome, desk, asked, users, next })
 }
 

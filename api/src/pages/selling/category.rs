@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_intake::price::{self, Expected};
-use holdfast_ledger::limits::NAMED_PRICES_MAX;
+use holdfast_intake::price::{self, Expected, Price};
+use holdfast_ledger::limits::{CAPACITY_MAX, NAMED_PRICES_MAX};
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
@@ -76,13 +76,27 @@ fn sheet_of(show: &Show, category: &Category) -> Sheet {
     Sheet::of(&values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect::<Vec<_>>())
 }
 
-fn body_of(form: &Form, show: &Show) -> Result<Value, PageError> {
-    let currency: Currency = show.currency.parse().map_err(|_| PageError::ours())?;
-    let amount = |field: &str| match price::read(form.get(field), Expected::chosen(currency)) {
-        Ok(price) if price.currency == currency => Ok(price.plain()),
+/// Reads a price of a show that sells in `currency`. It may be 0.
+pub fn price_in(form: &Form, field: &str, currency: Currency) -> Result<Price, PageError> {
+    match price::read(form.get(field), Expected::chosen(currency)) {
+        Ok(price) if price.currency == currency => Ok(price),
         Ok(_) => Err(PageError::field(field, "currency_differs", &format!("This event is priced in {currency}"))),
         Err(error) => Err(PageError::field(field, error.code, &error.message)),
-    };
+    }
+}
+
+/// Reads a number of standing tickets: `2000`, or in groups of three as in `2,000` and `2.000`.
+pub fn quantity_in(form: &Form, field: &str) -> Result<u32, PageError> {
+    let groups: Vec<&str> = form.get(field).split([',', '.', ' ', '\'', '\u{a0}', '\u{202f}']).collect();
+    let quantity = groups.concat().parse().ok().filter(|_| groups[1..].iter().all(|group| group.len() == 3));
+    let invalid =
+        || PageError::field(field, "invalid", "Enter the number of tickets, such as 2000, and at most a million");
+    quantity.filter(|quantity| *quantity <= CAPACITY_MAX).ok_or_else(invalid)
+}
+
+fn body_of(form: &Form, show: &Show) -> Result<Value, PageError> {
+    let currency: Currency = show.currency.parse().map_err(|_| PageError::ours())?;
+    let amount = |field: &str| price_in(form, field, currency).map(|price| price.plain());
     let mut prices = Vec::new();
     for (name, price) in (0..NAMED_PRICES_MAX).map(price_fields) {
         match (form.get(&name), form.get(&price)) {
@@ -95,9 +109,7 @@ fn body_of(form: &Form, show: &Show) -> Result<Value, PageError> {
     let mut body =
         json!({ "name": form.get("name"), "price": amount("price")?, "prices": prices, "byNameOnly": by_name_only });
     if form.get("kind") != "seated" {
-        let invalid =
-            |_| PageError::field("capacity", "invalid", "Enter the number of tickets in digits, such as 2000");
-        body["capacity"] = json!(form.get("capacity").parse::<u32>().map_err(invalid)?);
+        body["capacity"] = json!(quantity_in(form, "capacity")?);
     }
     Ok(body)
 }

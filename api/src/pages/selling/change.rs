@@ -60,7 +60,7 @@ impl Change {
                 return Err("Its price is in another currency");
             }
             Change::Price(price) => price.minor,
-            Change::Part(part) => present_minor.saturating_mul(part).saturating_add(WHOLE / 2) / WHOLE,
+            Change::Part(part) => part_of(present_minor, part),
         };
         match new_minor {
             0 => Err("It would cost nothing"),
@@ -78,6 +78,11 @@ impl Change {
             Change::OnSale => "on",
         }
     }
+}
+
+/// Returns `part` hundredths of a percent of a price, to the nearest minor unit.
+pub fn part_of(price_minor: u64, part: u64) -> u64 {
+    price_minor.saturating_mul(part).saturating_add(WHOLE / 2) / WHOLE
 }
 
 /// Reads `+10 %`, `-7.5%` or `−7,5 %`, and returns the part of a price that is left, in hundredths of a percent. A

@@ -52,7 +52,7 @@ struct EventPage {
     /// The same for the next page, if there is one.
     next: Option<usize>,
     sheet: Sheet,
-    /// The ids of the ticked tickets.
+    /// The ids of the ticked tickets: at first, all.
     ticked: BTreeSet<String>,
     alert: String,
     preview: Option<Preview>,
@@ -84,6 +84,11 @@ impl EventPage {
 
     fn is_ticked(&self, ticket: &Ticket) -> bool {
         self.ticked.contains(&ticket.id)
+    }
+
+    /// Returns whether the list of tickets is unfolded, because the seller is choosing among them.
+    fn is_choosing(&self) -> bool {
+        self.ticked.len() < self.tickets.len() || !self.sheet.is("all", "")
     }
 
     fn has_changed(&self, ticket: &Ticket) -> bool {
@@ -168,13 +173,13 @@ async fn found(visit: &Visit, address: &Address, from: usize) -> Result<EventPag
         chrome: Chrome::new(visit, "sell"),
         path,
         event,
+        ticked: tickets.iter().map(|ticket| ticket.id.clone()).collect(),
         tickets,
         sold,
         sections: sections.into_iter().take(SECTIONS_MAX).collect(),
         from,
         next,
         sheet: Sheet::default(),
-        ticked: BTreeSet::new(),
         alert: String::new(),
         preview: None,
         done: ChangeResult::default(),
@@ -196,7 +201,10 @@ struct Asked {
 pub async fn show(visit: Visit, Path(address): Path<Address>, uri: Uri) -> Result<Response, PageError> {
     let Query(asked) = Query::<Asked>::try_from_uri(&uri).unwrap_or_default();
     let shown = found(&visit, &address, asked.from).await?;
-    ok(&shown.filled_in(Sheet::carried(&uri).unwrap_or_default()))
+    match Sheet::carried(&uri) {
+        Some(sheet) => ok(&shown.filled_in(sheet)),
+        None => ok(&shown),
+    }
 }
 
 /// `POST /sell/shows/{id}/tickets/change`: ticks tickets, or shows the effect of a change. Changes nothing.

@@ -1,17 +1,28 @@
 //! The seller's side: putting tickets on sale, changing them, and what has been sold.
 
-pub mod category;
+mod category;
 mod change;
+mod chart;
+mod deadline;
+mod details;
+mod edit_show;
 mod event;
+mod figures;
+mod kept;
+mod known_events;
 mod listed;
+mod new_show;
+mod prices;
 mod sales;
+mod sales_totals;
 pub mod show;
-pub mod show_form;
 pub mod ticket_form;
 
 use askama::Template;
+use axum::Router;
 use axum::extract::{Path, Query};
 use axum::response::Response;
+use axum::routing::{get, post};
 use http::Uri;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -25,12 +36,30 @@ use super::chrome::{Chrome, ok};
 use super::error::PageError;
 use super::form::{Form, fresh_key};
 use super::price::{self, Said};
+use super::state::Pages;
 use super::tickets::{asked_price, refused_price, settled};
 use super::views::Ticket;
 use super::visit::{Visit, go};
 
 /// Rows of one page.
-const ROWS: &str = "50";
+const ROWS: &str = "100";
+
+/// Returns the routes of an organiser's shows.
+pub fn show_routes() -> Router<Pages> {
+    Router::new()
+        .route("/sell/shows/new", get(new_show::new).post(new_show::create))
+        .route("/sell/shows/{id}", get(show::overview))
+        .route("/sell/shows/{id}/edit", get(edit_show::edit).post(edit_show::save))
+        .route("/sell/shows/{id}/publish", post(show::publish))
+        .route("/sell/shows/{id}/picture", post(show::set_picture))
+        .route("/sell/shows/{id}/remove-picture", post(show::remove_picture))
+        .route("/sell/shows/{id}/categories/new", get(category::new).post(category::create))
+        .route("/sell/shows/{id}/categories/{category}/edit", get(category::edit).post(category::save))
+        .route("/sell/shows/{id}/prices", get(prices::show))
+        .route("/sell/shows/{id}/prices/save", post(prices::save))
+        .route("/sell/shows/{id}/kept", get(kept::show))
+        .route("/sell/shows/{id}/kept/change", post(kept::change))
+}
 
 #[derive(Template)]
 #[template(path = "listings.html")]
@@ -74,11 +103,11 @@ impl FormResult {
     }
 }
 
-/// `GET /sell`: the visitor's shows, and their tickets in any state.
+/// `GET /sell`: the visitor's shows, and their tickets that belong to none.
 pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);
-    let asked = [("seller", "me"), ("limit", ROWS), ("cursor", &cursor)];
+    let asked = [("seller", "me"), ("show", "none"), ("limit", ROWS), ("cursor", &cursor)];
     let (answer, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
     let answer = answer?;
     let next = answer.next_cursor().map(|cursor| format!("/sell{}", query(&[("cursor", &cursor)])));

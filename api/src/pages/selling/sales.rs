@@ -1,32 +1,32 @@
 //! The seller's sales: their totals by event, each of them, and all as a file.
 //!
-//! Money that went back to a buyer is not earned. The API names each ticket's share of a refund. Below version 6 of the
-//! cluster it knows only the order's sum, which is then taken from the order's tickets in turn.
+//! Money that went back to a buyer is not earned. Since version 6 of the cluster, the totals are the ledger's counters.
+//! Before, they are added up from the sales, and an order's refund is taken from its tickets in turn.
 
 use std::collections::BTreeMap;
 
 use askama::Template;
+use axum::body::Body;
 use axum::response::{IntoResponse, Response};
+use futures_util::{StreamExt, stream};
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::text::guard_formula;
 use http::{Uri, header};
 use serde::Deserialize;
 
+use super::sales_totals::{Total, Totals};
 use crate::pages::api::{Api, cursor_of, query};
 use crate::pages::chrome::{Chrome, ok};
 use crate::pages::error::PageError;
-use crate::pages::money::{self, Amount, Count};
+use crate::pages::money::{self, Amount};
 use crate::pages::views::{Seat, order_number};
 use crate::pages::visit::Visit;
-use crate::pages::when::{Moment, VenueTime};
+use crate::pages::when::Moment;
 
 /// Rows of one page.
 const ROWS: &str = "50";
-/// Pages of 100 sales that the totals and the file are made of.
+/// Pages of 100 sales that the totals are made of, below version 6 of the cluster.
 const PAGES_MAX: usize = 50;
-/// Events in the list of totals. The file has all.
-const EVENTS_MAX: usize = 50;
-const MONTHS_MAX: usize = 24;
 /// Excel needs the byte order mark to read a file as UTF-8.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 const COLUMNS: [&str; 14] = [
@@ -48,6 +48,11 @@ struct Sale {
     refunded: Option<Amount>,
     /// This ticket's share of it.
     ticket_refunded: Option<Amount>,
+    /// What is left of the price, if the ledger has recorded the sale.
+    earned: Option<Amount>,
+    /// A refund has taken this ticket back.
+    #[serde(default)]
+    returned: bool,
     /// The buyer's bank has returned the money after a dispute.
     #[serde(default)]
     charged_back: bool,
@@ -62,7 +67,7 @@ impl Sale {
 
     /// Returns the sum that the buyer got back, if any.
     fn refunded(&self) -> Option<String> {
-        let refunded = self.ticket_refunded.as_ref().or(self.refunded.as_ref())?;
+        let refunded = self.ticket_refunded.as_ref().or(self.refunded.as_ref().filter(|_| self.earned.is_none()))?;
         (self.minor(refunded) > 0).then(|| refunded.shown(&self.currency))
     }
 
@@ -82,7 +87,7 @@ impl Sale {
     /// Returns the state in one word.
     fn state(&self) -> &'static str {
         match self.order_status {
-            OrderStatus::Complete if self.charged_back => "refunded",
+            OrderStatus::Complete if self.is_refunded() => "refunded",
             OrderStatus::Complete if self.refunded().is_some() => "partly refunded",
             OrderStatus::Complete => "sold",
             OrderStatus::Refunded => "refunded",
@@ -91,13 +96,13 @@ impl Sale {
     }
 
     fn is_refunded(&self) -> bool {
-        self.order_status == OrderStatus::Refunded || self.charged_back
+        self.is_free() || self.charged_back
     }
 
     /// Returns whether the seller can put the ticket on sale again. Before version 4 of the cluster, a lost dispute
     /// does not free it.
     fn is_free(&self) -> bool {
-        self.order_status == OrderStatus::Refunded
+        self.order_status == OrderStatus::Refunded || self.returned
     }
 
     /// Returns whether the bank ended the payment before the money was taken.
@@ -127,21 +132,42 @@ impl Sale {
     }
 }
 
-/// Returns the file of these sales (RFC 4180).
-fn csv_of(sales: &[Sale]) -> Result<Vec<u8>, csv::Error> {
-    let mut bytes = Vec::from(BYTE_ORDER_MARK);
-    let mut builder = csv::WriterBuilder::new();
-    // Spreadsheets in many locales split unquoted cells at semicolons. The writer quotes cells that contain the comment
-    // character.
-    builder.terminator(csv::Terminator::CRLF).comment(Some(b';'));
-    let mut writer = builder.from_writer(&mut bytes);
-    writer.write_record(COLUMNS)?;
-    for (sale, earning) in sales.iter().zip(earnings(sales)) {
-        writer.write_record(sale.record(&earning))?;
+/// Writes the file (RFC 4180), one page of sales at a time.
+#[derive(Default)]
+struct CsvFile {
+    has_header: bool,
+    earnings: Earnings,
+}
+
+impl CsvFile {
+    fn lines(&mut self, sales: &[Sale]) -> Result<Vec<u8>, csv::Error> {
+        let is_first = !std::mem::replace(&mut self.has_header, true);
+        let mut bytes = Vec::from(if is_first { BYTE_ORDER_MARK } else { "" });
+        let mut builder = csv::WriterBuilder::new();
+        // Spreadsheets in many locales split unquoted cells at semicolons. The writer quotes cells that contain the
+        // comment character.
+        builder.terminator(csv::Terminator::CRLF).comment(Some(b';'));
+        let mut writer = builder.from_writer(&mut bytes);
+        if is_first {
+            writer.write_record(COLUMNS)?;
+        }
+        for sale in sales {
+            writer.write_record(sale.record(&self.earnings.of(sale)))?;
+        }
+        writer.flush()?;
+        drop(writer);
+        Ok(bytes)
     }
-    writer.flush()?;
-    drop(writer);
-    Ok(bytes)
+
+    /// Returns the lines of the page at `cursor`, and the cursor of the next one.
+    async fn page(&mut self, api: &Api, cursor: &str) -> Result<(Vec<u8>, Option<String>), PageError> {
+        // This node's state only moves forward, so only the first page asks the leader.
+        let consistency = if self.has_header { "stale" } else { "" };
+        let asked = query(&[("limit", "100"), ("cursor", cursor), ("consistency", consistency)]);
+        let response = api.get(format!("/api/sales{asked}")).uncounted().send().await?;
+        let lines = self.lines(&response.json::<Vec<Sale>>()?).map_err(|_| PageError::ours())?;
+        Ok((lines, response.next_cursor()))
+    }
 }
 
 /// The two parts of a ticket's price, in the currency's smallest unit.
@@ -152,41 +178,32 @@ struct Earning {
     is_free: bool,
 }
 
-/// Returns what each sale brought.
-fn earnings(sales: &[Sale]) -> Vec<Earning> {
-    // The part of each order's refund that no ticket has taken yet.
-    let mut refunds: BTreeMap<&str, u64> = BTreeMap::new();
-    let mut earnings = Vec::with_capacity(sales.len());
-    for sale in sales {
-        let price_minor = sale.minor(&sale.price);
-        let (paid_minor, refunded_minor) = match sale.order_status {
-            OrderStatus::Complete if !sale.charged_back => {
-                let refund = sale.refunded.as_ref().map_or(0, |refunded| sale.minor(refunded));
-                let left = refunds.entry(&sale.order_id).or_insert(refund);
-                let share = sale.ticket_refunded.as_ref().map(|share| sale.minor(share));
-                let taken = price_minor.min(share.unwrap_or(*left));
-                *left = left.saturating_sub(taken);
-                (price_minor, taken)
-            }
-            OrderStatus::Complete | OrderStatus::Refunded => (price_minor, price_minor),
-            // The bank ended the payment before the money was taken.
-            OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled => (0, 0),
-        };
-        let is_free = price_minor == 0 && sale.order_status == OrderStatus::Complete;
-        earnings.push(Earning { earned_minor: paid_minor - refunded_minor, refunded_minor, is_free });
-    }
-    earnings
+/// Tells what each sale brought, one after the other.
+#[derive(Default)]
+struct Earnings {
+    /// For sales that the ledger has not recorded: the part of each order's refund that no ticket has taken yet.
+    refunds: BTreeMap<String, u64>,
 }
 
-/// The sum of several sales of one currency.
-struct Total {
-    name: String,
-    starts: Option<VenueTime>,
-    currency: String,
-    /// Without those whose whole price went back.
-    tickets: u64,
-    earned_minor: u64,
-    refunded_minor: u64,
+impl Earnings {
+    fn of(&mut self, sale: &Sale) -> Earning {
+        let price_minor = sale.minor(&sale.price);
+        let (paid_minor, refunded_minor) = match (sale.order_status, &sale.earned, &sale.refunded) {
+            // The bank ended the payment before the money was taken.
+            (OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled, ..) => (0, 0),
+            (_, Some(earned), _) => (price_minor, price_minor.saturating_sub(sale.minor(earned))),
+            _ if sale.is_refunded() => (price_minor, price_minor),
+            (.., None) => (price_minor, 0),
+            (.., Some(refunded)) => {
+                let left = self.refunds.entry(sale.order_id.clone()).or_insert(sale.minor(refunded));
+                let taken = price_minor.min(*left);
+                *left -= taken;
+                (price_minor, taken)
+            }
+        };
+        let is_free = price_minor == 0 && sale.order_status == OrderStatus::Complete;
+        Earning { earned_minor: paid_minor - refunded_minor, refunded_minor, is_free }
+    }
 }
 
 impl Total {
@@ -196,22 +213,9 @@ impl Total {
     }
 
     fn add(&mut self, earning: &Earning) {
-        self.tickets += u64::from(earning.earned_minor > 0 || earning.is_free);
-        self.earned_minor = self.earned_minor.saturating_add(earning.earned_minor);
-        self.refunded_minor = self.refunded_minor.saturating_add(earning.refunded_minor);
-    }
-
-    fn tickets(&self) -> Count {
-        Count(self.tickets)
-    }
-
-    fn earned(&self) -> String {
-        money::of_minor(self.earned_minor, &self.currency)
-    }
-
-    /// Returns the sum that buyers got back. `None`: nothing.
-    fn refunded(&self) -> Option<String> {
-        (self.refunded_minor > 0).then(|| money::of_minor(self.refunded_minor, &self.currency))
+        self.tickets += i64::from(earning.earned_minor > 0 || earning.is_free);
+        self.earned_minor = self.earned_minor.saturating_add_unsigned(earning.earned_minor);
+        self.refunded_minor = self.refunded_minor.saturating_add_unsigned(earning.refunded_minor);
     }
 }
 
@@ -227,8 +231,9 @@ fn named_totals<'a, K: Ord>(
     new: impl Fn(&'a Sale) -> Total,
 ) -> Vec<Total> {
     let mut totals: BTreeMap<K, Total> = BTreeMap::new();
-    for (sale, earning) in sales.iter().zip(earnings(sales)) {
-        totals.entry(key(sale)).or_insert_with(|| new(sale)).add(&earning);
+    let mut earnings = Earnings::default();
+    for sale in sales {
+        totals.entry(key(sale)).or_insert_with(|| new(sale)).add(&earnings.of(sale));
     }
     totals.into_values().collect()
 }
@@ -258,12 +263,8 @@ fn by_month(sales: &[Sale]) -> Vec<Total> {
 #[template(path = "sales.html")]
 struct SalesPage {
     chrome: Chrome,
-    /// One for each currency; empty on later pages.
-    totals: Vec<Total>,
-    events: Vec<Total>,
-    months: Vec<Total>,
-    /// The totals are those of all sales.
-    is_whole: bool,
+    /// Empty on later pages.
+    totals: Totals,
     sales: Vec<Sale>,
     next: Option<String>,
 }
@@ -276,29 +277,40 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let answer = visit.api.get(format!("/api/sales{asked}")).send().await?;
     let next = answer.next_cursor().map(|cursor| format!("/sell/sales{}", query(&[("cursor", &cursor)])));
     let sales: Vec<Sale> = answer.json()?;
-    let (all, is_whole) = if cursor.is_empty() { all(&visit.api).await? } else { (Vec::new(), true) };
-    let totals = totals(&all, |sale| sale.currency.as_str());
-    let (mut events, mut months) = (by_event(&all), by_month(&all));
-    events.truncate(EVENTS_MAX);
-    months.truncate(MONTHS_MAX);
-    ok(&SalesPage { chrome: Chrome::new(&visit, "sell"), totals, events, months, is_whole, sales, next })
+    let totals = match cursor.is_empty() {
+        true => match Totals::read(&visit.api).await {
+            Err(error) if error.code() == "sales_not_recorded" => added_up(&visit.api).await?,
+            totals => totals?,
+        },
+        false => Totals::default(),
+    };
+    ok(&SalesPage { chrome: Chrome::new(&visit, "sell"), totals, sales, next })
 }
 
-/// `GET /sell/sales.csv`: a line for each sale, for a spreadsheet.
+/// Adds up the sales of a cluster that has no counters.
+async fn added_up(api: &Api) -> Result<Totals, PageError> {
+    let (sales, is_whole) = api.rows::<Sale>("/api/sales", &[], PAGES_MAX).await?;
+    let all = totals(&sales, |sale| sale.currency.as_str());
+    Ok(Totals { lacks_sales: !is_whole, ..Totals::new(all, by_event(&sales), by_month(&sales)) })
+}
+
+/// `GET /sell/sales.csv`: a line for each sale, for a spreadsheet. It is streamed, so it may have any length. If a
+/// later page cannot be read, the response breaks off, and the browser reports a failed download.
 pub async fn file(visit: Visit) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let (sales, _) = all(&visit.api).await?;
-    let text = csv_of(&sales).map_err(|_| PageError::ours())?;
+    let (api, mut file) = (visit.api.clone(), CsvFile::default());
+    let (first, next) = file.page(&api, "").await?;
+    let rest = stream::try_unfold((api, file, next), |(api, mut file, cursor)| async move {
+        let Some(cursor) = cursor else { return Ok(None) };
+        let page = file.page(&api, &cursor).await;
+        let (lines, next) = page.map_err(|error| std::io::Error::other(error.message().to_string()))?;
+        Ok::<_, std::io::Error>(Some((lines, (api, file, next))))
+    });
     let headers = [
         (header::CONTENT_TYPE, "text/csv; charset=utf-8"),
         (header::CONTENT_DISPOSITION, "attachment; filename=\"sales.csv\""),
     ];
-    Ok((headers, text).into_response())
-}
-
-/// Returns the seller's sales, and whether these are all of them.
-async fn all(api: &Api) -> Result<(Vec<Sale>, bool), PageError> {
-    api.rows("/api/sales", &[], PAGES_MAX).await
+    Ok((headers, Body::from_stream(stream::iter([Ok(first)]).chain(rest))).into_response())
 }
 
 #[cfg(test)]
@@ -355,7 +367,7 @@ mod tests {
     #[test]
     fn a_line_is_read_by_spreadsheets() {
         let sales = [sale("Cubs", "000000000000000100000000", "complete", Some(5))];
-        let file = String::from_utf8(csv_of(&sales).unwrap()).unwrap();
+        let file = String::from_utf8(CsvFile::default().lines(&sales).unwrap()).unwrap();
         let wanted = r#"Cubs,2031-07-25 19:10,,,,,"Seat, 7",20.00,15.00,5.00,USD,partly refunded,,000001"#;
         assert!(file.starts_with("\u{feff}event,") && file.ends_with(&format!("\r\n{wanted}\r\n")), "{file}");
     }
@@ -370,7 +382,8 @@ mod tests {
             ("'=x", "''=x"),
             ("a;=b", "\"a;=b\""),
         ] {
-            let file = String::from_utf8(csv_of(&[sale(name, "a", "complete", None)]).unwrap()).unwrap();
+            let file =
+                String::from_utf8(CsvFile::default().lines(&[sale(name, "a", "complete", None)]).unwrap()).unwrap();
             assert!(file.contains(&format!("\r\n{cell},")), "{file}");
         }
     }

@@ -1,36 +1,76 @@
-//! The organiser's page of one show: what is sold, its categories, its picture, and the button that publishes it.
+//! The organiser's page of one show: its figures, tickets and picture, and the ways to all that can be done with it.
 
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use base64::Engine;
-use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use http::Uri;
+use http::{StatusCode, Uri};
 use serde_json::json;
 
+use super::figures::Figures;
 use crate::pages::api::{Answer, encoded};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{FILE, Form};
+use crate::pages::form::Form;
 use crate::pages::tickets::refusal_words;
-use crate::pages::views::Show;
+use crate::pages::upload::{PictureForm, picked};
+use crate::pages::views::{Closed, Show};
 use crate::pages::visit::{Visit, go};
 
-/// Size limit of the picture's form, in bytes. It is above the API's limit, whose message names that.
-const PICTURE_FORM_BYTES_MAX: usize = 8 << 20;
+/// Pages of 100 shows in which further dates are looked for.
+const DATE_PAGES_MAX: usize = 10;
+/// Pages of 100 kept seats that are counted.
+const KEPT_PAGES_MAX: usize = 10;
 
 #[derive(Template)]
 #[template(path = "sell_show.html")]
 struct ShowPage {
     chrome: Chrome,
     show: Show,
+    /// The organiser's other shows of the same name and venue.
+    dates: Vec<Show>,
+    figures: Figures,
+    /// The number of seats kept back, in words. Empty if there are none.
+    kept: String,
     notice: &'static str,
     alert: String,
 }
 
+fn has_tickets(show: &Show) -> bool {
+    show.counts.all().0 > 0 || show.categories.iter().any(|category| category.capacity.0 > 0)
+}
+
+async fn count_kept(visit: &Visit, show: &Show) -> String {
+    let path = format!("/api{}/tickets", show.path());
+    let kept = visit.api.rows::<serde::de::IgnoredAny>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await;
+    match kept {
+        Ok((seats, true)) if !seats.is_empty() => seats.len().to_string(),
+        Ok((seats, false)) => format!("more than {}", seats.len()),
+        _ => String::new(),
+    }
+}
+
 impl ShowPage {
+    async fn read(visit: &Visit, id: &str, notice: &'static str, alert: String) -> Result<ShowPage, PageError> {
+        let show = own(visit, id).await?;
+        let asked = [("seller", "me"), ("q", show.name.as_str()), ("consistency", "stale")];
+        let (mut dates, _) = visit.api.rows::<Show>("/api/shows", &asked, DATE_PAGES_MAX).await.unwrap_or_default();
+        dates.retain(|it| it.id != show.id && it.is_organised() && (&it.name, &it.venue) == (&show.name, &show.venue));
+        let figures = Figures::read(&visit.api, &show).await;
+        let kept = count_kept(visit, &show).await;
+        Ok(ShowPage { chrome: Chrome::new(visit, "sell"), show, dates, figures, kept, notice, alert })
+    }
+
     fn has_tickets(&self) -> bool {
-        self.show.categories.iter().any(|category| category.capacity.0 > 0)
+        has_tickets(&self.show)
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.show.closed == Some(Closed::Cancelled)
+    }
+
+    /// Returns the other dates that are ready to be published with this one.
+    fn drafts(&self) -> Vec<&Show> {
+        self.dates.iter().filter(|date| date.is_draft() && has_tickets(date)).collect()
     }
 }
 
@@ -49,12 +89,18 @@ pub fn back(id: &str, done: &str) -> Response {
 /// `GET /sell/shows/{id}`
 pub async fn overview(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let notice = match uri.query() {
+        Some("done=created") => "The draft is saved.",
         Some("done=saved") => "Your changes are saved.",
+        Some("done=prices") => "The new prices are saved.",
         Some("done=published") => "The event is published.",
         _ => "",
     };
-    let show = own(&visit, &id).await?;
-    ok(&ShowPage { chrome: Chrome::new(&visit, "sell"), show, notice, alert: String::new() })
+    ok(&ShowPage::read(&visit, &id, notice, String::new()).await?)
+}
+
+/// Responds with the organiser's page of a show, and the reason why something was not done.
+pub async fn with_alert(visit: &Visit, id: &str, status: StatusCode, alert: String) -> Result<Response, PageError> {
+    page(status, &ShowPage::read(visit, id, "", alert).await?)
 }
 
 async fn settled(
@@ -65,29 +111,29 @@ async fn settled(
 ) -> Result<Response, PageError> {
     match result {
         Ok(_) => Ok(back(id, done)),
-        Err(error) if error.is_mendable() => {
-            let (chrome, show) = (Chrome::new(visit, "sell"), own(visit, id).await?);
-            page(error.status, &ShowPage { chrome, show, notice: "", alert: refusal_words(&error) })
-        }
+        Err(error) if error.is_mendable() => with_alert(visit, id, error.status, refusal_words(&error)).await,
         Err(error) => Err(error),
     }
 }
 
-/// `POST /sell/shows/{id}/publish`
-pub async fn publish(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
+/// `POST /sell/shows/{id}/publish`: publishes the show, and the dates in the field `also`. It stops at the page of a
+/// date that cannot be published.
+pub async fn publish(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let result = visit.api.post(format!("/api/shows/{}/publish", encoded(&id)), json!({})).send().await;
-    settled(&visit, &id, result, "published").await
+    let dates: Vec<&str> = [id.as_str()].into_iter().chain(form.get("also").split_whitespace()).collect();
+    for date in dates {
+        let result = visit.api.post(format!("/api/shows/{}/publish", encoded(date)), json!({})).send().await;
+        if result.is_err() {
+            return settled(&visit, date, result, "published").await;
+        }
+    }
+    Ok(back(&id, "published"))
 }
 
 /// `POST /sell/shows/{id}/picture`
-pub async fn set_picture(
-    visit: Visit,
-    Path(id): Path<String>,
-    form: Form<PICTURE_FORM_BYTES_MAX>,
-) -> Result<Response, PageError> {
+pub async fn set_picture(visit: Visit, Path(id): Path<String>, form: PictureForm) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let result = match BASE64_URL_SAFE_NO_PAD.decode(form.get(FILE)).ok().filter(|file| !file.is_empty()) {
+    let result = match picked(&form) {
         Some(file) => visit.api.put_file(format!("/api/shows/{}/picture", encoded(&id)), file).send().await,
         None => Err(PageError::bad("required", "Choose a picture first")),
     };

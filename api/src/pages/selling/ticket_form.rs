@@ -1,7 +1,7 @@
 //! The form of a ticket: a new one, or one that is on sale, held or sold.
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_intake::price::Price;
 use holdfast_intake::{moment, seats};
@@ -9,15 +9,16 @@ use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use crate::pages::api::{encoded, query};
+pub use super::known_events::form_for;
+use super::known_events::{self, FOR_EVENT, KnownEvents};
+use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::{Complaint, PageError};
 use crate::pages::form::{Form, KEPT, Sheet, TYPED, fresh_key};
-use crate::pages::home::derived_front;
 use crate::pages::price::{self, Said};
 use crate::pages::tickets::refusal_words;
 use crate::pages::time_field;
-use crate::pages::views::{Seat, ShowList, Ticket};
+use crate::pages::views::Ticket;
 use crate::pages::visit::{Visit, go, sign_in_to};
 use crate::pages::when::Moment;
 
@@ -41,55 +42,8 @@ const FIELDS: [&str; 12] = [
     SELLS_AFTER_START,
 ];
 
-/// Events that a new ticket can be for with one press.
-const KNOWN_MAX: usize = 20;
-
-/// An event that has tickets on sale, with the form that has it filled in.
-struct KnownEvent {
-    name: String,
-    starts: String,
-    form: String,
-}
-
-impl KnownEvent {
-    fn of(seat: &Seat, currency: &str) -> KnownEvent {
-        let starts = seat.starts().map(|starts| starts.text).unwrap_or_default();
-        KnownEvent { name: seat.event_name.clone().unwrap_or_default(), starts, form: form_for(seat, currency) }
-    }
-
-    /// Returns the next events for which anybody can list tickets.
-    async fn next(visit: &Visit) -> Result<Vec<KnownEvent>, PageError> {
-        Ok(match ShowList::read(&visit.public_api(), &[("limit", "100")]).await? {
-            Some(list) => {
-                let open = list.shows.iter().filter(|show| !show.is_organised());
-                open.take(KNOWN_MAX).map(|show| KnownEvent::of(&show.as_seat(), &show.currency)).collect()
-            }
-            None => {
-                let front = derived_front(visit).await?;
-                let evenings = front.evenings().iter().take(KNOWN_MAX);
-                evenings.map(|evening| KnownEvent::of(&evening.seat, evening.currency())).collect()
-            }
-        })
-    }
-}
-
-/// Returns the address of the form for one more ticket of an event, with the event filled in. Tickets that name an
-/// event alike are on one page. `currency` is that of its other tickets.
-pub fn form_for(seat: &Seat, currency: &str) -> String {
-    let text = |text: &Option<String>| text.clone().unwrap_or_default();
-    let (name, venue, zone) = (text(&seat.event_name), text(&seat.venue), seat.zone());
-    let starts = seat.starts_ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
-    let filled_in: [(&str, &str); 7] = [
-        (KEPT, "event"),
-        ("title", &name),
-        ("eventName", &name),
-        ("venue", &venue),
-        ("startsAt", &starts),
-        ("timeZone", zone.name()),
-        ("currency", currency),
-    ];
-    format!("/tickets/new{}", query(&filled_in))
-}
+/// Fields that the form for a known event shows.
+const SEAT_FIELDS: [&str; 4] = ["section", "row", "seat", "price"];
 
 #[derive(Template)]
 #[template(path = "ticket_form.html")]
@@ -105,12 +59,15 @@ struct TicketFormPage {
     /// The visitor had to sign in between typing and sending.
     kept: bool,
     said: Said,
-    known: Vec<KnownEvent>,
+    known: KnownEvents,
+    /// The cheapest tickets of the known event.
+    others: Vec<Ticket>,
 }
 
 impl TicketFormPage {
     fn new(visit: &Visit, sheet: Sheet, ticket: Option<Ticket>) -> TicketFormPage {
-        let alerts = sheet.errors_beside(&FIELDS).into_iter().map(str::to_string).collect();
+        let shown: &[&str] = if sheet.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
+        let alerts = sheet.errors_beside(shown).into_iter().map(str::to_string).collect();
         let version = ticket.as_ref().map(|ticket| ticket.version.to_string()).unwrap_or_default();
         let chrome = Chrome::new(visit, if ticket.is_some() { "sell" } else { "new" });
         // The price that a ticket has needs no words.
@@ -125,7 +82,8 @@ impl TicketFormPage {
             alerts,
             kept: false,
             said,
-            known: Vec::new(),
+            known: KnownEvents::default(),
+            others: Vec::new(),
         }
     }
 
@@ -144,10 +102,28 @@ impl TicketFormPage {
         if said.field.is_empty() { page } else { TicketFormPage { said, ..page } }
     }
 
+    /// Returns whether the event is given, so that the form asks only for seats and a price.
+    fn is_for_event(&self) -> bool {
+        self.sheet.is(KEPT, FOR_EVENT)
+    }
+
+    /// Returns the start of the given event in words.
+    fn starts(&self) -> String {
+        let zone = moment::Zone::read(self.sheet.value("timeZone")).unwrap_or_else(|_| moment::Zone::utc());
+        let ms = moment::read(self.sheet.value("startsAt"), moment::Expected { zone: Some(&zone), order: None });
+        ms.ok().and_then(|ms| zone.show(ms)).map(|shown| shown.to_string()).unwrap_or_default()
+    }
+
     /// Returns whether a buyer has the ticket, so that its price cannot change.
     fn is_correction(&self) -> bool {
         self.ticket.as_ref().is_some_and(Ticket::has_buyer)
     }
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Search {
+    q: String,
 }
 
 /// `GET /tickets/new`: an empty form, one for a known event, or the typed values if the visitor had to sign in after
@@ -156,9 +132,11 @@ pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let sheet = Sheet::carried(&uri).unwrap_or_else(|| Sheet::of(&[("currency", "USD")]));
     let kept = sheet.is(KEPT, TYPED);
+    let Query(Search { q }) = Query::try_from_uri(&uri).unwrap_or_default();
     // Without the events, the form is still whole.
-    let known = if sheet.is("eventName", "") { KnownEvent::next(&visit).await.unwrap_or_default() } else { Vec::new() };
-    ok(&TicketFormPage { kept, known, ..TicketFormPage::new(&visit, sheet, None) })
+    let known = if sheet.is("eventName", "") { KnownEvents::read(&visit, q.trim()).await.ok() } else { None };
+    let others = known_events::cheapest(&visit, sheet.value("show")).await;
+    ok(&TicketFormPage { kept, known: known.unwrap_or_default(), others, ..TicketFormPage::new(&visit, sheet, None) })
 }
 
 /// `POST /tickets/new`

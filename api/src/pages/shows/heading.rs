@@ -1,8 +1,10 @@
-//! What every show's page says about the show: picture, name, date, venue, description and other dates.
+//! What every show's page says about the show: picture, name, date, venue, description, other dates and
+//! resale offers.
 
 use holdfast_intake::moment;
 
 use crate::pages::api::{encoded, query};
+use crate::pages::transfers::{ResaleOffers, resale_offers};
 use crate::pages::views::{Card, Show, in_one_line};
 use crate::pages::visit::Visit;
 use crate::pages::when::VenueTime;
@@ -18,6 +20,10 @@ pub struct Heading {
     pub doors: Option<VenueTime>,
     pub description: String,
     pub refund_rule: String,
+    /// The organiser's name; may be empty.
+    pub organiser: String,
+    pub is_cancelled: bool,
+    pub resale: ResaleOffers,
 }
 
 impl Heading {
@@ -25,7 +31,11 @@ impl Heading {
         let mut heading = Heading {
             doors: show.doors_at.as_ref().map(|doors| show.at_venue(doors)),
             description: show.description.clone(),
-            refund_rule: show.refund_rule.clone(),
+            refund_rule: if show.is_organised() { show.refund_words(visit.now_ms()) } else { String::new() },
+            organiser: show.organiser_name.clone(),
+            is_cancelled: show.is_cancelled(),
+            // Without them, the page still sells the show's own tickets.
+            resale: resale_offers(visit, &show.id).await.unwrap_or_default(),
             ..Heading::of_card(Card::of(show))
         };
         let now = moment::rfc3339(visit.now_ms()).unwrap_or_default();
@@ -41,7 +51,16 @@ impl Heading {
     }
 
     pub fn of_card(card: Card) -> Heading {
-        Heading { card, has_more_dates: false, doors: None, description: String::new(), refund_rule: String::new() }
+        Heading {
+            card,
+            has_more_dates: false,
+            doors: None,
+            description: String::new(),
+            refund_rule: String::new(),
+            organiser: String::new(),
+            is_cancelled: false,
+            resale: ResaleOffers::default(),
+        }
     }
 
     /// Returns date, place and price in one line, for messengers that show a shared link.

@@ -1,15 +1,23 @@
 //! The page of a show, on which buyers choose tickets.
 //!
 //! An organised show offers its categories, and the ledger chooses the seats; or the buyer picks them on the seat map.
-//! An open show offers concrete groups of its sellers' tickets.
+//! An open show offers concrete groups of its sellers' tickets, and a seat map of the numbered ones.
 
 mod groups;
 mod heading;
 mod held;
+mod legend;
+pub mod live;
+mod map;
+mod offer;
 pub mod old_links;
 pub mod open;
+mod open_plan;
 pub mod organised;
+mod overview;
 pub mod page;
+mod plan;
+pub mod plan_cache;
 pub mod seat_map;
 pub mod stock;
 pub mod stock_cache;

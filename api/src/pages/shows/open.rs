@@ -131,12 +131,20 @@ pub struct OpenPage {
     notice: &'static str,
     /// The reason why a group was not locked.
     alert: String,
+    /// The page of a ticket that another buyer has just locked, which has its line.
+    lost: Option<String>,
     key: String,
 }
 
 impl OpenPage {
     fn quantities(&self) -> Vec<(usize, bool)> {
         quantities(self.wanted, TOGETHER_MAX)
+    }
+
+    /// Returns the path of the seat map. An event of a cluster without shows has none.
+    fn map(&self) -> Option<String> {
+        let path = &self.heading.card.path;
+        (path.starts_with("/shows/") && self.stock.has_numbered_seats()).then(|| format!("{path}/seats"))
     }
 
     /// Returns whether there may be more groups than the page shows.
@@ -166,6 +174,8 @@ impl OpenPage {
 
     /// Responds with the page and the reason why a group was not locked.
     pub fn rejected(mut self, error: &PageError) -> Result<Response, PageError> {
+        let locked = error.member("ticketId").filter(|_| error.code() == "ticket_reserved");
+        self.lost = locked.map(|ticket| format!("/tickets/{}", encoded(&ticket)));
         self.alert = match error.code() {
             "price_changed" => "A price has changed meanwhile. Nothing is held yet: these are the prices now.".into(),
             "ticket_reserved" | "ticket_sold" if self.left == Count(0) => {
@@ -213,6 +223,7 @@ pub fn page_of(visit: &Visit, listing: Listing, asked: &Asked) -> OpenPage {
             ""
         },
         alert: String::new(),
+        lost: None,
         key: fresh_key(),
     }
 }

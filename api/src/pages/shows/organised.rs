@@ -1,14 +1,18 @@
-//! The page of an organised show: a quantity, one offer for each category, and one button. The ledger chooses the best
-//! seats. A party that no longer fits can join the category's waiting list.
+//! The page of an organised show: a quantity, one offer for each category, the seat map and one button. The ledger chooses
+//! the best seats, unless the buyer ticks some. A party that no longer fits can join the category's waiting list.
 
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use http::request::Parts;
 use serde_json::json;
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::groups::hold_words;
 use super::heading::{Heading, quantities};
+use super::map::{SeatMap, View};
+use super::offer::{BestSeats, NAMED, Offer, concession_field, fingerprint};
+use super::seat_map::hold_ticked;
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
@@ -16,83 +20,14 @@ use crate::pages::form::{Form, Sheet, fresh_key};
 use crate::pages::guest;
 use crate::pages::money;
 use crate::pages::tickets::refusal_words;
-use crate::pages::views::{Category, Closed, Order, Show, Waiting};
+use crate::pages::views::{Closed, Order, Show, Waiting};
 use crate::pages::visit::{Visit, go, sign_in_to};
 
 /// The largest party that the ledger seats together.
 const PARTY_MAX: usize = holdfast_ledger::limits::PARTY_MAX;
-/// Starts the names of the fields with the number of tickets at a named price.
-const NAMED: &str = "named-";
+/// The field with the number of tickets at the standard price, in a form that has a number for each kind of ticket.
+const STANDARD: &str = "standard";
 const PRICE_CHANGED: &str = "The price has changed meanwhile. Nothing is held yet: these are the prices now";
-
-/// A named price of an offer.
-struct Concession {
-    field: String,
-    name: String,
-    price: String,
-}
-
-/// A category, for a party of the wanted size.
-struct Offer {
-    id: String,
-    /// The value of its radio button.
-    value: String,
-    name: String,
-    price: String,
-    concessions: Vec<Concession>,
-    /// `Hold 2 seats for €116.00`
-    button: String,
-    /// Why the party does not fit. `None` if it does.
-    shortage: Option<String>,
-    is_scarce: bool,
-    can_wait: bool,
-    by_name_only: bool,
-}
-
-/// Returns a category with all its prices, so that a change since the buyer saw them is noticed.
-fn fingerprint(show: &Show, category: &Category) -> String {
-    let named = category.prices.iter().map(|named| format!("{}:{}", named.name, named.price.plain(&show.currency)));
-    let standard = format!("{}={}", category.id, category.price.plain(&show.currency));
-    std::iter::once(standard).chain(named).collect::<Vec<_>>().join(",")
-}
-
-fn concession_field(category: &Category, number: usize) -> String {
-    format!("{NAMED}{}-{number}", category.id)
-}
-
-impl Offer {
-    fn new(show: &Show, category: &Category, wanted: usize) -> Offer {
-        let concessions = category.prices.iter().enumerate().map(|(number, named)| Concession {
-            field: concession_field(category, number),
-            name: named.name.clone(),
-            price: show.price(&named.price),
-        });
-        let total_minor = category.price.minor(&show.currency).unwrap_or_default().saturating_mul(wanted as u64);
-        let mut button = hold_words(wanted, category.seated);
-        if category.prices.is_empty() && total_minor > 0 {
-            button = format!("{button} for {}", money::of_minor(total_minor, &show.currency));
-        }
-        let shortage = match (category.counts.shortage(), category.largest_group) {
-            (Some(words), _) => Some(words.to_string()),
-            (None, largest) if largest >= wanted => None,
-            (None, 1) if category.seated => Some("Only single seats are left".into()),
-            (None, largest) if category.seated => Some(format!("At most {largest} seats together")),
-            (None, largest) => Some(format!("Only {largest} left")),
-        };
-        Offer {
-            id: category.id.clone(),
-            value: fingerprint(show, category),
-            name: category.name.clone(),
-            price: show.price(&category.price),
-            concessions: concessions.collect(),
-            button,
-            can_wait: shortage.is_some() && category.capacity.0 >= wanted as u64,
-            shortage,
-            is_scarce: category.counts.is_scarce(),
-            by_name_only: category.by_name_only,
-        }
-    }
-}
 
 #[derive(Template)]
 #[template(path = "show_organised.html")]
@@ -102,6 +37,7 @@ pub struct OrganisedPage {
     show: Show,
     wanted: usize,
     offers: Vec<Offer>,
+    map: Option<SeatMap>,
     /// The id of the category that is chosen.
     chosen: String,
     /// The visitor's places on the show's waiting lists.
@@ -133,6 +69,34 @@ impl OrganisedPage {
     fn shares(&self, field: &str) -> Vec<(usize, bool)> {
         let sent = self.sheet.value(field).parse().unwrap_or(0);
         (0..=self.wanted).map(|number| (number, number == sent)).collect()
+    }
+
+    /// Returns the only offer if it has standing tickets of several kinds. The page then has a number for each kind.
+    fn by_kind(&self) -> Option<&Offer> {
+        let [only] = self.offers.as_slice() else { return None };
+        (self.is_open() && !only.is_seated && !only.concessions.is_empty() && only.shortage.is_none()).then_some(only)
+    }
+
+    /// Returns the numbers that a kind of ticket can have, each with whether it is chosen.
+    fn numbers(&self, field: &str) -> Vec<(usize, bool)> {
+        let chosen = self.sheet.value(field).parse().unwrap_or(if field == STANDARD { self.wanted } else { 0 });
+        let largest = self.show.categories.iter().map(|category| category.largest_group).max().unwrap_or_default();
+        (0..=party_max(&self.show).min(largest)).map(|number| (number, number == chosen)).collect()
+    }
+
+    fn colour(&self, offer: &Offer) -> Option<usize> {
+        self.map.as_ref()?.colour(&offer.id)
+    }
+
+    fn money_pattern(&self) -> String {
+        money::pattern(&self.show.currency)
+    }
+
+    /// Returns a value that changes with the offers, so that an open page replaces their form.
+    fn state(&self) -> u64 {
+        let offers =
+            self.offers.iter().map(|offer| format!("{} {} {:?}", offer.value, offer.ticket_ids, offer.shortage));
+        xxh3_64(format!("{} {}", self.is_open(), offers.collect::<String>()).as_bytes())
     }
 
     fn is_chosen(&self, offer: &Offer) -> bool {
@@ -170,19 +134,26 @@ pub async fn page_of(visit: &Visit, show: Show, paused: bool, tickets: usize) ->
     let default = if largest == Some(1) { 1 } else { 2 };
     let wanted = if tickets == 0 { default } else { tickets }.min(party_max(&show));
     let stocked = show.categories.iter().filter(|category| category.capacity.0 > 0);
-    let offers: Vec<Offer> = stocked.map(|category| Offer::new(&show, category, wanted)).collect();
+    let best = BestSeats::read(visit, &show, wanted).await;
+    let offers: Vec<Offer> = stocked.map(|category| Offer::new(&show, category, wanted, &best)).collect();
+    // Without the map, the page still sells the best seats.
+    let map = match show.seats() > 0 && !show.is_cancelled() {
+        true => SeatMap::of_plan(visit, &show, View::default()).await.ok(),
+        false => None,
+    };
     let first = offers.iter().find(|offer| offer.shortage.is_none() && !offer.by_name_only);
     let has_waiting = visit.account().is_some() && show.categories.iter().any(|category| category.waiting.0 > 0);
     let mut waiting = if has_waiting { Waiting::all(&visit.api).await } else { Vec::new() };
     waiting.retain(|place| place.show_id == show.id);
     let opens_ms = show.sale_starts_at.as_ref().filter(|_| show.closed == Some(Closed::NotStarted));
     let opens_ms = opens_ms.and_then(|start| start.ms());
-    OrganisedPage {
+    let mut shown = OrganisedPage {
         chrome: Chrome::new(visit, "home").paused(paused),
         heading: Heading::of(visit, &show).await,
         wanted,
         chosen: first.map(|offer| offer.id.clone()).unwrap_or_default(),
         offers,
+        map,
         waiting,
         is_organiser: show.organiser_id.as_ref().is_some_and(|organiser| visit.is(organiser)),
         opens_in_s: opens_ms.map(|ms| ms.saturating_sub(visit.now_ms()) / 1_000 + 1),
@@ -190,11 +161,20 @@ pub async fn page_of(visit: &Visit, show: Show, paused: bool, tickets: usize) ->
         sheet: Sheet::default(),
         alert: String::new(),
         key: fresh_key(),
+    };
+    let is_open = shown.is_open();
+    if let Some(map) = &mut shown.map {
+        map.is_open = is_open;
     }
+    shown
 }
 
 fn quantity(form: &Form) -> usize {
-    form.get("tickets").parse().unwrap_or_default()
+    if form.get(STANDARD).is_empty() {
+        return form.get("tickets").parse().unwrap_or_default();
+    }
+    let kinds = form.fields().iter().filter(|(name, _)| name == STANDARD || name.starts_with(NAMED));
+    kinds.filter_map(|(_, count)| count.trim().parse().ok()).fold(0, usize::saturating_add)
 }
 
 fn category_id(form: &Form) -> &str {
@@ -215,18 +195,29 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
     page(error.status, &OrganisedPage { alert, sheet: form.sheet(), ..shown })
 }
 
-/// `POST /shows/{id}/best`: locks the best seats of a category, or standing tickets, at the prices that were shown.
+/// `POST /shows/{id}/best`: locks the ticked seats, or else the best of a category, at the prices that were shown.
 pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
+    let uri = parts.uri.clone();
     guest::if_needed(parts, visit, form, |visit, form| async move {
+        if !form.get("seat").is_empty() {
+            return hold_ticked(visit, id, uri, form).await;
+        }
         if visit.is_anonymous() {
             return Ok(go(&sign_in_to(&format!("{}?tickets={}", visit.page(), quantity(&form)))));
         }
         match order(&visit, &id, &form).await {
+            Ok(order) if has_other_seats(&order, &form) => Ok(go(&format!("/orders/{}?done=other-seats", order.id))),
             Ok(order) => Ok(go(&format!("/orders/{}", order.id))),
             Err(error) => rejected(&visit, &id, &form, error).await,
         }
     })
     .await
+}
+
+/// Returns whether the ledger chose other seats than the offer named.
+fn has_other_seats(order: &Order, form: &Form) -> bool {
+    let mut named = form.get(&format!("shown-{}", category_id(form))).split_whitespace();
+    named.any(|ticket| order.tickets.iter().all(|line| line.id != ticket))
 }
 
 async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageError> {
@@ -245,6 +236,9 @@ async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageError>
             highest = &named.price;
         }
     }
+    if !(1..=party_max(&show)).contains(&quantity(form)) {
+        return Err(PageError::bad("invalid", &format!("Choose 1 to {} tickets", party_max(&show))));
+    }
     if names.len() > quantity(form) {
         let message = format!("You chose {} prices for {} tickets", names.len(), quantity(form));
         return Err(PageError::bad("invalid", &message));
@@ -252,7 +246,7 @@ async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageError>
     let body = json!({
         "quantity": quantity(form), "categoryId": category.id, "maxPrice": highest.plain(&show.currency), "priceNames": names,
     });
-    visit.api.post(format!("{path}/orders"), body).once(&form.key_for(&["category", NAMED])).json().await
+    visit.api.post(format!("{path}/orders"), body).once(&form.key_for(&["category", STANDARD, NAMED])).json().await
 }
 
 /// `POST /shows/{id}/wait`: joins the waiting list of a category.

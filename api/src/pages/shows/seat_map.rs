@@ -1,189 +1,64 @@
-//! The seat map of an organised show. Free seats are checkboxes, so it works by keyboard and without JavaScript. A large
-//! plan shows its sections first, so that a page has a bounded number of seats.
+//! The page on which buyers choose seats, and their order. A buyer who loses a race finds the nearest seats ticked.
 
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
-use http::Uri;
 use http::request::Parts;
-use serde::Deserialize;
+use http::{StatusCode, Uri};
 
+use super::groups::lines_of;
+use super::map::{SeatMap, View};
 use super::open::lock;
-use crate::pages::api::query;
+use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
 use crate::pages::form::{Form, fresh_key};
-use crate::pages::guest;
 use crate::pages::tickets::refusal_words;
-use crate::pages::views::Show;
+use crate::pages::views::{Show, seats_words};
 use crate::pages::visit::{Visit, go, sign_in_to};
-
-/// A plan with more seats shows its sections first.
-const WHOLE_SEATS_MAX: u64 = 1_000;
-/// Segments on one page.
-const SEGMENTS: &str = "100";
-/// The colours of categories in the stylesheet.
-const COLOURS: usize = 5;
-/// They tell categories apart without colour. Letters would be taken for rows.
-const SYMBOLS: [char; 6] = ['●', '▲', '■', '◆', '★', '▼'];
-
-/// The part of the plan that the visitor looks at.
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Part {
-    section: Option<String>,
-    cursor: String,
-}
-
-impl Part {
-    /// Returns the query of its section at `cursor`. Seats without a section have the empty name.
-    fn query(&self, cursor: &str) -> String {
-        let rest = query(&[("section", self.section.as_deref().unwrap_or_default()), ("cursor", cursor)]);
-        match self.section.as_deref() {
-            Some("") => format!("?section={}", rest.replace('?', "&")),
-            _ => rest,
-        }
-    }
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Segment {
-    section: String,
-    row: String,
-    category_id: String,
-    seats: Vec<Seat>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Seat {
-    label: String,
-    ticket_id: String,
-    free: bool,
-}
-
-/// A seated category in the legend. Its seats have its colour and its symbol.
-#[derive(Clone)]
-struct PriceClass {
-    id: String,
-    name: String,
-    price: String,
-    /// The price for the form.
-    plain: String,
-    symbol: char,
-    colour: usize,
-}
-
-/// Adjacent seats of one price class.
-struct Block {
-    class: PriceClass,
-    seats: Vec<Seat>,
-}
-
-struct Row {
-    name: String,
-    blocks: Vec<Block>,
-}
-
-struct Section {
-    name: String,
-    rows: Vec<Row>,
-}
-
-fn price_classes(show: &Show) -> Vec<PriceClass> {
-    let seated = show.categories.iter().filter(|category| category.seated).zip(SYMBOLS.into_iter().cycle()).enumerate();
-    let classes = seated.map(|(number, (category, symbol))| PriceClass {
-        id: category.id.clone(),
-        name: category.name.clone(),
-        price: show.price(&category.price),
-        plain: category.price.plain(&show.currency),
-        symbol,
-        colour: number % COLOURS,
-    });
-    classes.collect()
-}
-
-/// Returns the element that `is_it`, after appending a new one if there is none.
-fn entry<T>(all: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() -> T) -> &mut T {
-    let at = all.iter().position(is_it).unwrap_or_else(|| {
-        all.push(new());
-        all.len() - 1
-    });
-    &mut all[at]
-}
-
-/// Arranges segments by section and row, in the order of the plan.
-fn arranged(segments: Vec<Segment>, classes: &[PriceClass]) -> Vec<Section> {
-    let mut sections: Vec<Section> = Vec::new();
-    for Segment { section, row, category_id, seats } in segments {
-        // The category was added after the show was read.
-        let Some(class) = classes.iter().find(|class| class.id == category_id) else { continue };
-        let new = || Section { name: section.clone(), rows: Vec::new() };
-        let rows = &mut entry(&mut sections, |known| known.name == section, new).rows;
-        let row = entry(rows, |known| known.name == row, || Row { name: row.clone(), blocks: Vec::new() });
-        row.blocks.push(Block { class: class.clone(), seats });
-    }
-    sections
-}
+use crate::pages::{guest, money};
 
 #[derive(Template)]
 #[template(path = "show_seats.html")]
 struct SeatMapPage {
     chrome: Chrome,
     show: Show,
-    /// The query of this part of the plan.
-    here: String,
-    /// The visitor chooses a section first.
-    by_section: bool,
-    sections: Vec<Section>,
-    /// The price classes that these sections have.
-    classes: Vec<PriceClass>,
-    next: Option<String>,
-    /// The ids of the tickets that are ticked.
-    ticked: Vec<String>,
+    map: SeatMap,
     alert: String,
     key: String,
 }
 
 impl SeatMapPage {
-    fn is_ticked(&self, seat: &Seat) -> bool {
-        self.ticked.contains(&seat.ticket_id)
+    fn money_pattern(&self) -> String {
+        money::pattern(&self.show.currency)
     }
 
-    fn section_query(&self, name: &str) -> String {
-        Part { section: Some(name.into()), cursor: String::new() }.query("")
+    /// Ticks the seats that are nearest to the ticked ones, of which `lost` is taken. Returns the words for that.
+    fn replace_lost(&mut self, lost: &str) -> String {
+        const LOST: &str = "Another buyer was faster, so nothing is held yet.";
+        let Some(block) = self.map.part().and_then(|part| part.nearest(&self.map.ticked, lost)) else {
+            self.map.ticked.retain(|ticket| ticket != lost);
+            return format!("{LOST} Choose other seats.");
+        };
+        let labels: Vec<&str> = block.seats.iter().map(|seat| seat.label.as_str()).collect();
+        let place = seats_words(&block.segment.section, &block.segment.row, &labels);
+        self.map.ticked = block.seats.iter().map(|seat| seat.ticket_id.clone()).collect();
+        format!("{LOST} We have chosen the nearest at the same price for you: {place}.")
     }
 }
 
 async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, PageError> {
-    let Query(part) = Query::<Part>::try_from_uri(uri).unwrap_or_default();
+    let Query(view) = Query::<View>::try_from_uri(uri).unwrap_or_default();
     let (show, paused) = Show::read(&visit.api, id).await?;
-    if show.seats() == 0 || part.section.as_ref().is_some_and(|section| !show.sections.contains(section)) {
-        return Err(PageError::no_page());
-    }
-    let by_section = show.seats() > WHOLE_SEATS_MAX && show.sections.len() > 1;
-    let (here, mut classes) = (part.query(&part.cursor), price_classes(&show));
-    let (mut segments, mut next) = (Vec::<Segment>::new(), None);
-    if !by_section || part.section.is_some() {
-        let rest = query(&[("limit", SEGMENTS), ("consistency", "stale")]);
-        let path = format!("/api/shows/{}/seats{rest}{}", show.id, here.replace('?', "&"));
-        let response = visit.api.get(path).uncounted().send().await?;
-        (segments, next) = (response.json()?, response.next_cursor().map(|cursor| part.query(&cursor)));
-        classes.retain(|class| segments.iter().any(|segment| segment.category_id == class.id));
-    }
-    Ok(SeatMapPage {
-        chrome: Chrome::new(visit, "home").paused(paused),
-        show,
-        here,
-        by_section,
-        sections: arranged(segments, &classes),
-        classes,
-        next,
-        ticked: Vec::new(),
-        alert: String::new(),
-        key: fresh_key(),
-    })
+    let mut map = if show.is_organised() {
+        SeatMap::of_plan(visit, &show, view).await?
+    } else {
+        let stock = visit.pages.caches.stocks.get(visit.public_api(), &show).await?;
+        SeatMap::of_tickets(&show, stock.untaken().into_iter().filter(|ticket| !visit.is(&ticket.user_id)), view)?
+    };
+    map.hide_overview();
+    let chrome = Chrome::new(visit, "home").paused(paused);
+    Ok(SeatMapPage { chrome, show, map, alert: String::new(), key: fresh_key() })
 }
 
 /// `GET /shows/{id}/seats`
@@ -191,32 +66,43 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     ok(&page_of(&visit, &id, &uri).await?)
 }
 
-/// `POST /shows/{id}/seats`: locks the ticked seats as one order.
+/// `POST /shows/{id}/seats`
 pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
     let uri = parts.uri.clone();
     guest::if_needed(parts, visit, form, |visit, form| hold_ticked(visit, id, uri, form)).await
 }
 
-async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<Response, PageError> {
+/// Locks the ticked seats as one order. `uri` has the query of the map's view.
+pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<Response, PageError> {
     if visit.is_anonymous() {
-        return Ok(go(&sign_in_to(&visit.path)));
+        return Ok(go(&sign_in_to(visit.page())));
     }
-    let seats: Vec<String> = form.sheet().all("seat").map(str::to_string).collect();
+    let seats = form.sheet().all("seat").collect::<Vec<_>>().join(" ");
     let locked = match seats.is_empty() {
         true => Err(PageError::bad("required", "Choose at least one seat")),
-        false => lock(&visit, &seats.join(" "), &form.key_for(&["seat"])).await,
+        false => lock(&visit, &seats, &form.key_for(&["seat"])).await,
     };
     let error = match locked {
         Err(error) if error.is_mendable() => error,
         result => return result,
     };
-    let alert = match error.code() {
-        "ticket_reserved" | "ticket_sold" => {
-            "Another buyer was faster for one of these seats. Nothing is held yet.".into()
+    let lost = error.member("ticketId").unwrap_or_default();
+    let is_lost = ["ticket_reserved", "ticket_sold", "ticket_withdrawn"].contains(&error.code());
+    let mut shown = match page_of(&visit, &id, &uri).await {
+        // The last seats of an open show are gone, and its map with them.
+        Err(missing) if is_lost && missing.status == StatusCode::NOT_FOUND => {
+            return Ok(go(&format!("/shows/{}", encoded(&id))));
         }
-        "price_changed" => "A price has changed meanwhile. Nothing is held yet: these are the prices now.".into(),
-        _ => refusal_words(&error),
+        shown => shown?,
     };
-    let ticked = seats.iter().filter_map(|seat| Some(seat.split_once('=')?.0.to_string())).collect();
-    page(error.status, &SeatMapPage { ticked, alert, ..page_of(&visit, &id, &uri).await? })
+    shown.map.ticked = lines_of(&seats).into_iter().map(|(ticket, _)| ticket.to_string()).collect();
+    shown.alert = if is_lost {
+        shown.map.refresh(&visit, &shown.show).await?;
+        shown.replace_lost(&lost)
+    } else if error.code() == "price_changed" {
+        "A price has changed meanwhile. Nothing is held yet: these are the prices now.".into()
+    } else {
+        refusal_words(&error)
+    };
+    page(error.status, &shown)
 }

@@ -81,6 +81,17 @@ impl Stock {
         &self.tickets
     }
 
+    /// Returns the tickets that are not known to be taken.
+    pub fn untaken(&self) -> Vec<&Ticket> {
+        let taken = self.taken();
+        self.tickets.iter().filter(|ticket| !taken.contains(&ticket.id)).collect()
+    }
+
+    /// Returns whether a seat map can be drawn.
+    pub fn has_numbered_seats(&self) -> bool {
+        self.runs.iter().any(|run| run.kind.is_none())
+    }
+
     /// Returns the number of tickets that a user sells.
     pub fn sold_by(&self, user: &str) -> u64 {
         self.by_seller.get(user).copied().unwrap_or_default()

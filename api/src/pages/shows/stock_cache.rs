@@ -1,12 +1,11 @@
 //! The stock of open shows. A small one is read for each page. A large one is cached, so that its page costs the same
 //! at any size.
 
-use std::collections::VecDeque;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use super::stock::Stock;
 use crate::pages::api::Api;
-use crate::pages::cache::Cached;
+use crate::pages::cache::KeyedCache;
 use crate::pages::error::PageError;
 use crate::pages::views::Show;
 
@@ -17,9 +16,9 @@ const PAGES_MAX: usize = 1_000;
 /// Shows in the cache.
 const SHOWS_MAX: usize = 32;
 
-/// The large stocks by show id, the oldest first.
+/// The large stocks by show id.
 #[derive(Default)]
-pub struct StockCache(Mutex<VecDeque<(String, Arc<Cached<Stock>>)>>);
+pub struct StockCache(KeyedCache<Stock, SHOWS_MAX>);
 
 impl StockCache {
     /// Returns the stock of a show that has just been read. `api` speaks for nobody.
@@ -27,27 +26,12 @@ impl StockCache {
         if show.counts.free.0 <= UNCACHED_MAX {
             return read(api, &show.id).await.map(Arc::new);
         }
-        self.entry(&show.id).get(|_| read(api, &show.id)).await
+        self.0.entry(&show.id).get(|_| read(api, &show.id)).await
     }
 
     /// Returns the cached stock of a show, if there is one.
     pub fn peek(&self, show: &str) -> Option<Arc<Stock>> {
-        let entries = self.0.lock().expect("no panic while the cache is locked");
-        entries.iter().find(|(id, _)| id == show)?.1.peek()
-    }
-
-    fn entry(&self, show: &str) -> Arc<Cached<Stock>> {
-        let mut entries = self.0.lock().expect("no panic while the cache is locked");
-        entries.retain(|(id, stock)| id == show || !stock.is_expired());
-        if let Some((_, stock)) = entries.iter().find(|(id, _)| id == show) {
-            return stock.clone();
-        }
-        if entries.len() == SHOWS_MAX {
-            entries.pop_front();
-        }
-        let stock = Arc::<Cached<Stock>>::default();
-        entries.push_back((show.to_string(), stock.clone()));
-        stock
+        self.0.peek(show)
     }
 }
 

@@ -6,8 +6,10 @@ use super::Seat;
 use super::show::{Picture, Show};
 use crate::pages::when::VenueTime;
 
-/// The colour schemes of posters in the stylesheet.
+/// The colour schemes of posters in the stylesheet, and as many motifs.
 const POSTERS: u64 = 8;
+/// The further dates that a card in a list names.
+const DATES_MAX: usize = 3;
 
 /// A state that buyers should know of.
 #[derive(Clone)]
@@ -29,6 +31,8 @@ pub struct Card {
     pub tag: Option<Tag>,
     /// Further dates of the same production.
     pub dates: Vec<Card>,
+    /// The number of dates beyond those.
+    pub more_dates: usize,
 }
 
 impl Card {
@@ -39,11 +43,12 @@ impl Card {
             path: show.path(),
             name: show.name.clone(),
             starts: show.starts(),
-            venue: show.venue.clone(),
+            venue: show.place(),
             picture: show.picture.clone(),
             price: show.price_from(),
             tag: off.map(|words| Tag { tone: "off", words }).or(scarce),
             dates: Vec::new(),
+            more_dates: 0,
         }
     }
 
@@ -58,23 +63,28 @@ impl Card {
             tag: price.is_none().then(|| Tag { tone: "off", words: "No tickets left now".into() }),
             price: price.unwrap_or_default(),
             dates: Vec::new(),
+            more_dates: 0,
         })
     }
 
-    /// Returns one card for each production: the first of those with one name and venue, with the others as its dates.
-    pub fn by_production(cards: impl Iterator<Item = Card>) -> Vec<Card> {
-        let mut productions: Vec<Card> = Vec::new();
-        for card in cards {
-            match productions.iter_mut().find(|first| first.name == card.name && first.venue == card.venue) {
-                Some(first) => first.dates.push(card),
-                None => productions.push(card),
-            }
-        }
-        productions
+    /// Returns one card for the dates of a production. It is that of the first date on sale, with the lowest price of all.
+    pub fn of_production(dates: &[&Show]) -> Option<Card> {
+        let on_sale = || dates.iter().filter(|show| show.is_on_sale());
+        let first = on_sale().next().or(dates.first())?;
+        let lowest = |show: &&&Show| show.lowest_price.as_ref().and_then(|price| price.minor(&show.currency));
+        let cheapest = on_sale().filter(|show| show.currency == first.currency).min_by_key(lowest).unwrap_or(first);
+        let others = dates.iter().filter(|show| show.id != first.id).take(DATES_MAX);
+        Some(Card {
+            price: cheapest.price_from(),
+            dates: others.map(|show| Card::of(show)).collect(),
+            more_dates: dates.len().saturating_sub(1 + DATES_MAX),
+            ..Card::of(first)
+        })
     }
 
-    /// Returns the number of its poster's colour scheme, which is the same for all dates.
-    pub fn poster(&self) -> u64 {
-        xxh3_64(self.name.as_bytes()) % POSTERS
+    /// Returns the style classes of its poster's colours and motif, which are the same for all dates.
+    pub fn poster(&self) -> String {
+        let hash = xxh3_64(self.name.as_bytes());
+        format!("p{} m{}", (hash >> 3) % POSTERS, hash % POSTERS)
     }
 }

@@ -2,16 +2,19 @@
 
 mod card;
 mod order;
+mod refunds;
 mod seat;
 mod show;
+pub mod takings;
 mod ticket;
 
 pub use card::Card;
 pub use holdfast_events::order_number::{order_id, order_number};
+pub use order::Line;
 pub use order::{Order, Payment, Unchanged, decline_words};
 pub use seat::Seat;
 pub use show::{Category, Closed, Counts, Show, ShowList, Waiting};
-pub use ticket::{Bought, Ticket};
+pub use ticket::Ticket;
 
 use holdfast_ledger::event::EventType;
 use serde::Deserialize;
@@ -95,12 +98,15 @@ impl Change {
             PaymentCreated
             | PaymentRequested
             | PaymentUpdated
+            | RefundRequested
+            | RefundUpdated
             | UserCreated
             | UserUpdated
             | UserBanned
             | UserResetRequested
             | UserVerificationRequested
             | UserApiKeyCreated
+            | UserSalesSummarised
             | LineJoined
             | LineOffered
             | LineTaken
@@ -109,6 +115,15 @@ impl Change {
             | ShowCreated
             | ShowUpdated
             | ShowMoved
+            | TransferOffered
+            | TransferAccepted
+            | TransferCancelled
+            | TransferVoided
+            | ResaleListed
+            | ResaleSold
+            | ResaleEnded
+            | ShowCancelled
+            | NoticeCreated
             | CategoryCreated
             | CategoryUpdated => &self.event,
         }
@@ -124,6 +139,23 @@ pub fn in_one_line(parts: &[String]) -> String {
 /// `Section 12, row 4, seat 7` or `Balcony, row A, seat 1`; empty if no part is given.
 pub fn seat_words(section: &Option<String>, row: &Option<String>, seat: &Option<String>) -> String {
     listed(seat_parts(section, row, seat))
+}
+
+/// Names seats of one row: `Stalls, row C, seats 11–12`, or `seats 1, 3` if their numbers do not follow each other.
+/// Empty parts are left out.
+pub fn seats_words(section: &str, row: &str, labels: &[&str]) -> String {
+    let given = |text: &str| (!text.is_empty()).then(|| text.to_string());
+    let mut parts = seat_parts(&given(section), &given(row), &None);
+    let mut numbers: Vec<u64> = labels.iter().filter_map(|label| label.parse().ok()).collect();
+    numbers.sort_unstable();
+    let is_range = numbers.len() == labels.len() && numbers.windows(2).all(|pair| pair[1] - pair[0] == 1);
+    match (labels, numbers.as_slice()) {
+        ([], _) => {}
+        ([only], _) => parts.push(format!("Seat {only}")),
+        (_, [first, .., last]) if is_range => parts.push(format!("Seats {first}–{last}")),
+        _ => parts.push(format!("Seats {}", labels.join(", "))),
+    }
+    listed(parts)
 }
 
 /// Returns the given parts of a place. A section with a name needs no label.

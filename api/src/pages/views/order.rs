@@ -19,6 +19,8 @@ pub struct Line {
     pub price: Amount,
     #[serde(flatten)]
     pub seat: Seat,
+    #[serde(flatten)]
+    pub money_back: super::refunds::LineRefund,
     /// When its holder was admitted.
     #[serde(rename = "admittedAt")]
     pub admitted_at: Option<Moment>,
@@ -29,6 +31,11 @@ pub struct Line {
     /// Its show, date or seat has changed since the sale.
     #[serde(default, rename = "changedAfterSale")]
     pub changed_after_sale: bool,
+    /// The deadline for a refund after a move of its show.
+    #[serde(rename = "refundableUntil")]
+    pub refundable_until: Option<Moment>,
+    #[serde(default, rename = "showCancelled")]
+    pub show_cancelled: bool,
 }
 
 /// A ticket before a change.
@@ -45,16 +52,17 @@ impl Line {
         self.seat.event_beside(&self.title)
     }
 
-    /// Returns what tells it apart from other tickets of its event: the seat, and what its title adds to the event's
-    /// name, such as `Stalls (Reduced)`.
+    /// Returns what tells it apart from other tickets of its event: the seat and its kind.
     pub fn short_name(&self) -> String {
-        let event = self.seat.event_name.as_deref().unwrap_or_default();
+        in_one_line(&[self.seat.place(), self.kind()])
+    }
+
+    /// Returns what its title adds to the event's name and the seat, such as `Stalls (Reduced)`.
+    pub fn kind(&self) -> String {
+        let (event, place) = (self.seat.event_name.as_deref().unwrap_or_default(), self.seat.place());
         let kind = self.title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(&self.title);
-        match self.seat.place() {
-            place if place.is_empty() => kind.to_string(),
-            place if kind == event || place.to_lowercase().contains(&kind.to_lowercase()) => place,
-            place => in_one_line(&[place, kind.to_string()]),
-        }
+        let is_known = !place.is_empty() && (kind == event || place.to_lowercase().contains(&kind.to_lowercase()));
+        if is_known { String::new() } else { kind.to_string() }
     }
 }
 
@@ -69,6 +77,10 @@ pub struct RefundRequest {
     answer: Option<String>,
     /// The operator's words to the buyer.
     pub answer_reason: Option<String>,
+    #[serde(default)]
+    pub open_ticket_ids: Vec<String>,
+    #[serde(default)]
+    pub refused_ticket_ids: Vec<String>,
 }
 
 impl RefundRequest {
@@ -99,7 +111,12 @@ pub struct Order {
     /// complete.
     #[serde(default)]
     pub charged_back: bool,
+    /// The ledger has placed it, because the buyer's turn on a waiting list has come.
+    #[serde(default)]
+    pub from_waiting_list: bool,
     pub refund_request: Option<RefundRequest>,
+    #[serde(default)]
+    pub refunds: Vec<super::refunds::Refund>,
     pub expires_in_seconds: u64,
     pub extensions_left: u32,
     /// Why it was cancelled.
@@ -191,6 +208,11 @@ impl Order {
             (&seat.event_name, &seat.venue, &seat.starts_at) == (&first.event_name, &first.venue, &first.starts_at)
         };
         (first.event_name.is_some() && !rest.is_empty() && rest.iter().all(is_alike)).then_some(first)
+    }
+
+    /// Returns whether each ticket is for a seat.
+    pub fn has_seats(&self) -> bool {
+        self.tickets.iter().all(|line| line.seat.seat.is_some())
     }
 
     /// Returns the places of all tickets, each once.

@@ -16,6 +16,7 @@ pub enum Closed {
     NotStarted,
     Ended,
     SellerGone,
+    Cancelled,
 }
 
 /// The paths of a show's picture, 640 and 1,280 pixels wide.
@@ -98,11 +99,14 @@ pub struct Show {
     pub name: String,
     #[serde(default)]
     pub venue: String,
+    #[serde(default)]
+    pub city: String,
+    #[serde(default)]
+    pub organiser_name: String,
     pub time_zone: Option<String>,
     pub starts_at: Moment,
     pub doors_at: Option<Moment>,
     pub sale_starts_at: Option<Moment>,
-    pub sale_ends_at: Option<Moment>,
     pub closed: Option<Closed>,
     pub currency: String,
     pub lowest_price: Option<Amount>,
@@ -116,6 +120,7 @@ pub struct Show {
     pub description: String,
     #[serde(default)]
     pub refund_rule: String,
+    pub refunds_end_at: Option<Moment>,
     pub tickets_per_buyer_max: Option<usize>,
     #[serde(default)]
     pub requires_verified_account: bool,
@@ -146,6 +151,40 @@ impl Show {
 
     pub fn is_draft(&self) -> bool {
         self.closed == Some(Closed::Draft)
+    }
+
+    pub fn is_cancelled(&self) -> bool {
+        self.closed == Some(Closed::Cancelled)
+    }
+
+    /// Returns its city, or else the last part of a venue such as `Old Vic, London`. Empty if neither is given.
+    pub fn city(&self) -> &str {
+        match self.city.as_str() {
+            "" => self.venue.rsplit_once(',').map_or("", |(_, city)| city.trim()),
+            city => city,
+        }
+    }
+
+    /// Returns the venue with its city.
+    pub fn place(&self) -> String {
+        let is_named = self.venue.split(',').any(|part| part.trim().eq_ignore_ascii_case(&self.city));
+        if self.city.is_empty() || is_named { self.venue.clone() } else { format!("{}, {}", self.venue, self.city) }
+    }
+
+    /// Returns the rule for refunds at `now_ms`: the deadline, and the organiser's own words.
+    pub fn refund_words(&self, now_ms: u64) -> String {
+        let deadline = match &self.refunds_end_at {
+            Some(end) if end.ms().is_some_and(|end_ms| end_ms <= now_ms) => "This event has no refunds.".into(),
+            Some(end) => format!("You can request a refund until {}.", self.at_venue(end).local),
+            None if self.refund_rule.is_empty() => "The organiser decides each refund request.".into(),
+            None => String::new(),
+        };
+        format!("{deadline}\n{}", self.refund_rule).trim().to_string()
+    }
+
+    /// Returns whether a ticket can be bought now.
+    pub fn is_on_sale(&self) -> bool {
+        self.closed.is_none() && self.counts.free.0 > 0
     }
 
     /// Returns whether it is an open show whose tickets were all moved or withdrawn.
@@ -205,6 +244,7 @@ impl Show {
             (Closed::NotStarted, None) => "Not on sale yet".into(),
             (Closed::Ended, _) => "The sale has ended".into(),
             (Closed::SellerGone, _) => "Not for sale".into(),
+            (Closed::Cancelled, _) => "Cancelled".into(),
         })
     }
 }

@@ -33,6 +33,8 @@ pub struct Ticket {
     pub seller_gone: bool,
     /// Only tickets of organised shows have one.
     pub category_id: Option<String>,
+    /// The reseller's ticket, if this one was listed in a resale.
+    pub resale_of: Option<String>,
     /// It is off sale because its buyer got the money back.
     #[serde(default)]
     pub refunded: bool,
@@ -104,7 +106,7 @@ impl Ticket {
 
     /// Returns whether it is a standing ticket of an organised show, which buyers order by quantity.
     pub fn is_by_quantity(&self) -> bool {
-        self.category_id.is_some() && self.seat.seat.is_none()
+        self.category_id.is_some() && self.seat.seat.is_none() && self.resale_of.is_none()
     }
 
     pub fn is_available(&self) -> bool {
@@ -151,32 +153,5 @@ impl Ticket {
             TicketStatus::Withdrawn if self.refunded => "Refunded, off sale",
             TicketStatus::Withdrawn => "Off sale",
         }
-    }
-}
-
-/// A bought ticket: signed, so that anybody can check it.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Bought {
-    pub ticket_id: String,
-    pub title: String,
-    #[serde(flatten)]
-    pub seat: Seat,
-    pub token: String,
-    pub qr: String,
-    pub file: String,
-}
-
-impl Bought {
-    pub fn place(&self) -> String {
-        self.seat.place()
-    }
-
-    pub fn event(&self) -> String {
-        self.seat.event_beside(&self.title)
-    }
-
-    pub fn starts(&self) -> Option<VenueTime> {
-        self.seat.starts()
     }
 }

@@ -13,6 +13,7 @@
 mod availability;
 mod frame;
 mod streams;
+mod waiting;
 
 use std::sync::Arc;
 use std::time::Duration;

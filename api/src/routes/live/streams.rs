@@ -11,6 +11,7 @@ use utoipa_axum::routes;
 
 use super::availability::{__path_availability, availability};
 use super::frame::Frame;
+use super::waiting::{__path_waiting, waiting};
 use super::{Reader, ResumeQuery, Watched, respond};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
@@ -23,7 +24,11 @@ use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
 
 pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(availability)).routes(routes!(of_ticket)).routes(routes!(of_order))
+    OpenApiRouter::new()
+        .routes(routes!(availability))
+        .routes(routes!(of_ticket))
+        .routes(routes!(of_order))
+        .routes(routes!(waiting))
 }
 
 /// `GET /api/tickets/:id/events`: a ticket as it changes, as server-sent events. The data of a `ticket` event is the

@@ -10,6 +10,8 @@ use utoipa::ToSchema;
 
 use crate::routes::admission;
 use crate::routes::beside::{Beside, RefundRequestView};
+use crate::routes::line_changes::LineChange;
+use crate::routes::refunds::{RefundView, TicketRefund};
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::statuses;
@@ -42,6 +44,22 @@ struct LineView<'a> {
     /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund.
     #[serde(rename = "changedAfterSale", skip_serializing_if = "Option::is_none")]
     changed_after_sale: Option<bool>,
+    /// `transferred`, `listed` or `resold`, if the payer has passed the ticket on or offers it for resale.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    custody: Option<&'static str>,
+    /// Present after a move of its show, while the payer holds the ticket. Until then they are refunded on request.
+    #[serde(rename = "refundableUntil", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    refundable_until: Option<Rfc3339>,
+    /// Present and true if its show is cancelled.
+    #[serde(rename = "showCancelled", skip_serializing_if = "Option::is_none")]
+    show_cancelled: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    refund: Option<TicketRefund>,
+    /// What is left of its price, if money of the order has gone back or is owed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    refundable: Option<Price>,
     /// When its holder was let in.
     #[serde(rename = "admittedAt", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
@@ -80,6 +98,12 @@ pub struct OrderView<'a> {
     /// Present and true if the buyer's bank has returned the money after a dispute. The tickets are not valid.
     #[serde(skip_serializing_if = "Option::is_none")]
     charged_back: Option<bool>,
+    /// Present and true while the order is live, if the ledger has placed it for a party on a waiting list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from_waiting_list: Option<bool>,
+    /// The refunds of tickets and amounts, oldest first. Those made at the provider count only in `refunded`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    refunds: Vec<RefundView>,
     /// The buyer's request for the money, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_request: Option<RefundRequestView<'a>>,
@@ -109,6 +133,11 @@ impl<'a> OrderView<'a> {
             seat: SeatView::default(),
             was: None,
             changed_after_sale: None,
+            custody: None,
+            refundable_until: None,
+            show_cancelled: None,
+            refund: TicketRefund::of(order, line.ticket),
+            refundable: None,
             admitted_at: None,
             gate: None,
         };
@@ -126,6 +155,8 @@ impl<'a> OrderView<'a> {
             currency: order.currency,
             refunded: (order.refunded_minor > 0).then(|| Price::new(order.refunded_minor, order.currency)),
             charged_back: None,
+            from_waiting_list: None,
+            refunds: Vec::new(),
             refund_request: None,
             expires_in_seconds: left_ms.div_ceil(1_000),
             extensions_left: match order.status {
@@ -152,11 +183,23 @@ impl<'a> OrderView<'a> {
                 seat: SeatView::of(None, &seen.details, seen.zone.as_deref()),
             });
             line.changed_after_sale = beside.is_changed_after_sale(self.id, line.id).then_some(true);
+            line.custody = beside.custody(self.id, self.user_id, line.id);
+            match beside.change(self.id, line.id) {
+                Some(LineChange::Cancelled) => line.show_cancelled = Some(true),
+                Some(LineChange::Moved { refunds_end_ms }) => {
+                    (line.changed_after_sale, line.refundable_until) = (Some(true), Some(rfc3339(refunds_end_ms)));
+                }
+                None => {}
+            }
+            let left_minor = beside.money_back.get(&self.id).and_then(|back| back.refundable_of(line.id));
+            line.refundable = left_minor.map(|minor| Price::new(minor, self.currency));
             let admission = beside.admission(self.id, line.id);
             line.admitted_at = admission.map(|admission| rfc3339(admission.admitted_ms));
             line.gate = admission.and_then(admission::gate);
         }
+        self.refunds = beside.money_back.get(&self.id).map(|back| back.refunds.clone()).unwrap_or_default();
         self.refund_request = beside.refund_request(self.id);
+        self.from_waiting_list = beside.from_waiting_list.contains(&self.id).then_some(true);
         self.charged_back = beside.is_charged_back(self.id).then_some(true);
         self
     }

@@ -29,11 +29,19 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     venue: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    city: Raw<'a>,
+    /// The seller's name as buyers read it.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    organiser_name: Raw<'a>,
     /// The time zone of the venue, such as `Europe/London`. Times without an offset are by its clocks.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     time_zone: Raw<'a>,
-    /// A new start shifts `doorsAt` and `saleEndsAt` by as much, unless they are sent too.
+    /// A new start shifts `doorsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by as much, unless they are sent
+    /// too.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
@@ -60,6 +68,18 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     refund_rule: Raw<'a>,
+    /// Buyers may request a refund until then. Without it, there is no deadline.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Time>)]
+    refunds_end_at: Raw<'a>,
+    /// Without it, transfers and resale end when the show starts.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Time>)]
+    transfers_end_at: Raw<'a>,
+    /// `false`: buyers cannot resell their tickets. `true` by default.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<bool>)]
+    resale_allowed: Raw<'a>,
     /// The most tickets that one buyer may have locked or bought; 8 by default. Each new guest is a new buyer, so set
     /// `requiresVerifiedAccount` where this limit matters.
     #[serde(borrow, default, deserialize_with = "fields::given")]
@@ -75,6 +95,8 @@ impl Members for ShowBody<'_> {
     const KNOWN: &'static [&'static str] = &[
         "name",
         "venue",
+        "city",
+        "organiserName",
         "timeZone",
         "startsAt",
         "currency",
@@ -83,6 +105,9 @@ impl Members for ShowBody<'_> {
         "saleEndsAt",
         "description",
         "refundRule",
+        "refundsEndAt",
+        "transfersEndAt",
+        "resaleAllowed",
         "ticketsPerBuyerMax",
         "requiresVerifiedAccount",
     ];
@@ -122,6 +147,14 @@ impl ShowBody<'_> {
                 *text = complaints.line(raw, field, TEXT_LETTERS_MAX).unwrap_or_default();
             }
         }
+        let short_texts = [
+            (self.city, "city", &mut details.city),
+            (self.organiser_name, "organiserName", &mut details.organiser_name),
+        ];
+        for (raw, field, text) in short_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
+            *text = tidy(&complaints.optional(filled(raw), fields::text, field, "Must be a text").unwrap_or_default());
+            complaints.check_length(text, field, TEXT_LETTERS_MAX);
+        }
         let long_texts = [
             (self.description, "description", DESCRIPTION_LETTERS_MAX, &mut details.description),
             (self.refund_rule, "refundRule", REFUND_RULE_LETTERS_MAX, &mut details.refund_rule),
@@ -137,6 +170,10 @@ impl ShowBody<'_> {
         }
         if self.requires_verified_account.is_some() {
             details.verified_only = complaints.flag(filled(self.requires_verified_account), "requiresVerifiedAccount");
+        }
+        if self.resale_allowed.is_some() {
+            let raw = filled(self.resale_allowed);
+            details.resale_forbidden = raw.is_some() && !complaints.flag(raw, "resaleAllowed");
         }
         self.apply_times(&mut details, complaints);
         details
@@ -161,6 +198,8 @@ impl ShowBody<'_> {
         };
         details.doors_ms = time(self.doors_at, "doorsAt", shifted(details.doors_ms));
         details.sale_ends_ms = time(self.sale_ends_at, "saleEndsAt", shifted(details.sale_ends_ms));
+        details.refunds_end_ms = time(self.refunds_end_at, "refundsEndAt", shifted(details.refunds_end_ms));
+        details.transfers_end_ms = time(self.transfers_end_at, "transfersEndAt", shifted(details.transfers_end_ms));
         details.sale_starts_ms = time(self.sale_starts_at, "saleStartsAt", details.sale_starts_ms);
     }
 }

@@ -119,13 +119,18 @@ pub async fn revise(
     // The command depends on the show's state, which a retry finds changed. So the key covers the request instead.
     let key = idempotency::key(&headers, &codec::encode(&(id, expected, body.bytes())))?;
     let command = Command::ReviseShow { show: id, details, version: expected.or(Some(show.version)) };
-    match app.propose(caller.actor(), key, command).await? {
-        Ok(done) => changed(&app, &caller, StatusCode::OK, id, &done).await,
+    let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;
+    changed(&app, &caller, StatusCode::OK, id, &done).await
+}
+
+/// Returns the outcome of a command that was built from the show's details. `expected` is the version in `If-Match`.
+pub fn revised(outcome: Result<Done, RefusedCommand>, expected: Option<u64>) -> Result<Done, ApiError> {
+    match outcome {
         Err(RefusedCommand { refusal: Refusal::VersionMismatch { .. }, decided_at, .. }) if expected.is_none() => {
             let message = "Another request changed the show at the same time; send this one again, with a new key";
             Err(ApiError::conflict("concurrent_change", message).log_index(decided_at))
         }
-        Err(refused) => Err(refused.into()),
+        outcome => Ok(outcome?),
     }
 }
 

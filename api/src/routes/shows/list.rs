@@ -29,12 +29,15 @@ use crate::wire::shapes::Problem;
 
 /// Maximum number of pages of an index that one request reads.
 const PAGES_MAX: usize = 120;
+/// The categories of a show whose names a search reads.
+const SEARCHED_CATEGORIES_MAX: usize = 8;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct ShowsQuery {
-    /// Words of the name or the venue, with a typo at most in each; their initials; or parts of the date.
+    /// Words of the name or the venue, with a typo at most in each; their initials; parts of the date; or words of
+    /// the first 8 categories.
     q: Option<String>,
     /// A whole name, in any case: all its dates and venues, past ones too.
     name: Option<String>,
@@ -115,11 +118,21 @@ impl Wanted {
         Ok(running.then_some(Source::Running).into_iter().chain([Source::Listed(filter)]).collect())
     }
 
-    fn has(&self, show: &Show, zones: &mut Zones) -> bool {
+    fn has(&self, state: &Ledger, show: &Show, zones: &mut Zones) -> Result<bool, StoreError> {
         let starts_ms = show.details.starts_ms;
-        self.from_ms.is_none_or(|from_ms| from_ms <= starts_ms)
-            && self.to_ms.is_none_or(|to_ms| starts_ms < to_ms)
-            && self.search.as_ref().is_none_or(|search| search.finds(&show.details, zones))
+        if self.from_ms.is_some_and(|from_ms| starts_ms < from_ms) || self.to_ms.is_some_and(|to_ms| to_ms <= starts_ms)
+        {
+            return Ok(false);
+        }
+        let Some(search) = &self.search else { return Ok(true) };
+        if search.finds(&show.details, "", zones) {
+            return Ok(true);
+        }
+        let mut names = Vec::new();
+        for id in show.categories.iter().take(SEARCHED_CATEGORIES_MAX) {
+            names.extend(query::category(state, *id)?.map(|category| category.name));
+        }
+        Ok(!names.is_empty() && search.finds(&show.details, &names.join(" "), zones))
     }
 
     fn is_filtered(&self) -> bool {
@@ -172,7 +185,7 @@ impl Scan<'_> {
         let page = self.rows(state, source, after, if self.wanted.is_filtered() { PAGE_ROWS_MAX } else { limit })?;
         let (mut rows, count) = (Vec::new(), page.rows.len());
         for (at, (id, show)) in page.rows.into_iter().enumerate() {
-            if !self.wanted.has(&show, &mut self.zones) {
+            if !self.wanted.has(state, &show, &mut self.zones)? {
                 continue;
             }
             let mut stocked = StockedShow::read(self.app, state, id, show)?;

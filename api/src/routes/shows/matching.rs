@@ -1,7 +1,7 @@
 //! A search for shows as people type it: `cubs june 26`, `Cubs vs Dodgers`, `LA`, `dogers`, `6/26`.
 //!
-//! Each word must begin a word of the name or the venue, differ from one by a typo, be the initials of some, or be a
-//! part of the date at the venue.
+//! Each word must begin a word of the name, the venue or the city, differ from one by a typo, be the initials of some, or be a
+//! part of the date at the venue. The name of a category counts too: `dodgers loge`.
 
 use std::collections::BTreeMap;
 
@@ -59,12 +59,14 @@ impl Search {
         words
     }
 
-    /// Returns whether every word fits the show.
-    pub fn finds(&self, show: &ShowDetails, zones: &mut Zones) -> bool {
-        let names = [words(&show.name), words(&show.venue)].concat();
+    /// Returns whether every word fits the show, or begins a word in `categories`, the names of its categories.
+    pub fn finds(&self, show: &ShowDetails, categories: &str, zones: &mut Zones) -> bool {
+        let names = [words(&show.name), words(&show.venue), words(&show.city)].concat();
         let initials: String = names.iter().filter_map(|name| name.chars().next()).collect();
+        let categories = words(categories);
         let is_named = |word: &&String| {
             names.iter().any(|name| name.starts_with(word.as_str()) || is_almost(word, name))
+                || word.len() > INITIALS_MAX && categories.iter().any(|name| name.starts_with(word.as_str()))
                 || (2..=INITIALS_MAX).contains(&word.len()) && initials.contains(word.as_str())
         };
         let rest: Vec<&str> = self.words.iter().filter(|word| !is_named(word)).map(String::as_str).collect();
@@ -155,7 +157,7 @@ mod tests {
             starts_ms: parse_rfc3339("2031-06-27T02:10:00Z").unwrap(),
             ..ShowDetails::default()
         };
-        let finds = |text: &str| Search::new(text).is_some_and(|search| search.finds(&show, &mut Zones::default()));
+        let finds = |text: &str| Search::new(text).is_some_and(|search| search.finds(&show, "", &mut Zones::default()));
         let typos = ["dodgres", "dogers", "doddgers", "dodgert", "fodgers"];
         let dates = ["cubs june 26", "thu 26th jun", "thursday cubs 2031", "6/26", "26.06."];
         for search in [&typos[..], &dates, &["Cubs vs. Dodgers", "LA", "angeles"]].concat() {

@@ -5,19 +5,27 @@
 
 mod body;
 mod categories;
+mod changes;
 mod details;
+mod dry_run;
+mod jobs;
 mod list;
 mod matching;
+mod offers;
 mod orders;
 mod picture;
 mod plan;
+mod resale;
 mod seat_map;
 mod seats;
+mod sections;
 mod tickets;
-mod transcode;
+pub mod transcode;
 mod view;
 mod visibility;
 mod waiting_list;
+
+pub use visibility::visible;
 
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -28,10 +36,17 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(list::list, details::create))
         .routes(routes!(details::show, details::revise))
+        .routes(routes!(resale::resale_offers))
         .routes(routes!(details::publish))
+        .routes(routes!(changes::cancel))
+        .routes(routes!(changes::relocate))
+        .routes(routes!(changes::send_message))
+        .routes(routes!(jobs::list))
         .routes(routes!(categories::create))
         .routes(routes!(categories::change))
         .routes(routes!(seat_map::list, seats::add))
+        .routes(routes!(sections::list))
+        .routes(routes!(offers::list))
         .routes(routes!(plan::import))
         .routes(routes!(picture::put, picture::remove))
         .routes(routes!(picture::show))

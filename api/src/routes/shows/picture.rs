@@ -12,7 +12,7 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::details::changed;
-use super::transcode::transcode;
+use super::transcode::{UPLOAD_BYTES_MAX, transcode};
 use super::view::ShowView;
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Ledger};
@@ -23,8 +23,6 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::RESOURCE_POLICY;
 use crate::wire::shapes::{File, IdempotencyParam};
 
-/// Size limit of an upload, in bytes.
-const UPLOAD_BYTES_MAX: usize = 5 << 20;
 /// A picture counts as this many tickets sent in bulk, which take about as much room in the log.
 const ROWS_PER_PICTURE: usize = 2_000;
 

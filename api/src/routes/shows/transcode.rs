@@ -1,11 +1,11 @@
-//! Decodes an uploaded picture within limits, and encodes it again in two sizes.
+//! Decodes an uploaded picture within limits, and encodes it again: in two sizes for a show, or as the logo.
 //!
 //! Only the new bytes are stored, so neither the upload's metadata nor anything hidden in it reaches a browser.
 
 use std::io::Cursor;
 
 use holdfast_ledger::command::NewPicture;
-use holdfast_ledger::entities::Picture;
+use holdfast_ledger::entities::{BrandingChange, Picture};
 use holdfast_ledger::limits::{PICTURE_LARGE_BYTES_MAX, PICTURE_SMALL_BYTES_MAX};
 use image::codecs::jpeg::JpegEncoder;
 use image::metadata::Orientation;
@@ -13,12 +13,17 @@ use image::{DynamicImage, ImageDecoder, ImageError, ImageReader, Limits, Rgb, Rg
 
 use crate::wire::error::ApiError;
 
+/// Size limit of an upload, in bytes.
+pub const UPLOAD_BYTES_MAX: usize = 5 << 20;
 /// Maximum number of pixels of an upload. A photo of 24 megapixels fits.
 const PIXELS_MAX: u64 = 25_000_000;
 /// Maximum size of the decoded upload, in bytes.
 const DECODED_BYTES_MAX: u64 = 100_000_000;
-/// The least width and height of an upload, in pixels.
+/// The least width and height of a show's picture and of a logo, in pixels.
 const SIDE_MIN: u32 = 160;
+const LOGO_SIDE_MIN: u32 = 32;
+/// The most width and height of a stored logo, in pixels.
+const LOGO_SIZE_MAX: (u32, u32) = (480, 96);
 const LARGE_WIDTH: u32 = 1_280;
 const SMALL_WIDTH: u32 = 640;
 /// JPEG qualities, which are tried until the result is small enough.
@@ -26,7 +31,8 @@ const QUALITIES: [u8; 5] = [80, 60, 40, 20, 5];
 
 /// Returns the middle of a JPEG, PNG or WebP picture, cropped to 16:9. It takes up to a second of CPU time.
 pub fn transcode(upload: &[u8]) -> Result<NewPicture, ApiError> {
-    let (width, height, picture) = decode(upload).map(|picture| (picture.width(), picture.height(), picture))?;
+    let (width, height, picture) =
+        decode(upload, SIDE_MIN).map(|picture| (picture.width(), picture.height(), picture))?;
     let cropped_width = width.min(height * 16 / 9);
     let cropped_height = cropped_width * 9 / 16;
     let cropped =
@@ -39,7 +45,20 @@ pub fn transcode(upload: &[u8]) -> Result<NewPicture, ApiError> {
     })
 }
 
-fn decode(upload: &[u8]) -> Result<DynamicImage, ApiError> {
+/// Returns the whole of a JPEG, PNG or WebP picture as the shop's logo. It is never enlarged.
+pub fn logo(upload: &[u8]) -> Result<BrandingChange, ApiError> {
+    let (mut logo, (width_max, height_max)) = (decode(upload, LOGO_SIDE_MIN)?, LOGO_SIZE_MAX);
+    if logo.width() > width_max || logo.height() > height_max {
+        logo = logo.thumbnail(width_max, height_max);
+    }
+    Ok(BrandingChange::Logo {
+        picture: encode(&logo, PICTURE_SMALL_BYTES_MAX)?,
+        width: logo.width(),
+        height: logo.height(),
+    })
+}
+
+fn decode(upload: &[u8], side_min: u32) -> Result<DynamicImage, ApiError> {
     let mut reader = ImageReader::new(Cursor::new(upload)).with_guessed_format().expect("memory can be read");
     let mut limits = Limits::default();
     limits.max_alloc = Some(DECODED_BYTES_MAX);
@@ -49,8 +68,8 @@ fn decode(upload: &[u8]) -> Result<DynamicImage, ApiError> {
     if u64::from(width) * u64::from(height) > PIXELS_MAX || decoder.total_bytes() > DECODED_BYTES_MAX {
         return Err(too_large());
     }
-    if width.min(height) < SIDE_MIN {
-        let message = format!("The picture must be at least {SIDE_MIN} pixels wide and high");
+    if width.min(height) < side_min {
+        let message = format!("The picture must be at least {side_min} pixels wide and high");
         return Err(ApiError::bad_field("picture", "invalid", message));
     }
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);

@@ -45,6 +45,7 @@ enum ShowKind {
 enum StatusView {
     Draft,
     Published,
+    Cancelled,
 }
 
 /// Why a show sells nothing at the moment, whatever its stock.
@@ -55,6 +56,7 @@ enum SaleClosed {
     NotStarted,
     Ended,
     SellerGone,
+    Cancelled,
 }
 
 /// The paths of a show's picture: JPEG, 16:9, at most 640 and 1,280 pixels wide.
@@ -73,6 +75,20 @@ struct OwnStock {
     withdrawn: u32,
 }
 
+/// The last move of a show: its name, venue and start before it.
+#[derive(Serialize, ToSchema)]
+#[schema(as = ShowMove)]
+#[serde(rename_all = "camelCase")]
+struct MoveView<'a> {
+    name: &'a str,
+    venue: &'a str,
+    #[schema(value_type = Time)]
+    starts_at: Rfc3339,
+    /// Until then, payers who bought before the move are refunded on request.
+    #[schema(value_type = Time)]
+    refunds_end_at: Rfc3339,
+}
+
 /// One date at one venue.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Show)]
@@ -86,6 +102,8 @@ pub struct ShowView<'a> {
     name: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     venue: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    city: Option<&'a str>,
     /// The IANA name of the venue's time zone.
     #[serde(skip_serializing_if = "Option::is_none")]
     time_zone: Option<&'a str>,
@@ -121,9 +139,22 @@ pub struct ShowView<'a> {
     #[schema(value_type = Option<EntityId>)]
     organiser_id: Option<UserId>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    organiser_name: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     description: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_rule: Option<&'a str>,
+    /// Buyers may request a refund until then. Missing: there is no deadline.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    refunds_end_at: Option<Rfc3339>,
+    /// Missing: transfers and resale end when the show starts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    transfers_end_at: Option<Rfc3339>,
+    resale_allowed: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    moved: Option<MoveView<'a>>,
     /// The most tickets that one buyer may have locked or bought. Open shows have no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     tickets_per_buyer_max: Option<u32>,
@@ -155,10 +186,12 @@ impl<'a> ShowView<'a> {
             status: match show.status {
                 ShowStatus::Draft => StatusView::Draft,
                 ShowStatus::Published => StatusView::Published,
+                ShowStatus::Cancelled => StatusView::Cancelled,
             },
             version: show.version,
             name: &details.name,
             venue: given(&details.venue),
+            city: given(&details.city),
             time_zone: details.zone.as_deref(),
             starts_at: rfc3339(details.starts_ms),
             doors_at: details.doors_ms.map(rfc3339),
@@ -172,8 +205,18 @@ impl<'a> ShowView<'a> {
             sold: stock.sold,
             own: own.map(|Stock { free, locked, sold, withdrawn }| OwnStock { free, locked, sold, withdrawn }),
             organiser_id: show.organiser,
+            organiser_name: given(&details.organiser_name),
             description: given(&details.description),
             refund_rule: given(&details.refund_rule),
+            refunds_end_at: details.refunds_end_ms.map(rfc3339),
+            transfers_end_at: details.transfers_end_ms.map(rfc3339),
+            resale_allowed: !details.resale_forbidden,
+            moved: show.moved.as_ref().map(|moved| MoveView {
+                name: &moved.name,
+                venue: &moved.venue,
+                starts_at: rfc3339(moved.starts_ms),
+                refunds_end_at: rfc3339(moved.refunds_end_ms),
+            }),
             tickets_per_buyer_max: show.organiser.map(|_| show.tickets_per_buyer_max()),
             requires_verified_account: details.verified_only.then_some(true),
             picture: show.picture_version.map(|version| PicturePaths::new(*id, version)),
@@ -191,6 +234,7 @@ impl SaleClosed {
             Closed::NotStarted { .. } => SaleClosed::NotStarted,
             Closed::Ended => SaleClosed::Ended,
             Closed::Organiser => SaleClosed::SellerGone,
+            Closed::Cancelled => SaleClosed::Cancelled,
         }
     }
 }

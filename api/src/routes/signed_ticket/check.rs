@@ -6,15 +6,17 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::{NodeKey, Order, OrderStatus};
+use holdfast_ledger::entities::{NodeKey, Order};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
+use holdfast_ledger::validity::{Code, Void};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use super::{Claims, FoundOrder, found};
+use super::{Claims, Completion};
 use crate::app::ticket_code::TicketCode;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
@@ -43,6 +45,55 @@ pub enum Rejection {
     Refunded,
     /// Its holder was let in before.
     Admitted,
+    /// Its show is cancelled.
+    Cancelled,
+    /// A newer code has replaced it.
+    Transferred,
+    /// It is listed for resale.
+    Listed,
+    Resold,
+    /// At a door: it is for another show.
+    OtherShow,
+    /// At a door: another seller has sold it.
+    OtherSeller,
+    /// At a door: its show is not today, and `anyDay` was not sent.
+    OtherDay,
+    /// At a door: the scan is a retry of one that was undone.
+    Undone,
+}
+
+impl From<Void> for Rejection {
+    fn from(void: Void) -> Rejection {
+        match void {
+            Void::NotFound => Rejection::UnknownOrder,
+            Void::NotSold(_) => Rejection::NotComplete,
+            Void::Refunded => Rejection::Refunded,
+            Void::ShowCancelled => Rejection::Cancelled,
+            Void::Transferred => Rejection::Transferred,
+            Void::Listed => Rejection::Listed,
+            Void::Resold => Rejection::Resold,
+        }
+    }
+}
+
+impl Rejection {
+    /// Returns what the refusal of an admission says about the ticket; `None` if it is about the scanner.
+    pub fn of(refusal: &Refusal) -> Option<Rejection> {
+        Some(match refusal.code() {
+            "already_admitted" => Rejection::Admitted,
+            "other_show" => Rejection::OtherShow,
+            "not_owner" => Rejection::OtherSeller,
+            "scan_undone" => Rejection::Undone,
+            "ticket_not_found" | "order_not_found" => Rejection::UnknownOrder,
+            "order_expired" | "order_cancelled" | "payment_in_progress" => Rejection::NotComplete,
+            "order_refunded" => Rejection::Refunded,
+            "show_cancelled" => Rejection::Cancelled,
+            "ticket_transferred" => Rejection::Transferred,
+            "ticket_listed" => Rejection::Listed,
+            "ticket_resold" => Rejection::Resold,
+            _ => return None,
+        })
+    }
 }
 
 /// The answer at the door.
@@ -60,6 +111,9 @@ struct VerificationView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     ticket_id: Option<TicketId>,
+    /// The code's issue, which rises with each transfer. An admission has to name it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    issue: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     title: Option<&'a str>,
     #[serde(flatten)]
@@ -132,19 +186,25 @@ fn scanned(text: &str) -> &str {
 struct Signed {
     order: OrderId,
     ticket: TicketId,
+    issue: u32,
     /// The buyer and the log index of the completion. A code does not contain them.
     rest: Option<(UserId, u64)>,
 }
 
 impl From<Claims> for Signed {
     fn from(claims: Claims) -> Signed {
-        Signed { order: claims.order, ticket: claims.ticket, rest: Some((claims.sub, claims.index)) }
+        Signed {
+            order: claims.order,
+            ticket: claims.ticket,
+            issue: claims.issue,
+            rest: Some((claims.sub, claims.index)),
+        }
     }
 }
 
 impl From<TicketCode> for Signed {
     fn from(code: TicketCode) -> Signed {
-        Signed { order: code.order, ticket: code.ticket, rest: None }
+        Signed { order: code.order, ticket: code.ticket, issue: code.issue, rest: None }
     }
 }
 
@@ -158,6 +218,11 @@ async fn signed(app: &App, token: &str) -> Result<Result<Signed, Rejection>, Api
     }
     let claims = session::read_token::<Claims>(app, Purpose::Ticket, token).await?;
     Ok(claims.map(Signed::from).ok_or(Rejection::Forged))
+}
+
+/// Returns what a scanned text signs, or why it is no ticket of this cluster. The code may be void by now.
+pub async fn signed_code(app: &App, text: &str) -> Result<Result<Code, Rejection>, ApiError> {
+    Ok(signed(app, scanned(text)).await?.map(|Signed { ticket, order, issue, .. }| Code { ticket, order, issue }))
 }
 
 /// Returns whether a node of this cluster has signed a code.
@@ -185,23 +250,19 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
         let signed_for = signed.rest.map(|(buyer, _)| query::user(state, buyer)).transpose()?.flatten();
         let has_moved = signed_for.is_some_and(|buyer| buyer.erased);
         let is_buyers = |order: &Order| has_moved || signed.rest.is_none_or(|(buyer, _)| buyer == order.user);
-        Ok((query::order(state, signed.order)?.filter(is_buyers), found(state, signed.order)?, admission))
+        let code = Code { ticket: signed.ticket, order: signed.order, issue: signed.issue };
+        let order = query::order(state, signed.order)?.filter(|order| code.issue > 0 || is_buyers(order));
+        let completion = order.map(|order| Completion::read(state, signed.order, &order)).transpose()?;
+        Ok((completion.zip(query::ticket(state, signed.ticket)?), query::validity(state, code)?, admission))
     };
     let seen = app.read(Consistency::Linearizable, find).await?;
-    let (order, found, admission) = seen.value;
+    let (found, validity, admission) = seen.value;
     // The order may be missing from a restored ledger.
-    let Some(order) = order else {
+    let Some((completion, ticket)) = &found else {
         return Ok(not_good(seen.index, Rejection::UnknownOrder, Some(&signed)));
     };
-    let Some(FoundOrder { bought, is_refunded }) = found else {
-        assert!(order.status != OrderStatus::Complete, "a complete order is found");
-        return Ok(not_good(seen.index, Rejection::NotComplete, Some(&signed)));
-    };
-    let Some(ticket) = bought.tickets.get(&signed.ticket) else {
-        return Ok(not_good(seen.index, Rejection::UnknownOrder, Some(&signed)));
-    };
-    if is_refunded {
-        return Ok(not_good(seen.index, Rejection::Refunded, Some(&signed)));
+    if let Err(void) = validity {
+        return Ok(not_good(seen.index, void.into(), Some(&signed)));
     }
     // After a refund, the same ticket may belong to another order.
     let admission = admission.filter(|admission| admission.order == signed.order);
@@ -210,9 +271,10 @@ async fn check(app: &App, text: &str) -> Result<Response, ApiError> {
         reason: admission.is_some().then_some(Rejection::Admitted),
         order_id: Some(signed.order),
         ticket_id: Some(signed.ticket),
+        issue: Some(signed.issue),
         title: Some(&ticket.title),
         seat: SeatView::new(ticket),
-        completed_at_index: Some(signed.rest.map_or(bought.completed_index, |(_, index)| index)),
+        completed_at_index: Some(signed.rest.map_or(completion.index, |(_, index)| index)),
         admitted_at: admission.as_ref().map(|admission| rfc3339(admission.admitted_ms)),
         gate: admission.as_ref().and_then(admission::gate),
     };
@@ -225,6 +287,7 @@ fn not_good(index: u64, reason: Rejection, signed: Option<&Signed>) -> Response 
         reason: Some(reason),
         order_id: signed.map(|signed| signed.order),
         ticket_id: signed.map(|signed| signed.ticket),
+        issue: signed.map(|signed| signed.issue),
         title: None,
         seat: SeatView::default(),
         completed_at_index: None,

@@ -1,8 +1,8 @@
-//! Signed tickets: a compact JWS for the buyer, which anybody can check with the public keys.
+//! Signed tickets: a compact JWS for the holder, which anybody can check with the public keys.
 //!
-//! A signed ticket names the ticket, the order, the buyer's id, and the log index of the entry that completed the
-//! order. It has no personal data and never expires. But an order can be refunded, so each [`check`] also reads the
-//! order.
+//! A signed ticket names the ticket, the order, the issue, the holder's id, and the log index of the entry that
+//! completed the order. It has no personal data and never expires. But a ticket can be refunded, transferred or resold,
+//! so each [`check`] also reads the ledger.
 //!
 //! The ledger keeps retired keys. Tickets that were signed with one stay valid; sessions under it end.
 //!
@@ -13,49 +13,48 @@
 //! randomness.
 
 pub mod check;
-
-use std::collections::BTreeMap;
+mod emailed;
+mod held;
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_events::wire::Price;
-use holdfast_ledger::entities::{Dispute, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket};
+use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::money::Currency;
-use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_ledger::outcome::{Obstacle, Refusal};
+use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::validity::Code;
 use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
-use http::{HeaderValue, StatusCode, header};
+use http::{HeaderValue, header};
 use qrcode::render::svg::Color;
 use qrcode::{EcLevel, QrCode, QrResult};
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
+#[cfg(not(madsim))]
+pub use self::emailed::CalendarKey;
 use crate::app::ticket_code;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
-use crate::extract::paging::Listing;
+use crate::extract::PathTexts;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PageQuery, PathText, PathTexts, ReadQuery};
-use crate::routes::orders::owned;
-use crate::routes::tickets::SeatView;
-use crate::wire::error::ApiError;
+use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
-use crate::wire::headers::json;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Problem};
+use crate::wire::shapes::Problem;
 
 /// The side of a QR code, in pixels at least.
 const QR_PIXELS_MIN: u32 = 320;
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
-        .routes(routes!(of_order))
-        .routes(routes!(held))
+        .routes(routes!(held::of_order))
+        .routes(routes!(held::held))
+        .routes(routes!(held::held_ticket))
+        .routes(routes!(emailed::emailed))
         .routes(routes!(file))
         .routes(routes!(check::verify, check::verify_sent))
 }
@@ -65,137 +64,49 @@ pub fn routes() -> OpenApiRouter<App> {
 struct Claims {
     order: OrderId,
     ticket: TicketId,
-    /// The buyer.
+    /// The holder.
     sub: UserId,
     /// The log index of the entry that completed the order.
     index: u64,
+    /// Left out until the first transfer.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    issue: u32,
 }
 
-/// A complete order, as far as its tickets need it.
-struct Bought {
-    order: Order,
-    tickets: BTreeMap<TicketId, Ticket>,
-    completed_index: u64,
-    completed_ms: u64,
+fn is_zero(issue: &u32) -> bool {
+    *issue == 0
 }
 
-impl Bought {
-    fn views<'a>(&'a self, app: &'a App, id: OrderId) -> impl Iterator<Item = BoughtView<'a>> {
-        self.order.lines.iter().filter_map(move |line| {
-            let ticket = self.tickets.get(&line.ticket)?;
-            Some(BoughtView {
-                ticket_id: line.ticket,
-                order_id: id,
-                title: &ticket.title,
-                price: Price::new(line.price_minor, self.order.currency),
-                currency: self.order.currency,
-                seat: SeatView::new(ticket),
-                token: self.token(app, id, line.ticket),
-                code: code(app, id, line.ticket),
-                qr: format!("/api/orders/{id}/tickets/{}.svg", line.ticket),
-                file: format!("/api/orders/{id}/tickets/{}.jws", line.ticket),
-            })
+/// The entry that completed an order.
+#[derive(Debug, Clone, Copy)]
+struct Completion {
+    index: u64,
+    time_ms: u64,
+}
+
+impl Completion {
+    fn read(state: &Ledger, id: OrderId, order: &Order) -> Result<Completion, StoreError> {
+        let history = query::history(state, id.0, None, PAGE_ROWS_MAX)?;
+        let completes = |event_type| matches!(event_type, EventType::OrderCompleted | EventType::OrderReinstated);
+        // An order has few changes, and all are kept. Without the change, the index and the time of the lock are used.
+        Ok(match history.rows.iter().rev().find(|(_, change)| completes(change.event_type)) {
+            Some((_, change)) => Completion { index: change.index, time_ms: change.time_ms },
+            None => Completion { index: order.fence.index, time_ms: order.created_ms },
         })
     }
 
-    fn token(&self, app: &App, id: OrderId, ticket: TicketId) -> String {
-        let claims = Claims { order: id, ticket, sub: self.order.user, index: self.completed_index };
-        app.tokens.sign(Purpose::Ticket, claims, self.completed_ms / 1_000, None)
+    /// Returns the signed form of one of the order's tickets.
+    fn token(self, app: &App, held: &HeldTicket) -> String {
+        let Code { ticket, order, issue } = held.code;
+        let claims = Claims { order, ticket, sub: held.holder, index: self.index, issue };
+        app.tokens.sign(Purpose::Ticket, claims, self.time_ms / 1_000, None)
     }
 }
 
 /// Returns the short form of a signed ticket, if all nodes of the cluster know it.
-fn code(app: &App, order: OrderId, ticket: TicketId) -> Option<String> {
+pub fn code(app: &App, code: Code) -> Option<String> {
     let is_known = Feature::ShortTicketCodes.enabled(app.cluster_version());
-    is_known.then(|| ticket_code::sign(&app.tokens.key(), &app.settings.issuer, order, ticket))
-}
-
-/// A ticket of a complete order on the wire.
-#[derive(Serialize, ToSchema)]
-#[schema(as = BoughtTicket)]
-#[serde(rename_all = "camelCase")]
-struct BoughtView<'a> {
-    #[schema(value_type = EntityId)]
-    ticket_id: TicketId,
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    title: &'a str,
-    #[schema(value_type = Amount)]
-    price: Price,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    #[serde(flatten)]
-    seat: SeatView<'a>,
-    /// The signed ticket: a compact JWS.
-    token: String,
-    /// Its short form, for QR codes that a client makes itself. The check at the door accepts both. Since version 2 of
-    /// the cluster.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    code: Option<String>,
-    /// The address of its QR code: an SVG image with the address at which anybody can check the ticket, and its short
-    /// form.
-    qr: String,
-    /// The address of the file to download.
-    file: String,
-}
-
-/// `GET /api/orders/:orderId/tickets`: the signed tickets of the caller's own complete order.
-#[utoipa::path(
-    get, path = "/api/orders/{id}/tickets", tag = "orders", security(("session" = [])), params(ReadQuery),
-    responses(
-        (status = 200, description = "A signed ticket for each ticket of the order", body = Vec<BoughtView>),
-        (status = 409, description = "The order is not complete, or was refunded", body = Problem),
-    )
-)]
-async fn of_order(
-    State(app): State<App>,
-    caller: Caller,
-    PathText(id): PathText,
-    Fresh(freshness): Fresh,
-) -> Result<Response, ApiError> {
-    let id: OrderId = path_id(&id, "orderId")?;
-    let (bought, index) = bought(&app, &caller, id, freshness).await?;
-    Ok(json(StatusCode::OK, &bought.views(&app, id).collect::<Vec<_>>(), index))
-}
-
-/// `GET /api/users/me/tickets`: the signed tickets that the caller holds, the newest order first. `limit` counts orders.
-#[utoipa::path(
-    get, path = "/api/users/me/tickets", tag = "orders", security(("session" = [])), params(PageQuery),
-    responses((status = 200, description = "The tickets of a page of orders", body = Vec<BoughtView>))
-)]
-async fn held(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
-    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let (page, mut rows) = (query::tickets_held(state, caller.signed_in.user, after, limit)?, Vec::new());
-        for held in page.rows {
-            let valid = found(state, held.order)?.filter(|found| !found.is_refunded);
-            rows.extend(valid.map(|found| (held.order, found.bought)));
-        }
-        Ok(Page { rows, next: page.next })
-    };
-    let seen = listing.read(&app, find).await?;
-    let rows = seen.value.rows.iter().flat_map(|(id, bought)| bought.views(&app, *id)).collect();
-    Ok(listing.answer_page(&Page { rows, next: seen.value.next.clone() }, seen.index, |view| view))
-}
-
-/// Returns the order, if it is the caller's and complete, and the log index that was read.
-async fn bought(app: &App, caller: &Caller, id: OrderId, freshness: Consistency) -> Result<(Bought, u64), ApiError> {
-    let seen = app.read(freshness, |state| Ok((query::order(state, id)?, found(state, id)?))).await?;
-    let (order, found) = seen.value;
-    let order = owned(order, caller, seen.index)?;
-    let conflict = |code, message| ApiError::conflict(code, message).member("orderId", &id).log_index(seen.index);
-    if !is_paid(&order) {
-        return Err(conflict("order_not_complete", "The order is not complete; its tickets come when it is"));
-    }
-    match found {
-        Some(FoundOrder { bought, is_refunded: false }) => Ok((bought, seen.index)),
-        _ => Err(conflict("order_refunded", "The order was refunded; its tickets are void")),
-    }
-}
-
-/// A complete order as it is found in the state.
-struct FoundOrder {
-    bought: Bought,
-    is_refunded: bool,
+    is_known.then(|| ticket_code::sign(&app.tokens.key(), &app.settings.issuer, code))
 }
 
 /// Returns whether the buyer has paid, even if money was refunded since.
@@ -203,36 +114,7 @@ fn is_paid(order: &Order) -> bool {
     matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded)
 }
 
-/// Returns whether the buyer has the money of a payment again, or is about to get it. A refund returns it, and so does
-/// the buyer's bank when the seller has lost a dispute.
-fn is_given_back(payment: &Payment) -> bool {
-    payment.status == PaymentStatus::Refunded
-        || payment.next == Some(PaymentStep::Refund)
-        || payment.dispute == Some(Dispute::Lost)
-}
-
-fn found(state: &Ledger, id: OrderId) -> Result<Option<FoundOrder>, StoreError> {
-    let Some(order) = query::order(state, id)?.filter(is_paid) else {
-        return Ok(None);
-    };
-    let mut tickets = BTreeMap::new();
-    for line in &order.lines {
-        tickets.extend(query::ticket(state, line.ticket)?.map(|ticket| (line.ticket, ticket)));
-    }
-    let mut is_refunded = order.status == OrderStatus::Refunded;
-    for payment in &order.payments {
-        is_refunded |= query::payment(state, *payment)?.is_some_and(|payment| is_given_back(&payment));
-    }
-    let history = query::history(state, id.0, None, PAGE_ROWS_MAX)?;
-    let completes = |event_type| matches!(event_type, EventType::OrderCompleted | EventType::OrderReinstated);
-    let completed = history.rows.iter().rev().find(|(_, change)| completes(change.event_type));
-    // An order has few changes, and all are kept. Without the change, the index and the time of the lock are used.
-    let (completed_index, completed_ms) =
-        completed.map_or((order.fence.index, order.created_ms), |(_, change)| (change.index, change.time_ms));
-    Ok(Some(FoundOrder { bought: Bought { order, tickets, completed_index, completed_ms }, is_refunded }))
-}
-
-/// `GET /api/orders/:orderId/tickets/:file`: one signed ticket of the caller's own order. `{ticket}.svg` is a QR code
+/// `GET /api/orders/:orderId/tickets/:file`: one signed ticket that the caller holds. `{ticket}.svg` is a QR code
 /// of the address at which anybody can check it. `{ticket}.jws` is a file to keep.
 #[utoipa::path(
     get, path = "/api/orders/{id}/tickets/{file}", tag = "orders", security(("session" = [])),
@@ -241,21 +123,23 @@ fn found(state: &Ledger, id: OrderId) -> Result<Option<FoundOrder>, StoreError> 
             (String = "image/svg+xml"),
             (String = "application/jose"),
         )),
-        (status = 409, description = "The order is not complete, or was refunded", body = Problem),
+        (status = 409, description = "The order is not complete or was refunded, or the ticket is listed", body = Problem),
     )
 )]
 async fn file(State(app): State<App>, caller: Caller, PathTexts(id, file): PathTexts) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
     let (ticket, kind) = file.rsplit_once('.').ok_or_else(|| ApiError::not_found("file_not_found"))?;
     let ticket: TicketId = path_id(ticket, "ticketId")?;
-    let (bought, _) = bought(&app, &caller, id, Consistency::Linearizable).await?;
-    if !bought.tickets.contains_key(&ticket) {
-        return Err(ApiError::not_found("ticket_not_found"));
+    let (order, index) = held::held_of_order(&app, &caller, id, Consistency::Linearizable).await?;
+    let held = order.held.tickets.iter().find(|held| held.code.ticket == ticket);
+    let held = held.ok_or_else(|| ApiError::not_found("ticket_not_found"))?;
+    if held.resale.is_some() {
+        return Err(refused(&Refusal::of_ticket(ticket, Obstacle::Listed), 0).log_index(index));
     }
-    let token = || bought.token(&app, id, ticket);
+    let token = || order.completion.token(&app, held);
     let attachment = format!("attachment; filename=\"ticket-{ticket}.jws\"");
     let (content_type, disposition, body) = match kind {
-        "svg" => ("image/svg+xml", "inline".to_string(), svg(&app, &code(&app, id, ticket).unwrap_or_else(token))?),
+        "svg" => ("image/svg+xml", "inline".to_string(), svg(&app, &code(&app, held.code).unwrap_or_else(token))?),
         "jws" => ("application/jose", attachment, token()),
         _ => return Err(ApiError::not_found("file_not_found")),
     };
@@ -291,7 +175,7 @@ mod tests {
     #[test]
     fn a_qr_code_has_few_squares() {
         let (order, ticket) = (OrderId(Id::mint(1, 12_345_678, 0)), TicketId(Id::mint(1, 1_234_567, 399)));
-        let code = ticket_code::sign(&SigningKey::from_seed(&[1; 32]), "holdfast", order, ticket);
+        let code = ticket_code::sign(&SigningKey::from_seed(&[1; 32]), "holdfast", Code { ticket, order, issue: 100 });
         for (url, squares) in [("https://tickets.example/", 41), ("https://tickets.the-longest-club.example", 45)] {
             assert!(qr(url, &code).unwrap().width() <= squares, "{url}");
         }

@@ -7,6 +7,7 @@ mod edit;
 mod known;
 mod list;
 mod price;
+mod resale;
 mod seat;
 mod timing;
 mod versioned;
@@ -58,6 +59,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(bulk::create_many))
         .routes(routes!(show, edit, withdraw))
         .routes(routes!(schedule_price))
+        .routes(routes!(resale::list_resale, resale::withdraw_resale))
         .routes(routes!(relist))
 }
 

@@ -63,6 +63,14 @@ pub struct TicketView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     category_id: Option<CategoryId>,
+    /// The reseller's ticket, if this one was listed in a resale. `userId` is the seller of both.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    resale_of: Option<TicketId>,
+    /// The ticket that has taken this one's seat in a resale. This one is retired for good.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    resold_as: Option<TicketId>,
     /// `true`: nobody can buy the ticket, because its seller is banned or erased. Only `GET` of one ticket has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seller_gone: Option<bool>,
@@ -182,6 +190,8 @@ impl<'a> TicketView<'a> {
             external_id: None,
             show_id: ticket.show,
             category_id: ticket.allocation.map(|allocation| allocation.category),
+            resale_of: ticket.resale_of.map(|of| of.ticket),
+            resold_as: ticket.custody.resold_as,
             seller_gone: None,
             event_name: details.event_name.as_deref(),
             venue: details.venue.as_deref(),

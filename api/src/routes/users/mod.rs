@@ -9,6 +9,7 @@ mod agent;
 mod claim;
 mod credentials;
 mod email_links;
+mod emails;
 mod guesses;
 mod guests;
 mod keys;
@@ -42,6 +43,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(sessions::list, sessions::revoke_all))
         .routes(routes!(sessions::revoke))
         .routes(routes!(keys::list, keys::create))
+        .routes(routes!(emails::show, emails::choose))
         .routes(routes!(keys::revoke))
         .routes(routes!(email_links::ask_for_reset))
         .routes(routes!(email_links::reset))

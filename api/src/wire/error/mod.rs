@@ -14,8 +14,11 @@ use serde_json::value::{RawValue, to_raw_value};
 
 mod refusals;
 mod show_refusals;
+mod transfer_refusals;
 
 pub use refusals::{complaint, payment_refused, refused};
+#[cfg(not(madsim))]
+pub use transfer_refusals::obstacle_words;
 use utoipa::ToSchema;
 
 /// Seconds after which a request that found no leader may be sent again.

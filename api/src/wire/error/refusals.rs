@@ -58,7 +58,19 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         RefundAsked => (StatusCode::CONFLICT, "You have asked for this money before; the answer is on its way"),
         RefundRefused => (StatusCode::CONFLICT, "You have asked for this money before, and the answer was no"),
         RefundNotAsked => (StatusCode::CONFLICT, "The buyer does not wait for an answer about their money"),
+        RefundNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
+        RefundTooLarge { .. } => (StatusCode::CONFLICT, "The amount is more than what is left to refund"),
+        AlreadyRefunded { .. } => (StatusCode::CONFLICT, "This ticket was refunded, or is being refunded"),
+        RefundFailed { .. } => {
+            (StatusCode::CONFLICT, "A refund of this and other tickets has failed; an operator has to retry that one")
+        }
+        RefundDeadlinePassed { .. } => (StatusCode::CONFLICT, "The show's deadline for refunds has passed"),
         AlreadyAdmitted { .. } => (StatusCode::CONFLICT, "The holder of this ticket was let in before"),
+        GateNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
+        GateRevoked => (StatusCode::FORBIDDEN, "This gate's link was revoked"),
+        OtherShow { .. } => (StatusCode::CONFLICT, "This ticket is for another show"),
+        ScanUndone => (StatusCode::CONFLICT, "This scan was undone"),
+        NotAdmitted { .. } => (StatusCode::CONFLICT, "This ticket is not used, or another scan has used it"),
 
         ShowNotFound | CategoryNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         SeatTaken { .. } => (StatusCode::CONFLICT, "This seat of the show already has a ticket"),
@@ -72,6 +84,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         InvalidSegment { fault, .. } => shows::segment_words(fault),
         ManagedByShow { .. } => (StatusCode::CONFLICT, "This ticket is managed through its show and category"),
         NotOnSale { reason, .. } => (StatusCode::CONFLICT, shows::closed_words(*reason)),
+        ShowsNotReady => (StatusCode::CONFLICT, "Existing tickets are still being assigned to their shows"),
         OwnShow => (StatusCode::BAD_REQUEST, "You cannot buy tickets for your own show"),
         AllHeld { .. } => (StatusCode::CONFLICT, "Other buyers hold the remaining tickets; some may be released soon"),
         SoldOut { largest: 0 } => (StatusCode::CONFLICT, "Sold out"),
@@ -90,6 +103,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         EmailRequired => (StatusCode::BAD_REQUEST, "Give an email address for your tickets"),
         EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
+        Transfer(refusal) => super::transfer_refusals::words(refusal),
 
         IdempotencyKeyReused => (StatusCode::UNPROCESSABLE_ENTITY, "This Idempotency-Key was used for another request"),
         TooManyIdempotencyKeys { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many live idempotency keys"),
@@ -107,6 +121,7 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
             (StatusCode::TOO_MANY_REQUESTS, "Several such mails were sent already; use one of them or try later")
         }
         Bound::Watchers => (StatusCode::CONFLICT, "Too many people watch this ticket"),
+        Bound::Refunds => (StatusCode::CONFLICT, "The order has 50 refunds; refund its tickets, or all that is left"),
         Bound::Watches => (StatusCode::CONFLICT, "You watch too many tickets; stop watching one first"),
         Bound::Line => (StatusCode::CONFLICT, "The line for this ticket is full"),
         Bound::ApiKeys => (StatusCode::CONFLICT, "You have too many API keys; revoke one first"),
@@ -117,7 +132,12 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Shows => (StatusCode::CONFLICT, "You have reached your limit of shows; an operator can raise it"),
         Bound::Categories => (StatusCode::CONFLICT, "The show has too many categories"),
         Bound::Seats => (StatusCode::CONFLICT, "The show has too many seats"),
+        Bound::Gates => (StatusCode::CONFLICT, "The show has too many gates"),
+        Bound::Undos => (StatusCode::CONFLICT, "The scans of this ticket were undone too often"),
+        Bound::Moves => (StatusCode::CONFLICT, "The show was moved too often"),
+        Bound::Messages => (StatusCode::CONFLICT, "The buyers of this show have had too many messages"),
         Bound::GuestOrders => (StatusCode::CONFLICT, "You have placed too many orders as a guest; create an account"),
+        Bound::Offers => (StatusCode::CONFLICT, "You have too many open transfers and listings; end one first"),
         Bound::Places => (StatusCode::CONFLICT, "You are in too many lines; leave one first"),
     }
 }
@@ -163,6 +183,10 @@ fn field_name(field: Field) -> &'static str {
         Field::Segments => "segments",
         Field::Quantity => "quantity",
         Field::Categories => "categoryId",
+        Field::Amount => "amount",
+        Field::Message => "message",
+        Field::Move => "startsAt",
+        Field::RefundsUntil => "refundsUntil",
     }
 }
 
@@ -175,6 +199,7 @@ pub fn complaint(refusal: &Refusal) -> Complaint {
         Refusal::CategoryExists { .. } => Some("name".into()),
         Refusal::SeatTaken { .. } => Some("seat".into()),
         Refusal::EmailRequired => Some("email".into()),
+        Refusal::Transfer(refusal) => super::transfer_refusals::field(refusal).map(Into::into),
         _ => None,
     };
     let message = shows::message(refusal).unwrap_or_else(|| words(refusal).1.into());
@@ -195,6 +220,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
             until(error, "reservedUntil", *deadline_ms)
         }
         Refusal::TicketReservedByYou { ticket, order } => error.member("ticketId", ticket).member("orderId", order),
+        Refusal::Transfer(refusal) => super::transfer_refusals::with_members(error, refusal),
         Refusal::TicketNotFound { ticket }
         | Refusal::TicketSold { ticket }
         | Refusal::TicketWithdrawn { ticket }
@@ -205,6 +231,14 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         | Refusal::TicketNotWithdrawn { ticket }
         | Refusal::TicketNotEditable { ticket } => error.member("ticketId", ticket),
         Refusal::LineClosed { ticket } => error.member("ticketId", ticket).retry_after(2),
+        Refusal::AlreadyRefunded { ticket } => error.member("ticketId", ticket),
+        Refusal::RefundFailed { refund } => error.member("refundId", refund),
+        Refusal::RefundTooLarge { left_minor, currency } => {
+            error.member("refundable", &Price::new(*left_minor, *currency)).member("currency", currency)
+        }
+        Refusal::RefundDeadlinePassed { ticket, ended_ms } => {
+            error.member("ticketId", ticket).member("refundsEndAt", &rfc3339(*ended_ms))
+        }
         Refusal::PriceChanged { ticket, seen_minor, price_minor, currency, version } => error
             .member("ticketId", ticket)
             .member("seenPrice", &seen_minor.map(|minor| Price::new(minor, *currency)))
@@ -231,6 +265,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         | Refusal::OrderRefunded { order }
         | Refusal::NotRefundable { order } => error.member("orderId", order),
         Refusal::PaymentInProgress { order } => error.member("orderId", order).retry_after(2),
+        Refusal::ShowsNotReady => error.retry_after(5),
         Refusal::OutboxFull => error.retry_after(30),
         Refusal::NotOnSale { reason: Closed::NotStarted { sale_starts_ms }, show } => {
             until(error.member("showId", show), "saleStartsAt", *sale_starts_ms)

@@ -6,7 +6,7 @@ use holdfast_ledger::entities::Listing;
 use holdfast_ledger::limits::{
     BULK_TICKETS_MAX, CAPACITY_MAX, LABEL_LETTERS_MAX, NAMED_PRICES_MAX, PARTY_MAX, SEGMENT_SEATS_MAX,
 };
-use holdfast_ledger::outcome::{Closed, Field, Refusal, SegmentFault};
+use holdfast_ledger::outcome::{Bound, Closed, Field, Refusal, SegmentFault};
 use http::StatusCode;
 use serde_json::{Value, json};
 
@@ -36,6 +36,7 @@ pub(super) fn closed_words(reason: Closed) -> &'static str {
         Closed::NotStarted { .. } => "The sale has not started",
         Closed::Ended => "The sale has ended",
         Closed::Organiser => "The show is not on sale",
+        Closed::Cancelled => "The show is cancelled",
     }
 }
 
@@ -59,6 +60,8 @@ pub(super) fn message(refusal: &Refusal) -> Option<String> {
             format!("The capacity cannot be below the {taken} locked and sold tickets")
         }
         Refusal::BuyerLimit { max, held } => format!("The limit for this show is {max} per buyer, and you have {held}"),
+        Refusal::TooMany { what: Bound::Moves, max } => format!("A show can be moved at most {max} times"),
+        Refusal::TooMany { what: Bound::Messages, max } => format!("A show's buyers get at most {max} messages"),
         Refusal::Invalid { field } => return rule(*field),
         _ => return None,
     })
@@ -76,6 +79,9 @@ fn rule(field: Field) -> Option<String> {
         }
         Field::PriceName => "Name at most one of the category's prices for each ticket".into(),
         Field::Doors => "The doors cannot open after the start".into(),
+        Field::Move => "A move needs another start or venue".into(),
+        Field::RefundsUntil => "Buyers need at least 2 days to ask for a refund, or the time until the start".into(),
+        Field::Message => "The message is empty or too long, or has hidden characters".into(),
         Field::SaleStarts => "The sale must start before it ends".into(),
         _ => return None,
     })

@@ -148,8 +148,9 @@ async fn a_bought_ticket_is_shown_printed_and_checked() {
     let here = format!("/tickets/{ticket}");
     let order = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     browser.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
-    browser.get(&order).await.is(200).has(&format!("{ticket}.svg")).has(&format!("{ticket}.jws"));
+    browser.get(&order).await.is(200).has(&format!("{ticket}.svg"));
     let pass = browser.get(&format!("{order}/tickets/{ticket}")).await.is(200).has("Signed seat");
+    let pass = pass.has(&format!("{ticket}.jws"));
     let token = pass.html.split("<code id=\"token\">").nth(1).unwrap().split('<').next().unwrap();
     let anybody = Browser::new();
     anybody.get(&format!("/verify?token={token}")).await.is(200).has("This ticket is valid").has("Signed seat");

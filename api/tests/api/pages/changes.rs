@@ -44,7 +44,8 @@ async fn all_prices_of_an_event_change_after_one_look() {
     let (seller, here) = a_seller("Priced").await;
     seller.get("/sell").await.is(200).has("0 of 3 sold").has("from $20.00").has(&format!("href=\"{here}\""));
     let open = seller.get(&here).await.is(200).has("These 3 tickets cost $20.00 to $40.00 today");
-    assert_eq!(ticked(&open).len(), 0);
+    assert_eq!(ticked(&open).len(), 3);
+    let open = press(&seller, open, &here, ("none", "yes"), "").await.is(200);
     seller.get("/sell/events/Priced/2031-05-01T20:00Z").await.is(200).has("These 3 tickets cost");
     let nothing = press(&seller, open, &here, ("do", "price"), "45.50").await.is(400);
     let all = press(&seller, nothing.has("Tick the tickets"), &here, ("all", "yes"), "45.50").await.is(200);

@@ -37,11 +37,7 @@ async fn an_event_is_listed_found_and_bought_by_its_name() {
     for list in ["/", "/?q=dogers+july"] {
         buyer.get(list).await.is(200).has(&format!("href=\"{here}\"")).has("from $20.00");
     }
-    buyer
-        .get(&format!("/events/..{}", buyer.get("/").await.after("href=\"/events/..")))
-        .await
-        .is(200)
-        .has("<h1>..</h1>");
+    buyer.get(&format!("/events/..{}", buyer.get("/").await.after("href=\"/events/.."))).await.is(200).has(">..</h1>");
     buyer.get(&format!("{here}/calendar.ics")).await.is(200).has("SUMMARY:Cubs at Dodgers");
     let moved = buyer.get("/events/Cubs%20at%20Dodgers/2031-07-26T01:40Z").await.is(200);
     moved.has("Nothing is on sale for the date").has(&here);

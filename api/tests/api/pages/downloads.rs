@@ -17,10 +17,10 @@ async fn tickets_for_the_door_need_nothing_else() {
     let (buyer, _) = Browser::signed_up().await;
     let order = buyer.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     let (door, calendar) = (format!("{order}/door.html"), format!("{order}/calendar.ics"));
-    buyer.get(&order).await.is(200).has_not(&door).has_not(&calendar);
+    buyer.get(&order).await.is(200).has_not("tickets.pdf").has_not(&calendar);
     buyer.get(&calendar).await.is(404);
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
-    buyer.get(&order).await.is(200).has(&format!("href=\"{door}\"")).has(&format!("href=\"{calendar}\""));
+    buyer.get(&order).await.is(200).has("/tickets.pdf\"").has(&format!("href=\"{calendar}\""));
 
     let saved = buyer.get(&door).await.is(200).has("<svg").has("Saved &#60;seat&#62;").has("Row 4, seat 7");
     let saved = saved.has("Saved Night").has("Fri 25 Jul 2031, 19:10 Los Angeles time");

@@ -44,7 +44,7 @@ async fn two_adjacent_seats_are_one_order_and_one_payment() {
     let groups = browser.get(&format!("{here}?tickets=2")).await.is(200);
     let groups = groups.has("Section 12, row 4, seats 5–6").has("Hold 2 seats for $120.00").has_not("seats 6–8");
     let order = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(303).location;
-    browser.get(&order).await.is(200).has("row 4, seat 5").has("row 4, seat 6").has("Pay $120.00");
+    browser.get(&order).await.is(200).has("row 4, seats 5–6").has("Pay $120.00");
     browser.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     browser.get(&order).await.is(200).has("The tickets are yours");
     browser.get(&here).await.is(200).has("1 ticket is left");
@@ -61,6 +61,7 @@ async fn lost_groups_and_changed_prices_are_shown_with_the_rest() {
     Client::new().await.order(&tickets[0]).await;
     let lost = browser.answer(open, &hold, &[]).await.is(400);
     let lost = lost.has("Another buyer was a moment faster").has("seats 4–5").has_not("seats 1–2");
+    let lost = lost.has(&format!("href=\"/tickets/{}\">Wait in line", tickets[0]));
 
     let raised = json!({"title": "Cubs at Dodgers", "price": 35});
     seller.put(&format!("/api/tickets/{}", tickets[2]), raised).await.is(200);
@@ -227,7 +228,7 @@ async fn another_venue_is_another_show_and_any_name_has_a_page() {
 
     let dots = list(&mut seller, "..", json!({})).await;
     let link = browser.get(&format!("/tickets/{dots}")).await.is(200).after("href=\"/shows/");
-    browser.get(&format!("/shows/{link}")).await.is(200).has("<h1>..</h1>");
+    browser.get(&format!("/shows/{link}")).await.is(200).has(">..</h1>");
 }
 
 #[tokio::test]

@@ -156,6 +156,8 @@ async fn more_tickets_than_one_bulk_request_takes_are_imported_once() {
 async fn a_missing_time_zone_is_the_first_question() {
     let (seller, _) = Browser::signed_up().await;
     let asked = seller.upload("/sell/import", b"title,price,starts\nGala,5,2031-07-25 19:30\n").await.is(200);
-    let read = seller.answer(asked.has("Where does it take place?"), "/sell/import", &[("timeZone", "London")]).await;
+    let asked = asked.has("Where does it take place?").has_not("What is wrong");
+    let again = seller.answer(asked, "/sell/import", &[("timeZone", "Atlantis")]).await.is(400).has("is no time zone");
+    let read = seller.answer(again.has("Where does it take place?"), "/sell/import", &[("timeZone", "London")]).await;
     read.is(200).has("1 of 1 lines can go on sale").has_not("Where does it take place?");
 }

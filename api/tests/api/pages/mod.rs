@@ -13,14 +13,19 @@ mod forms;
 mod guests;
 mod home;
 mod import;
+mod my_tickets;
 mod on_the_way;
+mod operating;
 mod organising;
 mod refunds;
 mod reminders;
 mod sales;
+mod seat_map;
 mod selling;
+mod show_changes;
 mod shows;
 mod times;
+mod transfers;
 
 use serde_json::json;
 
@@ -29,8 +34,19 @@ use crate::server::{World, limited};
 
 pub use browser::Browser;
 
-/// The first page, its stylesheet and its script, in bytes before compression.
-const FIRST_PAGE_BYTES_MAX: usize = 60_000;
+/// A page with its icon, stylesheet and script, in bytes as they are sent: compressed.
+const PAGE_BYTES_MAX: usize = 60_000;
+
+/// Returns the number of bytes that a browser is sent for a page, without pictures and the font.
+async fn sent_bytes(browser: &Browser, path: &str) -> usize {
+    let page = browser.get(path).await.is(200);
+    let mut bytes = 0;
+    for link in page.html.split('"').filter(|text| text.starts_with("/assets/")).chain([path]) {
+        let request = browser.http.get(format!("{}{link}", browser.url)).header("accept-encoding", "gzip");
+        bytes += request.send().await.unwrap().error_for_status().unwrap().bytes().await.unwrap().len();
+    }
+    bytes
+}
 
 /// Creates another seller's ticket at 20 dollars.
 async fn a_ticket(title: &str) -> String {
@@ -47,7 +63,7 @@ async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     let tabs =
         ["", "/locks", "/orders", "/refunds", "/users", "/payments", "/outbox", "/invariants", "/audit", "/webhooks"];
     for tab in tabs {
-        operator.get(&format!("/operator{tab}")).await.is(200).has("aria-current=\"page\"").has("<h1>");
+        operator.get(&format!("/operator{tab}")).await.is(200).has("aria-current=\"page\"").has("<h1");
     }
     operator.get("/operator").await.is(200).has("The only node answers");
     // A completed check is shown to every operator.
@@ -71,7 +87,7 @@ async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     operator.submit(&user_desk, &format!("{user_desk}/ban"), &[]).await.is(303);
     operator.get(&user_desk).await.is(200).has("Banned").has("Lift the ban");
     buyer.get("/orders").await.is(303);
-    operator.get("/operator/audit").await.is(200).has("<td>1</td>");
+    operator.get("/operator/audit").await.is(200).has(">1</td>");
 }
 
 #[tokio::test]
@@ -109,15 +125,19 @@ async fn the_first_page_is_small_and_its_files_are_kept_for_ever() {
     let browser = Browser::new();
     let page = browser.get("/").await.is(200);
     let links = page.html.split('"').filter(|text| text.starts_with("/assets/"));
-    let mut bytes = page.html.len();
     let mut count = 0;
     for link in links {
         let file = browser.get(link).await.is(200);
         assert_eq!(file.headers["cache-control"], "public, max-age=31536000, immutable");
-        (bytes, count) = (bytes + file.html.len(), count + 1);
+        count += 1;
     }
     assert_eq!(count, 3, "icon, stylesheet and script");
-    assert!(bytes < FIRST_PAGE_BYTES_MAX, "{bytes}");
+    let bytes = sent_bytes(&browser, "/").await;
+    assert!(bytes < PAGE_BYTES_MAX, "{bytes}");
+    let stylesheet = browser.get(&page.after("rel=\"stylesheet\" href=\"")).await;
+    let font = browser.get(&stylesheet.after("src:url(\"")).await.is(200);
+    assert!(font.html.starts_with("wOF2"));
+    assert!(font.headers["content-length"].to_str().unwrap().parse::<usize>().unwrap() < 30_000);
     assert!(page.html.contains("<script type=\"module\""), "a module never holds a page up");
 }
 

@@ -86,7 +86,7 @@ async fn adjacent_seats_are_held_right_after_the_sign_up() {
     let groups = browser.get(&format!("{here}?tickets=2")).await.is(200);
     let asked = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(200);
     let order = sign_up(&browser, &asked).await.is(303).location;
-    browser.get(&order).await.is(200).has("row 4, seat 1").has("row 4, seat 2").has("Pay $40.00");
+    browser.get(&order).await.is(200).has("row 4, seats 1–2").has("Pay $40.00");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -24,7 +24,7 @@ async fn everybody_sees_a_refund_at_once() {
     anybody.until(&format!("/api/tickets/{ticket}"), |answer| answer.body["status"] == "withdrawn").await;
 
     let shown = buyer.get(&order).await.is(200).has("<h2>Refunded</h2>").has("$20.00 went back to the card");
-    shown.has_not("class=\"qr\"").has_not("Ask for your money back").has_not("door.html");
+    shown.has_not("class=\"qr\"").has_not("Ask for your money back").has_not("tickets.pdf");
     buyer.get("/orders").await.is(200).has(STATE);
     let operator = Browser::operator().await;
     let desk = format!("/operator{order}");
@@ -100,4 +100,26 @@ async fn an_operator_refunds_or_keeps_a_charge_that_a_restore_has_lost() {
         let done = operator.answer(listed, &action, &[]).await.is(303).location;
         operator.get(&done).await.is(200).has(notice).has_not(&action);
     }
+}
+
+#[tokio::test]
+async fn an_operator_refunds_a_ticket_and_an_amount_on_the_orders_page() {
+    let mut sale = crate::partial_refunds::TwoSellers::paid().await;
+    let (operator, desk) = (Browser::operator().await, format!("/operator/orders/{}", sale.order));
+    let (tickets, amount) = (format!("{desk}/refund-tickets"), format!("{desk}/refund-amount"));
+    operator.submit(&desk, &tickets, &[]).await.is(400).has("Tick at least one ticket");
+    operator.submit(&desk, &tickets, &[("ticket", sale.tickets[0].as_str())]).await.is(303);
+    operator
+        .submit(&desk, &amount, &[("amount", "41")])
+        .await
+        .is(409)
+        .has("more than what is left")
+        .has("$40.00 is left");
+    // A double click sends one form twice.
+    let form = operator.get(&desk).await.form(&amount);
+    for _ in 0..2 {
+        operator.post(&amount, &super::browser::filled(&form, &[("amount", "12,00")])).await.is(303);
+    }
+    assert_eq!(sale.refunded(62).await["refunds"].as_array().unwrap().len(), 2);
+    operator.get(&desk).await.is(200).has("A part of the price").has("$12.00").has("$28.00 is left");
 }

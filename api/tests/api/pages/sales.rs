@@ -37,3 +37,25 @@ async fn totals_and_file_omit_refunds() {
     file.has("\"Seat, left\",30.00,0.00,30.00,USD,refunded,");
     assert_eq!(Browser::new().get("/sell/sales.csv").await.is(303).location, "/auth/signin?next=%2Fsell%2Fsales.csv");
 }
+
+/// Earlier releases added up only the first 5,000 sales.
+#[tokio::test]
+async fn totals_and_file_have_all_of_5_100_sales() {
+    use holdfast_ledger::entities::Policy;
+    use serde_json::{Value, json};
+
+    let policy = Policy { tickets_per_order_max: 100, locks_per_user_max: 100, ..Policy::default() };
+    let world = World::new(policy);
+    let (page, email) = Browser::signed_up_at(&world.url).await;
+    let (mut seller, mut buyer) = (Client::anonymous(&world.url), Client::signed_up(&world.url).await);
+    seller.post("/api/users/signin", json!({ "email": email, "password": crate::client::PASSWORD })).await.is(200);
+    for _ in 0..51 {
+        let made = seller.post("/api/tickets/bulk", json!(vec![json!({ "title": "x", "price": 2 }); 100])).await;
+        let wanted: Vec<Value> =
+            made.body.as_array().unwrap().iter().map(|it| json!({ "ticketId": it["id"] })).collect();
+        let order = buyer.post("/api/orders", json!({ "tickets": wanted })).await.is(201).id();
+        buyer.pay(&order, "tok_visa").await.is(201);
+    }
+    page.get("/sell/sales").await.is(200).has("<dt>Earned</dt><dd>$10,200.00</dd>").has("<dd>5,100</dd>");
+    assert_eq!(page.get("/sell/sales.csv").await.is(200).html.matches(",2.00,2.00,0.00,USD,sold,").count(), 5_100);
+}

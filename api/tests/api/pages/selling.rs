@@ -148,10 +148,10 @@ async fn a_ticket_for_a_known_event_names_it_alike() {
     let form = second.get(&format!("/tickets/new?{form}")).await.is(200).has("value=\"Known Night\"");
     let form =
         form.has("value=\"2031-05-01T20:00\"").has("value=\"America/Los_Angeles\"").has_not("signed out in between");
-    let form = form.has("<option selected>EUR");
-    let known = [&event[2..], &[("title", ""), ("price", "10"), ("timeZone", "Los Angeles")]];
-    let made = second.post("/tickets/new", &filled(&form.form("/tickets/new"), &known.concat())).await.is(303);
-    second.get(&made.location).await.is(200).has("<h1>Known Night</h1>");
+    let form = form.has("name=\"currency\" value=\"EUR\"").has_not("name=\"title\"").has("<dd>€20.00</dd>");
+    let made = second.post("/tickets/new", &filled(&form.form("/tickets/new"), &[("price", "10")])).await.is(303);
+    second.get("/tickets/new?q=known+night").await.is(200).has("<strong>Known Night</strong>");
+    second.get(&made.location).await.is(200).has(">Known Night</h1>");
     Browser::new().get(here).await.is(200).has("2 tickets are left");
 }
 
@@ -163,6 +163,8 @@ async fn a_range_of_seats_is_one_ticket_for_each() {
         [&event[..], &[("price", "20"), ("currency", "USD"), ("row", "C"), ("seat", seats)]].concat()
     };
     let done = seller.submit("/tickets/new", "/tickets/new", &seats("5-6")).await.is(303).location;
-    seller.get(&done).await.is(200).has("Tickets put on sale: 2").has("Row C, seat 5").has("Row C, seat 6");
+    let listings = seller.get(&done).await.is(200).has("Tickets put on sale: 2").has_not("seat 5");
+    let show = format!("/sell/shows/0{}", listings.after("href=\"/sell/shows/0"));
+    seller.get(&show).await.is(200).has("Row C, seat 5").has("Row C, seat 6");
     seller.submit("/tickets/new", "/tickets/new", &seats("6-7")).await.is(400).has("id=\"seat-error\">Seat 6: ");
 }

@@ -1,10 +1,10 @@
-//! The page of an organised show, its seat map and its waiting list.
+//! The page of an organised show, its waiting list and its checkout.
 
 use futures_util::future::join_all;
 use serde_json::json;
 
 use super::browser::Browser;
-use crate::client::{Client, new_email};
+use crate::client::{Client, NO_SUCH_ID, new_email};
 use crate::server::World;
 use crate::shows::{Show, segment};
 
@@ -13,7 +13,7 @@ pub fn page(show: &Show) -> String {
 }
 
 /// Publishes a show with one category at 58 dollars, whose sections have `rows` rows of `seats` seats.
-async fn seated(sections: &[&str], rows: u32, seats: u32) -> Show {
+pub async fn seated(sections: &[&str], rows: u32, seats: u32) -> Show {
     let mut show = Show::draft(&Client::new().await, json!({"refundRule": "Refunds until 7 February."})).await;
     let stalls = show.category(json!({"name": "Stalls", "price": 58})).await;
     for section in sections {
@@ -31,10 +31,11 @@ async fn prices_are_visible_at_once_and_one_button_holds_the_best_seats() {
     let (browser, here) = (Browser::new(), page(&show));
     let shown = browser.get(&here).await.is(200).has("$58.00").has("$20.00").has("Only 1 left");
     let shown = shown.has(">Hold 2 seats for $116.00</button>").has("Refunds until 7 February.");
+    let shown = shown.has("Front, row 1, seats 3–4");
     assert_eq!(shown.html.matches("id=\"hold\"").count(), 1);
     let order = browser.hold(&here, "best").await;
     let checkout = browser.get(&order).await.is(200).has(" · 2 tickets</h1>").has("Refunds until 7 February.");
-    checkout.has("Front, row 1, seat 3").has("Front, row 1, seat 4").has("Pay $116.00");
+    checkout.has("Front, row 1, seats 3–4").has("2 × $58.00").has("Release these seats").has("Pay $116.00");
     browser.get(&format!("{here}?tickets=7")).await.is(200).has("At most 6 seats together").has_not("id=\"hold\"");
 }
 
@@ -58,7 +59,7 @@ async fn a_new_price_is_shown_before_anything_is_held() {
     let floor = show.category(category(20)).await;
     show.publish().await;
     let (browser, here, best) = (Browser::new(), page(&show), format!("{}/best", page(&show)));
-    let open = browser.get(&here).await.is(200).has("Child: $5.00");
+    let open = browser.get(&here).await.is(200).has("Child</strong> <span class=\"tabular\">$5.00");
     show.send("PUT", &format!("/categories/{floor}"), category(30)).await.is(200);
     let child = format!("named-{floor}-0");
     let asked = browser.answer(open, &best, &[(&child, "1")]).await.is(400).has("The price has changed").has("$30.00");
@@ -98,7 +99,7 @@ async fn a_sold_out_show_has_a_waiting_list() {
 
     holder.submit(&order, &format!("{order}/cancel"), &[]).await.is(303);
     show.organiser.clone().until(&show.path(""), |found| found.body["categories"][0]["waiting"] == 0).await;
-    waiter.get(&here).await.is(200).has("You hold <a href=\"/orders/").has_not("You are on the waiting list");
+    waiter.get(&here).await.is(200).has("Your turn: <a href=\"/orders/").has_not("You are on the waiting list");
 }
 
 #[tokio::test]
@@ -117,33 +118,61 @@ async fn a_show_says_why_it_does_not_sell() {
 }
 
 #[tokio::test]
-async fn any_free_seat_is_chosen_on_the_map() {
-    let show = seated(&["Front"], 3, 4).await;
-    let (map, [first, second]) = (format!("{}/seats", page(&show)), [(); 2].map(|()| Browser::new()));
-    let open = second.get(&map).await.is(200);
-    let seats: Vec<String> =
-        open.html.split("name=\"seat\" value=\"").skip(1).map(|rest| rest.split('"').next().unwrap().into()).collect();
-    assert_eq!(seats.len(), 12);
-    first.submit(&map, &map, &[]).await.is(400).has("Choose at least one seat");
-    let order = first.submit(&map, &map, &[("seat", &seats[9]), ("seat", &seats[10])]).await.is(303).location;
-    first.get(&order).await.is(200).has("Front, row 3, seat 2").has("Front, row 3, seat 3");
-    let lost = second.answer(open, &map, &[("seat", &seats[10]), ("seat", &seats[11])]).await.is(400);
-    let lost = lost.has("Another buyer was faster").has_not(&seats[10]).has("Seat 4, $58.00\" checked>");
-    second.answer(lost, &map, &[("seat", &seats[11])]).await.is(303);
+async fn a_buyer_whose_seats_were_just_taken_holds_the_next_best_and_is_told() {
+    let show = seated(&["Front"], 2, 2).await;
+    let (here, slower) = (page(&show), Browser::new());
+    let open = slower.get(&here).await.is(200).has("Front, row 1, seats 1–2");
+    assert!(!Browser::new().hold(&here, "best").await.contains('?'));
+    let order = slower.answer(open, &format!("{here}/best"), &[]).await.is(303).location;
+    slower.get(&order).await.is(200).has("The best seats changed").has("Front, row 2, seats 1–2").has("Pay $116.00");
 }
 
 #[tokio::test]
-async fn a_large_plan_shows_its_sections_first_and_the_same_page() {
-    let (small, large) = (seated(&["North"], 2, 6).await, seated(&["North", "South & East"], 12, 50).await);
-    let browser = Browser::new();
-    let tags = async |show: &Show| browser.get(&page(show)).await.is(200).html.matches('<').count();
-    assert_eq!(tags(&small).await, tags(&large).await);
-    let map = format!("{}/seats", page(&large));
-    let sections = browser.get(&map).await.is(200).has("Choose a section").has_not("name=\"seat\"");
-    let south = format!("{map}?section=S{}", sections.after("?section=S"));
-    let shown = browser.get(&south).await.is(200).has("<legend>South &#38; East</legend>");
-    assert_eq!(shown.html.matches("name=\"seat\"").count(), 600);
-    let seat = shown.after("name=\"seat\" value=\"");
-    browser.answer(shown, &south, &[("seat", &seat)]).await.is(303);
-    browser.get(&format!("{map}?section=West")).await.is(404);
+async fn standing_tickets_have_a_number_for_each_kind() {
+    let mut show = Show::draft(&Client::new().await, json!({})).await;
+    let prices = json!([{"name": "Reduced", "price": 20}, {"name": "Companion", "price": 0}]);
+    let floor = show.category(json!({"name": "Standing", "price": "32.50", "capacity": 50, "prices": prices})).await;
+    show.publish().await;
+    let (browser, here, best) = (Browser::new(), page(&show), format!("{}/best", page(&show)));
+    let shown = browser.get(&here).await.is(200).has("$32.50").has("$20.00").has(">Free<");
+    assert!(!shown.html.split_once("<main").unwrap().1.to_lowercase().contains("seat"));
+    let [reduced, companion] = [0, 1].map(|kind| format!("named-{floor}-{kind}"));
+    for (standard, others) in [("0", "0"), ("8", "1")] {
+        let chosen = [("standard", standard), (&reduced, others)];
+        browser.submit(&here, &best, &chosen).await.is(400).has("Choose 1 to 8 tickets");
+    }
+    let order = browser.submit(&here, &best, &[("standard", "1"), (&reduced, "2"), (&companion, "1")]).await.is(303);
+    browser.get(&order.location).await.is(200).has("2 × $20.00").has("1 × Free").has("Pay $72.50");
+    assert_eq!(show.stock().await, [46, 4, 0]);
+}
+
+#[tokio::test]
+async fn the_seller_and_the_refund_rule_are_known_before_paying() {
+    let organiser = Client::new().await;
+    for (members, seller, rule) in [
+        (
+            json!({"organiserName": "Globe & Co", "refundsEndAt": "2099-02-07T12:00"}),
+            "Globe &#38; Co",
+            "refund until Sat 7 Feb 2099, 12:00.",
+        ),
+        (json!({"refundsEndAt": "2020-01-01T12:00"}), "the organiser", "This event has no refunds."),
+        (json!({}), "the organiser", "The organiser decides each refund request."),
+    ] {
+        let mut show = Show::draft(&organiser, members).await;
+        show.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
+        show.publish().await;
+        let browser = Browser::new();
+        browser.get(&page(&show)).await.is(200).has(rule);
+        let checkout = browser.get(&browser.hold(&page(&show), "best").await).await.is(200);
+        checkout.has(&format!("Sold by <bdi>{seller}")).has(rule).has_not("type=\"password\"");
+    }
+}
+
+#[tokio::test]
+async fn a_cancelled_show_keeps_its_page_and_sells_nothing() {
+    let mut show = seated(&["Front"], 1, 4).await;
+    show.send("POST", "/cancel", json!({})).await.is(202);
+    let shown = Browser::new().get(&page(&show)).await.is(200).has("This event is cancelled").has("Town Hall");
+    shown.has_not("id=\"hold\"").has_not("name=\"seat\"").has_not("waiting list");
+    Browser::new().get(&format!("/shows/{NO_SUCH_ID}")).await.is(404);
 }

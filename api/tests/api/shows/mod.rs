@@ -1,8 +1,10 @@
 //! Shows: organising and finding them, buying from their stock, and guests.
 
 mod buying;
+mod changes;
 mod finding;
 mod guests;
+mod offers;
 mod open;
 mod organising;
 

@@ -120,6 +120,8 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_orders_complete", "Orders that are paid"),
     gauge("holdfast_payments_by_status", "Payments by status, finished ones included").by(&["status"]),
     gauge("holdfast_payments_open", "Payments that are not finished"),
+    gauge("holdfast_refunds_by_status", "Refunds by status, finished ones included").by(&["status"]),
+    gauge("holdfast_show_jobs_running", "Cancellations, moves, messages and reminders whose jobs are not finished"),
     gauge("holdfast_users", "Accounts"),
     gauge("holdfast_idempotency_records", "Stored answers of requests with idempotency keys"),
     counter("holdfast_commands_total", "Commands of clients: done, refused, or unavailable").by(&["outcome"]),

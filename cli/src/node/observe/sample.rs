@@ -50,6 +50,12 @@ pub async fn sample(node: &Node, serves: bool, overview: Option<&Overview>, data
             metrics::gauge!("holdfast_payments_by_status", "status" => name).set(count as f64);
         }
         metrics::gauge!("holdfast_payments_open").set(meta.payments_open as f64);
+        let refunds = &meta.shows.refunds;
+        let counts = [refunds.owed, refunds.requested, refunds.pending, refunds.done, refunds.failed];
+        for (status, count) in ["owed", "requested", "pending", "done", "failed"].into_iter().zip(counts) {
+            metrics::gauge!("holdfast_refunds_by_status", "status" => status).set(count as f64);
+        }
+        metrics::gauge!("holdfast_show_jobs_running").set(meta.shows.jobs_due as f64);
         metrics::gauge!("holdfast_users").set(meta.users as f64);
         metrics::gauge!("holdfast_idempotency_records").set(meta.idempotency_records as f64);
         metrics::gauge!("holdfast_events_emitted").set(meta.event_seq as f64);

@@ -173,7 +173,7 @@ impl Model {
         if payment.next == Some(PaymentStep::Refund) || payment.dispute == Some(Dispute::Lost) {
             return Err(Refusal::NotRefundable { order: id });
         }
-        let request = RefundRequest { reason: reason.into(), asked_ms: self.now_ms, answer: None };
+        let request = RefundRequest::new(reason.into(), self.now_ms);
         self.refund_requests.insert(id, request);
         let order = self.orders.get_mut(&id).expect("an order");
         order.version += 1;

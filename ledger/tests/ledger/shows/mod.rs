@@ -1,6 +1,10 @@
 //! Shows at sizes and in orders that golden scripts cannot cover.
 
+mod after_sale;
 mod best_available;
+mod cancellation;
+mod door;
+mod email_search;
 mod sizes;
 mod walks;
 

@@ -76,9 +76,14 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         "order" | "cancel" | "extend" | "pay" | "refund" | "release" | "ask_refund" | "refuse_refund" => {
             order(line, &mut arguments, story)?
         }
+        "brand" | "logo" => super::branding::parse(&line.name, &mut arguments)?,
         "provider" | "quota" | "reconciled" | "lost_charge" | "settle" => {
             super::deployment::parse(&line.name, &mut arguments, story)?
         }
+        "send" | "accept" | "take_back" | "resell" | "unlist" => {
+            super::transfers::parse(&line.name, &mut arguments, story)?
+        }
+        name if super::refunds::COMMANDS.contains(&name) => super::refunds::parse(name, &mut arguments, story)?,
         "tick" => Command::Tick,
         "ack" => Command::AckOutbox {
             upto: arguments.next_pos().ok_or("up to what?")?.parse()?,
@@ -96,6 +101,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
                 arguments.take_key("bytes").unwrap_or("32").parse()?
             ],
         },
+        "gate" | "revoke_gate" | "scan" | "undo" | "upload" => super::door::command(&line.name, &mut arguments, story)?,
         "policy" => Command::SetPolicy(policy(story.state().meta().policy.clone(), &mut arguments)?),
         name => match super::shows::command(name, &mut arguments, story)? {
             Some(command) => command,

@@ -114,6 +114,14 @@ impl Names {
                 format!(" {} for {} v{version}", self.of(place.0), self.of(ticket.0))
             }
             Reply::ApiKey { key } => format!(" {}", self.of(key.0)),
+            Reply::Transfer { transfer } => format!(" {}", self.of(transfer.0)),
+            Reply::Refund { refund, order } => format!(" {} for {}", self.of(refund.0), self.of(order.0)),
+            Reply::Gate { gate } => format!(" {}", self.of(gate.0)),
+            Reply::Conflicts(conflicts) => conflicts.iter().fold(String::new(), |told, conflict| match conflict {
+                None => told + " [in]",
+                Some(refusal) => told + &format!(" [{}]", self.refusal(refusal)),
+            }),
+            Reply::ShowJob { show, version, .. } => format!(" {} v{version}", self.of(show.0)),
             Reply::Show { show, version } => format!(" {} v{version}", self.of(show.0)),
             Reply::Category { category, version } => format!(" {} v{version}", self.of(category.0)),
             Reply::Seats { added, existing } => format!(" {added} added, {existing} existing"),
@@ -155,6 +163,9 @@ impl Names {
             OutboxFull | EntryTooLarge | BootstrapClaimed | BootstrapRefused => String::new(),
             RequestNotFound | KeyNotFound | WebhookNotFound | PlaceNotFound => String::new(),
             RefundAsked | RefundRefused | RefundNotAsked => String::new(),
+            RefundTooLarge { left_minor, currency } => format!("{} left", money(*left_minor, *currency)),
+            AlreadyRefunded { ticket: t } | RefundDeadlinePassed { ticket: t, .. } => ticket(t),
+            RefundFailed { refund } => self.of(refund.0),
             AlreadyAdmitted { ticket: t, admitted_ms, gate } => {
                 format!("{} at {}, gate {gate:?}", ticket(t), time(*admitted_ms))
             }
@@ -176,6 +187,9 @@ impl Names {
                 format!("v{} {order}", event.version)
             }
             EventBody::Expiration { .. } => String::new(),
+            EventBody::Refund { reason, status, lines, .. } => {
+                format!("v{} {}", event.version, self.refund_line(*reason, *status, lines))
+            }
             EventBody::Payment { order, status, next, amount_minor, currency, intent_id, .. } => format!(
                 "v{} for {} {}{} {}{}",
                 event.version,
@@ -196,6 +210,21 @@ impl Names {
             EventBody::Show { status, name, starts_ms, sale_ends_ms, .. } => {
                 let (starts, ends) = (time(*starts_ms), time(*sale_ends_ms));
                 format!("v{} {name:?} {}, starts {starts}, sale ends {ends}", event.version, words(status))
+            }
+            EventBody::Transfer { .. } | EventBody::Resale { .. } => {
+                format!("v{} {}", event.version, self.offer(event))
+            }
+            EventBody::Notice { show, kind, user, recipient, .. } => {
+                let owed = recipient.refunds.iter().map(|(currency, minor)| money(*minor, *currency));
+                let owed = optional(", is owed", owed.reduce(|all, next| format!("{all} and {next}")));
+                let paid = optional(", paid", recipient.order.map(|order| self.of(order.0)));
+                format!(
+                    "{} of {}: {} holds {}{paid}{owed}",
+                    words(kind),
+                    self.of(show.0),
+                    self.of(user.0),
+                    recipient.held
+                )
             }
             EventBody::Category { name, price_minor, currency, capacity, .. } => {
                 format!(
@@ -424,6 +453,7 @@ impl Names {
             let actor = match row.actor {
                 AuditActor::Cluster => "the cluster".into(),
                 AuditActor::User(user) => self.of(user.0),
+                AuditActor::Gate(gate) => self.of(gate.0),
                 AuditActor::Service(service) => words(service),
                 AuditActor::Certificate(hash) => format!("certificate {:02x}", hash[0]),
             };
@@ -431,9 +461,11 @@ impl Names {
                 AuditSubject::Cluster => "the cluster".into(),
                 AuditSubject::User(user) => self.of(user.0),
                 AuditSubject::Order(order) => self.of(order.0),
+                AuditSubject::Ticket(ticket) => self.of(ticket.0),
                 AuditSubject::Webhook(webhook) => self.of(webhook.0),
                 AuditSubject::Key(key_id) => key_id.clone(),
                 AuditSubject::Node(node) => format!("node {node}"),
+                AuditSubject::Show(show) => self.of(show.0),
             };
             let seq = u64::from_be_bytes(key[..].try_into()?);
             writeln!(told, "{seq} {} {actor}: {} {subject}", time(row.time_ms), row.action.name())?;

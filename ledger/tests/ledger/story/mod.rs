@@ -30,12 +30,16 @@
 //! `UPDATE_GOLDENFILES=1`.
 
 mod arguments;
+mod branding;
 mod command;
 mod deployment;
 mod describe;
+mod door;
 mod names;
+mod refunds;
 mod show_views;
 mod shows;
+mod transfers;
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -196,6 +200,7 @@ impl<S: Write> Story<S> {
                 self.names.hold_key(KeyHolder { user, key: *key });
             }
             Ok(Reply::Webhook { webhook }) => self.names.number("w", webhook.0),
+            Ok(Reply::Gate { gate }) => self.names.number("g", gate.0),
             Ok(Reply::Place { place, .. }) => self.names.number("l", place.0),
             Ok(Reply::Show { show, .. }) => self.names.number("s", show.0),
             Ok(Reply::Category { category, .. }) => self.names.number("c", category.0),
@@ -210,6 +215,10 @@ impl<S: Write> Story<S> {
             match event.event_type {
                 EventType::TicketCreated => self.names.number("t", event.entity),
                 EventType::OrderCreated => self.names.number("o", event.entity),
+                EventType::TransferOffered => self.names.number("x", event.entity),
+                EventType::ResaleListed => self.names.number("y", event.entity),
+                EventType::RefundRequested => self.names.number("f", event.entity),
+                EventType::NoticeCreated => self.names.number("n", event.entity),
                 _ => {}
             }
         }
@@ -251,6 +260,8 @@ impl<S: Write> Story<S> {
                 }
                 told
             }
+            "code" => self.code(arguments)?,
+            "resale_offers" => self.resale_offers(arguments)?,
             "hash" => format!("{:032x}", self.state().state_hash()),
             "history" => self.names.history(self.state(), arguments.next_pos().ok_or("of what?")?)?,
             "search" => {
@@ -268,6 +279,9 @@ impl<S: Write> Story<S> {
             "troubled" => self.names.troubled(self.state().store())?,
             "open_payments" => self.names.open_payments(self.state().store())?,
             "audit" => self.names.audit(self.state().store())?,
+            "refunds" | "takings" | "refund_sums" | "requests" => self.printed_about_refunds(name, arguments)?,
+            "door" => self.printed_door(arguments)?,
+            "guests" => self.printed_guests(arguments)?,
             "now" => describe::time(self.state().meta().now_ms),
             _ => return self.printed_about_shows(name, arguments),
         }))

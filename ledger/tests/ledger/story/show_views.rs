@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `shows ["words"]`, `dates "Gala"`, `shows_of ann` | the listed shows, those of one name, those of a seller |
 //! | `stock s1`, `offers s1`, `map s1` | its numbers, its free tickets by price, its seats with `.` for a taken one |
+//! | `summary ann 3`, `from_waiting_list o1` | the summary of sales of a user's version; who placed an order |
 //! | `duplicates`, `sales ann`, `held bob` | seats with several tickets, a seller's statement, a buyer's tickets |
 
 use holdfast_ledger::entities::{Listing, Show, StockClass};
@@ -48,13 +49,25 @@ impl<S: Write> Story<S> {
                 let seats = query::duplicate_seats(state, None, 100)?.rows;
                 joined(seats.iter().map(|seat| self.listed(seat.tickets.iter().map(|(id, _)| id.0))), "; ")
             }
+            "summary" => {
+                let seller = UserId(subject(arguments, self)?);
+                let lines = query::sales_summary(state, seller, text(arguments)?.parse()?)?.into_iter();
+                let lines = lines.flat_map(|summary| summary.lines).map(|line| {
+                    let show = line.show.map_or("other shows".into(), |show| show.name);
+                    format!("{show}: {} for {}", line.tickets, money(line.amount_minor, line.currency))
+                });
+                joined(lines, "\n")
+            }
+            "from_waiting_list" => {
+                query::is_from_waiting_list(state, holdfast_ledger::id::OrderId(subject(arguments, self)?))?.to_string()
+            }
             "sales" => {
                 let sales = query::sale_records(state, UserId(subject(arguments, self)?), None, 100)?;
                 joined(sales.rows.iter().map(|record| self.sale(record)), "\n")
             }
             "held" => {
-                let orders = query::tickets_held(state, UserId(subject(arguments, self)?), None, 100)?.rows;
-                let tickets = orders.iter().flat_map(|order| &order.tickets);
+                let orders = query::tickets_held(state, UserId(subject(arguments, self)?), now_ms, None, 100)?.rows;
+                let tickets = orders.iter().flat_map(|order| &order.tickets).map(|it| (it.code.ticket, &it.ticket));
                 joined(tickets.map(|(id, row)| format!("{} {}", self.names.of(id.0), listing(&row.listing()))), "\n")
             }
             _ => return Ok(None),

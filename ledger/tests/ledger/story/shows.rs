@@ -4,11 +4,13 @@
 //! |---|---|
 //! | `ann: create_show "Gala" [venue=…] [starts="20:00:00"] [sale_starts=…] [sale_ends=…] [limit=N] [verified=true]` | a draft |
 //! | `ann: revise_show s1 [name=…] [version=N] …`, `ann: publish s1`, `ann: picture s1 [bytes=N]` | changes of a show |
+//! | `ann: move_show s1 [until=…] [message=…] …`, `ann: cancel_show s1 [message=…]`, `ann: message s1 "Hello"` | jobs |
 //! | `ann: category s1 "Stalls" price=20 [id=c1] [capacity=N] [named="Child:5"] [by_name=true]` | a new or changed category |
 //! | `ann: seats s1 c1 "A:1 2 3" "A:4 5" [rank=N] [best=N]` | segments, each with its row and labels |
 //! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 [named=Child]` | locks |
 //! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
 //! | `gus: guest`, `gus: guest_email g@example.com`, `phone: resume gus g@example.com`, `phone: claim_guest [password=true]` | guests |
+//! | `ann: daily_summary true` | one email a day about sales |
 //! | `show_policy [approval=true] [shows=N]`, `organiser ann [approved=true] [shows=N]` | who may organise |
 
 use holdfast_ledger::command::{
@@ -38,6 +40,17 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
             let before = query::show(story.state(), show)?.map(|show| show.details).unwrap_or_default();
             Command::ReviseShow { show, details: details(before, arguments)?, version: number(arguments, "version")? }
         }
+        "move_show" => {
+            let (show, message) = (show(arguments)?, arguments.take_key("message").unwrap_or_default().into());
+            let refunds_end_ms = arguments.take_key("until").map(clock).transpose()?.map(|ms| DAY_MS + ms);
+            let before = query::show(story.state(), show)?.map(|show| show.details).unwrap_or_default();
+            Command::MoveShow { show, details: details(before, arguments)?, version: None, refunds_end_ms, message }
+        }
+        "cancel_show" => Command::CancelShow {
+            show: show(arguments)?,
+            message: arguments.take_key("message").unwrap_or_default().into(),
+        },
+        "message" => Command::MessageBuyers { show: show(arguments)?, message: text(arguments)? },
         "publish" => Command::PublishShow { show: show(arguments)? },
         "picture" => {
             let picture = number(arguments, "bytes")?.map(|bytes| Picture(vec![7; bytes as usize]));
@@ -65,6 +78,7 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
 fn about_users<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Option<Command>> {
     let user = |arguments: &mut Arguments| subject(arguments, story).map(UserId);
     Ok(Some(match name {
+        "daily_summary" => Command::SetSalesSummary { daily: text(arguments)?.parse()? },
         "guest" => Command::BeginGuest { agent: String::new() },
         "guest_email" => Command::SetGuestEmail { email: text(arguments)? },
         "resume" => Command::ResumeGuest { user: user(arguments)?, email: text(arguments)?, agent: String::new() },

@@ -31,8 +31,9 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
+use super::Unordered;
+use super::lookup::trouble;
 use super::sent_log::SentLog;
-use super::{Unordered, trouble};
 use crate::client::Signed;
 use answers::Answers;
 use deliver::Deliverer;

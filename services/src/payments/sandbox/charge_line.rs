@@ -1,12 +1,15 @@
 //! One charge in the sandbox's book: its state, and the effect of each step on it.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use tokio::time::Instant;
 
-use crate::payments::provider::{Authorization, Charge, Dispute, Intent, ProviderError, Standing};
+use crate::payments::provider::{
+    Authorization, Charge, Dispute, Intent, ProviderError, ProviderRefund, Refund, RefundTag, Standing,
+};
 use crate::payments::tokens::Behaviour;
 
 /// The provider's code for a step that the state of the charge does not allow.
@@ -31,6 +34,10 @@ pub struct ChargeLine {
     pub failure: Option<String>,
     /// The amount refunded so far.
     pub refunded_minor: u64,
+    /// Oldest first.
+    pub refunds: Vec<ProviderRefund>,
+    /// The idempotency keys of the refunds of parts, each with its amount.
+    pub(super) refund_keys: BTreeMap<String, u64>,
     pub dispute: Option<Dispute>,
     /// The time of the last refund, or of the last change of the dispute.
     pub money_back_at: Option<Instant>,
@@ -54,6 +61,8 @@ impl ChargeLine {
             requests: 0,
             failure: None,
             refunded_minor: 0,
+            refunds: Vec::new(),
+            refund_keys: BTreeMap::new(),
             dispute: None,
             money_back_at: None,
             token: None,
@@ -162,7 +171,7 @@ impl ChargeLine {
     }
 
     /// Gives money back: all that is left, or a part of it. Returns the part.
-    pub(super) fn give_back(&mut self, part_minor: Option<u64>) -> Result<u64, ProviderError> {
+    pub(super) fn give_back(&mut self, part_minor: Option<u64>, tag: Option<RefundTag>) -> Result<u64, ProviderError> {
         if matches!(self.standing, Standing::Voided | Standing::Declined | Standing::Waits) {
             return refused(UNEXPECTED);
         }
@@ -171,10 +180,14 @@ impl ChargeLine {
         }
         let left_minor = self.amount_minor.saturating_sub(self.refunded_minor);
         let part_minor = part_minor.unwrap_or(left_minor);
-        if part_minor > left_minor {
+        // The amount of a charge that another process has created is unknown.
+        if part_minor > left_minor && self.amount_minor > 0 {
             return refused("amount_too_large");
         }
         self.refunded_minor += part_minor;
+        if part_minor > 0 {
+            self.refunds.push(ProviderRefund { tag, amount_minor: part_minor, state: Refund::Arrived });
+        }
         if self.refunded_minor == self.amount_minor {
             self.standing = Standing::Refunded;
         }

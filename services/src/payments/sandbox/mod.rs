@@ -20,7 +20,10 @@ use futures_util::future::BoxFuture;
 use tokio::time::sleep;
 
 use self::charge_line::{declined, refused};
-use super::provider::{Authorization, Charge, Dispute, Intent, MoneyBack, PaymentProvider, ProviderError, Refund};
+use super::provider::{
+    Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund,
+    Refund, Submission,
+};
 use super::tokens::{Behaviour, behaviour};
 
 /// Lines of the book.
@@ -85,7 +88,17 @@ impl Sandbox {
     /// # Errors
     /// The money was not taken, or not so much of it is left.
     pub fn give_back(&self, intent_id: &str, part_minor: Option<u64>) -> Result<u64, ProviderError> {
-        self.line(intent_id, |line| line.give_back(part_minor))
+        self.line(intent_id, |line| line.give_back(part_minor, None))
+    }
+
+    /// Forgets the idempotency keys of all refunds, as Stripe does after a day.
+    pub fn forget_keys(&self) {
+        self.book().values_mut().for_each(|line| line.refund_keys.clear());
+    }
+
+    /// Returns the refunds of a charge, the newest first.
+    pub fn refunds_of(&self, intent_id: &str) -> Vec<ProviderRefund> {
+        self.book().get(intent_id).map(|line| line.refunds.iter().rev().cloned().collect()).unwrap_or_default()
     }
 
     /// Records the buyer's dispute about money that was taken, or the bank's decision about it.
@@ -186,6 +199,31 @@ impl PaymentProvider for Sandbox {
         ready(self.give_back(intent_id, None).map(|_| Refund::Arrived))
     }
 
+    fn refund_part<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        refund: &'a NewRefund,
+    ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
+        ready(self.line(intent_id, |line| match line.refund_keys.get(key) {
+            Some(amount_minor) if *amount_minor != refund.amount_minor => Ok(Submission::KeyUsed),
+            Some(_) => Ok(Submission::Made(Refund::Arrived)),
+            None => {
+                line.give_back(Some(refund.amount_minor), Some(refund.tag.clone()))?;
+                line.refund_keys.insert(key.to_string(), refund.amount_minor);
+                Ok(Submission::Made(Refund::Arrived))
+            }
+        }))
+    }
+
+    fn refunds<'a>(
+        &'a self,
+        intent_id: &'a str,
+        _currency: &'a str,
+    ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        ready(Ok(self.refunds_of(intent_id)))
+    }
+
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
         let found = self.known(intent_id);
         // Another process may have made it: the next step decides about it as the first one did.
@@ -202,7 +240,7 @@ impl PaymentProvider for Sandbox {
 
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         let dispute = self.dispute_of(&intent.id);
-        ready(Ok(MoneyBack::new(intent.amount_minor, intent.refunded_minor, None, dispute.as_slice())))
+        ready(Ok(MoneyBack::of(intent.amount_minor, self.refunds_of(&intent.id), dispute.as_slice())))
     }
 }
 

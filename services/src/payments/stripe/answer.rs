@@ -43,6 +43,15 @@ impl Answer {
         serde_json::from_slice(&self.body).map_err(malformed)
     }
 
+    /// Reads the response to a request about one charge. Unless the secret key is at fault, a rejection concerns only
+    /// that charge, so it must not be retried at the cost of the others.
+    pub fn read_about_one_charge<T: DeserializeOwned>(&self) -> Result<T, ProviderError> {
+        self.read().map_err(|error| match error {
+            ProviderError::Fault(code) if !matches!(self.status.as_u16(), 401 | 403) => ProviderError::Refused(code),
+            other => other,
+        })
+    }
+
     /// Returns the meaning of a status other than success. 409 (the key is in use), 424, 429 and 5xx count as no
     /// answer. So do answers that do not look like Stripe's.
     fn refusal(&self) -> ProviderError {

@@ -2,12 +2,16 @@
 //!
 //! Members that another version of the API leaves out, or writes as `null`, are read as absent.
 
+use std::collections::BTreeMap;
+
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::card_amounts;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
-use crate::payments::provider::{Dispute, Intent, MoneyBack, ProviderError, Refund, Standing, UNKNOWN_TOKEN};
+use crate::payments::provider::{
+    Dispute, Intent, MoneyBack, ProviderError, ProviderRefund, Refund, RefundTag, Standing, UNKNOWN_TOKEN,
+};
 
 /// The code of a card's token that was used before.
 const TOKEN_USED: &str = "token_already_used";
@@ -75,6 +79,7 @@ pub struct RefundBody {
     amount: Option<u64>,
     status: Option<String>,
     failure_reason: Option<String>,
+    metadata: Option<BTreeMap<String, String>>,
 }
 
 #[derive(Deserialize)]
@@ -204,6 +209,12 @@ impl ErrorBody {
 }
 
 impl RefundBody {
+    /// Returns the refund of a charge in `currency`.
+    pub fn listed(self, currency: &str) -> ProviderRefund {
+        let tag = self.metadata.as_ref().and_then(RefundTag::from_metadata);
+        ProviderRefund { tag, amount_minor: to_minor(currency, self.amount.unwrap_or_default()), state: self.refund() }
+    }
+
     pub fn refund(self) -> Refund {
         match self.status.as_deref() {
             Some("succeeded") => Refund::Arrived,
@@ -241,19 +252,10 @@ impl DisputeBody {
     }
 }
 
-/// Adds up the refunds of a charge, the newest first, and its disputes. An older refund may fail after a newer one has
-/// arrived.
+/// Adds up the refunds of a charge, the newest first, and its disputes.
 pub fn money_back(intent: &Intent, refunds: Vec<RefundBody>, disputes: &[Dispute]) -> MoneyBack {
-    let (mut arrived, mut refund_failure) = (0u64, None);
-    for refund in refunds {
-        let amount = refund.amount.unwrap_or_default();
-        match refund.refund() {
-            Refund::Arrived => arrived = arrived.saturating_add(amount),
-            Refund::Failed(why) => refund_failure = refund_failure.or(Some(why)),
-            Refund::Pending => {}
-        }
-    }
-    MoneyBack::new(intent.amount_minor, to_minor(&intent.currency, arrived), refund_failure, disputes)
+    let refunds = refunds.into_iter().map(|refund| refund.listed(&intent.currency)).collect();
+    MoneyBack::of(intent.amount_minor, refunds, disputes)
 }
 
 /// Converts an amount in Stripe's units to the ledger's.

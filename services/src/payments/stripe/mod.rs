@@ -11,6 +11,7 @@
 mod answer;
 mod bodies;
 mod pace;
+mod refunds;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -28,7 +29,8 @@ use self::bodies::{AccountBody, DisputeBody, EventBody, IntentBody, ListBody, Re
 use self::pace::{Endpoint, Pace};
 use super::account::MONEY_BACK_EVENTS;
 use super::provider::{
-    Authorization, Charge, Dispute, Intent, MoneyBack, PaymentProvider, ProviderError, ProviderKind, Refund, Standing,
+    Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderKind,
+    ProviderRefund, Refund, Standing, Submission,
 };
 use crate::client::innermost;
 
@@ -220,15 +222,6 @@ impl Stripe {
         Ok(answer)
     }
 
-    /// Returns the refunds of a charge, the newest first.
-    async fn refunds(&self, intent_id: &str) -> Result<Vec<RefundBody>, ProviderError> {
-        let path = format!("/v1/refunds?limit={PAGE}&payment_intent={}", path_part(intent_id)?);
-        let mut refunds = self.get::<ListBody<RefundBody>>(&path).await?.data;
-        // Money of other charges must never count for this one, whatever the answer holds.
-        refunds.retain(|refund| refund.payment_intent.as_deref() == Some(intent_id));
-        Ok(refunds)
-    }
-
     /// Returns the disputes of a charge. If the key may not read them, they count as one that is open.
     async fn disputes(&self, intent: &Intent) -> Result<Vec<Dispute>, ProviderError> {
         let open = vec![Dispute { status: DisputeStatus::Opened, amount_minor: intent.amount_minor }];
@@ -338,13 +331,31 @@ impl PaymentProvider for Stripe {
                 }
                 Ok(refund) => Ok(refund.refund()),
                 Err(ProviderError::Refused(code)) if code == "charge_already_refunded" => {
-                    let last = self.refunds(intent_id).await?.into_iter().next();
+                    let last = self.list_refunds(intent_id).await?.into_iter().next();
                     last.map(RefundBody::refund).ok_or(ProviderError::Refused(code))
                 }
                 Err(error) => Err(error),
             }
         }
         .boxed()
+    }
+
+    fn refund_part<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        refund: &'a NewRefund,
+    ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
+        self.create_refund(key, intent_id, refund).boxed()
+    }
+
+    fn refunds<'a>(
+        &'a self,
+        intent_id: &'a str,
+        currency: &'a str,
+    ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        async move { Ok(self.list_refunds(intent_id).await?.into_iter().map(|it| it.listed(currency)).collect()) }
+            .boxed()
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
@@ -369,7 +380,7 @@ impl PaymentProvider for Stripe {
 
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         async move {
-            let refunds = self.refunds(&intent.id).await?;
+            let refunds = self.list_refunds(&intent.id).await?;
             let disputes = if intent.disputed { self.disputes(intent).await? } else { Vec::new() };
             Ok(bodies::money_back(intent, refunds, &disputes))
         }

@@ -3,6 +3,8 @@
 //! Stripe counts requests to each endpoint and to the account, and answers 429 beyond its limits
 //! (<https://docs.stripe.com/rate-limits>). Requests wait here in their order instead. After a 429, which another copy
 //! or another program on the same account may have caused, all of them pause, twice as long each time.
+//!
+//! Only one request about refunds at a time queues for the account's limit, so a buyer waits behind at most one.
 
 use std::collections::VecDeque;
 use std::sync::Mutex as Lock;
@@ -26,10 +28,12 @@ pub enum Endpoint {
     Capture,
     Cancel,
     Refund,
+    /// The list of a charge's refunds.
+    Refunds,
     Read,
 }
 
-const ENDPOINTS: usize = 6;
+const ENDPOINTS: usize = 7;
 
 /// The times of the last requests to something that takes at most `max` in a window.
 struct Window {
@@ -61,6 +65,7 @@ pub struct Pace {
     /// `None`: no limits.
     windows: Option<([Window; ENDPOINTS], Window)>,
     pause: Lock<Pause>,
+    refunds: Mutex<()>,
 }
 
 #[derive(Default)]
@@ -73,13 +78,17 @@ impl Pace {
     /// Allows at most `endpoint` requests a second to each endpoint, and `all` in total. 0 means no limit.
     pub fn new(endpoint: usize, all: usize) -> Pace {
         let windows = (endpoint > 0).then(|| (std::array::from_fn(|_| Window::new(endpoint)), Window::new(all)));
-        Pace { windows, pause: Lock::default() }
+        Pace { windows, pause: Lock::default(), refunds: Mutex::default() }
     }
 
     /// Waits until a request may be sent.
     pub async fn enter(&self, endpoint: Endpoint) {
         if let Some((endpoints, all)) = &self.windows {
             endpoints[endpoint as usize].enter().await;
+            let _turn = match endpoint {
+                Endpoint::Refund | Endpoint::Refunds => Some(self.refunds.lock().await),
+                _ => None,
+            };
             all.enter().await;
         }
         let until = self.pause().until;
@@ -121,6 +130,17 @@ mod tests {
         assert_eq!(started.elapsed().as_millis(), 3 * WINDOW.as_millis());
         pace.enter(Endpoint::Create).await;
         assert_eq!(started.elapsed().as_millis(), 3 * WINDOW.as_millis(), "another endpoint has its own places");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_buyer_does_not_wait_behind_twenty_refunds() {
+        let (pace, started) = (Pace::new(20, 2), Instant::now());
+        let refunds = futures_util::future::join_all((0..20).map(|_| pace.enter(Endpoint::Refund)));
+        let buyer = async {
+            pace.enter(Endpoint::Confirm).await;
+            started.elapsed()
+        };
+        assert_eq!(tokio::join!(biased; refunds, buyer).1, WINDOW);
     }
 
     #[tokio::test(start_paused = true)]

@@ -221,7 +221,7 @@ async fn changes_that_keep_the_price_are_not_mailed() {
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&price_changed("Floor", 5, 4)).await;
     running.publish(&locked()).await;
-    until("the mail after it", || !post.names().is_empty()).await;
+    running.has_handled_all().await;
     assert_eq!(post.names(), [format!("locked.{}.0", order())]);
     running.end().await;
 }
@@ -244,7 +244,7 @@ async fn mails_about_locks_and_offers_that_are_over_are_not_sent() {
     running.publish(&locked()).await;
     until("the order is read", || routes.asked().contains(&order_path)).await;
     running.publish(&confirmed()).await;
-    until("the mail after them", || !post.names().is_empty()).await;
+    running.has_handled_all().await;
     running.end().await;
     assert_eq!(post.names(), [format!("confirmed.{}.2", order())]);
 }
@@ -288,7 +288,7 @@ async fn mails_from_before_a_restart_are_not_repeated() {
     let mut running = Running::start(&routes, Arc::new(second.clone()), sent(), false).await;
     running.publish(&locked()).await;
     running.publish(&expired()).await;
-    until("the mail after it", || !second.names().is_empty()).await;
+    running.has_handled_all().await;
     running.end().await;
     assert_eq!(second.names(), [format!("expired.{}.1", order())]);
 }
@@ -318,12 +318,12 @@ async fn banned_and_erased_users_get_no_mail() {
     }
 }
 
-/// Takes all mails but those about locks, which it refuses for now.
+/// Takes all mails but those about expired locks, which it refuses for now.
 struct Choosy(SentMails);
 
 impl Post for Choosy {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        if mail.name().starts_with("locked.") {
+        if mail.name().starts_with("expired.") {
             return std::future::ready(Err(DeliveryError::Refused("its policy".into()))).boxed();
         }
         self.0.deliver(mail)
@@ -339,12 +339,12 @@ async fn mails_that_wait_hold_up_no_others() {
     let mut running = Running::start(&routes, choosy, SentLog::memory(100), false).await;
     for version in 0..520 {
         // After hours, the next try is minutes away, and so after the end of this test.
-        running.publish(&Event { version, time_ms: TIME_MS - 4 * 3_600_000, ..locked() }).await;
+        running.publish(&Event { version, time_ms: TIME_MS - 4 * 3_600_000, ..expired() }).await;
     }
-    running.publish(&expired()).await;
+    running.publish(&confirmed()).await;
     until("the other mail", || !post.names().is_empty()).await;
     running.end().await;
-    assert_eq!(post.names(), [format!("expired.{}.1", order())]);
+    assert_eq!(post.names(), [format!("confirmed.{}.2", order())]);
 }
 
 /// A cluster that cannot answer costs no mail.
@@ -356,7 +356,7 @@ async fn a_mail_waits_for_a_cluster_that_is_away() {
     routes.set(order_path.clone(), 503, json!({ "errors": [] }));
     let post = SentMails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
-    running.publish(&locked()).await;
+    running.publish(&expired()).await;
     until("it is asked twice", || routes.asked().iter().filter(|asked| **asked == order_path).count() >= 2).await;
     assert!(post.names().is_empty());
     routes.set(order_path, 200, answer);

@@ -1,7 +1,11 @@
 //! Notifications, from an event on a broker to the mails and posts that follow.
 
 mod mails;
+mod notices;
+mod refunds;
 mod smtp;
+mod tickets;
+mod transfers;
 mod webhooks;
 mod wording;
 
@@ -154,6 +158,8 @@ impl Running {
             allow_private,
         };
         let service = Notifications::new(api, Arc::new(broker.clone()), post, sent, settings);
+        // The clock stands still, so only an event that is a minute old is due.
+        let service = service.lock_email_delay(Duration::from_secs(60));
         let (stop, stopped) = watch::channel(false);
         let task = tokio::spawn(async move { service.run(stopped).await });
         Running { broker, published: 0, stop, task }
@@ -170,6 +176,43 @@ impl Running {
     async fn end(self) {
         self.stop.send_replace(true);
         tokio::time::timeout(PATIENCE, self.task).await.expect("it stops").expect("it did not panic");
+    }
+}
+
+async fn started(routes: &Routes) -> (SentMails, Running) {
+    let post = SentMails::default();
+    (post.clone(), Running::start(routes, Arc::new(post), SentLog::memory(1_000), false).await)
+}
+
+impl Routes {
+    /// Changes members of a response.
+    fn change(&self, call: String, members: Value) {
+        let mut routes = self.0.lock().unwrap();
+        let body = routes.get_mut(&call).expect("a route").1.as_object_mut().expect("an object");
+        body.extend(members.as_object().expect("members").clone());
+    }
+
+    fn change_ticket(&self, members: Value) {
+        self.change(format!("GET /api/tickets/{}", ticket()), members);
+    }
+}
+
+impl SentMails {
+    /// Returns the emails whose names begin with `prefix`, without soft line breaks.
+    fn texts(&self, prefix: &str) -> Vec<String> {
+        let mails = self.0.lock().unwrap();
+        let named = mails.iter().filter(|mail| mail.name().starts_with(prefix));
+        named.map(|mail| String::from_utf8_lossy(mail.bytes()).replace("=\r\n", "")).collect()
+    }
+}
+
+impl Running {
+    async fn has_handled_all(&self) {
+        let is_done = |durable: &&str| self.broker.unacknowledged(&ledger_stream(0), durable) == 0;
+        until("all events are handled", || {
+            ["notifications", "notifications-locks", "notifications-notices"].iter().all(is_done)
+        })
+        .await;
     }
 }
 
@@ -214,7 +257,7 @@ fn order_event(event_type: EventType, version: u64, status: OrderStatus) -> Even
 }
 
 fn locked() -> Event {
-    order_event(EventType::OrderCreated, 0, OrderStatus::Created)
+    Event { time_ms: TIME_MS - 60_000, ..order_event(EventType::OrderCreated, 0, OrderStatus::Created) }
 }
 
 fn confirmed() -> Event {

@@ -4,39 +4,6 @@ use base64::Engine as _;
 
 use super::*;
 
-async fn started(routes: &Routes) -> (SentMails, Running) {
-    let post = SentMails::default();
-    (post.clone(), Running::start(routes, Arc::new(post), SentLog::memory(1_000), false).await)
-}
-
-impl Routes {
-    /// Changes members of a response.
-    fn change(&self, call: String, members: Value) {
-        let mut routes = self.0.lock().unwrap();
-        let body = routes.get_mut(&call).expect("a route").1.as_object_mut().expect("an object");
-        body.extend(members.as_object().expect("members").clone());
-    }
-
-    fn change_ticket(&self, members: Value) {
-        self.change(format!("GET /api/tickets/{}", ticket()), members);
-    }
-}
-
-impl SentMails {
-    /// Returns the emails whose names begin with `prefix`, without soft line breaks.
-    fn texts(&self, prefix: &str) -> Vec<String> {
-        let mails = self.0.lock().unwrap();
-        let named = mails.iter().filter(|mail| mail.name().starts_with(prefix));
-        named.map(|mail| String::from_utf8_lossy(mail.bytes()).replace("=\r\n", "")).collect()
-    }
-}
-
-impl Running {
-    async fn has_handled_all(&self) {
-        until("all events are handled", || self.broker.unacknowledged(&ledger_stream(0), "notifications") == 0).await;
-    }
-}
-
 #[tokio::test]
 async fn changes_that_follow_each_other_closely_are_one_email() {
     let routes = Routes::with_buyer("Floor");

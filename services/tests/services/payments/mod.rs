@@ -4,6 +4,7 @@ mod credentials;
 mod deployment;
 mod money_back;
 mod pages;
+mod partial_refunds;
 mod provider;
 mod restores;
 mod saga;

@@ -6,7 +6,9 @@ use std::sync::{Arc, Mutex};
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_services::payments::provider::{Authorization, Charge, Intent, PaymentProvider, ProviderError, Refund};
+use holdfast_services::payments::provider::{
+    Authorization, Charge, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, Submission,
+};
 use holdfast_services::payments::sandbox::Sandbox;
 
 /// Takes each step, drops the answer the first time, and has forgotten the key when it comes again.
@@ -59,6 +61,28 @@ impl PaymentProvider for Forgetful {
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
         self.once(key, self.bank.refund(key, intent_id)).boxed()
+    }
+
+    fn refund_part<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        refund: &'a NewRefund,
+    ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
+        async move {
+            self.bank.refund_part(key, intent_id, refund).await?;
+            self.bank.forget_keys();
+            Err(ProviderError::Unreachable("the response was lost".into()))
+        }
+        .boxed()
+    }
+
+    fn refunds<'a>(
+        &'a self,
+        intent_id: &'a str,
+        currency: &'a str,
+    ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        self.bank.refunds(intent_id, currency)
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
@@ -134,6 +158,26 @@ impl PaymentProvider for Scripted {
             Some(answer) => std::future::ready(answer).boxed(),
             None => self.bank.refund(key, intent_id),
         }
+    }
+
+    fn refund_part<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        refund: &'a NewRefund,
+    ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
+        match self.refund.lock().unwrap().clone() {
+            Some(answer) => std::future::ready(answer.map(Submission::Made)).boxed(),
+            None => self.bank.refund_part(key, intent_id, refund),
+        }
+    }
+
+    fn refunds<'a>(
+        &'a self,
+        intent_id: &'a str,
+        currency: &'a str,
+    ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        self.bank.refunds(intent_id, currency)
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {

@@ -1,9 +1,13 @@
 //! Checks of events. The ledger's own list of events is compared with its entities. The stream, the listeners, the
 //! mails and the mirror are compared with that list.
 
+mod emails;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Evidence, HeardEvent, PostedMail, Row, Subject};
+pub use emails::mails;
+
+use super::evidence::{CopiedTicket, Evidence, HeardEvent, Row};
 use super::lineages::lineage_of_event;
 use crate::clients::request::Request;
 
@@ -107,103 +111,6 @@ pub fn listeners(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Returns the mail that an event requires, if it has a single reader and is the same whenever it is written.
-fn letter(row: &Row) -> Option<&'static str> {
-    match (row.kind.as_str(), row.detail.as_str()) {
-        ("order:completed" | "order:reinstated", _) => Some("confirmed"),
-        ("order:cancelled", "expired") => Some("expired"),
-        ("payment:updated", "refunded") => Some("refunded"),
-        _ => None,
-    }
-}
-
-/// Returns the mail that may follow from an event. This depends on the time at which the event is handled.
-fn possible_letter(row: &Row) -> Option<&'static str> {
-    match (row.kind.as_str(), row.detail.as_str()) {
-        ("order:created", _) => Some("locked"),
-        ("order:completed" | "order:reinstated", _) => Some("sale"),
-        ("order:refunded", _) => Some("sale-refunded"),
-        ("order:cancelled", _) => Some("unavailable"),
-        ("order:updated", _) => Some("refund-refused"),
-        ("payment:updated", _) => Some("refund-failed"),
-        ("line:offered", _) => Some("offer"),
-        ("ticket:updated", "price") => Some("price-changed"),
-        ("user:reset_requested", _) => Some("reset"),
-        ("user:verification_requested", _) => Some("verification"),
-        _ => None,
-    }
-}
-
-/// Returns the names of the mails that must be sent, each with its event, and of those that may be.
-fn expected_mails(evidence: &Evidence) -> (BTreeMap<String, &Row>, BTreeSet<String>) {
-    let seen = &evidence.events;
-    let edits = evidence.calls.iter().chain(&evidence.lost).map(|call| &call.request);
-    let moved: BTreeSet<&str> =
-        edits.filter(|edit| matches!(edit, Request::MoveSeat { .. })).flat_map(Request::names).collect();
-    let name = |letter: &str, row: &Row| format!("{letter}.{}.{}", row.entity, row.version);
-    let begun = evidence.answered().filter(|(call, _)| call.request == Request::BeginGuest);
-    let guests: BTreeSet<&str> = begun.filter_map(|(_, answer)| answer.id.as_deref()).collect();
-    // A guest who has not paid may have no address.
-    let is_due = |row: &Row| seen.is_due(row) && !(row.detail == "expired" && guests.contains(row.user.as_str()));
-    let mut due: BTreeMap<String, &Row> = BTreeMap::new();
-    let mut possible: BTreeSet<String> = BTreeSet::new();
-    for row in &seen.rows {
-        // An event requires no mail if no consumer could receive it in time. Its lineage has ended, or a broker has
-        // lost it for good.
-        due.extend(letter(row).filter(|_| is_due(row)).map(|letter| (name(letter, row), row)));
-        possible.extend(possible_letter(row).map(|letter| name(letter, row)));
-        possible.extend(letter(row).filter(|_| !is_due(row)).map(|letter| name(letter, row)));
-    }
-    for row in seen.rows.iter().chain(&seen.lost) {
-        if let Subject::Order { tickets, .. } = &row.subject
-            && tickets.iter().any(|ticket| moved.contains(ticket.as_str()))
-        {
-            possible.insert(format!("corrected.{}", row.entity));
-            // A repeated mail names the seat as it is by then.
-            possible.extend(letter(row).map(|letter| name(letter, row)));
-        }
-    }
-    for row in &seen.lost {
-        // A lost event has happened, and may happen again with other content.
-        possible.extend(letter(row).into_iter().chain(possible_letter(row)).map(|letter| name(letter, row)));
-    }
-    (due, possible)
-}
-
-/// Checks that every required mail was sent to the right reader, and no other mail was sent. Repeated mails must be
-/// identical.
-pub fn mails(evidence: &Evidence) -> Vec<String> {
-    let seen = &evidence.events;
-    let banned: BTreeSet<&str> =
-        seen.rows.iter().filter(|row| row.kind == "user:banned").map(|row| row.user.as_str()).collect();
-    let (due, possible) = expected_mails(evidence);
-    let mut wrong = Vec::new();
-    let mut posted: BTreeMap<&str, &PostedMail> = BTreeMap::new();
-    for mail in &seen.mails {
-        let first = *posted.entry(&mail.name).or_insert(mail);
-        match due.get(&mail.name) {
-            Some(row) => {
-                if *mail != *first && !possible.contains(&mail.name) {
-                    wrong.push(format!("mail {} was posted in two wordings", mail.name));
-                }
-                if seen.addresses.get(&row.user).is_some_and(|address| *address != mail.reader) {
-                    wrong.push(format!("mail {} went to {}", mail.name, mail.reader));
-                }
-            }
-            // The name of a mail to a user who watches a ticket ends with the reader, that of a correction with a hash.
-            None if possible.contains(&mail.name) => {}
-            None if mail.name.rsplit_once('.').is_some_and(|(event, _)| possible.contains(event)) => {}
-            None => wrong.push(format!("mail {} was posted, and nothing asks for it", mail.name)),
-        }
-    }
-    if seen.at_rest {
-        let missing =
-            due.iter().filter(|(name, row)| !posted.contains_key(name.as_str()) && !banned.contains(row.user.as_str()));
-        wrong.extend(missing.map(|(name, _)| format!("mail {name} was never posted")));
-    }
-    wrong
-}
-
 /// Checks that an acknowledged ban has an event. While the ban holds, its account starts nothing and buys nothing.
 pub fn bans(evidence: &Evidence) -> Vec<String> {
     let mut banned: BTreeSet<&str> = BTreeSet::new();
@@ -249,8 +156,13 @@ pub fn mirror(evidence: &Evidence) -> Vec<String> {
         return wrong;
     }
     for (id, copied) in &seen.copy {
+        // A refunded listing reads its price from its category again, like any ticket without a buyer. No event says so.
+        let is_repriced = |ticket: &CopiedTicket| {
+            let was_listing = evidence.shows.resale_of.contains_key(id) && evidence.shows.tickets.contains_key(id);
+            was_listing && copied.status == ticket.status && matches!(&*ticket.status, "available" | "withdrawn")
+        };
         match seen.tickets.get(id) {
-            Some(ticket) if copied.version == ticket.version && copied != ticket => {
+            Some(ticket) if copied.version == ticket.version && copied != ticket && !is_repriced(ticket) => {
                 wrong.push(format!("ticket {id} at version {} is {ticket:?}, its copy {copied:?}", ticket.version));
             }
             Some(ticket) if copied.version > ticket.version => {

@@ -1,7 +1,7 @@
 //! Each check of events notices the evidence that breaks its promise.
 
 use super::*;
-use crate::checks::evidence::{CopiedTicket, EventEvidence, Subject};
+use crate::checks::evidence::{EventEvidence, PostedMail, Subject};
 use crate::checks::judge;
 
 fn row(seq: u64, kind: &str, entity: &str, version: u64, detail: &str) -> Row {
@@ -175,6 +175,38 @@ fn wrong_mails_are_seen() {
     assert_eq!(objections(|seen| seen.mails.push(mail("locked.o1.0"))), Vec::<String>::new());
 }
 
+/// Returns whether the emails are right after these further events.
+fn are_right(rows: &[Row], sent: &[PostedMail]) -> bool {
+    let mut evidence = good();
+    evidence.events.addresses.insert("ub".into(), "b@example.com".into());
+    evidence.events.rows.extend_from_slice(rows);
+    evidence.events.mails.extend_from_slice(sent);
+    mails(&evidence).is_empty()
+}
+
+#[test]
+fn a_transfer_needs_an_email_to_each_side() {
+    let subject = Subject::Transfer { tickets: vec!["t1".into()], recipient: "ub".into() };
+    let accepted = [Row { subject, ..row(9, "transfer:accepted", "x", 1, "") }];
+    let to_recipient = PostedMail { reader: "b@example.com".into(), ..mail("transfer-received.x.1") };
+    assert!(are_right(&accepted, &[mail("transfer-accepted.x.1"), to_recipient.clone()]));
+    assert!(!are_right(&accepted, &[to_recipient]));
+    assert!(
+        !are_right(&accepted, &[mail("transfer-accepted.x.1"), mail("transfer-received.x.1")]),
+        "the sender got it"
+    );
+}
+
+#[test]
+fn only_a_later_change_excuses_the_email_about_a_move() {
+    let notice = |kind| Row { subject: Subject::Notice { show: "s".into() }, ..row(9, "notice:created", "n", 0, kind) };
+    assert!(are_right(&[notice("move")], &[mail("show-moved.n.0")]));
+    assert!(!are_right(&[notice("move")], &[]));
+    assert!(are_right(&[notice("move"), row(10, "show:cancelled", "s", 2, "")], &[]));
+    assert!(!are_right(&[notice("move"), row(10, "show:cancelled", "other", 2, "")], &[]));
+    assert!(!are_right(&[notice("cancellation")], &[]));
+}
+
 #[test]
 fn banned_users_need_no_mail() {
     let banned = |seen: &mut EventEvidence| {
@@ -195,7 +227,9 @@ fn purchases_by_banned_users_are_seen() {
             let row = Row { seq, id: format!("c:1:{seq}"), ..row.clone() };
             seen.stream.push((seq, heard(&row)));
             seen.heard.push(heard(&row));
-            seen.mails.extend(letter(&row).map(|letter| mail(&format!("{letter}.{}.{}", row.entity, row.version))));
+            let names =
+                emails::required(&row).into_iter().map(|(it, _)| format!("{it}.{}.{}", row.entity, row.version));
+            seen.mails.extend(names.map(|name| mail(&name)));
             seen.rows.push(row);
         }
     };

@@ -18,6 +18,7 @@ use model::{Made, Opinion, Step, Steps, opinion};
 
 use super::evidence::Evidence;
 use super::time;
+use super::trading::Model;
 use crate::clients::history::Call;
 use crate::clients::request::Request;
 
@@ -144,23 +145,9 @@ fn placed<'a>(call: &'a Call, orders: &Orders<'a>) -> (Vec<(&'a str, Step)>, boo
     }
 }
 
-/// Returns the release of an order whose payment did not succeed while the seller moved one of its seats. Such a payment
-/// is voided, which ends the order if it was the last attempt.
-fn voided_by_a_move<'a>(payment: &Call, orders: &Orders<'a>, calls: &[Call]) -> Vec<(&'a str, Step)> {
-    let Request::Pay { order, declined: false } = &payment.request else { return Vec::new() };
-    let steps = orders.each(order, |order| Step::GiveUp { order });
-    let moves_a_seat = |edit: &Call| {
-        let Request::MoveSeat { ticket, .. } = &edit.request else { return false };
-        edit.returned_ns.is_none_or(|at_ns| at_ns > payment.invoked_ns)
-            && payment.returned_ns.is_none_or(|at_ns| at_ns > edit.invoked_ns)
-            && steps.iter().any(|(held, _)| *held == ticket.as_str())
-    };
-    let is_paid = payment.answer.as_ref().is_some_and(|answer| answer.status == 201);
-    if !is_paid && calls.iter().any(moves_a_seat) { steps } else { Vec::new() }
-}
-
 fn by_ticket(evidence: &Evidence) -> BTreeMap<&str, Steps> {
     let (orders, users) = (Orders::of(&evidence.calls), evidence.users());
+    let withdrawn = Model::of(evidence).withdrawn_orders(evidence);
     let mut tickets: BTreeMap<&str, Steps> = BTreeMap::new();
     for call in &evidence.calls {
         let (steps, is_sure) = steps(call, &orders, &users, evidence.clocks_misled);
@@ -169,7 +156,11 @@ fn by_ticket(evidence: &Evidence) -> BTreeMap<&str, Steps> {
             let step = if is_sure { step } else { Step::Perhaps(Box::new(step)) };
             tickets.entry(ticket).or_default().push(((call.invoked_ns, ended_ns), step));
         }
-        for (ticket, step) in voided_by_a_move(call, &orders, &evidence.calls) {
+        let placed = call.answer.as_ref().filter(|_| !call.request.wants().is_empty());
+        let placed = placed.and_then(|answer| answer.id.as_deref()).filter(|order| withdrawn.contains(order));
+        // The ledger may have ended such an order without a call of its own.
+        let ended = evidence.voided_by_a_move(call).or(placed);
+        for (ticket, step) in ended.into_iter().flat_map(|order| orders.each(order, |order| Step::GiveUp { order })) {
             tickets.entry(ticket).or_default().push(((call.invoked_ns, u64::MAX), Step::Perhaps(Box::new(step))));
         }
     }
@@ -187,8 +178,12 @@ pub struct Survey {
     pub undecided: usize,
 }
 
-/// Searches every ticket.
-pub fn survey(evidence: &Evidence) -> Survey {
+/// Returns the result of the search, which runs once: both the check and the report need it.
+pub fn survey(evidence: &Evidence) -> &Survey {
+    evidence.survey.get_or_init(|| search(evidence))
+}
+
+fn search(evidence: &Evidence) -> Survey {
     let tickets = by_ticket(evidence);
     let mut survey = Survey { tickets: tickets.len(), ..Survey::default() };
     for (ticket, steps) in &tickets {
@@ -205,5 +200,5 @@ pub fn survey(evidence: &Evidence) -> Survey {
 
 /// Checks that there is a possible order for every ticket's calls.
 pub fn linearizable(evidence: &Evidence) -> Vec<String> {
-    survey(evidence).wrong
+    survey(evidence).wrong.clone()
 }

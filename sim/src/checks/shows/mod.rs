@@ -36,7 +36,7 @@ pub fn capacity(evidence: &Evidence) -> Vec<String> {
             }
         }
         let mut seen = BTreeSet::new();
-        let held = after.orders.values().filter(|hold| hold.stage != Stage::Refunded).flat_map(|hold| hold.tickets);
+        let held = after.lines().filter(|(.., stage)| *stage != Stage::Refunded).map(|(ticket, ..)| ticket);
         for ticket in held.filter(|ticket| !seen.insert(*ticket)) {
             wrong.push(format!("ticket {ticket} is in two orders at index {}", row.index));
         }

@@ -4,7 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::checks::evidence::{Evidence, Row, Stage, Subject};
+use crate::checks::evidence::{Evidence, ResaleStage, Row, Stage, Subject};
+use crate::checks::trading;
 use crate::clients::history::Stock;
 use crate::clients::request::{Request, Segment};
 
@@ -33,6 +34,52 @@ pub struct State<'a> {
     pub orders: BTreeMap<&'a str, Hold<'a>>,
     /// The capacities of standing categories, by id.
     capacities: BTreeMap<&'a str, u64>,
+    /// The orders and tickets that a refund has parted, while the order keeps others.
+    returned: BTreeSet<(&'a str, &'a str)>,
+    /// The tickets that resales keep out of the stock: unsold listings, and resold tickets.
+    listings: BTreeSet<&'a str>,
+    resold: BTreeSet<&'a str>,
+}
+
+impl<'a> State<'a> {
+    /// Returns each ticket of each order, with its buyer and its own stage.
+    pub fn lines(&self) -> impl Iterator<Item = (&'a str, &'a str, Stage)> {
+        self.orders.iter().flat_map(move |(order, hold)| {
+            hold.tickets.iter().map(move |ticket| {
+                let is_returned = self.returned.contains(&(*order, ticket.as_str()));
+                (ticket.as_str(), hold.user, if is_returned { Stage::Refunded } else { hold.stage })
+            })
+        })
+    }
+
+    /// Applies an event, and returns whether it concerns the stock of a show.
+    fn apply(&mut self, evidence: &Evidence, sales: &trading::Model, row: &'a Row) -> bool {
+        let is_of_show = |ticket: &String| evidence.shows.tickets.contains_key(ticket);
+        match &row.subject {
+            Subject::Category { capacity } => _ = self.capacities.insert(&row.entity, u64::from(*capacity)),
+            Subject::Order { tickets, stage: Stage::Released, .. } if tickets.iter().any(is_of_show) => {
+                self.orders.remove(row.entity.as_str());
+            }
+            Subject::Order { tickets, stage, .. } if tickets.iter().any(is_of_show) => {
+                self.orders.insert(&row.entity, Hold { user: &row.user, tickets, stage: *stage });
+            }
+            Subject::Refund(refund) if refund.is_done => {
+                let is_returned = |ticket: &&String| {
+                    let by = sales.sale(ticket, &refund.order).and_then(|sale| sale.returned_by());
+                    by.is_some_and(|by| by.seq == row.seq)
+                };
+                let returned = refund.lines.iter().map(|(ticket, _)| ticket).filter(is_returned);
+                self.returned.extend(returned.map(|ticket| (refund.order.as_str(), ticket.as_str())));
+            }
+            Subject::Resale(resale) if resale.stage == ResaleStage::Listed => _ = self.listings.insert(&resale.listing),
+            Subject::Resale(resale) if resale.stage == ResaleStage::Sold => {
+                self.listings.remove(resale.listing.as_str());
+                self.resold.insert(&resale.ticket);
+            }
+            _ => return false,
+        }
+        true
+    }
 }
 
 /// The shows of a run, and all states of their stock.
@@ -52,30 +99,14 @@ impl<'a> Model<'a> {
         let mut model =
             Model { limits: BTreeMap::new(), categories: Vec::new(), events: Vec::new(), states: Vec::new() };
         model.read_plans(evidence);
-        let mut state = State::default();
+        let (sales, mut state) = (trading::Model::of(evidence), State::default());
+        model.states.push(state.clone());
         for row in &evidence.events.rows {
-            let before = match &row.subject {
-                Subject::Category { capacity } => {
-                    let before = state.clone();
-                    state.capacities.insert(&row.entity, u64::from(*capacity));
-                    before
-                }
-                Subject::Order { tickets, stage }
-                    if tickets.iter().any(|id| evidence.shows.tickets.contains_key(id)) =>
-                {
-                    let before = state.clone();
-                    match *stage {
-                        Stage::Released => state.orders.remove(row.entity.as_str()),
-                        stage => state.orders.insert(&row.entity, Hold { user: &row.user, tickets, stage }),
-                    };
-                    before
-                }
-                Subject::Order { .. } | Subject::Listing { .. } | Subject::Other => continue,
-            };
-            model.events.push(row);
-            model.states.push(before);
+            if state.apply(evidence, &sales, row) {
+                model.events.push(row);
+                model.states.push(state.clone());
+            }
         }
-        model.states.push(state);
         model
     }
 
@@ -116,12 +147,12 @@ impl<'a> Model<'a> {
         &self.states[first..=self.events.partition_point(|row| row.index <= index)]
     }
 
-    /// Returns the number of a show's tickets that a user has locked or bought.
+    /// Returns the number of a show's tickets that a user has locked or bought. A resale does not lower it.
     pub fn held_by(&self, state: &State, show: &str, user: &str) -> u64 {
-        let own = state.orders.values().filter(|hold| hold.user == user && hold.stage != Stage::Refunded);
+        let counts = |ticket, stage| stage != Stage::Refunded || state.resold.contains(ticket);
+        let own = state.lines().filter(|(ticket, buyer, stage)| *buyer == user && counts(*ticket, *stage));
         let categories = self.candidates(show, None);
-        let is_of_show = |ticket: &&String| categories.iter().any(|category| category.has(ticket));
-        own.flat_map(|hold| hold.tickets).filter(is_of_show).count() as u64
+        own.filter(|(ticket, ..)| categories.iter().any(|category| category.has(ticket))).count() as u64
     }
 }
 
@@ -147,10 +178,10 @@ impl<'a> Category<'a> {
 
     /// Counts its tickets. A refunded seat stays off sale; a refunded standing ticket leaves room for another.
     pub fn stock(&self, state: &State) -> Stock {
-        let count = |stage| {
-            let tickets = state.orders.values().filter(|hold| hold.stage == stage).flat_map(|hold| hold.tickets);
-            tickets.filter(|ticket| self.has(ticket)).count() as u64
-        };
+        let is_in_stock =
+            |ticket| self.has(ticket) && !state.listings.contains(ticket) && !state.resold.contains(ticket);
+        let stages: Vec<Stage> = state.lines().filter(|(ticket, ..)| is_in_stock(*ticket)).map(|line| line.2).collect();
+        let count = |wanted| stages.iter().filter(|stage| **stage == wanted).count() as u64;
         let (locked, sold) = (count(Stage::Locked), count(Stage::Sold));
         let off_sale = if self.is_standing { 0 } else { count(Stage::Refunded) };
         Stock { free: self.size(state).saturating_sub(locked + sold + off_sale), locked, sold }

@@ -26,11 +26,15 @@ impl Run {
         ];
         for (Segment { row, .. }, seat) in segments.iter().flat_map(|one| one.seats.iter().map(move |seat| (one, seat)))
         {
-            let ticket = ShowTicket { category: "seated".into(), seat: Some((row.clone(), seat.clone())) };
+            let ticket =
+                ShowTicket { show: "show".into(), category: "seated".into(), seat: Some((row.clone(), seat.clone())) };
             run.0.shows.tickets.insert(format!("{row}{seat}"), ticket);
         }
         for ticket in ["s1", "s2", "s3"] {
-            run.0.shows.tickets.insert(ticket.into(), ShowTicket { category: "standing".into(), seat: None });
+            run.0
+                .shows
+                .tickets
+                .insert(ticket.into(), ShowTicket { show: "show".into(), category: "standing".into(), seat: None });
         }
         let show = || "show".to_string();
         run.respond(Request::BeginGuest, 201, "ann");
@@ -76,7 +80,8 @@ impl Run {
     }
 
     fn order(self, order: &str, tickets: &[&str], stage: Stage) -> Run {
-        self.event(order, Subject::Order { tickets: tickets.iter().map(|ticket| ticket.to_string()).collect(), stage })
+        let (tickets, prices_minor) = tickets.iter().map(|ticket| (ticket.to_string(), 500)).unzip();
+        self.event(order, Subject::Order { tickets, prices_minor, stage })
     }
 
     fn best(mut self, category: &str, tickets: &[&str]) -> Run {

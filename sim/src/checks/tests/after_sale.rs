@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use super::example::{answer, call, objections, only};
-use crate::checks::evidence::{Evidence, RequestEnd};
+use crate::checks::evidence::{Evidence, RequestEnd, Row, Stage, Subject};
 use crate::clients::history::{Answer, Call};
 use crate::clients::request::Request;
 use crate::world::bank::Standing;
@@ -11,8 +11,12 @@ fn admit(span_ns: (u64, u64), answer: Answer) -> Call {
     call(9, Request::AdmitTicket { ticket: "t1".into(), order: "o1".into() }, span_ns, answer)
 }
 
-/// Admits the sold ticket.
+/// Admits the sold ticket, after the event of its sale.
 fn admitted(run: &mut Evidence) {
+    let subject = Subject::Order { tickets: vec!["t1".into()], prices_minor: vec![500], stage: Stage::Sold };
+    let (id, kind, detail, time_ms, version) = Default::default();
+    let (entity, user) = ("o1".into(), "ua".into());
+    run.events.rows.push(Row { seq: 1, index: 13, time_ms, id, kind, entity, version, user, detail, subject });
     run.calls.push(admit((80, 90), answer(201, 15, "")));
     run.tickets.get_mut("t1").unwrap().admitted_for = Some("o1".into());
 }

@@ -55,6 +55,9 @@ pub fn line(order: &str, standing: Standing) -> Line {
         captures: u32::from(standing == Standing::Captured),
         created_ns: 42,
         asked_ns: 45,
+        captured_ns: None,
+        refunds: Vec::new(),
+        excess_refunds: 0,
     }
 }
 

@@ -1,5 +1,5 @@
 mod after_sale;
-mod example;
+pub(super) mod example;
 
 use std::collections::{BTreeMap, BTreeSet};
 

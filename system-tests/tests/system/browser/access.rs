@@ -59,7 +59,6 @@ async fn every_page(device: Device) {
         check(&browser, &mut found).await;
     }
     browser.go("/sell/events/Own/2031-02-14T19:30Z").await;
-    browser.press("Tick all 1").await;
     browser.press("Take off sale").await;
     browser.wait_for("1 ticket will go off sale").await;
     check(&browser, &mut found).await;
@@ -74,8 +73,8 @@ async fn every_page(device: Device) {
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;
     check(&browser, &mut found).await;
-    browser.press("Print").await;
-    browser.wait_for("Back to the order").await;
+    browser.press("Show the ticket").await;
+    browser.wait_for("All my tickets").await;
     check(&browser, &mut found).await;
     // A public check, and a red page.
     let token = browser.run("return document.getElementById('token').textContent").await;

@@ -258,7 +258,7 @@ async fn the_answer_to_a_form_outlives_a_change() {
     let order = shop.lock(&ticket, &account).await;
     browser.go("/sell/import").await;
     browser.css("#csv").await.send_keys("title,price\nKept line,5\n").await.expect("typed");
-    browser.press("Check the lines").await;
+    browser.press("Preview").await;
     browser.wait_for("1 of 1 lines can go on sale").await;
     browser.wait_for("You hold").await;
     shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&account), 204).await;

@@ -27,6 +27,8 @@ async fn a_newcomer_buys_without_an_account() {
     browser.wait_for("The ticket is yours").await;
     assert!(browser.css("img.qr").await.attr("src").await.expect("an attribute").is_some());
     // The signed ticket can be saved.
+    browser.press("Show the ticket").await;
+    browser.wait_for("All my tickets").await;
     let path = browser.run("return document.querySelector('details a[download]').getAttribute('href')").await;
     assert!(path.as_str().is_some_and(|path| path.ends_with(".jws")), "{path}");
     browser.go("/orders").await;
@@ -78,7 +80,7 @@ async fn a_price_that_changes_on_the_open_page_is_confirmed() {
     browser.wait_for("$20.00").await;
     let raised = json!({ "title": "Row C, seat 3", "price": "25.00" });
     shop.ask(Ask::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
-    browser.wait_for("$25.00").await;
+    browser.wait_for("Buy this ticket for $25.00").await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.css("dialog[open]").await;
     browser.wait_for("The price has changed").await;

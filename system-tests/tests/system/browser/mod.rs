@@ -4,12 +4,19 @@ mod access;
 mod alive;
 mod buying;
 mod card;
+mod changes;
 mod devices;
+mod gates;
+mod office_jobs;
 mod proxy;
 mod races;
+mod refunds;
 mod screens;
 mod selling;
 mod shows;
+mod taps;
+mod tickets;
+mod transfers;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -159,13 +166,15 @@ async fn buy(browser: &Browser, ticket: &str) {
 
 /// Chooses a card and pays.
 async fn pay(browser: &Browser, card: &str) {
-    browser.css(&format!("input[name=token][value={card}]")).await.click().await.expect("a click");
+    browser.click(&format!("input[name=token][value={card}]")).await;
     browser.css("#pay").await.click().await.expect("a click");
 }
 
 /// The operators' pages.
-const OPERATOR: [&str; 10] = [
+const OPERATOR: [&str; 12] = [
     "/operator",
+    "/operator/system",
+    "/operator/branding",
     "/operator/locks",
     "/operator/orders",
     "/operator/refunds",

@@ -5,16 +5,18 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use holdfast_cli::client::{Account, Ask};
+use holdfast_cli::testbed::showcase::PRODUCTIONS;
 use serde_json::json;
 
+use super::taps::SCREENS;
 use super::{OPERATOR, Shop, pay, sign_in};
-use crate::support::browser::{Browser, DARK, DESK, Device, PHONE};
+use crate::support::browser::{Browser, DARK, DESK, Device};
 
 /// The pictures in the repository.
 const IN_DOCS: [&str; 8] = [
     "home-light",
     "listings-light",
-    "operator-three-nodes-light",
+    "operator-light",
     "order-bought-phone",
     "order-pay-light",
     "seat-map-light",
@@ -58,12 +60,12 @@ async fn seat(shop: &Shop, by: &Account, (section, row, seat): (&str, &str, &str
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "writes pictures; run by make screens"]
 async fn take_pictures_of_every_page() {
-    for (shape, device) in [("light", DESK), ("dark", DARK), ("phone", PHONE)] {
+    for (shape, device) in [("light", DESK), ("dark", DARK), ("phone", SCREENS[0])] {
+        take_shows(device, shape).await;
         let shop = Shop::open(1).await;
         for number in ["1", "2", "3", "4"] {
             seat(&shop, &shop.seller, ("Stalls", "C", number), "45.00").await;
         }
-        take_shows(&shop, device, shape).await;
         take_buyers(&shop, device, shape).await;
         take_sellers(&shop, device, shape).await;
         take_operators(&shop, device, shape).await;
@@ -72,27 +74,54 @@ async fn take_pictures_of_every_page() {
     }
 }
 
-async fn take_shows(shop: &Shop, device: Device, shape: &str) {
-    let play = shop.theatre("A Midsummer Night’s Dream", "2031-02-14T19:30").await;
-    for (name, day) in [("A Midsummer Night’s Dream", 15), ("Twelfth Night", 20), ("The Seagull", 27)] {
-        shop.theatre(name, &format!("2031-02-{day}T19:30")).await;
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes pictures; run by make screens"]
+async fn take_pictures_of_transfers_and_resales() {
+    for (shape, device) in [("dark", DARK), ("phone", SCREENS[0])] {
+        let shop = Shop::open(1).await;
+        let (holder, friend) = (shop.visitor(device).await, shop.visitor(device).await);
+        super::transfers::tour(&shop, &holder, &friend, async |browser, name| take(browser, name, shape).await).await;
+        holder.close().await;
+        friend.close().await;
     }
-    for (buyer, quantity) in [("early@shop.example", 5), ("later@shop.example", 4)] {
-        let order = Ask::post(format!("/api{play}/orders"), json!({ "quantity": quantity }));
-        shop.ask(order.by(&shop.account(buyer).await), 201).await;
+}
+
+/// Takes the shop with the sample shows, from its front page to a paid order, and their organiser's pages.
+async fn take_shows(device: Device, shape: &str) {
+    let shop = Shop::open(1).await;
+    let mut shows = Vec::new();
+    for production in PRODUCTIONS {
+        shows.push(shop.sample(production).await);
     }
+    let (play, game, concert) = (&shows[0], &shows[1], &shows[2]);
     let browser = shop.visitor(device).await;
-    let open = shop.adjacent_seats().await;
-    for (name, path) in [("show-open", open), ("seat-map", format!("{play}/seats")), ("show", play.clone())] {
-        browser.go(&path).await;
+    for (name, path) in [
+        ("home", "/"),
+        ("home-filtered", "/?city=London"),
+        ("show-standing", concert),
+        ("show-stadium", game),
+        ("seat-map", &format!("{game}/seats?section=201")),
+        ("show-open", &shop.adjacent_seats().await),
+        ("show", play),
+    ] {
+        browser.go(path).await;
         take(&browser, name, shape).await;
     }
-    browser.css("#hold").await.click().await.expect("a click");
+    browser.click("#hold").await;
     browser.wait_for("Time left to pay").await;
-    take(&browser, "order-guest", shape).await;
+    take(&browser, "order-pay", shape).await;
+    browser.fill("Email", "guest@shop.example").await;
+    pay(&browser, "tok_visa").await;
+    browser.wait_for("The tickets are yours").await;
+    take(&browser, "order-bought", shape).await;
     sign_in(&browser, "seller@shop.example").await;
     for (name, page) in [("organiser", ""), ("show-form", "/edit"), ("category-form", "/categories/new")] {
         browser.go(&format!("/sell{play}{page}")).await;
+        take(&browser, name, shape).await;
+    }
+    let (prices, kept) = (format!("/sell{play}/prices"), format!("/sell{play}/kept"));
+    for (name, path) in [("new-show", "/sell/shows/new"), ("prices", prices.as_str()), ("kept-back", kept.as_str())] {
+        browser.go(path).await;
         take(&browser, name, shape).await;
     }
     browser.close().await;
@@ -108,7 +137,7 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
     shop.lock(&held, &faster).await;
     let stranger = shop.visitor(device).await;
     for (name, path) in [
-        ("home", "/"),
+        ("home-tickets", "/"),
         ("nothing-found", "/?q=nothing"),
         ("sign-in", "/auth/signin"),
         ("sign-up", "/auth/signup"),
@@ -135,19 +164,21 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
     take(&browser, "ticket-line", shape).await;
     for (ticket, card, name, words) in [
         (&declined, "tok_chargeDeclined", "order-declined", "The payment was declined"),
-        (&bought, "tok_visa", "order-bought", "The ticket is yours"),
+        (&bought, "tok_visa", "order-bought-single", "The ticket is yours"),
     ] {
         browser.go(&format!("/tickets/{ticket}")).await;
         browser.css("#buy").await.click().await.expect("a click");
         browser.wait_for("Time left to pay").await;
-        take(&browser, "order-pay", shape).await;
+        take(&browser, "order-pay-single", shape).await;
         pay(&browser, card).await;
         browser.wait_for(words).await;
         take(&browser, name, shape).await;
     }
-    browser.press("Print").await;
-    browser.wait_for("Back to the order").await;
+    browser.press("Show the ticket").await;
+    browser.wait_for("All my tickets").await;
     take(&browser, "pass", shape).await;
+    browser.go("/my/tickets").await;
+    take(&browser, "my-tickets", shape).await;
     browser.go("/orders").await;
     take(&browser, "orders", shape).await;
     browser.go(&format!("/tickets/{raised}")).await;
@@ -156,6 +187,77 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
     browser.wait_for("The price has changed").await;
     take(&browser, "price-changed", shape).await;
     browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes the pictures; run by make screens"]
+async fn take_pictures_of_the_door() {
+    use super::gates::enter;
+    let shop = Shop::open(1).await;
+    let (show, tickets) = shop.show_tonight(4).await;
+    let gates = [shop.gate(&show, "Door 1").await, shop.gate(&show, "Door 2").await];
+    let browser = shop.signed_in(DESK, "seller@shop.example").await;
+    let phone = super::taps::SCREENS[0];
+    for (ticket, (shape, device)) in tickets.iter().zip([("light", DESK), ("dark", DARK), ("phone", phone)]) {
+        browser.pretend(device).await;
+        browser.go(&gates[0]).await;
+        browser.wait_for("Works offline too").await;
+        enter(&browser, &ticket["code"], "Come in").await;
+        take(&browser, "gate-in", shape).await;
+        enter(&browser, &ticket["code"], "Already in").await;
+        take(&browser, "gate-used", shape).await;
+        let mut scan = json!({ "scanId": shape, "scannedAt": "2025-02-14T19:52:00Z" });
+        (scan["ticketId"], scan["orderId"]) = (ticket["ticketId"].clone(), ticket["orderId"].clone());
+        let upload = Ask::post(format!("/api/shows/{show}/scans/offline"), json!({ "scans": [scan] }));
+        shop.ask(upload.by(&shop.seller), 200).await;
+        for (name, path) in [
+            ("gate", format!("{}?q=schmidt", gates[1])),
+            ("gates", format!("/sell/shows/{show}/gates")),
+            ("guest-list", format!("/sell/shows/{show}/guests")),
+        ] {
+            browser.go(&path).await;
+            take(&browser, name, shape).await;
+        }
+    }
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "writes pictures; run by make screens"]
+async fn take_pictures_of_changes() {
+    let shop = Shop::open(1).await;
+    let (browser, email) = shop.buyer(DESK).await;
+    let (buyer, organiser) = (shop.account(&email).await, shop.signed_in(DESK, "seller@shop.example").await);
+    for (day, (shape, device)) in (10..).zip([("light", DESK), ("dark", DARK), ("phone", SCREENS[0])]) {
+        let page = shop.theatre("The Winter’s Tale", &format!("2091-04-{day}T19:30")).await;
+        let order = shop.ask(Ask::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(&buyer), 201).await;
+        let payment = json!({ "orderId": order["id"], "token": "tok_visa" });
+        shop.ask(Ask::post("/api/payments", payment).by(&buyer), 201).await;
+        let order = format!("/orders/{}", order["id"].as_str().expect("an id"));
+        browser.pretend(device).await;
+        organiser.pretend(device).await;
+        for form in ["message", "cancel", "move"] {
+            organiser.go(&format!("/sell{page}/{form}")).await;
+            take(&organiser, &format!("change-{form}"), shape).await;
+        }
+        organiser.fill("Venue", "Young Vic, London").await;
+        organiser.fill("Your message", "The roof is being repaired.").await;
+        organiser.click("#review-move").await;
+        organiser.wait_for("Move it to").await;
+        take(&organiser, "change-move-preview", shape).await;
+        organiser.click("#move-show").await;
+        organiser.wait_for("Changes and messages").await;
+        browser.go(&order).await;
+        take(&browser, "order-moved", shape).await;
+        shop.ask(Ask::post(format!("/api{page}/cancel"), json!({})).by(&shop.seller), 202).await;
+        organiser.reload().await;
+        organiser.wait_for("Refunded (1)").await;
+        take(&organiser, "change-progress", shape).await;
+        browser.go(&order).await;
+        take(&browser, "order-show-cancelled", shape).await;
+    }
+    browser.close().await;
+    organiser.close().await;
 }
 
 async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
@@ -172,7 +274,7 @@ async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
     browser.go("/sell/import").await;
     let lines = "title,price,currency\nFront row,48.00,EUR\n,30.00,EUR\nBalcony,free,EUR\n";
     browser.css("#csv").await.send_keys(lines).await.expect("typed");
-    browser.press("Check the lines").await;
+    browser.press("Preview").await;
     browser.wait_for("1 of 3 lines can go on sale").await;
     take(&browser, "import-preview", shape).await;
     let (seller, buyer) = (shop.account(&email).await, shop.account("faster@shop.example").await);

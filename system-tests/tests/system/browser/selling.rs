@@ -6,6 +6,7 @@ use holdfast_cli::client::Ask;
 use serde_json::json;
 
 use super::Shop;
+use super::taps::Taps;
 use crate::support::browser::DESK;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -48,7 +49,7 @@ async fn a_file_is_checked_before_its_lines_go_on_sale() {
     browser.go("/sell/import").await;
     let lines = "title,price\nGood seat,20.00\n,30.00\nFree seat,0\nOther seat,25.00\n";
     browser.css("#csv").await.send_keys(lines).await.expect("typed");
-    browser.press("Check the lines").await;
+    browser.press("Preview").await;
     browser.wait_for("2 of 4 lines can go on sale").await;
     for words in ["Title is required", "Price must be greater than 0"] {
         browser.wait_for(words).await;
@@ -88,7 +89,7 @@ async fn a_locked_ticket_takes_its_next_price_at_release() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_seller_changes_all_prices_of_an_event_with_four_presses() {
+async fn a_seller_changes_all_prices_of_an_event_in_five_taps() {
     let shop = Shop::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
     let owner = shop.account(&email).await;
@@ -98,15 +99,13 @@ async fn a_seller_changes_all_prices_of_an_event_with_four_presses() {
         });
         shop.ask(Ask::post("/api/tickets", body).by(&owner), 201).await;
     }
-    browser.go("/sell").await;
-    browser.css("a[href$='/tickets']").await.click().await.expect("a click");
-    browser.press("Tick all 2").await;
-    browser.wait_for("Tick none").await;
-    browser.fill("New price", "+25 %").await;
-    browser.press("Change the price").await;
-    browser.wait_for("2 tickets will cost $25.00").await;
-    browser.css("#confirm").await.click().await.expect("a click");
-    browser.wait_for("All 2 tickets are changed").await;
+    let mut taps = Taps::from_front_page(&browser).await;
+    taps.press("My listings", "0 of 2 sold").await;
+    taps.tap("a[href$='/tickets']", "These 2 tickets cost").await;
+    taps.fill("New price", "+25 %").await;
+    taps.press("Change the price", "2 tickets will cost $25.00").await;
+    taps.tap("#confirm", "All 2 tickets are changed").await;
+    taps.assert_at_most(5);
     browser.go("/sell").await;
     browser.wait_for("from $25.00").await;
     browser.close().await;

@@ -1,76 +1,189 @@
-//! Organised shows: the jobs of buyers and organisers, with their taps counted from the front page.
+//! Organised shows: the jobs of buyers, with their taps counted from the front page.
 
+use futures_util::future::join_all;
+use holdfast_cli::client::Ask;
+use holdfast_cli::testbed::showcase::{CONCERT, GAME, Production};
+use serde_json::json;
+
+use super::taps::{SCREENS, Taps};
 use super::{Shop, pay};
-use crate::support::browser::{Browser, DESK, NO_SCRIPTS, PHONE};
+use crate::support::browser::{Browser, DARK, DESK, Device, NO_SCRIPTS};
 
-/// Taps each element, and waits for the words that follow.
-async fn tap(browser: &Browser, taps: &[(&str, &str)]) {
-    for (part, then) in taps {
-        browser.css(part).await.click().await.expect(part);
-        browser.wait_for(then).await;
-        let wide =
-            browser.run("return document.documentElement.scrollWidth - document.documentElement.clientWidth").await;
-        assert_eq!(wide, 0, "the page is too wide after {part}");
+/// A window of 1,280 × 900 pixels at 200 % zoom.
+const ZOOMED: Device = Device { width: 640, height: 450, ..DESK };
+const ENTER: &str = "\u{e007}";
+const RIGHT: &str = "\u{e014}";
+const DOWN: &str = "\u{e015}";
+
+/// Returns the selector of a seat in the stalls of [`Shop::theatre`].
+fn seat(row: &str, number: u32) -> String {
+    format!("[data-section=Stalls] [data-row={row}] [aria-label^='Seat {number},']")
+}
+
+/// Makes the browser that of a new visitor with this device.
+async fn become_new(browser: &Browser, device: Device) {
+    browser.tell("Network.clearBrowserCookies", json!({})).await;
+    browser.pretend(device).await;
+}
+
+/// Returns whether the whole element is on the screen without scrolling.
+async fn is_in_view(browser: &Browser, selector: &str) -> bool {
+    let script = format!(
+        "const box = document.querySelector({}).getBoundingClientRect(); \
+         return box.height > 0 && box.top >= 0 && box.bottom <= innerHeight",
+        json!(selector)
+    );
+    browser.run(&script).await == true
+}
+
+impl Shop {
+    /// Publishes a sample production. Returns the page of its first day.
+    pub(super) async fn sample(&self, production: &Production) -> String {
+        format!("/shows/{}", production.publish(&self.client, &self.seller).await.expect("it is published")[0])
+    }
+
+    /// Locks the seat that a page shows, for another buyer.
+    async fn take_seat(&self, browser: &Browser, selector: &str) {
+        let value = browser.css(selector).await.attr("value").await.expect("a seat").expect("a value");
+        self.lock(value.split('=').next().expect("a ticket"), &self.account("faster@shop.example").await).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_guest_buys_the_best_two_seats_of_a_category_in_five_taps() {
+async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_seven_taps() {
     let shop = Shop::open(1).await;
-    shop.theatre("The Winter’s Tale", "2031-02-14T19:30").await;
-    let browser = shop.visitor(PHONE).await;
-    browser.go("/").await;
-    let choosing = [
-        (".show-card > a", "Hold 2 seats for £116.00"),
-        ("input[data-button$='£68.00']", "Hold 2 seats for £68.00"),
-        ("#hold", "Balcony, row A"),
-        ("#email", "Time left to pay"),
-    ];
-    tap(&browser, &choosing).await;
-    browser.keys("guest@shop.example").await;
-    tap(&browser, &[("#pay", "The tickets are yours")]).await;
+    shop.sample(&GAME).await;
+    shop.sample(&CONCERT).await;
+    let browser = shop.visitor(DESK).await;
+    for (device, seats) in SCREENS.into_iter().zip(["row A, seats 6–7", "row A, seats 4–5"]) {
+        become_new(&browser, device).await;
+        let mut taps = Taps::from_front_page(&browser).await;
+        assert!(browser.run("return document.querySelector('.show-card').offsetTop < innerHeight / 2").await == true);
+        taps.fill("Search events", &format!("owls{ENTER}")).await;
+        browser.wait_for("1 event for “owls”").await;
+        taps.tap(".show-card > a", "Hold 2 seats for $190.00").await;
+        assert!(is_in_view(&browser, ".offer:last-of-type .price").await && is_in_view(&browser, "#hold").await);
+        taps.tap("input[data-button$='$108.00']", "Hold 2 seats for $108.00").await;
+        taps.tap("#hold", "Time left to pay").await;
+        browser.wait_for(seats).await;
+        assert!(is_in_view(&browser, "#refund-rule").await && is_in_view(&browser, "#pay").await);
+        taps.fill("Email", "guest@shop.example").await;
+        taps.tap("input[value=tok_visa]", "Pay $108.00").await;
+        taps.tap("#pay", "The tickets are yours").await;
+        taps.assert_at_most(7);
+        assert!(is_in_view(&browser, "#paid").await);
+    }
     browser.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_seats_in_row_c_are_held_in_five_taps_without_scripts() {
+async fn two_seats_in_the_middle_of_row_c_are_held_in_five_taps() {
     let shop = Shop::open(1).await;
-    shop.theatre("The Winter’s Tale", "2031-02-14T19:30").await;
-    let browser = shop.visitor(NO_SCRIPTS).await;
-    browser.go("/").await;
-    let taps = [
-        (".show-card > a", "Which ones?"),
-        ("a[href$='/seats']", "Taken"),
-        ("[aria-label='Row C'] label:has([aria-label^='Seat 8,'])", "Taken"),
-        ("[aria-label='Row C'] label:has([aria-label^='Seat 9,'])", "Taken"),
-        ("#hold", "Stalls, row C, seat 9"),
-    ];
-    tap(&browser, &taps).await;
+    for (name, day) in [("Hamlet", 14), ("Macbeth", 15), ("Othello", 16)] {
+        shop.theatre(name, &format!("2031-02-{day}T19:30")).await;
+    }
+    let browser = shop.visitor(DESK).await;
+    for (number, device) in [SCREENS[0], SCREENS[1], NO_SCRIPTS].into_iter().enumerate() {
+        become_new(&browser, device).await;
+        let mut taps = Taps::from_front_page(&browser).await;
+        taps.tap(&format!(".show-card:nth-child({}) > a", number + 1), "Or choose your seats").await;
+        if device.phone {
+            taps.tap(".overview a[href$=Stalls] tspan", "All sections").await;
+            let (.., width, height) = browser.css(&seat("C", 9)).await.rectangle().await.expect("a size");
+            assert!(width.min(height) >= 32.0, "a seat is {width} × {height} pixels");
+        }
+        taps.tap(&seat("C", 8), "Taken").await;
+        taps.tap(&seat("C", 9), if device.scripts { "Hold 2 seats for £116.00" } else { "Hold these seats" }).await;
+        taps.tap("#hold-seats", "Stalls, row C, seats 8–9").await;
+        taps.assert_at_most(5);
+    }
     browser.fill("Email", "map@shop.example").await;
     pay(&browser, "tok_visa").await;
-    browser.wait_for("Ticket 2 of 2").await;
+    browser.wait_for("The tickets are yours").await;
     browser.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_organiser_puts_2000_standing_tickets_on_sale() {
+async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
     let shop = Shop::open(1).await;
-    let (browser, _) = shop.buyer(DESK).await;
-    browser.press("Create an event").await;
-    browser.fill("Name", "Night Swim").await;
-    browser.fill("Venue", "Roundhouse, London").await;
-    browser.run("document.getElementById('startsAt').value = '2031-06-01T20:00'").await;
-    browser.press("Create the draft").await;
-    browser.press("Add a category").await;
-    browser.wait_for("Number of tickets").await;
-    for (label, text) in [("Name", "Standing"), ("Price", "32.50"), ("Number of tickets", "2000")] {
-        browser.fill(label, text).await;
+    let concert = shop.sample(&CONCERT).await;
+    let browser = shop.visitor(DESK).await;
+    for device in SCREENS {
+        become_new(&browser, device).await;
+        let mut taps = Taps::from_front_page(&browser).await;
+        browser.wait_for("Hold 2 tickets for £65.00").await;
+        let others = (0..9).map(|_| async {
+            let guest = shop.client.guest("other@shop.example", 0).await.expect("a guest");
+            shop.ask(Ask::post(format!("/api{concert}/orders"), json!({ "quantity": 2 })).by(&guest), 201).await
+        });
+        tokio::join!(join_all(others), taps.tap("#hold", "Pay £65.00"));
+        taps.assert_at_most(1);
     }
-    browser.press("Save").await;
-    browser.press("Publish").await;
-    browser.wait_for("The event is published").await;
-    browser.wait_for("0 of 2,000 sold").await;
-    browser.go("/").await;
-    browser.wait_for("from $32.50").await;
+    assert_eq!(shop.ask(Ask::get(format!("/api{concert}")), 200).await["locked"], 40);
+    Taps::from_page(&browser, &concert).await.pick("select[name$='-0']", "3").await;
+    browser.wait_for("Hold 5 tickets for £125.00").await;
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_loser_of_a_race_gets_the_next_best_seats_in_one_tap() {
+    let shop = Shop::open(1).await;
+    let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
+    let browser = shop.visitor(DESK).await;
+    // Without scripts the map is not live, so the buyer learns of the race from the response.
+    for (device, row) in SCREENS.into_iter().zip(["C", "F"]) {
+        become_new(&browser, Device { scripts: false, ..device }).await;
+        browser.go(&format!("{play}/seats?section=Stalls")).await;
+        browser.click(&seat(row, 4)).await;
+        browser.click(&seat(row, 5)).await;
+        shop.take_seat(&browser, &seat(row, 4)).await;
+        browser.click("#hold-seats").await;
+        browser.wait_for("Another buyer was faster").await;
+        browser.click("#hold-seats").await;
+        browser.wait_for("Time left to pay").await;
+        browser.wait_for(&format!("Stalls, row {row}, seats 5–6")).await;
+    }
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_seat_map_is_live_and_works_by_keyboard() {
+    let shop = Shop::open(1).await;
+    let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
+    let browser = shop.visitor(DESK).await;
+    browser.go(&format!("{play}/seats")).await;
+    browser.tab_to("Seat 1,").await;
+    for key in [" ", DOWN, RIGHT, " ", RIGHT, " "] {
+        browser.keys(key).await;
+    }
+    browser.wait_for("Hold 3 seats for £174.00").await;
+    shop.take_seat(&browser, &seat("A", 1)).await;
+    browser.wait_for("Another buyer has just taken Stalls, row A, seat 1.").await;
+    assert!(browser.has(&format!("{}:disabled", seat("A", 1))).await);
+    browser.tab_to("Hold 2 seats for £116.00").await;
+    browser.keys(ENTER).await;
+    browser.wait_for("Stalls, row B, seats 2–3").await;
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_shop_is_accessible_in_dark_mode_and_at_200_percent_zoom() {
+    let shop = Shop::open(1).await;
+    let (game, concert) = (shop.sample(&GAME).await, shop.sample(&CONCERT).await);
+    let browser = shop.visitor(DESK).await;
+    browser.go(&game).await;
+    browser.click("#hold").await;
+    let order = browser.wait_for_path(|path| path.starts_with("/orders/"), "the checkout").await;
+    let mut found = Vec::new();
+    for device in [DARK, ZOOMED] {
+        browser.pretend(device).await;
+        for path in ["/?city=Manchester", &game, &format!("{game}/seats?section=201"), &concert, &order] {
+            browser.go(path).await;
+            found.extend(browser.violations().await.into_iter().map(|violation| format!("{path}: {violation}")));
+            let overflow = "return document.documentElement.scrollWidth - document.documentElement.clientWidth";
+            assert_eq!(browser.run(overflow).await, 0, "{path} is wider than {} pixels", device.width);
+        }
+    }
+    assert!(found.is_empty(), "{}", found.join("\n"));
     browser.close().await;
 }

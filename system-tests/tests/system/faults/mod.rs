@@ -8,6 +8,7 @@
 
 mod acks;
 mod broker;
+mod cancellation;
 mod pile;
 mod relay;
 mod steps;

@@ -3,6 +3,7 @@
 
 mod amounts;
 mod charges;
+mod confirmations;
 mod counters;
 mod keys;
 mod mails;

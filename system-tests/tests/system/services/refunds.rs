@@ -104,3 +104,44 @@ async fn an_authorisation_that_ends_before_the_capture_cancels_the_order() {
     locked.until("cancelled").await;
     assert_eq!(at_the_door(&shop, &token).await["valid"], false);
 }
+
+impl Shop {
+    async fn refund_amount(&self, sold: &Locked, amount: &str) {
+        let ask = Ask::post(format!("/api/operator/orders/{}/refund", sold.order), json!({ "amount": amount }));
+        self.people.as_operator(ask).await.expect(202, "the refund").expect("owed");
+    }
+}
+
+/// Stripe makes the refund and responds with an error. When it is reachable again, the key is more than a day old.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_part_is_refunded_once_after_a_lost_response_and_a_forgotten_key() {
+    let shop = Shop::open().await;
+    let sold = shop.sold("pm_card_visa").await;
+    shop.stripe.control("fault", &[("endpoint", "refund"), ("status", "500"), ("effect", "1")]).await;
+    shop.stripe.control("outage", &[("after", "refund")]).await;
+    shop.refund_amount(&sold, "7.50").await;
+    let refunds = async || shop.requests(|row| row["endpoint"] == "refund" && row["status"] != 503).await;
+    until("Stripe has made the refund", async || !refunds().await.is_empty()).await;
+    assert_eq!(sold.shown().await["refunds"][0]["status"], "requested");
+
+    shop.stripe.control("clock", &[("hours", "25")]).await;
+    shop.stripe.control("outage", &[]).await;
+    until("it is recorded", async || sold.shown().await["refunded"] == 7.5).await;
+    let (order, sent) = (sold.shown().await, refunds().await);
+    assert_eq!((sent.len(), &sent[0]["params"]["metadata[refund]"]), (1, &order["refunds"][0]["id"]));
+    assert!(sent[0]["key"].as_str().unwrap().contains(order["refunds"][0]["id"].as_str().unwrap()));
+    let (is_clean, report) = shop.reconcile().await;
+    assert!(is_clean && report["capturedMinor"]["USD"] == 1_250, "{report}");
+}
+
+/// Stripe stores an error under the key, so the next attempt needs another one.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_part_is_refunded_under_a_new_key_after_a_stored_error() {
+    let shop = Shop::open().await;
+    let sold = shop.sold("pm_card_visa").await;
+    shop.stripe.control("fault", &[("endpoint", "refund"), ("status", "500")]).await;
+    shop.refund_amount(&sold, "5").await;
+    until("it is recorded", async || sold.shown().await["refunded"] == 5).await;
+    let made = shop.requests(|row| row["endpoint"] == "refund" && row["status"] == 200).await;
+    assert_eq!((made.len(), &made[0]["params"]["metadata[attempt]"]), (1, &json!("1")));
+}

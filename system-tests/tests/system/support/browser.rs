@@ -73,12 +73,18 @@ impl Driver {
 
     /// Opens a fresh browser at `site`.
     pub async fn open(&self, site: &str, device: Device) -> Browser {
+        self.open_with(site, device, &[]).await
+    }
+
+    /// Opens a fresh browser with further flags of Chromium.
+    pub async fn open_with(&self, site: &str, device: Device, flags: &[&str]) -> Browser {
         let size = format!("--window-size={},{}", device.width, device.height);
-        let options = json!({
+        let mut options = json!({
             "binary": tools::find("chromium", &program()).expect("the test tools"),
             "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
-                     "--disable-background-networking", "--no-first-run", "--lang=en-GB", size],
+                     "--disable-background-networking", "--no-first-run", "--lang=en-GB", "--accept-lang=en-GB", size],
         });
+        options["args"].as_array_mut().expect("a list").extend(flags.iter().map(|flag| json!(flag)));
         let mut capabilities = fantoccini::wd::Capabilities::new();
         capabilities.insert("goog:chromeOptions".into(), options);
         let client = ClientBuilder::new(HttpConnector::new())
@@ -111,7 +117,8 @@ impl WebDriverCompatibleCommand for Chromium {
 }
 
 impl Browser {
-    async fn pretend(&self, device: Device) {
+    /// Makes the browser behave as this device, from the next page on.
+    pub async fn pretend(&self, device: Device) {
         let scheme = if device.dark { "dark" } else { "light" };
         let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         self.tell("Emulation.setEmulatedMedia", media).await;
@@ -123,7 +130,8 @@ impl Browser {
         }
     }
 
-    async fn tell(&self, command: &'static str, parameters: Value) {
+    /// Sends a command of Chromium's own protocol.
+    pub async fn tell(&self, command: &'static str, parameters: Value) {
         self.client.issue_cmd(Chromium { command, parameters }).await.expect(command);
     }
 
@@ -243,13 +251,25 @@ impl Browser {
             "//button[normalize-space()='{name}'] | //a[normalize-space()='{name}'] | //summary[normalize-space()='{name}'] \
              | //a[.//*[normalize-space()='{name}']] | //*[@aria-label='{name}']"
         );
+        self.click_on(Locator::XPath(&search)).await;
+    }
+
+    /// Clicks the first visible element that matches a selector.
+    pub async fn click(&self, selector: &str) {
+        self.click_on(Locator::Css(selector)).await;
+    }
+
+    async fn click_on(&self, search: Locator<'_>) {
         let started = Instant::now();
         loop {
-            match self.find(Locator::XPath(&search)).await.click().await {
+            let element = self.find(search).await;
+            match element.click().await {
                 Ok(()) => return,
                 // The element was replaced, or another one covered it, between the search and the click.
-                Err(error) => assert!(started.elapsed() < PATIENCE, "{name}: {error}"),
+                Err(error) => assert!(started.elapsed() < PATIENCE, "{search:?}: {error}"),
             }
+            // The driver scrolls an element only to the edge of the screen, where a pinned button may cover it.
+            let _ = self.client.execute("arguments[0].scrollIntoView({ block: 'center' })", vec![json!(element)]).await;
             tokio::time::sleep(LOOK_INTERVAL).await;
         }
     }

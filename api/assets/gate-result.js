@@ -1,0 +1,95 @@
+// Shows the result of a scan: on the whole screen, with a sound.
+
+import { door } from "./gate-store.js";
+
+/**
+ * @typedef {import("./gate-store.js").Ticket} Ticket
+ * @typedef {{ admitted: boolean, reason?: string, ticket?: Ticket, eventName?: string, startsAt?: string }} Result
+ * @typedef {{ tone?: "good" | "bad", heading: string, explanation?: string, ticket?: Ticket, action?: [string, () => void] }} Screen
+ */
+
+/** How long a screen that is not red stays, in milliseconds. Red stays until the next scan or a tap. */
+const SHOWN_MS = 4_000;
+/** The sounds, as pitches in hertz with their lengths in seconds. */
+const SOUNDS = { good: [[880, 0.1], [1_320, 0.15]], bad: [[220, 0.25], [165, 0.45]] };
+
+/** @param {string} id */
+const template = (id) => /** @type {HTMLTemplateElement} */ (document.getElementById(id)).content;
+
+/**
+ * @param {string | number} time
+ * @param {Intl.DateTimeFormatOptions} parts
+ */
+const atVenue = (time, parts) => new Date(time).toLocaleString(navigator.language, { ...parts, timeZone: door()?.timeZone });
+/** @param {string | number} time */
+export const clock = (time) => atVenue(time, { hour: "numeric", minute: "2-digit" });
+/** @param {string} time */
+const day = (time) => atVenue(time, { weekday: "short", day: "numeric", month: "short" });
+
+/**
+ * Returns a ticket's seat, or its title if it has none.
+ * @param {Ticket} ticket
+ */
+export function place({ section, row, seat, title }) {
+  const words = [section, row && `row ${row}`, seat && `seat ${seat}`].filter(Boolean).join(", ") || title;
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+/**
+ * Returns the screen of a result.
+ * @param {Result} result
+ * @returns {Screen}
+ */
+export function screenOf({ admitted, reason, ticket, eventName, startsAt }) {
+  if (admitted) return { tone: "good", heading: "Come in", ticket };
+  const words = /** @type {HTMLElement | null} */ (template("gate-words").querySelector(`[data-reason="${reason}"]`));
+  let [heading, explanation] = [words?.dataset.heading ?? "Not valid", words?.textContent ?? ""];
+  if (reason === "admitted" && ticket?.admittedAt) heading += ` at ${[clock(ticket.admittedAt), ticket.gate].filter(Boolean).join(", ")}`;
+  if (reason === "other_day" && startsAt) heading += `: ${day(startsAt)}`;
+  if (reason === "other_show" && eventName && startsAt) explanation = `This is for ${eventName}, ${day(startsAt)}, ${clock(startsAt)}. ${explanation}`;
+  return { tone: "bad", heading, explanation, ticket };
+}
+
+/** @type {AudioContext | undefined} */
+let audio;
+
+/** Browsers allow sound only after a tap or a key. */
+export function allowSound() {
+  audio ??= new AudioContext();
+  audio.resume();
+}
+
+/** @param {"good" | "bad"} tone */
+function sound(tone) {
+  if (!audio) return;
+  if (tone === "bad") navigator.vibrate?.(400);
+  let at = audio.currentTime;
+  for (const [frequency, seconds] of SOUNDS[tone]) {
+    const oscillator = new OscillatorNode(audio, { frequency, type: tone === "good" ? "sine" : "sawtooth" });
+    oscillator.connect(audio.destination);
+    oscillator.start(at);
+    at += seconds;
+    oscillator.stop(at);
+  }
+}
+
+/** Shrinks the result to a card, which keeps its button. */
+export const dismiss = () => document.querySelector(".gate-result")?.classList.remove("full");
+
+/** @param {Screen} screen */
+export function show({ tone, heading, explanation = "", ticket, action }) {
+  const section = /** @type {HTMLElement} */ (template("gate-result-template").firstElementChild?.cloneNode(true));
+  /** @param {string} selector */
+  const part = (selector) => /** @type {HTMLElement} */ (section.querySelector(selector));
+  part("h2").textContent = heading;
+  part(".gate-place").textContent = ticket ? place(ticket) : "";
+  part("[data-ticket]").textContent = ticket ? `${ticket.title} · Order ${ticket.orderNumber}` : "";
+  part("[data-explanation]").textContent = explanation;
+  part("[data-next]").addEventListener("click", dismiss);
+  if (action) Object.assign(part("[data-action]"), { textContent: action[0], onclick: action[1] });
+  else part("[data-action]").remove();
+  if (tone) section.classList.add(tone);
+  document.getElementById("gate-result")?.replaceChildren(section);
+  if (tone) sound(tone);
+  if (tone !== "bad") setTimeout(() => section.classList.remove("full"), SHOWN_MS);
+}

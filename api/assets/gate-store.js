@@ -1,0 +1,122 @@
+// What a gate keeps on its phone: the page, the door's list, and a journal of its own scans. None of it is personal data.
+
+/**
+ * @typedef {{ ticketId: string, orderId: string, issue: number }} Code
+ * @typedef {Code & { orderNumber: string, title: string, section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string }} Ticket
+ * @typedef {{ kid: string, x: string }} Key
+ * @typedef {{ gate: string, startsAt: string, timeZone: string, cancelled: boolean, admitted: number, expected: number, conflicts: number,
+ *   now: string, admitsFrom: string, admitsUntil: string, issuer: string, keys: Key[] }} Door
+ * @typedef {Partial<Code> & { ticketId: string, scanId?: string, scannedAt?: string }} Action A scan, or without `scannedAt` an undo.
+ * @typedef {{ id: string, action: Action, sentMs?: number }} Entry `sentMs`: when the ledger had it, by this phone's clock.
+ * @typedef {{ loadedMs: number, tickets: Ticket[] }} List `loadedMs`: when its first page was requested, by this phone's clock.
+ */
+
+/** The address of the gate's page. */
+export const PATH = document.getElementById("main")?.dataset.path ?? "";
+const CACHE = `gate-${PATH}`;
+const WORKER = "/gates/worker.js";
+const LIST = `${PATH}/list.json`;
+const JOURNAL = `gate-journal ${PATH}`;
+const DOOR = `gate-door ${PATH}`;
+
+/** Whether this browser can keep the page and check signatures. Both need HTTPS. */
+export const canWorkOffline = isSecureContext && "serviceWorker" in navigator;
+
+/** Returns a random id. */
+export const newId = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join("-");
+
+/**
+ * Returns the scans and undos that the list may not show yet, oldest first. They are read each time, because another tab
+ * may have added some.
+ * @returns {Entry[]}
+ */
+export const journal = () => JSON.parse(localStorage.getItem(JOURNAL) ?? "[]");
+
+/** Returns the entries that wait for their upload. */
+export const unsent = () => journal().filter((entry) => !entry.sentMs);
+
+/** @param {(entries: Entry[]) => Entry[]} change */
+export const changeJournal = (change) => localStorage.setItem(JOURNAL, JSON.stringify(change(journal())));
+
+/**
+ * Adds to the journal. Throws if the phone cannot store it.
+ * @param {Action} action
+ * @param {number} [sentMs]
+ */
+export const record = (action, sentMs) => changeJournal((entries) => [...entries, { id: newId(), action, sentMs }]);
+
+/**
+ * Returns the door as it was last read, and how far the node's clock is ahead of this phone's.
+ * @returns {(Door & { aheadMs: number }) | null}
+ */
+export const door = () => JSON.parse(localStorage.getItem(DOOR) ?? "null");
+
+/** @param {Door} read A door that was saved before keeps its `aheadMs`. */
+export const saveDoor = (read) => localStorage.setItem(DOOR, JSON.stringify({ aheadMs: Date.parse(read.now) - Date.now(), ...read }));
+
+/** The door's list, by ticket. `loadedMs` is 0 without one. */
+export const list = { loadedMs: 0, tickets: /** @type {Map<string, Ticket>} */ (new Map()) };
+
+/** @param {List} loaded */
+function useList({ loadedMs, tickets }) {
+  // A ticket that was transferred while the pages were read can be there twice.
+  const byIssue = [...tickets].sort((one, other) => one.issue - other.issue);
+  Object.assign(list, { loadedMs, tickets: new Map(byIssue.map((ticket) => [ticket.ticketId, ticket])) });
+}
+
+/** Reads the saved list, if there is one. */
+export async function openList() {
+  const saved = canWorkOffline && (await caches.match(LIST, { cacheName: CACHE }));
+  if (saved) useList(await saved.json());
+}
+
+/**
+ * Replaces the list, and drops the entries of the journal that it already shows.
+ * @param {List} loaded
+ */
+export async function saveList(loaded) {
+  await (await caches.open(CACHE)).put(LIST, new Response(JSON.stringify(loaded)));
+  useList(loaded);
+  changeJournal((entries) => entries.filter((entry) => !entry.sentMs || entry.sentMs >= loaded.loadedMs));
+}
+
+/**
+ * Returns a ticket of the list, with this gate's own scans and undos since it was loaded.
+ * @param {string} ticketId
+ * @returns {Ticket | undefined}
+ */
+export function listed(ticketId) {
+  const ticket = list.tickets.get(ticketId);
+  const last = journal().findLast((entry) => entry.action.ticketId === ticketId);
+  return ticket && last ? { ...ticket, admittedAt: last.action.scannedAt, gate: door()?.gate } : ticket;
+}
+
+/**
+ * Saves the page and its files for the service worker, and drops those of earlier builds.
+ * @param {string} html
+ */
+export async function savePage(html) {
+  const cache = await caches.open(CACHE);
+  const links = new DOMParser().parseFromString(html, "text/html").querySelectorAll("head link[href]");
+  const files = [...links].map((link) => link.getAttribute("href") ?? "");
+  const saved = (await cache.keys()).map((request) => new URL(request.url).pathname);
+  /** @param {string} file */
+  const save = async (file) => {
+    const response = await fetch(file);
+    // During an upgrade, a node of another build sends other files in their place.
+    if (!response.headers.get("cache-control")?.includes("immutable")) throw new Error(`${file} is not available`);
+    await cache.put(file, response);
+  };
+  await Promise.all(files.filter((file) => !saved.includes(file)).map(save));
+  await cache.put(PATH, new Response(html, { headers: { "content-type": "text/html; charset=utf-8" } }));
+  await Promise.all(saved.filter((path) => ![PATH, LIST, ...files].includes(path)).map((path) => cache.delete(path, { ignoreVary: true })));
+  // A browser checks a registered worker for updates by itself.
+  if (!navigator.serviceWorker.controller?.scriptURL.endsWith(WORKER)) await navigator.serviceWorker.register(WORKER);
+  await navigator.serviceWorker.ready;
+}
+
+/** Drops the page and the list of a revoked gate, so that it admits nobody offline either. */
+export async function forget() {
+  useList({ loadedMs: 0, tickets: [] });
+  if (canWorkOffline) await caches.delete(CACHE);
+}

@@ -1,0 +1,260 @@
+// The gate's page. The ledger decides each scan; without a response, the list that was loaded earlier does.
+//
+// A scan keeps its id from the request to the upload. So if only the response was lost, it is no double entry.
+
+import { hasCamera, readCodes } from "./camera.js";
+import { readCode } from "./gate-codes.js";
+import { allowSound, clock, dismiss, place, screenOf, show } from "./gate-result.js";
+import { canWorkOffline, door, list, listed, newId, openList, record, saveDoor, unsent } from "./gate-store.js";
+import { connection, fetchPage, prepareForOffline, readDoor, request, SCAN_TIMEOUT_MS, upload } from "./gate-sync.js";
+
+/**
+ * @typedef {import("./gate-store.js").Code} Code
+ * @typedef {import("./gate-result.js").Result} Result
+ * @typedef {import("./gate-result.js").Screen} Screen
+ * @typedef {{ code: string } | Code} Shown The text of a code, or a guest who was looked up.
+ */
+
+/** The pause between two rounds of requests in the background, in milliseconds. */
+const SYNC_MS = { online: 10_000, offline: 3_000 };
+/** This tab's key for whether the camera was on. */
+const CAMERA = "gate-camera";
+/** @type {Screen} */
+const REVOKED = { tone: "bad", heading: "This link was revoked", explanation: "Ask the organiser for a new one." };
+
+/** @param {string} id */
+const element = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+/** @param {number} count @param {string} noun */
+const counted = (count, noun) => `${count.toLocaleString()} ${noun}${count === 1 ? "" : "s"}`;
+const nowMs = () => Date.now() + (door()?.aheadMs ?? 0);
+
+/** Returns the tone and the words of the status line. */
+function status() {
+  const waiting = unsent().length;
+  const queue = waiting > 0 ? ` ${counted(waiting, "scan")} not uploaded yet.` : "";
+  const loaded = `list of ${counted(list.tickets.size, "ticket")} from ${clock(list.loadedMs + nowMs() - Date.now())}`;
+  if (connection.isRevoked) return ["bad", `${REVOKED.heading}.${queue}`];
+  if (!connection.isOnline) return ["wait", list.loadedMs ? `No network. Checking against the ${loaded}.${queue}` : "No network, and no list."];
+  if (!canWorkOffline) return ["off", "This page needs a network: working offline needs HTTPS."];
+  return ["off", list.loadedMs && connection.isPageSaved ? `Works offline too, with the ${loaded}.${queue}` : `Loading the list…${queue}`];
+}
+
+/** Shows the count, with this gate's scans that are not uploaded, and the status line. */
+function render() {
+  const known = door();
+  const pending = unsent().reduce((sum, entry) => sum + (entry.action.scannedAt ? 1 : -1), 0);
+  for (const count of known ? document.querySelectorAll(".gate-count") : []) {
+    count.textContent = `${Math.max(0, (known?.admitted ?? 0) + pending).toLocaleString()} of ${known?.expected.toLocaleString()} in`;
+  }
+  const [tone, textContent] = status();
+  Object.assign(element("gate-status"), { className: `box ${tone}`, textContent, hidden: false });
+}
+
+/**
+ * Replaces a part of the page with that of a newer copy.
+ * @param {string} id
+ * @param {string | undefined} html
+ */
+function replace(id, html) {
+  const part = html && new DOMParser().parseFromString(html, "text/html").getElementById(id);
+  if (!part) return;
+  element(id).replaceChildren(...part.childNodes);
+  Object.assign(element(id).dataset, part.dataset);
+}
+
+/** The last round of requests. They run one after the other, so that the journal keeps its order. */
+let syncing = Promise.resolve();
+
+/** Uploads the journal, and reads the counts and any new conflicts. */
+function sync() {
+  const round = async () => {
+    await upload((explanation) => show({ tone: "bad", heading: "Not undone", explanation }));
+    await readDoor();
+    const isCurrent = String(door()?.conflicts ?? 0) === element("gate-conflicts").dataset.count;
+    if (connection.isOnline && !isCurrent) replace("gate-conflicts", await fetchPage());
+  };
+  syncing = syncing.then(round).catch(reportError).then(render);
+  return syncing;
+}
+
+/**
+ * Decides by the list, and queues an admission.
+ * @param {Code} code Its signature is checked.
+ * @param {string} scanId
+ * @param {boolean} anyDay
+ * @returns {Result | Screen}
+ */
+function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
+  const [known, ticket] = [door(), listed(ticketId)];
+  if (known?.cancelled) return { admitted: false, reason: "cancelled" };
+  if (!known || ticket?.orderId !== orderId || ticket.issue < issue) {
+    const explanation = "It is for another event, is no longer valid, or is newer than the list. Only a scan with a network can tell.";
+    return { tone: "bad", heading: "Not on the list", explanation };
+  }
+  if (ticket.issue > issue) return { admitted: false, reason: "transferred", ticket };
+  if (ticket.admittedAt) return { admitted: false, reason: "admitted", ticket };
+  const isToday = Date.parse(known.admitsFrom) <= nowMs() && nowMs() <= Date.parse(known.admitsUntil);
+  if (!isToday && !anyDay) return { admitted: false, reason: "other_day", ticket, startsAt: known.startsAt };
+  record({ scanId, ticketId, orderId, issue, scannedAt: new Date(nowMs()).toISOString() });
+  return { admitted: true, ticket };
+}
+
+/**
+ * Returns the result of a scan, or the screen that says why there is none.
+ * @param {Shown} shown
+ * @param {string} scanId
+ * @param {boolean} anyDay
+ * @returns {Promise<Result | Screen>}
+ */
+async function decide(shown, scanId, anyDay) {
+  const code = "code" in shown ? readCode(shown.code) : { ...shown, isSigned: async () => true };
+  // The ledger does not know a queued scan yet, and would admit its ticket again.
+  const isQueued = unsent().some((entry) => entry.action.ticketId === code?.ticketId);
+  if (!list.loadedMs || (connection.isOnline && !isQueued)) {
+    const response = await request("scans", { ...shown, scanId, anyDay }, SCAN_TIMEOUT_MS);
+    if (response && !response.ok) return { tone: "bad", heading: "Not checked", explanation: response.body.errors[0].message };
+    if (response) {
+      const { ticketId, admittedAt, orderId, issue } = response.body.ticket ?? {};
+      if (response.body.admitted && canWorkOffline) record({ scanId, ticketId, orderId, issue, scannedAt: admittedAt }, Date.now());
+      const known = door();
+      if (known) saveDoor({ ...known, admitted: response.body.admittedCount, expected: response.body.expectedCount });
+      return response.body;
+    }
+  }
+  const known = door();
+  if (connection.isRevoked) return REVOKED;
+  if (!known || !list.loadedMs) return { heading: "No response", explanation: "Scan the ticket again: it will not count twice." };
+  if (!code) return { admitted: false, reason: "malformed" };
+  return (await code.isSigned(known)) ? admitOffline(code, scanId, anyDay) : { admitted: false, reason: "forged" };
+}
+
+/**
+ * The ids of the scans without a result, by what was shown. Showing it again is a retry.
+ * @type {Map<string, string>}
+ */
+const undecided = new Map();
+
+/**
+ * Scans, and shows the result.
+ * @param {Shown} shown
+ */
+async function scan(shown, anyDay = false) {
+  const key = JSON.stringify(shown);
+  const scanId = undecided.get(key) ?? newId();
+  undecided.set(key, scanId);
+  show({ heading: "Checking…" });
+  element("gate-guests").replaceChildren();
+  const result = await decide(shown, scanId, anyDay).catch((error) => ({ heading: "This browser cannot check offline", explanation: String(error) }));
+  if ("admitted" in result) {
+    undecided.delete(key);
+    const screen = screenOf(result);
+    const ticketId = result.ticket?.ticketId;
+    if (result.admitted && ticketId) screen.action = ["Undo", () => undo(ticketId, scanId)];
+    if (result.reason === "other_day") screen.action = ["Admit today anyway", () => enqueue({ shown, anyDay: true })];
+    show(screen);
+    if (result.admitted) sync();
+  } else {
+    show(result);
+  }
+  render();
+}
+
+/** The last scan. They run one after the other, so that each result is that of its own ticket. */
+let scanning = openList().catch(reportError);
+
+/** @param {{ shown: Shown, anyDay?: boolean }} next */
+function enqueue({ shown, anyDay }) {
+  scanning = scanning.then(() => scan(shown, anyDay)).catch(reportError);
+  return scanning;
+}
+
+/**
+ * @param {string} ticketId
+ * @param {string} [scanId]
+ */
+function undo(ticketId, scanId) {
+  record({ ticketId, scanId });
+  element("gate-guests").replaceChildren();
+  show({ heading: "Undone", explanation: "The ticket can be scanned again.", ticket: listed(ticketId) });
+  render();
+  sync();
+}
+
+/**
+ * Looks up guests. The list has no addresses, so without a network it finds only order numbers.
+ * @param {string} search
+ */
+async function lookUp(search) {
+  const html = connection.isOnline ? await fetchPage(`?q=${encodeURIComponent(search)}`) : undefined;
+  if (html) return replace("gate-guests", html);
+  const number = search.trim().replace(/^#?0*/, "").toUpperCase();
+  const tickets = [...list.tickets.values()].filter((ticket) => ticket.orderNumber.replace(/^0*/, "") === number);
+  const rows = tickets.map((ticket) => {
+    const { ticketId, orderId, issue } = ticket;
+    const button = Object.assign(document.createElement("button"), { className: "button plain wide", textContent: `Let in: ${place(ticket)}` });
+    button.addEventListener("click", () => enqueue({ shown: { ticketId, orderId, issue } }));
+    const row = document.createElement("p");
+    row.append(button);
+    return row;
+  });
+  element("gate-guests").replaceChildren(...(rows.length > 0 ? rows : ["Nobody found. Without a network, only order numbers can be looked up."]));
+}
+
+/** @param {SubmitEvent} event */
+function submit(event) {
+  event.preventDefault();
+  const form = /** @type {HTMLFormElement} */ (event.target);
+  const { code, q, ticketId, orderId, issue, scanId, anyDay } = /** @type {Record<string, string>} */ (Object.fromEntries(new FormData(form)));
+  if (form.method === "get") return lookUp(q);
+  form.reset();
+  if (form.action.endsWith("/undo")) return undo(ticketId, scanId);
+  enqueue({ shown: ticketId ? { ticketId, orderId, issue: Number(issue) } : { code }, anyDay: Boolean(anyDay) });
+}
+
+const cameraButton = /** @type {HTMLElement} */ (document.querySelector("[data-scan]"));
+
+/** Keeps the screen on while the camera runs. The lock ends whenever the page is hidden. */
+const stayAwake = () => navigator.wakeLock?.request("screen").catch(() => undefined);
+
+async function startCamera() {
+  const warning = /** @type {HTMLElement} */ (document.querySelector("[data-no-camera]"));
+  [cameraButton.hidden, warning.hidden] = [true, true];
+  sessionStorage.setItem(CAMERA, "on");
+  stayAwake();
+  const video = /** @type {HTMLVideoElement} */ (document.querySelector("video"));
+  await readCodes(video, (code) => enqueue({ shown: { code } })).catch(() => {
+    sessionStorage.removeItem(CAMERA);
+    warning.hidden = false;
+  });
+  cameraButton.hidden = false;
+}
+
+/** Starts the camera again after a reload, or after the system has ended it while the page was hidden. */
+function resumeCamera() {
+  if (document.hidden || !sessionStorage.getItem(CAMERA)) return;
+  if (cameraButton.hidden) stayAwake();
+  else startCamera();
+}
+
+async function keepInSync() {
+  await scanning;
+  render();
+  await sync();
+  await prepareForOffline().catch(reportError);
+  render();
+  setTimeout(keepInSync, connection.isOnline ? SYNC_MS.online : SYNC_MS.offline);
+}
+
+document.addEventListener("submit", submit);
+document.addEventListener("click", allowSound);
+document.addEventListener("keydown", (event) => (event.key === "Escape" ? dismiss() : allowSound()));
+document.addEventListener("visibilitychange", resumeCamera);
+addEventListener("online", sync);
+addEventListener("offline", () => {
+  connection.isOnline = false;
+  render();
+});
+cameraButton.addEventListener("click", startCamera);
+cameraButton.hidden = !hasCamera();
+resumeCamera();
+keepInSync();

@@ -1,0 +1,95 @@
+//! The sender's pages: the form, and the transfer with its link.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use http::StatusCode;
+use serde_json::json;
+
+use super::views::{Held, Named, Transfer};
+use crate::pages::api::encoded;
+use crate::pages::chrome::{Chrome, page};
+use crate::pages::error::PageError;
+use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::visit::{Visit, go};
+use crate::routes::transfers::Status;
+
+#[derive(Template)]
+#[template(path = "transfer_send.html")]
+struct SendPage {
+    chrome: Chrome,
+    held: Held,
+    /// The tickets that can be sent together.
+    companions: Vec<Named>,
+    sheet: Sheet,
+    key: String,
+}
+
+impl SendPage {
+    fn is_chosen(&self, ticket: &Named) -> bool {
+        self.sheet.all("ticket").any(|id| id == ticket.ticket_id)
+    }
+}
+
+/// `GET /my/tickets/{id}/send`
+pub async fn form(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    shown(&visit, &id, StatusCode::OK, Sheet::of(&[("ticket", &id)])).await
+}
+
+async fn shown(visit: &Visit, id: &str, status: StatusCode, sheet: Sheet) -> Result<Response, PageError> {
+    let Some(held) = Held::read(visit, id).await? else { return Ok(go("/my/tickets")) };
+    if let Some(transfer) = &held.actions.transfer_id {
+        return Ok(go(&format!("/transfers/{transfer}")));
+    }
+    let companions = held.companions(visit).await?;
+    page(status, &SendPage { chrome: Chrome::new(visit, "tickets"), held, companions, sheet, key: fresh_key() })
+}
+
+/// `POST /my/tickets/{id}/send`: offers the chosen tickets, by email if the form has an address.
+pub async fn offer(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let sheet = form.sheet();
+    let mut body = json!({ "ticketIds": sheet.all("ticket").collect::<Vec<_>>() });
+    if form.get("way") == "email" {
+        body["email"] = json!(form.get("email"));
+    }
+    let key = form.key_for(&["ticket", "way", "email"]);
+    let offered = match sheet.value("ticket") {
+        "" => Err(PageError::bad("invalid", "Choose at least one ticket.")),
+        _ => visit.api.post("/api/transfers", body).once(&key).json::<Transfer>().await,
+    };
+    match offered {
+        Ok(transfer) => Ok(go(&format!("/transfers/{}", transfer.id))),
+        Err(error) if error.is_mendable() => shown(&visit, &id, error.status, form.refused(&error)).await,
+        Err(error) => Err(error),
+    }
+}
+
+#[derive(Template)]
+#[template(path = "transfer.html")]
+struct TransferPage {
+    chrome: Chrome,
+    transfer: Transfer,
+    alert: String,
+}
+
+/// `GET /transfers/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    transfer_page(&visit, &id, StatusCode::OK, String::new()).await
+}
+
+async fn transfer_page(visit: &Visit, id: &str, status: StatusCode, alert: String) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let transfer = visit.api.get(format!("/api/transfers/{}", encoded(id))).json().await?;
+    page(status, &TransferPage { chrome: Chrome::new(visit, "tickets"), transfer, alert })
+}
+
+/// `POST /transfers/{id}/cancel`
+pub async fn take_back(visit: Visit, Path(id): Path<String>, _form: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    match visit.api.delete(format!("/api/transfers/{}", encoded(&id))).send().await {
+        Ok(_) => Ok(go(&format!("/transfers/{}", encoded(&id)))),
+        Err(error) if error.is_mendable() => transfer_page(&visit, &id, error.status, error.message().into()).await,
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,204 @@
+//! The shop's name, colour and logo. Everybody reads them, and operators set them. Since version 6 of the cluster.
+
+use axum::body::Body;
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{Branding, BrandingChange};
+use holdfast_ledger::limits::SHOP_NAME_LETTERS_MAX;
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode, header};
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::shows::transcode::{self, UPLOAD_BYTES_MAX};
+use crate::app::{App, Ledger, Reading};
+use crate::extract::body::{self, JsonBody};
+use crate::extract::roles::Operator;
+use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency};
+use crate::wire::colour::Colour;
+use crate::wire::error::ApiError;
+use crate::wire::fields::{Complaints, Members, Raw, filled, text};
+use crate::wire::headers::{RESOURCE_POLICY, json, marked};
+use crate::wire::shapes::{File, IdempotencyParam};
+
+/// The name of a shop that has not been given one.
+pub const DEFAULT_NAME: &str = "Holdfast";
+
+pub fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(show))
+        .routes(routes!(logo))
+        .routes(routes!(set))
+        .routes(routes!(set_logo, remove_logo))
+}
+
+/// How the shop presents itself.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Branding)]
+struct BrandingView {
+    name: String,
+    version: u64,
+    /// The colour that the operator chose, as `#rrggbb`. Paint with `accent`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    colour: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    accent: Option<AccentView>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    logo: Option<LogoView>,
+}
+
+/// The shop's colour, corrected to a contrast of at least 4.5:1.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Accent)]
+struct AccentView {
+    /// For light backgrounds, and under white text.
+    light: String,
+    /// For dark backgrounds, and under black text.
+    dark: String,
+}
+
+/// A JPEG file with a white background, of at most 480 by 96 pixels.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Logo)]
+struct LogoView {
+    url: String,
+    width: u32,
+    height: u32,
+}
+
+fn respond(seen: Reading<Branding>) -> Response {
+    let Branding { version, name, colour, logo } = seen.value;
+    let colour = colour.map(Colour);
+    let view = BrandingView {
+        name: name.unwrap_or(DEFAULT_NAME.into()),
+        version,
+        colour: colour.map(|colour| colour.to_string()),
+        accent: colour.map(|it| AccentView { light: it.on_light().to_string(), dark: it.on_dark().to_string() }),
+        logo: logo.map(|logo| LogoView {
+            url: format!("/api/branding/logo?v={}", logo.version),
+            width: logo.width,
+            height: logo.height,
+        }),
+    };
+    json(StatusCode::OK, &view, seen.index)
+}
+
+/// `GET /api/branding`: the shop's name, colour and logo.
+#[utoipa::path(
+    get, path = "/api/branding", tag = "shows", security(()), params(ReadQuery),
+    responses((status = 200, description = "The branding", body = BrandingView))
+)]
+async fn show(State(app): State<App>, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
+    app.read(freshness, query::branding).await.map(respond)
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct LogoQuery {
+    /// The version in the logo's `url`. With the current one, the response may be cached for a year.
+    v: Option<u64>,
+}
+
+/// `GET /api/branding/logo`: the shop's logo.
+#[utoipa::path(
+    get, path = "/api/branding/logo", tag = "shows", security(()), params(LogoQuery),
+    responses((status = 200, description = "The logo", body = File, content_type = "image/jpeg"))
+)]
+async fn logo(State(app): State<App>, QueryOf(asked): QueryOf<LogoQuery>) -> Result<Response, ApiError> {
+    let read = |state: &Ledger| {
+        let is_current = query::branding(state)?.logo.is_some_and(|logo| Some(logo.version) == asked.v);
+        Ok((query::logo(state)?, is_current))
+    };
+    let (mut picture, mut is_current) = app.read(Consistency::Stale, read).await?.value;
+    // A logo never changes under its version, so only a node that lacks this version asks the leader.
+    if !is_current {
+        (picture, is_current) = app.read(Consistency::Linearizable, read).await?.value;
+    }
+    let headers = [
+        (header::CONTENT_TYPE, "image/jpeg"),
+        (header::CACHE_CONTROL, if is_current { "public, max-age=31536000, immutable" } else { "no-cache" }),
+        // Emails show it on other sites.
+        (RESOURCE_POLICY, "cross-origin"),
+    ];
+    Ok((headers, picture.ok_or_else(|| ApiError::not_found("file_not_found"))?.0).into_response())
+}
+
+/// The shop's name and colour. A missing member restores the default.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = BrandingChange)]
+struct BrandingBody<'a> {
+    #[serde(borrow, default)]
+    #[schema(value_type = Option<String>, max_length = 60)]
+    name: Raw<'a>,
+    /// `#rrggbb` or `#rgb`.
+    #[serde(borrow, default)]
+    #[schema(value_type = Option<String>)]
+    colour: Raw<'a>,
+}
+
+impl Members for BrandingBody<'_> {
+    const KNOWN: &'static [&'static str] = &["name", "colour"];
+}
+
+/// `PUT /api/operator/branding`: sets the shop's name and colour.
+#[utoipa::path(
+    put, path = "/api/operator/branding", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = BrandingBody,
+    responses((status = 200, description = "The branding", body = BrandingView))
+)]
+async fn set(
+    State(app): State<App>,
+    operator: Operator,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let new = {
+        let (given, mut complaints) = (body.parse_known::<BrandingBody>()?, Complaints::default());
+        let name = filled(given.name).and_then(|name| complaints.line(Some(name), "name", SHOP_NAME_LETTERS_MAX));
+        let read = |raw| text(raw)?.trim().parse::<Colour>().ok();
+        let colour = complaints.optional(filled(given.colour), read, "colour", "Must be a colour such as #8a1c3c");
+        complaints.settle(Some(BrandingChange::NameAndColour { name, colour: colour.map(|colour| colour.0) }))?
+    };
+    change(&app, operator, &headers, new).await
+}
+
+/// `PUT /api/operator/branding/logo`: sets the logo from a file of up to 5 MiB and 25 megapixels.
+#[utoipa::path(
+    put, path = "/api/operator/branding/logo", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam),
+    request_body(content((File = "image/jpeg"), (File = "image/png"), (File = "image/webp"))),
+    responses((status = 200, description = "The branding, with the logo", body = BrandingView))
+)]
+async fn set_logo(
+    State(app): State<App>,
+    operator: Operator,
+    headers: HeaderMap,
+    upload: Body,
+) -> Result<Response, ApiError> {
+    let upload = body::read(upload, UPLOAD_BYTES_MAX).await?;
+    let logo = app.file_workers.run(Some(operator.0.signed_in.user), move || transcode::logo(&upload)).await??;
+    change(&app, operator, &headers, logo).await
+}
+
+/// `DELETE /api/operator/branding/logo`: removes the logo.
+#[utoipa::path(
+    delete, path = "/api/operator/branding/logo", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), responses((status = 200, description = "The branding, without a logo", body = BrandingView))
+)]
+async fn remove_logo(State(app): State<App>, operator: Operator, headers: HeaderMap) -> Result<Response, ApiError> {
+    change(&app, operator, &headers, BrandingChange::RemoveLogo).await
+}
+
+async fn change(
+    app: &App,
+    Operator(caller): Operator,
+    headers: &HeaderMap,
+    change: BrandingChange,
+) -> Result<Response, ApiError> {
+    let done = idempotency::once(app, &caller, headers, Command::SetBranding(change)).await??;
+    Ok(marked(respond(app.read_own(done.index, query::branding).await?), done.replayed))
+}

@@ -1,0 +1,142 @@
+//! The gates of a door, which only its seller creates, lists and revokes.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{Gate, GateSecret};
+use holdfast_ledger::id::{GateId, ShowId};
+use holdfast_ledger::limits::GATE_LETTERS_MAX;
+use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::query;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::staff::{self, Credentials};
+use crate::app::App;
+use crate::extract::body::JsonBody;
+use crate::extract::paging::Listing;
+use crate::extract::session::Caller;
+use crate::extract::{PageQuery, PathText, PathTexts, idempotency, precondition};
+use crate::wire::error::ApiError;
+use crate::wire::fields::{Complaints, Members, Raw, path_id};
+use crate::wire::headers::{json, marked, no_content};
+use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
+
+/// A gate to create.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewGate)]
+pub struct GateBody<'a> {
+    /// Up to 40 characters, such as `Door 1`. The rejection of a second scan shows it.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    name: Raw<'a>,
+}
+
+impl Members for GateBody<'_> {
+    const KNOWN: &'static [&'static str] = &["name"];
+}
+
+/// A gate of a show.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Gate)]
+#[serde(rename_all = "camelCase")]
+struct GateView<'a> {
+    #[schema(value_type = EntityId)]
+    id: GateId,
+    name: &'a str,
+    /// The value of the `Gate-Token` header. Absent once the gate is revoked, like `url`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    token: Option<String>,
+    /// The link to the gate's page, for its staff.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    url: Option<String>,
+    /// The number of holders who came in here.
+    admitted: u32,
+    #[schema(value_type = Time)]
+    created_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    revoked_at: Option<Rfc3339>,
+}
+
+impl<'a> GateView<'a> {
+    fn new(app: &App, id: GateId, gate: &'a Gate) -> GateView<'a> {
+        let token = gate.revoked_ms.is_none().then(|| staff::token(id, gate));
+        let site = app.settings.public_url.trim_end_matches('/');
+        GateView {
+            id,
+            name: &gate.name,
+            url: token.as_ref().map(|token| format!("{site}/gates/{}/{token}", gate.door.show)),
+            token,
+            admitted: gate.admitted,
+            created_at: rfc3339(gate.created_ms),
+            revoked_at: gate.revoked_ms.map(rfc3339),
+        }
+    }
+}
+
+/// `POST /api/shows/:id/gates`: creates a gate, whose link lets staff scan without an account. For the organiser, or a
+/// seller with tickets in an open show: their gate admits only their own tickets.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/gates", tag = "door", security(("session" = [])), params(IdempotencyParam),
+    request_body = GateBody,
+    responses(
+        (status = 201, description = "The gate, with its link", body = GateView),
+        (status = 409, description = "The show has too many gates", body = Problem),
+    )
+)]
+pub async fn create(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let mut complaints = Complaints::default();
+    let name = complaints.line(body.parse_known::<GateBody>()?.name, "name", GATE_LETTERS_MAX);
+    let (name, show): (String, ShowId) = (complaints.settle(name)?, path_id(&id, "id")?);
+    precondition::check_untagged(&headers)?;
+    // A retry draws another secret, so the secret is no part of the request's hash.
+    let key = idempotency::key(&headers, format!("gate {show} {name}").as_bytes())?;
+    let command = Command::CreateGate { show, name, secret: GateSecret(rand::random()) };
+    let done = app.propose(caller.actor(), key, command).await??;
+    let Reply::Gate { gate: id } = done.reply else { unreachable!("a new gate is answered with its id") };
+    let seen = app.read_own(done.index, |state| query::gate(state, id)).await?;
+    let gate = seen.value.ok_or_else(|| ApiError::not_found("gate_not_found").log_index(seen.index))?;
+    Ok(marked(json(StatusCode::CREATED, &GateView::new(&app, id, &gate), seen.index), done.replayed))
+}
+
+/// `GET /api/shows/:id/gates`: the caller's gates of a show, oldest first, with the revoked ones.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/gates", tag = "door", security(("session" = [])), params(PageQuery),
+    responses((status = 200, description = "A page of them", body = Vec<GateView>))
+)]
+pub async fn list(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    listing: Listing,
+) -> Result<Response, ApiError> {
+    let door = Credentials::Session(Ok(caller)).check(&app, &id).await?.door;
+    let seen = listing.read_long(&app, |state, after, limit| query::gates(state, door, after, limit)).await?;
+    Ok(listing.answer(&seen, |(id, gate)| GateView::new(&app, *id, gate)))
+}
+
+/// `DELETE /api/shows/:id/gates/:gateId`: revokes a gate's link for good. Its admissions stay. Scans that it has not
+/// uploaded yet are lost.
+#[utoipa::path(
+    delete, path = "/api/shows/{id}/gates/{gateId}", tag = "door", security(("session" = [])), params(IfMatchParam),
+    responses((status = 204, description = "The link no longer works"))
+)]
+pub async fn revoke(
+    State(app): State<App>,
+    caller: Caller,
+    PathTexts(id, gate): PathTexts,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let command = Command::RevokeGate { show: path_id(&id, "id")?, gate: path_id(&gate, "gateId")? };
+    precondition::check_untagged(&headers)?;
+    Ok(no_content(app.propose(caller.actor(), None, command).await??.index))
+}

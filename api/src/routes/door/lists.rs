@@ -1,0 +1,237 @@
+//! What staff read: the counts of a door, the list for scanning offline, and the guests.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::order_number::order_id;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::entities::Door;
+use holdfast_ledger::id::{OrderId, ShowId};
+use holdfast_ledger::limits::{EMAIL_BYTES_MAX, PAGE_ROWS_MAX};
+use holdfast_ledger::query::{self, Cursor, DoorGuest, Page};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::entry_window;
+use super::staff::Credentials;
+use super::view::DoorTicket;
+use crate::app::signing_key::base64url_encode;
+use crate::app::{App, Ledger, Reading};
+use crate::extract::paging::Listing;
+use crate::extract::{PageQuery, PathText, QueryOf};
+use crate::routes::signed_ticket::check::Rejection;
+use crate::wire::error::ApiError;
+use crate::wire::headers::json;
+use crate::wire::shapes::{EntityId, Time};
+
+/// The rows of a response to a request without `limit`.
+const ROWS_DEFAULT: usize = 1_000;
+/// The pages of a guest list that one request reads. They cover the seats of the largest show.
+const PAGES_MAX: usize = 100;
+/// The characters that a gate's lookup needs.
+const LOOKUP_CHARACTERS_MIN: usize = 3;
+
+/// The door of a show, with what a gate needs to scan offline.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Door)]
+#[serde(rename_all = "camelCase")]
+struct DoorView<'a> {
+    #[schema(value_type = EntityId)]
+    show_id: ShowId,
+    name: &'a str,
+    venue: &'a str,
+    #[schema(value_type = Time)]
+    starts_at: Rfc3339,
+    /// The IANA name of the venue's time zone, or `UTC`.
+    time_zone: String,
+    cancelled: bool,
+    /// The name of the gate whose token was sent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gate: Option<&'a str>,
+    /// The number of tickets whose holders are in.
+    admitted: u32,
+    /// The number of sold tickets.
+    expected: u32,
+    /// The number of conflicts of offline scans.
+    conflicts: u32,
+    /// The node's clock, by which a gate corrects its own.
+    #[schema(value_type = Time)]
+    now: Rfc3339,
+    /// Before this time and after `admitsUntil`, a scan needs `anyDay`.
+    #[schema(value_type = Time)]
+    admits_from: Rfc3339,
+    #[schema(value_type = Time)]
+    admits_until: Rfc3339,
+    /// The issuer that codes are signed for.
+    issuer: &'a str,
+    /// The keys that have signed codes, retired ones included.
+    keys: Vec<CodeKey>,
+}
+
+/// A key that signs the codes of tickets.
+#[derive(Serialize, ToSchema)]
+struct CodeKey {
+    kid: String,
+    /// The Ed25519 public key, in base64url.
+    x: String,
+}
+
+/// `GET /api/shows/:id/door`: how many are in, and what a gate needs to check codes offline. For the seller or a gate.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/door", tag = "door", security(("session" = []), ("gate" = [])),
+    responses((status = 200, description = "The door", body = DoorView))
+)]
+pub async fn door(
+    State(app): State<App>,
+    credentials: Credentials,
+    PathText(id): PathText,
+) -> Result<Response, ApiError> {
+    let staff = credentials.check(&app, &id).await?;
+    let read = |state: &Ledger| Ok((query::door_counts(state, staff.door, &staff.show)?, query::node_keys(state)?));
+    let seen = app.read(Consistency::Stale, read).await?;
+    let (((counts, expected), keys), details) = (seen.value, &staff.show.details);
+    let window = entry_window::of_show(details);
+    let view = DoorView {
+        show_id: staff.door.show,
+        name: &details.name,
+        venue: &details.venue,
+        starts_at: rfc3339(details.starts_ms),
+        time_zone: entry_window::zone_of(details).name().into(),
+        cancelled: staff.show.is_cancelled(),
+        gate: staff.gate.as_ref().map(|(_, gate)| gate.name.as_str()),
+        admitted: counts.admitted,
+        expected,
+        conflicts: counts.conflicts,
+        now: rfc3339((app.settings.wall_clock)()),
+        admits_from: rfc3339(*window.start()),
+        admits_until: rfc3339(*window.end()),
+        issuer: &app.settings.issuer,
+        keys: keys.into_iter().map(|(kid, key)| CodeKey { kid, x: base64url_encode(&key.public_key) }).collect(),
+    };
+    Ok(json(StatusCode::OK, &view, seen.index))
+}
+
+/// Reads a guest list until the response is full. Each page is a read of its own, so that no entry waits long.
+async fn collect<T: Send>(
+    app: &App,
+    listing: &Listing,
+    paging: &PageQuery,
+    find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
+) -> Result<Reading<Page<T>>, ApiError> {
+    let rows_max = if paging.limit.is_some() { listing.limit } else { ROWS_DEFAULT };
+    let mut seen = app.read(Consistency::Stale, |state| find(state, listing.after.as_ref(), rows_max)).await?;
+    for _ in 1..PAGES_MAX {
+        let left = (rows_max - seen.value.rows.len()).min(PAGE_ROWS_MAX);
+        let Some(next) = seen.value.next.clone().filter(|_| left > 0) else { break };
+        tokio::task::yield_now().await;
+        let more = app.read(Consistency::Stale, |state| find(state, Some(&next), left)).await?.value;
+        seen.value.rows.extend(more.rows);
+        seen.value.next = more.next;
+    }
+    Ok(seen)
+}
+
+/// `GET /api/shows/:id/door-list`: the ticket, order and issue of every valid code, for scanning offline. It has no
+/// personal data. Without `limit`, a page has up to 1,000 rows. For the seller or a gate.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/door-list", tag = "door", security(("session" = []), ("gate" = [])), params(PageQuery),
+    responses((status = 200, description = "A page of the list", body = Vec<DoorTicket>))
+)]
+pub async fn door_list(
+    State(app): State<App>,
+    credentials: Credentials,
+    PathText(id): PathText,
+    QueryOf(paging): QueryOf<PageQuery>,
+    listing: Listing,
+) -> Result<Response, ApiError> {
+    let door = credentials.check(&app, &id).await?.door;
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let Page { rows, next } = query::guests(state, door, "", after, limit)?;
+        let valid = rows.into_iter().filter(|guest| guest.void.is_none());
+        let rows = valid.map(|guest| DoorTicket::new(guest.code, guest.ticket, guest.admission.as_ref()));
+        Ok(Page { rows: rows.collect(), next })
+    };
+    Ok(listing.answer(&collect(&app, &listing, &paging, find).await?, |row| row))
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct GuestsQuery {
+    /// An order's number, or parts of the holder's email address. A gate must send at least 3 characters.
+    q: Option<String>,
+}
+
+/// A sold ticket and its holder.
+#[derive(Serialize, ToSchema)]
+#[schema(as = DoorGuest)]
+struct GuestView {
+    #[serde(flatten)]
+    ticket: DoorTicket,
+    /// The holder's address. Absent if their account is erased.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    email: Option<String>,
+    /// Why the ticket admits nobody at the moment, apart from an earlier admission.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<Rejection>,
+}
+
+fn guest_views(state: &Ledger, guests: Vec<DoorGuest>) -> Result<Vec<GuestView>, StoreError> {
+    let view = |guest: DoorGuest| {
+        Ok(GuestView {
+            email: query::personal(state, guest.holder)?.map(|personal| personal.email),
+            reason: guest.void.map(Rejection::from),
+            ticket: DoorTicket::new(guest.code, guest.ticket, guest.admission.as_ref()),
+        })
+    };
+    guests.into_iter().map(view).collect()
+}
+
+/// Returns the order that a lookup names. Many names can be read as a number, but have no digit.
+fn named_order(search: &str) -> Option<OrderId> {
+    let number = Some(search.trim_start_matches('#')).filter(|text| text.contains(|c: char| c.is_ascii_digit()))?;
+    number.parse().ok().or_else(|| order_id(number)?.parse().ok())
+}
+
+fn of_order(state: &Ledger, door: Door, order: OrderId) -> Result<Page<GuestView>, StoreError> {
+    Ok(Page { rows: guest_views(state, query::guests_of_order(state, door, order)?)?, next: None })
+}
+
+/// `GET /api/shows/:id/guests`: the sold tickets with their holders, those of one holder together. Without `limit`, a
+/// page has up to 1,000 rows. For the seller; a gate can only search.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/guests", tag = "door", security(("session" = []), ("gate" = [])),
+    params(GuestsQuery, PageQuery),
+    responses((status = 200, description = "A page of the guests", body = Vec<GuestView>))
+)]
+pub async fn guests(
+    State(app): State<App>,
+    credentials: Credentials,
+    PathText(id): PathText,
+    QueryOf(asked): QueryOf<GuestsQuery>,
+    QueryOf(paging): QueryOf<PageQuery>,
+    listing: Listing,
+) -> Result<Response, ApiError> {
+    let staff = credentials.check(&app, &id).await?;
+    let (door, search) = (staff.door, asked.q.as_deref().unwrap_or_default().trim());
+    if search.len() > EMAIL_BYTES_MAX {
+        return Err(ApiError::bad_field("q", "too_long", format!("Use at most {EMAIL_BYTES_MAX} characters")));
+    }
+    if staff.gate.is_some() && search.chars().filter(|c| c.is_alphanumeric()).count() < LOOKUP_CHARACTERS_MIN {
+        let message =
+            format!("Type at least {LOOKUP_CHARACTERS_MIN} letters of the email address, or the order number");
+        return Err(ApiError::bad_field("q", "invalid", message));
+    }
+    if let Some(order) = named_order(search) {
+        let seen = app.read(Consistency::Stale, |state| of_order(state, door, order)).await?;
+        if !seen.value.rows.is_empty() {
+            return Ok(listing.answer(&seen, |row| row));
+        }
+    }
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let Page { rows, next } = query::guests(state, door, search, after, limit)?;
+        Ok(Page { rows: guest_views(state, rows)?, next })
+    };
+    Ok(listing.answer(&collect(&app, &listing, &paging, find).await?, |row| row))
+}

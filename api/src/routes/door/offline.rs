@@ -1,0 +1,197 @@
+//! Scans that a gate made without a network, and the conflicts that their upload reveals.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::order_number::order_number;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::command::{Command, OfflineScan};
+use holdfast_ledger::entities::{Conflict, Ticket};
+use holdfast_ledger::id::{OrderId, TicketId};
+use holdfast_ledger::limits::SCANS_PER_UPLOAD_MAX;
+use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::query::{self, Cursor, Page};
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::scans::{listed_code, scan_id};
+use super::staff::Credentials;
+use crate::app::{App, Ledger};
+use crate::extract::body::JsonBody;
+use crate::extract::paging::Listing;
+use crate::extract::{PageQuery, PathText};
+use crate::routes::signed_ticket::check::Rejection;
+use crate::routes::tickets::SeatView;
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::headers::json;
+use crate::wire::shapes::{EntityId, Time};
+
+/// Scans that have let somebody in.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ScanUpload)]
+pub struct UploadBody<'a> {
+    /// Up to 100, in the order in which they were made.
+    #[serde(borrow)]
+    #[schema(value_type = Vec<OfflineScanBody>)]
+    scans: Raw<'a>,
+}
+
+impl Members for UploadBody<'_> {
+    const KNOWN: &'static [&'static str] = &["scans"];
+}
+
+/// A scan of a code that was on the door's list.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = OfflineScan)]
+#[serde(rename_all = "camelCase")]
+struct OfflineScanBody<'a> {
+    /// If the scan was sent online and got no response, the id that it had then.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    scan_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = EntityId)]
+    ticket_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = EntityId)]
+    order_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>)]
+    issue: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Time)]
+    scanned_at: Raw<'a>,
+}
+
+impl Members for OfflineScanBody<'_> {
+    const KNOWN: &'static [&'static str] = &["scanId", "ticketId", "orderId", "issue", "scannedAt"];
+}
+
+fn read_scan(sent: OfflineScanBody, complaints: &mut Complaints) -> Option<OfflineScan> {
+    let id = scan_id(complaints, sent.scan_id);
+    let code = listed_code(complaints, [sent.ticket_id, sent.order_id, sent.issue]);
+    let scanned_ms = complaints.require(fields::time_ms(sent.scanned_at), "scannedAt", "Must be an RFC 3339 time");
+    Some(OfflineScan { id: id?, code: code?, scanned_ms: scanned_ms? })
+}
+
+impl UploadBody<'_> {
+    fn read(&self) -> Result<Vec<OfflineScan>, ApiError> {
+        let rows = fields::array(self.scans, SCANS_PER_UPLOAD_MAX);
+        let message = || format!("Must be a list of at most {SCANS_PER_UPLOAD_MAX} scans");
+        let rows = rows.ok_or_else(|| ApiError::bad_field("scans", "invalid", message()))?;
+        let mut complaints = Complaints::default();
+        let scans: Vec<_> =
+            rows.into_iter().enumerate().map(|(at, raw)| complaints.element("scans", at, raw, read_scan)).collect();
+        complaints.settle(scans.into_iter().collect())
+    }
+}
+
+/// What became of an uploaded scan.
+#[derive(Serialize, ToSchema)]
+#[schema(as = UploadedScan)]
+struct UploadedView {
+    /// Why the holder should not have been let in. Absent if the scan is their admission.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    conflict: Option<Rejection>,
+}
+
+fn reason_of(refusal: &Refusal) -> Rejection {
+    Rejection::of(refusal).unwrap_or(Rejection::UnknownOrder)
+}
+
+/// `POST /api/shows/:id/scans/offline`: records the holders whom a gate let in without a network. A scan that would have
+/// been rejected becomes a conflict. A repeated upload changes nothing. For the seller or a gate.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/scans/offline", tag = "door", security(("session" = []), ("gate" = [])),
+    request_body = UploadBody,
+    responses((status = 200, description = "One result for each scan, in their order", body = Vec<UploadedView>))
+)]
+pub async fn upload(
+    State(app): State<App>,
+    credentials: Credentials,
+    PathText(id): PathText,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let scans = body.parse_known::<UploadBody>()?.read()?;
+    let staff = credentials.check(&app, &id).await?;
+    let command = Command::UploadScans { scanner: staff.scanner(), scans };
+    let done = app.propose(staff.actor, None, command).await??;
+    let Reply::Conflicts(conflicts) = &done.reply else { unreachable!("an upload is answered with its conflicts") };
+    let views = conflicts.iter().map(|refusal| UploadedView { conflict: refusal.as_ref().map(reason_of) });
+    Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), done.index))
+}
+
+/// Somebody whom a gate let in without a network, and who would have been rejected.
+#[derive(Serialize, ToSchema)]
+#[schema(as = DoorConflict)]
+#[serde(rename_all = "camelCase")]
+struct ConflictView<'a> {
+    #[schema(value_type = EntityId)]
+    ticket_id: TicketId,
+    #[schema(value_type = EntityId)]
+    order_id: OrderId,
+    order_number: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    title: Option<&'a str>,
+    #[serde(flatten)]
+    seat: SeatView<'a>,
+    /// `admitted` for a double entry.
+    reason: Rejection,
+    /// The name of the gate that let them in. Empty for the seller.
+    gate: &'a str,
+    #[schema(value_type = Time)]
+    scanned_at: Rfc3339,
+    /// Of a double entry: the time and the gate of the admission that counts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    admitted_at: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    admitted_gate: Option<&'a str>,
+}
+
+impl<'a> ConflictView<'a> {
+    fn new((id, conflict, ticket): &'a (TicketId, Conflict, Option<Ticket>)) -> ConflictView<'a> {
+        let admission = match &conflict.refusal {
+            Refusal::AlreadyAdmitted { admitted_ms, gate, .. } => Some((rfc3339(*admitted_ms), gate.as_str())),
+            _ => None,
+        };
+        let (admitted_at, admitted_gate) = admission.unzip();
+        ConflictView {
+            ticket_id: *id,
+            order_id: conflict.order,
+            order_number: order_number(&conflict.order.to_string()),
+            title: ticket.as_ref().map(|ticket| ticket.title.as_str()),
+            seat: ticket.as_ref().map(SeatView::new).unwrap_or_default(),
+            reason: reason_of(&conflict.refusal),
+            gate: &conflict.gate,
+            scanned_at: rfc3339(conflict.scanned_ms),
+            admitted_at,
+            admitted_gate,
+        }
+    }
+}
+
+/// `GET /api/shows/:id/conflicts`: the double entries and other conflicts of offline scans at all gates of the door, the
+/// latest scan first. For the seller or a gate.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/conflicts", tag = "door", security(("session" = []), ("gate" = [])), params(PageQuery),
+    responses((status = 200, description = "A page of them", body = Vec<ConflictView>))
+)]
+pub async fn conflicts(
+    State(app): State<App>,
+    credentials: Credentials,
+    PathText(id): PathText,
+    listing: Listing,
+) -> Result<Response, ApiError> {
+    let door = credentials.check(&app, &id).await?.door;
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let (page, mut rows) = (query::conflicts(state, door, after, limit)?, Vec::new());
+        for (id, conflict) in page.rows {
+            let ticket = query::ticket(state, id)?.filter(|ticket| ticket.seller == door.seller);
+            rows.push((id, conflict, ticket));
+        }
+        Ok(Page { rows, next: page.next })
+    };
+    Ok(listing.answer(&listing.read(&app, find).await?, ConflictView::new))
+}

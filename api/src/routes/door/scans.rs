@@ -1,0 +1,246 @@
+//! Scans at a door, and their undo.
+//!
+//! A rejected ticket is no error: the response is 200, and says why nobody was admitted. The scanner names each scan, so
+//! that the ledger can tell its retry from a second entry.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::id::TicketId;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::validity::Code;
+use holdfast_raft::node::Consistency;
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::entry_window;
+use super::staff::{Credentials, Staff};
+use super::view::DoorTicket;
+use crate::app::{App, Ledger};
+use crate::extract::PathText;
+use crate::extract::body::JsonBody;
+use crate::routes::signed_ticket::check::{self, Rejection};
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::headers::{json, no_content};
+use crate::wire::shapes::{EntityId, Problem, Time};
+
+/// The length of a scan's id, in characters.
+const SCAN_ID_CHARACTERS_MAX: usize = 64;
+
+/// Reads the id of a scan. The ledger stores its hash, and compares it only with the last scan of the same ticket.
+pub fn scan_id(complaints: &mut Complaints, raw: Raw<'_>) -> Option<u64> {
+    complaints.line(raw, "scanId", SCAN_ID_CHARACTERS_MAX).map(|id| xxh3_64(id.as_bytes()))
+}
+
+/// Reads `ticketId`, `orderId` and `issue`, which is 0 if it is left out.
+pub fn listed_code(complaints: &mut Complaints, [ticket, order, issue]: [Raw<'_>; 3]) -> Option<Code> {
+    let ticket = complaints.require(fields::id(ticket), "ticketId", "Must be the id of a ticket");
+    let order = complaints.require(fields::id(order), "orderId", "Must be the id of its order");
+    let issue = issue.map_or(Some(0), |_| complaints.number(issue, "issue", 0..=u32::MAX));
+    Some(Code { ticket: ticket?, order: order?, issue: issue? })
+}
+
+/// A scanned code, or a ticket that staff have looked up.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewScan)]
+#[serde(rename_all = "camelCase")]
+pub struct ScanBody<'a> {
+    /// A random text of up to 64 characters: new for each scan, and the same in its retries.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    scan_id: Raw<'a>,
+    /// The text of the QR code, the code, or the signed ticket.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    code: Raw<'a>,
+    /// With `orderId` and `issue`, in place of `code`: a row of the guest list.
+    #[serde(borrow)]
+    #[schema(value_type = Option<EntityId>)]
+    ticket_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<EntityId>)]
+    order_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>)]
+    issue: Raw<'a>,
+    /// Admits the holder although the show is on another day.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    any_day: Raw<'a>,
+}
+
+impl Members for ScanBody<'_> {
+    const KNOWN: &'static [&'static str] = &["scanId", "code", "ticketId", "orderId", "issue", "anyDay"];
+}
+
+enum Shown {
+    Text(String),
+    Listed(Code),
+}
+
+impl ScanBody<'_> {
+    /// Returns what was shown, the scan's id, and `anyDay`.
+    fn read(&self) -> Result<(Shown, u64, bool), ApiError> {
+        let mut complaints = Complaints::default();
+        let shown = if self.code.is_none() && self.ticket_id.is_some() {
+            listed_code(&mut complaints, [self.ticket_id, self.order_id, self.issue]).map(Shown::Listed)
+        } else {
+            if self.ticket_id.or(self.order_id).or(self.issue).is_some() {
+                complaints.add("code", "ambiguous", "Send either code, or ticketId with orderId");
+            }
+            let text = complaints.require(fields::text(self.code), "code", "Send the text of the code");
+            text.map(|text| Shown::Text(text.into_owned()))
+        };
+        let (id, any_day) = (scan_id(&mut complaints, self.scan_id), complaints.flag(self.any_day, "anyDay"));
+        complaints.settle(shown.zip(id).map(|(shown, id)| (shown, id, any_day)))
+    }
+}
+
+/// The result of a scan.
+#[derive(Serialize, ToSchema)]
+#[schema(as = ScanResult)]
+#[serde(rename_all = "camelCase")]
+struct ScanView {
+    /// Whether this scan has admitted the holder. Only then show green.
+    admitted: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<Rejection>,
+    /// Absent if the text names no ticket.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket: Option<DoorTicket>,
+    /// The name of the ticket's event, which may be another than the door's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event_name: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    starts_at: Option<Rfc3339>,
+    /// The number of tickets whose holders are in, after the scan.
+    admitted_count: u32,
+    /// The number of sold tickets.
+    expected_count: u32,
+}
+
+fn view(state: &Ledger, staff: &Staff, code: Option<Code>, reason: Option<Rejection>) -> Result<ScanView, StoreError> {
+    let (counts, expected_count) = query::door_counts(state, staff.door, &staff.show)?;
+    let (admitted, admitted_count) = (reason.is_none(), counts.admitted);
+    let mut view =
+        ScanView { admitted, reason, ticket: None, event_name: None, starts_at: None, admitted_count, expected_count };
+    if let Some(code) = code
+        && let Some(ticket) = query::ticket(state, code.ticket)?
+    {
+        (view.event_name, view.starts_at) = (ticket.details.event_name.clone(), ticket.details.starts_ms.map(rfc3339));
+        view.ticket = Some(DoorTicket::new(code, ticket, query::admission(state, code.ticket)?.as_ref()));
+    }
+    Ok(view)
+}
+
+/// Returns whether a scan would use a ticket up.
+fn would_admit(state: &Ledger, staff: &Staff, code: Code) -> Result<bool, StoreError> {
+    let ticket = query::ticket(state, code.ticket)?;
+    let is_doors = ticket.is_some_and(|it| (it.show, it.seller) == (Some(staff.door.show), staff.door.seller));
+    Ok(is_doors && query::validity(state, code)?.is_ok() && query::admission(state, code.ticket)?.is_none())
+}
+
+/// Admits the holder of a code. Returns why not, and the log index that a read of the result needs.
+async fn admit(
+    app: &App,
+    staff: &Staff,
+    code: Code,
+    scan: u64,
+    any_day: bool,
+) -> Result<(Option<Rejection>, u64), ApiError> {
+    if !any_day && !entry_window::of_show(&staff.show.details).contains(&(app.settings.wall_clock)()) {
+        let seen = app.read(Consistency::Stale, |state| would_admit(state, staff, code)).await?;
+        if seen.value {
+            return Ok((Some(Rejection::OtherDay), seen.index));
+        }
+    }
+    let command = Command::AdmitIssue { scanner: staff.scanner(), code, scan: Some(scan) };
+    match app.propose(staff.actor.clone(), None, command).await? {
+        Ok(done) => Ok((None, done.index)),
+        Err(refused) => match Rejection::of(&refused.refusal) {
+            Some(reason) => Ok((Some(reason), refused.decided_at)),
+            None => Err(refused.into()),
+        },
+    }
+}
+
+/// `POST /api/shows/:id/scans`: admits the holder of a ticket of this door, once. A rejected ticket is not used up. A
+/// retry with the same `scanId` at the same gate is admitted again. For the seller or a gate.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/scans", tag = "door", security(("session" = []), ("gate" = [])),
+    request_body = ScanBody,
+    responses((status = 200, description = "Whether the holder was admitted, or why not", body = ScanView))
+)]
+pub async fn scan(
+    State(app): State<App>,
+    credentials: Credentials,
+    PathText(id): PathText,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (shown, scan, any_day) = body.parse_known::<ScanBody>()?.read()?;
+    let staff = credentials.check(&app, &id).await?;
+    let code = match shown {
+        Shown::Text(text) => check::signed_code(&app, &text).await?,
+        Shown::Listed(code) => Ok(code),
+    };
+    let (reason, index) = match code {
+        Ok(code) => admit(&app, &staff, code, scan, any_day).await?,
+        Err(reason) => (Some(reason), 0),
+    };
+    let seen = app.read_own(index, |state| view(state, &staff, code.ok(), reason)).await?;
+    Ok(json(StatusCode::OK, &seen.value, seen.index))
+}
+
+/// The admission to undo.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ScanUndo)]
+#[serde(rename_all = "camelCase")]
+pub struct UndoBody<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = EntityId)]
+    ticket_id: Raw<'a>,
+    /// Undoes only the admission by this scan, so that a retry cannot undo a later one.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    scan_id: Raw<'a>,
+}
+
+impl Members for UndoBody<'_> {
+    const KNOWN: &'static [&'static str] = &["ticketId", "scanId"];
+}
+
+impl UndoBody<'_> {
+    fn read(&self) -> Result<(TicketId, Option<u64>), ApiError> {
+        let mut complaints = Complaints::default();
+        let ticket = complaints.require(fields::id(self.ticket_id), "ticketId", "Must be the id of a ticket");
+        let scan = self.scan_id.and_then(|_| scan_id(&mut complaints, self.scan_id));
+        Ok((complaints.settle(ticket)?, scan))
+    }
+}
+
+/// `POST /api/shows/:id/scans/undo`: makes a used ticket unused again. The audit records it. For the seller or a gate.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/scans/undo", tag = "door", security(("session" = []), ("gate" = [])),
+    request_body = UndoBody,
+    responses(
+        (status = 204, description = "The ticket can be scanned again"),
+        (status = 409, description = "It is not used, or was undone too often", body = Problem),
+    )
+)]
+pub async fn undo(
+    State(app): State<App>,
+    credentials: Credentials,
+    PathText(id): PathText,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (ticket, scan) = body.parse_known::<UndoBody>()?.read()?;
+    let staff = credentials.check(&app, &id).await?;
+    let command = Command::UndoAdmission { scanner: staff.scanner(), ticket, scan };
+    Ok(no_content(app.propose(staff.actor, None, command).await??.index))
+}

@@ -1,0 +1,102 @@
+//! Who uses a door: its seller, or staff with the token of one of its gates.
+//!
+//! A token is the gate's id followed by its secret. Each request reads the gate, so a revoked link ends at once. The
+//! ledger checks the revocation again when it applies a scan.
+
+use std::convert::Infallible;
+
+use aws_lc_rs::constant_time::verify_slices_are_equal;
+use axum::extract::FromRequestParts;
+use data_encoding::HEXLOWER;
+use holdfast_ledger::command::{Actor, Scanner};
+use holdfast_ledger::entities::{Door, Gate, Show};
+use holdfast_ledger::id::{GateId, ID_BYTES, ShowId};
+use holdfast_ledger::outcome::Refusal;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::HeaderName;
+use http::request::Parts;
+
+use crate::app::{App, Ledger};
+use crate::extract::session::Caller;
+use crate::wire::error::{ApiError, refused};
+use crate::wire::fields::path_id;
+
+pub const GATE_TOKEN: HeaderName = HeaderName::from_static("gate-token");
+
+/// Returns the token in a gate's link.
+pub fn token(id: GateId, gate: &Gate) -> String {
+    format!("{id}{}", HEXLOWER.encode(&gate.secret.0))
+}
+
+/// What a request offers to be let at a door. A token has priority over a session.
+pub enum Credentials {
+    Token(String),
+    Session(Result<Caller, ApiError>),
+}
+
+impl FromRequestParts<App> for Credentials {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Credentials, Infallible> {
+        Ok(match parts.headers.get(GATE_TOKEN) {
+            Some(token) => Credentials::Token(token.to_str().unwrap_or_default().trim().into()),
+            None => Credentials::Session(Caller::from_request_parts(parts, app).await),
+        })
+    }
+}
+
+/// Somebody who may use a door.
+pub struct Staff {
+    pub door: Door,
+    pub show: Show,
+    /// `None` for the seller.
+    pub gate: Option<(GateId, Gate)>,
+    pub actor: Actor,
+}
+
+impl Staff {
+    pub fn scanner(&self) -> Scanner {
+        match &self.gate {
+            Some((id, _)) => Scanner::Gate(*id),
+            None => Scanner::Account { show: Some(self.door.show), gate: String::new() },
+        }
+    }
+}
+
+impl Credentials {
+    /// Checks the credentials for the show whose id is in the path. The read is linearizable, so later reads of the
+    /// request need not ask the leader.
+    pub async fn check(self, app: &App, show: &str) -> Result<Staff, ApiError> {
+        let seen = match self {
+            Credentials::Token(token) => {
+                let show = path_id(show, "id")?;
+                app.read(Consistency::Linearizable, |state| at_gate(state, show, &token)).await?
+            }
+            Credentials::Session(caller) => {
+                let caller = caller?;
+                let door = Door { show: path_id(show, "id")?, seller: caller.signed_in.user };
+                let staff = |show| Staff { door, show, gate: None, actor: caller.actor() };
+                app.read(Consistency::Linearizable, |state| Ok(query::show_of_door(state, door)?.map(staff))).await?
+            }
+        };
+        seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
+    }
+}
+
+fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Refusal>, StoreError> {
+    let Some(id) = text.get(..2 * ID_BYTES).and_then(|id| id.parse().ok()) else {
+        return Ok(Err(Refusal::GateNotFound));
+    };
+    let is_meant = |gate: &Gate| {
+        gate.door.show == show && verify_slices_are_equal(token(id, gate).as_bytes(), text.as_bytes()).is_ok()
+    };
+    let (Some(gate), Some(show)) = (query::gate(state, id)?.filter(is_meant), query::show(state, show)?) else {
+        return Ok(Err(Refusal::GateNotFound));
+    };
+    if !query::gate_is_open(state, &gate)? {
+        return Ok(Err(Refusal::GateRevoked));
+    }
+    Ok(Ok(Staff { door: gate.door, show, gate: Some((id, gate)), actor: Actor::Anonymous }))
+}

@@ -1,0 +1,62 @@
+//! The stream of everything that a user waits for, so that one connection tells a page when it is their turn.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::entities::PlaceStatus;
+use holdfast_ledger::id::{CategoryId, TicketId, UserId};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use serde_json::json;
+
+use super::frame::Frame;
+use super::{Reader, ResumeQuery, Watched, respond};
+use crate::app::{App, Ledger};
+use crate::extract::session::Caller;
+use crate::wire::error::ApiError;
+use crate::wire::shapes::Problem;
+
+/// `GET /api/users/me/waiting-list/events`: the caller's waiting lists and lines, as server-sent events. A `waiting`
+/// event comes at once and after each change. Its data is `{"waiting": N}`, the number of lists and lines in which the
+/// caller's turn has not come.
+#[utoipa::path(
+    get, path = "/api/users/me/waiting-list/events", tag = "shows", security(("session" = [])), params(ResumeQuery),
+    responses(
+        (status = 200, description = "Continues until the reader disconnects", body = String, content_type = "text/event-stream"),
+        (status = 503, description = "Too many streams, or not now", body = Problem),
+    )
+)]
+pub(super) async fn waiting(State(app): State<App>, caller: Caller, reader: Reader) -> Result<Response, ApiError> {
+    // The first event is not older than what the caller has done.
+    reader.read(&app, |_| Ok(())).await?;
+    Ok(respond(app, reader, WaitsWatched { user: caller.signed_in.user, sent: None }))
+}
+
+struct WaitsWatched {
+    user: UserId,
+    sent: Option<Waits>,
+}
+
+#[derive(PartialEq, Eq)]
+struct Waits {
+    categories: Vec<CategoryId>,
+    /// Each ticket with the length of its line, and the end of its lock or offer.
+    lines: Vec<(TicketId, u32, Option<u64>)>,
+}
+
+impl Watched for WaitsWatched {
+    fn look(&mut self, _: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
+        let categories = query::waiting_lists_of_user(state, self.user)?.into_iter().map(|(id, _)| id).collect();
+        let mut waits = Waits { categories, lines: Vec::new() };
+        for (_, place) in query::places_of_user(state, self.user)? {
+            if let Some(ticket) = query::ticket(state, place.ticket)?.filter(|_| place.status == PlaceStatus::Waiting) {
+                waits.lines.push((place.ticket, ticket.waiting, query::held_until_ms(state, &ticket)?));
+            }
+        }
+        if self.sent.as_ref() == Some(&waits) {
+            return Ok(Vec::new());
+        }
+        let data = json!({ "waiting": waits.categories.len() + waits.lines.len() });
+        self.sent = Some(waits);
+        Ok(vec![Frame::new("waiting", Some(state.meta().index), &data)])
+    }
+}

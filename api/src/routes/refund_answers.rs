@@ -1,0 +1,182 @@
+//! Sellers answer requests for a refund, each for their own tickets. Since version 6 of the cluster.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{Order, RefundRequest, Ticket, TicketAnswer};
+use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::query::{self, Cursor, Page};
+use holdfast_ledger::storage::store::StoreError;
+use http::HeaderMap;
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::app::{App, Ledger};
+use crate::extract::body::JsonBody;
+use crate::extract::paging::Listing;
+use crate::extract::session::Caller;
+use crate::extract::{PageQuery, PathText, idempotency};
+use crate::routes::refund_requests::ReasonBody;
+use crate::routes::tickets::SeatView;
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::{marked, no_content};
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, Problem, Time};
+
+pub fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new().routes(routes!(list)).routes(routes!(grant)).routes(routes!(refuse))
+}
+
+/// The part of a request that waits for the caller. Its buyer is not named.
+#[derive(Serialize, ToSchema)]
+#[schema(as = SellersRefundRequest)]
+#[serde(rename_all = "camelCase")]
+struct RequestView<'a> {
+    #[schema(value_type = EntityId)]
+    order_id: OrderId,
+    #[schema(value_type = Time)]
+    asked_at: Rfc3339,
+    /// The buyer's words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<&'a str>,
+    /// What goes back if it is granted.
+    #[schema(value_type = Amount)]
+    amount: Price,
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    tickets: Vec<RequestedView<'a>>,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = RequestedTicket)]
+#[serde(rename_all = "camelCase")]
+struct RequestedView<'a> {
+    #[schema(value_type = EntityId)]
+    id: TicketId,
+    title: &'a str,
+    /// What is left of its price.
+    #[schema(value_type = Amount)]
+    price: Price,
+    /// When its holder was admitted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    admitted_at: Option<Rfc3339>,
+    #[serde(flatten)]
+    seat: SeatView<'a>,
+}
+
+struct Requested {
+    id: TicketId,
+    ticket: Ticket,
+    left_minor: u64,
+    admitted_ms: Option<u64>,
+}
+
+struct OpenRequest {
+    order: OrderId,
+    currency: Currency,
+    request: RefundRequest,
+    tickets: Vec<Requested>,
+}
+
+impl OpenRequest {
+    fn read(
+        state: &Ledger,
+        seller: UserId,
+        (id, order, request): (OrderId, Order, RefundRequest),
+    ) -> Result<OpenRequest, StoreError> {
+        let is_open = |ticket: TicketId| {
+            request.tickets.iter().any(|it| (it.ticket, it.seller, it.answer) == (ticket, seller, TicketAnswer::Open))
+        };
+        let mut tickets = Vec::new();
+        let lines = order.lines.iter().zip(query::refundable_lines(state, id, &order)?);
+        for (line, left_minor) in lines.filter(|(line, _)| is_open(line.ticket)) {
+            let admitted_ms = query::admission(state, line.ticket)?.map(|admission| admission.admitted_ms);
+            let ticket = query::ticket(state, line.ticket)?;
+            tickets.extend(ticket.map(|ticket| Requested { id: line.ticket, ticket, left_minor, admitted_ms }));
+        }
+        Ok(OpenRequest { order: id, currency: order.currency, request, tickets })
+    }
+
+    fn view(&self) -> RequestView<'_> {
+        let tickets = self.tickets.iter().map(|it| RequestedView {
+            id: it.id,
+            title: &it.ticket.title,
+            price: Price::new(it.left_minor, self.currency),
+            admitted_at: it.admitted_ms.map(rfc3339),
+            seat: SeatView::new(&it.ticket),
+        });
+        RequestView {
+            order_id: self.order,
+            asked_at: rfc3339(self.request.asked_ms),
+            reason: Some(self.request.reason.as_str()).filter(|reason| !reason.is_empty()),
+            amount: Price::new(self.tickets.iter().map(|it| it.left_minor).sum(), self.currency),
+            currency: self.currency,
+            tickets: tickets.collect(),
+        }
+    }
+}
+
+/// `GET /api/refund-requests`: the requests for a refund that wait for the caller as their seller, oldest first.
+#[utoipa::path(
+    get, path = "/api/refund-requests", tag = "orders", security(("session" = [])), params(PageQuery),
+    responses((status = 200, description = "A page of requests", body = Vec<RequestView>))
+)]
+async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+    let seller = caller.signed_in.user;
+    let read = |state: &Ledger, after: Option<&Cursor>, limit| -> Result<Page<OpenRequest>, StoreError> {
+        let Page { rows, next } = query::refund_requests_of_seller(state, seller, after, limit)?;
+        let rows = rows.into_iter().map(|row| OpenRequest::read(state, seller, row)).collect::<Result<_, _>>()?;
+        Ok(Page { rows, next })
+    };
+    Ok(listing.answer(&listing.read(&app, read).await?, OpenRequest::view))
+}
+
+/// `POST /api/refund-requests/:orderId/grant`: refunds the caller's tickets in the order's request. An operator who
+/// sells none of them answers for all.
+#[utoipa::path(
+    post, path = "/api/refund-requests/{id}/grant", tag = "orders", security(("session" = [])),
+    params(IdempotencyParam),
+    responses(
+        (status = 204, description = "The refund is owed"),
+        (status = 409, description = "No request waits for the caller", body = Problem),
+    )
+)]
+async fn grant(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let command = Command::AnswerRefundRequest { order: path_id(&id, "orderId")?, grant: true, reason: String::new() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(no_content(done.index), done.replayed))
+}
+
+/// `POST /api/refund-requests/:orderId/refuse` `{reason}`: refuses the caller's tickets in the order's request. The
+/// buyer reads the reason, and keeps the tickets.
+#[utoipa::path(
+    post, path = "/api/refund-requests/{id}/refuse", tag = "orders", security(("session" = [])),
+    params(IdempotencyParam), request_body = ReasonBody,
+    responses(
+        (status = 204, description = "The request is refused"),
+        (status = 409, description = "No request waits for the caller", body = Problem),
+    )
+)]
+async fn refuse(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (order, reason) = (path_id(&id, "orderId")?, body.parse_known::<ReasonBody>()?.required()?);
+    let command = Command::AnswerRefundRequest { order, grant: false, reason };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(no_content(done.index), done.replayed))
+}

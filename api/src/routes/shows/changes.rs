@@ -1,0 +1,262 @@
+//! Changes that concern all buyers of a show: moving it, cancelling it, and writing to them. Each begins a job.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::time::rfc3339;
+use holdfast_intake::moment::Zone;
+use holdfast_intake::text::tidy;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{JobKind, Show, ShowDetails, ShowStatus};
+use holdfast_ledger::id::ShowId;
+use holdfast_ledger::identity::is_move;
+use holdfast_ledger::limits::MESSAGE_LETTERS_MAX;
+use holdfast_ledger::outcome::{Closed, Field, Refusal};
+use holdfast_ledger::storage::codec;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::{IntoParams, ToSchema};
+
+use super::body::ShowBody;
+use super::details::revised;
+use super::dry_run::DryRun;
+use super::jobs::{self, JobView, Role};
+use super::visibility::own_show;
+use crate::app::App;
+use crate::extract::body::JsonBody;
+use crate::extract::precondition::if_match;
+use crate::extract::session::Caller;
+use crate::extract::{Limited, PathText, QueryOf, idempotency};
+use crate::wire::error::{ApiError, refused};
+use crate::wire::fields::{self, Complaints, Members, Raw, filled, path_id};
+use crate::wire::headers::json;
+use crate::wire::shapes::{IdempotencyParam, Problem, Time};
+
+/// Other parameters are rejected, because a misspelt `dryRun` would make the change.
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct DryRunQuery {
+    /// The same as `dryRun` in the body.
+    dry_run: Option<bool>,
+}
+
+/// The cancellation of a show. The body may be left out.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = Cancellation)]
+#[serde(rename_all = "camelCase")]
+pub struct CancelBody<'a> {
+    /// Up to 2,000 characters for the email to the buyers.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    message: Raw<'a>,
+    /// `true`: names the orders and the sum, and changes nothing.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    dry_run: Raw<'a>,
+}
+
+impl Members for CancelBody<'_> {
+    const KNOWN: &'static [&'static str] = &["message", "dryRun"];
+}
+
+/// The move of a show. It needs another start or venue. Members that are left out stay.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = Move, example = json!({"startsAt": "2031-04-17T19:30", "message": "Our Hamlet is ill."}))]
+#[serde(rename_all = "camelCase")]
+#[expect(dead_code, reason = "`ShowBody` reads the members that are details of the show")]
+pub struct MoveBody<'a> {
+    /// It shifts the doors and the show's deadlines by as much.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Time>)]
+    starts_at: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<Time>)]
+    doors_at: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    venue: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    city: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    time_zone: Raw<'a>,
+    /// Until then, payers are refunded on request. By default for 14 days, or until the start if that is sooner. At
+    /// least for 2 days, or until the start.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Time>)]
+    refunds_until: Raw<'a>,
+    /// Up to 2,000 characters for the email to the buyers.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    message: Raw<'a>,
+    /// `true`: names the orders and the sum that their payers may ask back, and changes nothing.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    dry_run: Raw<'a>,
+}
+
+impl Members for MoveBody<'_> {
+    const KNOWN: &'static [&'static str] =
+        &["startsAt", "doorsAt", "venue", "city", "timeZone", "refundsUntil", "message", "dryRun"];
+}
+
+/// A message to all payers and holders of a show.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ShowMessage, example = json!({"message": "The doors open half an hour earlier."}))]
+pub struct MessageBody<'a> {
+    /// Up to 2,000 characters, in several lines.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    message: Raw<'a>,
+}
+
+impl Members for MessageBody<'_> {
+    const KNOWN: &'static [&'static str] = &["message"];
+}
+
+/// Reads an optional message of several lines.
+fn message(raw: Raw<'_>, complaints: &mut Complaints) -> String {
+    let sent = complaints.optional(filled(raw), fields::text, "message", "Must be a text").unwrap_or_default();
+    let message = sent.lines().map(tidy).collect::<Vec<_>>().join("\n").trim().to_string();
+    complaints.check_length(&message, "message", MESSAGE_LETTERS_MAX);
+    message
+}
+
+/// Rejects a draft or a cancelled show, as the ledger does.
+fn check_published(id: ShowId, show: &Show) -> Result<(), ApiError> {
+    let reason = match show.status {
+        ShowStatus::Published => return Ok(()),
+        ShowStatus::Draft => Closed::Draft,
+        ShowStatus::Cancelled => Closed::Cancelled,
+    };
+    Err(refused(&Refusal::NotOnSale { show: id, reason }, 0))
+}
+
+/// `POST /api/shows/:id/cancel`: cancels a show for good, as its organiser or as an operator. Its codes are void at
+/// once. A job then refunds every payer, and tells each payer and holder. A repeated request returns that job.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/cancel", tag = "shows", security(("session" = [])),
+    params(DryRunQuery, IdempotencyParam), request_body = Option<CancelBody>,
+    responses(
+        (status = 200, description = "The result of the dry run", body = DryRun),
+        (
+            status = 202, description = "The job", body = JobView,
+            headers(("Location" = String, description = "The show's jobs")),
+        ),
+        (status = 409, description = "The show is a draft, or its tickets are still being migrated", body = Problem),
+    )
+)]
+pub async fn cancel(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    PathText(id): PathText,
+    QueryOf(query): QueryOf<DryRunQuery>,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (sent, id, mut complaints) = (body.parse_known::<CancelBody>()?, path_id(&id, "id")?, Complaints::default());
+    let read = (message(sent.message, &mut complaints), complaints.flag(sent.dry_run, "dryRun"));
+    let (message, is_dry_run) = complaints.settle(Some(read))?;
+    let show = jobs::managed_show(&app, &caller, id, Role::Change).await?;
+    if is_dry_run || query.dry_run == Some(true) {
+        check_published(id, &show)?;
+        let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Cancellation).await?;
+        return Ok(json(StatusCode::OK, &found, index));
+    }
+    let done = idempotency::once(&app, &caller, &headers, Command::CancelShow { show: id, message }).await??;
+    jobs::accepted(&app, id, &done).await
+}
+
+/// `POST /api/shows/:id/move`: gives a published show another start or venue. Its codes stay valid. A job tells each
+/// payer and holder, and until a deadline payers are refunded on request.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/move", tag = "shows", security(("session" = [])),
+    params(DryRunQuery, IdempotencyParam), request_body = MoveBody,
+    responses(
+        (status = 200, description = "The result of the dry run", body = DryRun),
+        (
+            status = 202, description = "The job", body = JobView,
+            headers(("Location" = String, description = "The show's jobs")),
+        ),
+        (status = 409, description = "The show is not published, or another is at the new place and time", body = Problem),
+    )
+)]
+pub async fn relocate(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    PathText(id): PathText,
+    QueryOf(query): QueryOf<DryRunQuery>,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (sent, id, expected) = (body.parse_known::<MoveBody>()?, path_id(&id, "id")?, if_match(&headers)?);
+    let show = own_show(&app, &caller, id).await?;
+    check_published(id, &show)?;
+    let details = body.parse::<ShowBody>()?.revised(show.details.clone(), show.currency)?;
+    let (now_ms, mut complaints) = (app.now_s() * 1_000, Complaints::default());
+    if details.starts_ms != show.details.starts_ms && details.starts_ms <= now_ms {
+        complaints.add("startsAt", "invalid", "The new start is in the past");
+    }
+    let zone = details.zone.as_deref().and_then(|name| Zone::read(name).ok());
+    let refunds_end_ms = complaints.time_ms(filled(sent.refunds_until), "refundsUntil", zone.as_ref());
+    let read = (message(sent.message, &mut complaints), complaints.flag(sent.dry_run, "dryRun"));
+    let (message, is_dry_run) = complaints.settle(Some(read))?;
+    if is_dry_run || query.dry_run == Some(true) {
+        let refunds_end_at = Some(rfc3339(checked_deadline_ms(&show, &details, refunds_end_ms, now_ms)?));
+        let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Move).await?;
+        return Ok(json(StatusCode::OK, &DryRun { refunds_end_at, ..found }, index));
+    }
+    // The command depends on the show's state, which a retry finds changed. So the key covers the request instead.
+    let key = idempotency::key(&headers, &codec::encode(&("move", id, expected, body.bytes())))?;
+    let (details, version) = (Box::new(details), expected.or(Some(show.version)));
+    let command = Command::MoveShow { show: id, details, version, refunds_end_ms, message };
+    let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;
+    jobs::accepted(&app, id, &done).await
+}
+
+/// Returns the deadline for refunds that a move would set, or the ledger's rejection of that move.
+fn checked_deadline_ms(
+    show: &Show,
+    details: &ShowDetails,
+    wanted_ms: Option<u64>,
+    now_ms: u64,
+) -> Result<u64, ApiError> {
+    let invalid = |field| refused(&Refusal::Invalid { field }, now_ms);
+    if !is_move(show, details) {
+        return Err(invalid(Field::Move));
+    }
+    show.move_refunds_end_ms(details.starts_ms, wanted_ms, now_ms).ok_or_else(|| invalid(Field::RefundsUntil))
+}
+
+/// `POST /api/shows/:id/messages`: emails a message to each payer and holder of a show. A show has at most 10.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/messages", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    request_body = MessageBody,
+    responses(
+        (
+            status = 202, description = "The job", body = JobView,
+            headers(("Location" = String, description = "The show's jobs")),
+        ),
+        (status = 409, description = "The show is not published, or has had all its messages", body = Problem),
+    )
+)]
+pub async fn send_message(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (sent, id, mut complaints) = (body.parse_known::<MessageBody>()?, path_id(&id, "id")?, Complaints::default());
+    let message = message(sent.message, &mut complaints);
+    if message.is_empty() && complaints.is_empty() {
+        complaints.add("message", "required", "Write a message");
+    }
+    let message = complaints.settle(Some(message))?;
+    own_show(&app, &caller, id).await?;
+    let done = idempotency::once(&app, &caller, &headers, Command::MessageBuyers { show: id, message }).await??;
+    jobs::accepted(&app, id, &done).await
+}

@@ -1,0 +1,200 @@
+//! The jobs of a show and the sums of its refunds, for its organiser and for operators.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::entities::{JobKind, JobStage, RefundSum, RefundSums, Show, ShowJob};
+use holdfast_ledger::id::{JobId, ShowId};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::StatusCode;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use super::visibility::{found, visible};
+use crate::app::{App, Done, Ledger};
+use crate::extract::session::Caller;
+use crate::extract::{Fresh, PathText, ReadQuery};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::{json, located, marked};
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = JobKind)]
+#[serde(rename_all = "snake_case")]
+enum KindView {
+    Cancellation,
+    Move,
+    Message,
+    Reminder,
+}
+
+/// `superseded`: a later move or the cancellation came before the job had told everybody.
+#[derive(Serialize, ToSchema)]
+#[schema(as = JobStatus)]
+#[serde(rename_all = "snake_case")]
+enum StatusView {
+    Running,
+    Done,
+    Superseded,
+}
+
+/// The work that follows a cancellation, a move, a message or a reminder. The refunds of a cancellation continue after
+/// its job is done.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Job)]
+#[serde(rename_all = "camelCase")]
+pub struct JobView {
+    #[schema(value_type = EntityId)]
+    id: JobId,
+    kind: KindView,
+    status: StatusView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<String>,
+    /// The number of sold tickets, and of those that the job has handled.
+    tickets: u32,
+    tickets_done: u32,
+    /// The number of payers and holders found so far, and of those whose email has been queued.
+    people: u32,
+    notices: u32,
+    #[schema(value_type = Time)]
+    created_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    finished_at: Option<Rfc3339>,
+}
+
+impl JobView {
+    fn new(id: JobId, job: ShowJob) -> JobView {
+        JobView {
+            id,
+            kind: match job.kind {
+                JobKind::Cancellation => KindView::Cancellation,
+                JobKind::Move => KindView::Move,
+                JobKind::Message => KindView::Message,
+                JobKind::Reminder => KindView::Reminder,
+            },
+            status: match job.stage {
+                JobStage::Done if job.tickets_done < job.tickets || job.notices < job.recipients => {
+                    StatusView::Superseded
+                }
+                JobStage::Done => StatusView::Done,
+                _ => StatusView::Running,
+            },
+            message: Some(job.message).filter(|message| !message.is_empty()),
+            tickets: job.tickets.max(job.tickets_done),
+            tickets_done: job.tickets_done,
+            people: job.recipients,
+            notices: job.notices,
+            created_at: rfc3339(job.created_ms),
+            finished_at: job.finished_ms.map(rfc3339),
+        }
+    }
+}
+
+/// A number of refunds, and their amount.
+#[derive(Serialize, ToSchema)]
+#[schema(as = JobRefundSum)]
+#[serde(rename_all = "camelCase")]
+struct SumView {
+    refunds: u64,
+    #[schema(value_type = Amount)]
+    amount: Price,
+    amount_minor: u64,
+}
+
+/// All refunds of a show in one currency, whatever their reason.
+#[derive(Serialize, ToSchema)]
+#[schema(as = JobRefundSums)]
+struct SumsView {
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    owed: SumView,
+    pending: SumView,
+    done: SumView,
+    failed: SumView,
+}
+
+impl SumsView {
+    fn new((currency, sums): (Currency, RefundSums)) -> SumsView {
+        let view = |RefundSum { refunds, amount_minor }| SumView {
+            refunds,
+            amount: Price::new(amount_minor, currency),
+            amount_minor,
+        };
+        let [owed, pending, done, failed] = [sums.owed, sums.pending, sums.done, sums.failed].map(view);
+        SumsView { currency, owed, pending, done, failed }
+    }
+}
+
+/// The progress of a show's changes.
+#[derive(Serialize, ToSchema)]
+#[schema(as = ShowJobs)]
+struct JobsView {
+    /// All of them, the newest first.
+    jobs: Vec<JobView>,
+    refunds: Vec<SumsView>,
+}
+
+/// The role with which an operator may act in the organiser's place.
+#[derive(Clone, Copy)]
+pub enum Role {
+    Read,
+    Change,
+}
+
+/// Returns a show that the caller can see, and whether they organise it or have the operator's role.
+fn managed(state: &Ledger, caller: &Caller, id: ShowId, role: Role) -> Result<Option<(Show, bool)>, StoreError> {
+    let Some(show) = visible(state, id, Some(caller))? else { return Ok(None) };
+    let user = query::user(state, caller.signed_in.user)?.filter(|_| !caller.is_program());
+    let is_operator =
+        user.is_some_and(|user| user.roles.operator_admin || (user.roles.operator_read && matches!(role, Role::Read)));
+    let is_allowed = is_operator || show.organiser == Some(caller.signed_in.user);
+    Ok(Some((show, is_allowed)))
+}
+
+/// Returns the current state of a show that the caller organises, or of any if they have the operator's role.
+pub async fn managed_show(app: &App, caller: &Caller, id: ShowId, role: Role) -> Result<Show, ApiError> {
+    let seen = found(app.read(Consistency::Linearizable, |state| managed(state, caller, id, role)).await?)?;
+    let (show, is_allowed) = seen.value;
+    if is_allowed { Ok(show) } else { Err(ApiError::not_owner().log_index(seen.index)) }
+}
+
+/// Responds with the job that a command has begun. After a repeated cancellation, it is the show's last job.
+pub async fn accepted(app: &App, show: ShowId, done: &Done) -> Result<Response, ApiError> {
+    let begun = if let Reply::ShowJob { job, .. } = done.reply { Some(job) } else { None };
+    let find = |state: &Ledger| {
+        Ok(query::show_jobs(state, show)?.into_iter().rfind(|(id, _)| begun.is_none_or(|begun| begun == *id)))
+    };
+    let seen = found(app.read_own(done.index, find).await?)?;
+    let response = json(StatusCode::ACCEPTED, &JobView::new(seen.value.0, seen.value.1), seen.index);
+    Ok(located(marked(response, done.replayed), &format!("/api/shows/{show}/jobs")))
+}
+
+/// `GET /api/shows/:id/jobs`: the progress of a show's cancellation, moves, messages and reminders, and the sums of its
+/// refunds. For its organiser and for operators.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/jobs", tag = "shows", security(("session" = [])), params(ReadQuery),
+    responses((status = 200, description = "The jobs and the sums", body = JobsView))
+)]
+pub async fn list(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    let read = |state: &Ledger| match managed(state, &caller, id, Role::Read)? {
+        Some((_, true)) => Ok(Some(Some((query::show_jobs(state, id)?, query::refund_sums(state, id)?)))),
+        other => Ok(other.map(|_| None)),
+    };
+    let seen = found(app.read(freshness, read).await?)?;
+    let (jobs, sums) = seen.value.ok_or_else(|| ApiError::not_owner().log_index(seen.index))?;
+    let jobs = jobs.into_iter().rev().map(|(id, job)| JobView::new(id, job)).collect();
+    Ok(json(StatusCode::OK, &JobsView { jobs, refunds: sums.into_iter().map(SumsView::new).collect() }, seen.index))
+}

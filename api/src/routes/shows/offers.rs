@@ -1,0 +1,92 @@
+//! The seats that a party would get in each category. Nothing is locked, so an order may get others.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::entities::SegmentSeats;
+use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
+use holdfast_ledger::limits::PARTY_MAX;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::visibility::{found, visible};
+use crate::app::{App, Ledger};
+use crate::extract::session::{Caller, Identity};
+use crate::extract::{Fresh, PathText, QueryOf, ReadQuery};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+use crate::wire::shapes::EntityId;
+
+const QUANTITY_DEFAULT: u32 = 2;
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct OffersQuery {
+    /// The size of the party, 1 to 10. The default is 2.
+    quantity: Option<String>,
+}
+
+impl OffersQuery {
+    fn quantity(&self) -> Result<u32, ApiError> {
+        let Some(text) = &self.quantity else { return Ok(QUANTITY_DEFAULT) };
+        let quantity = text.trim().parse().ok().filter(|quantity| (1..=PARTY_MAX as u32).contains(quantity));
+        quantity.ok_or_else(|| ApiError::bad_field("quantity", "invalid", format!("quantity is 1 to {PARTY_MAX}")))
+    }
+}
+
+/// The best adjacent seats of one category.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct SeatOffer<'a> {
+    #[schema(value_type = EntityId)]
+    category_id: CategoryId,
+    section: &'a str,
+    row: &'a str,
+    /// The labels, in physical order.
+    seats: Vec<&'a str>,
+    #[schema(value_type = Vec<EntityId>)]
+    ticket_ids: Vec<TicketId>,
+}
+
+impl<'a> SeatOffer<'a> {
+    fn new((category_id, best): &'a (CategoryId, SegmentSeats)) -> SeatOffer<'a> {
+        let (seats, ticket_ids) = best.seats.iter().map(|(label, ticket)| (label.as_str(), *ticket)).unzip();
+        SeatOffer { category_id: *category_id, section: &best.section, row: &best.row, seats, ticket_ids }
+    }
+}
+
+fn best_of_each(
+    state: &Ledger,
+    id: ShowId,
+    reader: Option<&Caller>,
+    quantity: u32,
+) -> Result<Option<Vec<(CategoryId, SegmentSeats)>>, StoreError> {
+    let Some(show) = visible(state, id, reader)? else { return Ok(None) };
+    let mut offers = Vec::new();
+    for (id, category) in query::categories(state, &show)? {
+        offers.extend(query::best_seats(state, id, &category, quantity)?.map(|best| (id, best)));
+    }
+    Ok(Some(offers))
+}
+
+/// `GET /api/shows/:id/offers`: the seats that an order for the best available would get now, in each seated category
+/// that fits the party.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/offers", tag = "shows", security((), ("session" = [])), params(OffersQuery, ReadQuery),
+    responses((status = 200, description = "The offers, in the order of the categories", body = Vec<SeatOffer>))
+)]
+pub async fn list(
+    State(app): State<App>,
+    identity: Identity,
+    PathText(id): PathText,
+    QueryOf(query): QueryOf<OffersQuery>,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let (id, quantity) = (path_id(&id, "id")?, query.quantity()?);
+    let seen = found(app.read(freshness, |state| best_of_each(state, id, identity.caller(), quantity)).await?)?;
+    let offers: Vec<SeatOffer> = seen.value.iter().map(SeatOffer::new).collect();
+    Ok(json(StatusCode::OK, &offers, seen.index))
+}

@@ -1,0 +1,93 @@
+//! The sections of a seating plan with their numbers of free seats, for the overview of a seat map.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::entities::Segment;
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::query::{self, Page};
+use holdfast_raft::node::Consistency;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use super::visibility::{found, visible};
+use crate::app::App;
+use crate::extract::paging::Listing;
+use crate::extract::session::Identity;
+use crate::extract::{PageQuery, PathText};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::shapes::EntityId;
+
+/// A page ends with the section in which it has read this many segments.
+const SEGMENTS_PER_PAGE: usize = 5_000;
+
+/// A section of the seating plan.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Section)]
+struct SectionStock<'a> {
+    /// Empty for the seats without a section.
+    name: &'a str,
+    /// In the order of the plan.
+    categories: Vec<CategoryStock>,
+}
+
+/// The seats of one category in a section.
+#[derive(Serialize, ToSchema)]
+#[schema(as = SectionCategory)]
+struct CategoryStock {
+    #[schema(value_type = EntityId)]
+    id: CategoryId,
+    free: u32,
+}
+
+impl SectionStock<'_> {
+    fn add(&mut self, segment: Segment) {
+        let free = segment.free.count_ones();
+        match self.categories.iter_mut().find(|category| category.id == segment.category) {
+            Some(category) => category.free += free,
+            None => self.categories.push(CategoryStock { id: segment.category, free }),
+        }
+    }
+}
+
+/// `GET /api/shows/:id/sections`: the sections of the seating plan, in its order and in pages, with their free seats. A
+/// page may be short, and still have a next one.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/sections", tag = "shows", security((), ("session" = [])), params(PageQuery),
+    responses((status = 200, description = "A page of sections", body = Vec<SectionStock>))
+)]
+pub async fn list(
+    State(app): State<App>,
+    identity: Identity,
+    PathText(id): PathText,
+    mut listing: Listing,
+) -> Result<Response, ApiError> {
+    let id: ShowId = path_id(&id, "id")?;
+    let seen = found(listing.read_first(&app, |state| visible(state, id, identity.caller())).await?)?;
+    let sections = app.sections.of(&app.node, id, seen.value.segments).await?;
+    let names = sections.names();
+    // The cursor is the number of sections on earlier pages.
+    let first =
+        listing.after.as_ref().map_or(0, |cursor| usize::from_str_radix(&cursor.to_string(), 16).unwrap_or(usize::MAX));
+    let (mut rows, mut read) = (Vec::new(), 0);
+    for name in names.iter().skip(first).take(listing.limit) {
+        let mut section = SectionStock { name, categories: Vec::new() };
+        // One read for each chunk, so that no entry waits long to be applied.
+        for numbers in sections.segments(name).chunks(PAGE_ROWS_MAX) {
+            let segments = app.node.read(Consistency::Stale, |state| {
+                numbers.iter().map(|number| query::segment_stock(state, id, *number)).collect::<Result<Vec<_>, _>>()
+            });
+            segments.await?.into_iter().flatten().for_each(|segment| section.add(segment));
+            read += numbers.len();
+            tokio::task::yield_now().await;
+        }
+        rows.push(section);
+        if read >= SEGMENTS_PER_PAGE {
+            break;
+        }
+    }
+    let end = first + rows.len();
+    let next = (end < names.len()).then(|| format!("{end:08x}").parse().expect("a cursor is hex digits"));
+    Ok(listing.answer_page(&Page { rows, next }, seen.index, |section| section))
+}

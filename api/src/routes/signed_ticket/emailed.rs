@@ -1,0 +1,138 @@
+//! The codes that the notifications service puts into an email. It asks when it writes one, so no event has a code.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::Price;
+use holdfast_ledger::command::Service;
+use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::limits::ORDER_TICKETS_MAX;
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::query::{self, HeldTicket};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::{Completion, code};
+use crate::app::{App, Ledger};
+use crate::extract::roles::ServiceCaller;
+use crate::extract::{PathText, QueryOf};
+use crate::routes::tickets::SeatView;
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId};
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(super) struct TicketsQuery {
+    /// At most 100 ids of tickets, separated by commas.
+    ids: Option<String>,
+}
+
+/// What identifies a ticket's entry in a calendar.
+#[derive(Clone, Serialize, ToSchema)]
+#[schema(as = CalendarKey)]
+pub struct CalendarKey {
+    /// Stays the same when the show moves.
+    pub id: String,
+    /// Rises when the show moves.
+    pub sequence: u64,
+}
+
+impl CalendarKey {
+    /// For the tickets of an organised show, which never move to another show. It is the key of the show's own entry.
+    pub fn of_show(show: &str, version: u64) -> CalendarKey {
+        CalendarKey { id: format!("/shows/{show}"), sequence: version }
+    }
+
+    /// For a loose ticket, which has its own date.
+    pub fn of_ticket(order: &str, ticket: &str, version: u64) -> CalendarKey {
+        CalendarKey { id: format!("{order} {ticket}"), sequence: version }
+    }
+}
+
+/// A ticket with its valid code.
+#[derive(Serialize, ToSchema)]
+#[schema(as = EmailedTicket)]
+#[serde(rename_all = "camelCase")]
+struct PassView<'a> {
+    #[schema(value_type = EntityId)]
+    ticket_id: TicketId,
+    #[schema(value_type = EntityId)]
+    order_id: OrderId,
+    title: &'a str,
+    /// The price paid. Missing if the ticket was received.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    price: Option<Price>,
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    #[serde(flatten)]
+    seat: SeatView<'a>,
+    /// The text that the check at the door takes.
+    code: String,
+    calendar: &'a CalendarKey,
+}
+
+struct Pass {
+    held: HeldTicket,
+    completion: Completion,
+    calendar: CalendarKey,
+}
+
+impl Pass {
+    /// Returns a ticket if the user holds it, and its code is neither void nor suspended by a resale.
+    fn read(state: &Ledger, user: UserId, ticket: TicketId) -> Result<Option<Pass>, StoreError> {
+        let held = query::held_ticket(state, user, ticket, state.meta().now_ms)?;
+        let Some(held) = held.filter(|held| held.resale.is_none()) else { return Ok(None) };
+        let Some(order) = query::order(state, held.code.order)? else { return Ok(None) };
+        let show = held.ticket.show.map(|id| query::show(state, id)).transpose()?.flatten();
+        let calendar = match held.ticket.show.zip(show.filter(|show| show.organiser.is_some())) {
+            Some((id, show)) => CalendarKey::of_show(&id.to_string(), show.version),
+            None => CalendarKey::of_ticket(&held.code.order.to_string(), &ticket.to_string(), held.ticket.version),
+        };
+        Ok(Some(Pass { completion: Completion::read(state, held.code.order, &order)?, held, calendar }))
+    }
+
+    fn view(&self, app: &App) -> PassView<'_> {
+        let Pass { held, completion, calendar } = self;
+        PassView {
+            ticket_id: held.code.ticket,
+            order_id: held.code.order,
+            title: &held.ticket.title,
+            price: held.paid_minor.map(|minor| Price::new(minor, held.ticket.currency)),
+            currency: held.ticket.currency,
+            seat: SeatView::new(&held.ticket),
+            code: code(app, held.code).unwrap_or_else(|| completion.token(app, held)),
+            calendar,
+        }
+    }
+}
+
+/// `GET /api/services/users/:id/tickets?ids=`: those of the named tickets for which the user has a valid code now, each
+/// with that code.
+#[utoipa::path(
+    get, path = "/api/services/users/{id}/tickets", tag = "services", security(("service" = [])), params(TicketsQuery),
+    responses((status = 200, description = "The tickets, in the order of `ids`", body = Vec<PassView>))
+)]
+pub(super) async fn emailed(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(id): PathText,
+    QueryOf(TicketsQuery { ids }): QueryOf<TicketsQuery>,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Notifications)?;
+    let user: UserId = path_id(&id, "id")?;
+    let ids = ids.iter().flat_map(|ids| ids.split_terminator(','));
+    let ids: Vec<TicketId> = ids.map(|id| path_id(id, "ids")).collect::<Result<_, _>>()?;
+    if ids.len() > ORDER_TICKETS_MAX {
+        return Err(ApiError::bad_field("ids", "invalid", "At most 100 tickets can be named"));
+    }
+    let read = |state: &Ledger| {
+        ids.iter().filter_map(|id| Pass::read(state, user, *id).transpose()).collect::<Result<Vec<Pass>, _>>()
+    };
+    let seen = app.read(Consistency::Linearizable, read).await?;
+    Ok(json(StatusCode::OK, &seen.value.iter().map(|pass| pass.view(&app)).collect::<Vec<_>>(), seen.index))
+}

@@ -1,0 +1,271 @@
+//! The tickets that a user holds, with their codes. Nobody else gets a code, not even the payer of a transferred ticket.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::order_number::order_number;
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::entities::{Holding, OrderStatus};
+use holdfast_ledger::id::{OrderId, TicketId, TransferId};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::query::{self, Cursor, HeldTicket, HeldTickets, Page};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::validity::{Code, Void};
+use holdfast_raft::node::Consistency;
+use http::StatusCode;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use super::{Completion, code, is_paid};
+use crate::app::{App, Ledger};
+use crate::extract::paging::Listing;
+use crate::extract::session::Caller;
+use crate::extract::{Fresh, PageQuery, PathText, ReadQuery};
+use crate::routes::orders::owned;
+use crate::routes::tickets::SeatView;
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Problem, Time};
+
+/// What the holder can do with a ticket at the door.
+#[derive(Serialize, ToSchema)]
+#[schema(as = HeldTicketState)]
+#[serde(rename_all = "snake_case")]
+enum HeldState {
+    Valid,
+    Admitted,
+    /// In an open transfer. The code is valid until somebody accepts.
+    Offered,
+    /// Listed for resale. It has no code meanwhile.
+    Listed,
+}
+
+/// The open resale of a ticket.
+#[derive(Serialize, ToSchema)]
+#[schema(as = OpenResale)]
+#[serde(rename_all = "camelCase")]
+struct ResaleView {
+    #[schema(value_type = EntityId)]
+    listing_id: TicketId,
+    #[schema(value_type = Amount)]
+    price: Price,
+    /// Whether a buyer has locked the listing, or has paid and the payment is not captured yet.
+    locked: bool,
+    /// Whether the listing ends when that buyer releases it.
+    ending: bool,
+    #[schema(value_type = Time)]
+    expires_at: Rfc3339,
+}
+
+/// A ticket as its holder sees it.
+#[derive(Serialize, ToSchema)]
+#[schema(as = BoughtTicket)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct HeldView<'a> {
+    #[schema(value_type = EntityId)]
+    ticket_id: TicketId,
+    #[schema(value_type = EntityId)]
+    order_id: OrderId,
+    /// The short form of `orderId`, by which the door finds the ticket.
+    order_number: String,
+    title: &'a str,
+    /// The price paid. Missing if the ticket was received.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    price: Option<Price>,
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    #[serde(flatten)]
+    seat: SeatView<'a>,
+    state: HeldState,
+    /// Whether another user has paid for the ticket, and the caller has got it by a transfer.
+    received: bool,
+    /// The number of transfers that the ticket has been through. Its code signs this number.
+    issue: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    admitted_at: Option<Rfc3339>,
+    /// The signed ticket: a compact JWS. Missing while the ticket is listed, like the next three.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    token: Option<String>,
+    /// Its short form, for QR codes that a client makes itself. The check at the door accepts both. Since version 2 of
+    /// the cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    code: Option<String>,
+    /// The address of its QR code: an SVG image with the address at which anybody can check the ticket, and its short
+    /// form.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    qr: Option<String>,
+    /// The address of the file to download.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    file: Option<String>,
+    /// The open transfer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    transfer_id: Option<TransferId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resale: Option<ResaleView>,
+    /// The error code with which a transfer would be rejected. Missing if the ticket can be sent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cannot_send: Option<&'static str>,
+    /// The error code with which a resale would be rejected. Missing if the ticket can be resold.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cannot_resell: Option<&'static str>,
+    /// The highest price of a resale: what is left of the price paid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    resale_price_max: Option<Price>,
+}
+
+impl<'a> HeldView<'a> {
+    fn new(app: &App, held: &'a HeldTicket, completion: Completion) -> HeldView<'a> {
+        let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
+        let has_code = held.resale.is_none();
+        let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
+        let too_early =
+            (!holdfast_ledger::version::Feature::Transfers.enabled(app.cluster_version())).then_some("version_too_low");
+        HeldView {
+            ticket_id: ticket,
+            order_id: order,
+            order_number: order_number(&order.to_string()),
+            title: &held.ticket.title,
+            price: held.paid_minor.map(|minor| Price::new(minor, currency)),
+            currency,
+            seat: SeatView::new(&held.ticket),
+            state: match held {
+                HeldTicket { admission: Some(_), .. } => HeldState::Admitted,
+                HeldTicket { resale: Some(_), .. } => HeldState::Listed,
+                HeldTicket { transfer: Some(_), .. } => HeldState::Offered,
+                _ => HeldState::Valid,
+            },
+            received: held.paid_minor.is_none(),
+            issue,
+            admitted_at: held.admission.as_ref().map(|admission| rfc3339(admission.admitted_ms)),
+            token: has_code.then(|| completion.token(app, held)),
+            code: has_code.then(|| code(app, held.code)).flatten(),
+            qr: address("svg"),
+            file: address("jws"),
+            transfer_id: held.transfer,
+            resale: held.resale.as_ref().map(|(resale, listing)| ResaleView {
+                listing_id: resale.listing,
+                price: Price::new(resale.price_minor, currency),
+                locked: listing.holding != Holding::Free,
+                ending: resale.ending.is_some(),
+                expires_at: rfc3339(resale.ends_ms),
+            }),
+            cannot_send: too_early.or(held.cannot_send.map(|obstacle| obstacle.code())),
+            cannot_resell: too_early.or(held.resale_terms.err().map(|obstacle| obstacle.code())),
+            resale_price_max: held.resale_terms.ok().map(|terms| Price::new(terms.price_max_minor, currency)),
+        }
+    }
+}
+
+/// The caller's tickets of one order.
+pub(super) struct HeldOrder {
+    pub held: HeldTickets,
+    pub completion: Completion,
+}
+
+impl HeldOrder {
+    fn read(state: &Ledger, held: HeldTickets) -> Result<HeldOrder, StoreError> {
+        Ok(HeldOrder { completion: Completion::read(state, held.order, &held.row)?, held })
+    }
+
+    fn views<'a>(&'a self, app: &'a App) -> impl Iterator<Item = HeldView<'a>> {
+        self.held.tickets.iter().map(|held| HeldView::new(app, held, self.completion))
+    }
+}
+
+/// Returns the tickets of an order that the caller holds, and the log index that was read. Without any, the caller
+/// must have paid for the order, and must not have all the money back.
+pub(super) async fn held_of_order(
+    app: &App,
+    caller: &Caller,
+    id: OrderId,
+    freshness: Consistency,
+) -> Result<(HeldOrder, u64), ApiError> {
+    let find = |state: &Ledger| {
+        let Some(held) = query::held_of_order(state, caller.signed_in.user, id, state.meta().now_ms)? else {
+            return Ok(None);
+        };
+        let mut is_refunded = held.tickets.is_empty();
+        for line in held.row.lines.iter().filter(|_| held.tickets.is_empty()) {
+            let code = Code { ticket: line.ticket, order: id, issue: 0 };
+            is_refunded &= query::validity(state, code)? == Err(Void::Refunded);
+        }
+        Ok(Some((HeldOrder::read(state, held)?, is_refunded)))
+    };
+    let seen = app.read(freshness, find).await?;
+    if seen.value.as_ref().is_none_or(|(order, _)| order.held.tickets.is_empty()) {
+        owned(seen.value.as_ref().map(|(order, _)| order.held.row.clone()), caller, seen.index)?;
+    }
+    let (order, is_refunded) = seen.value.expect("an unknown order is not owned");
+    let conflict = |code, message| ApiError::conflict(code, message).member("orderId", &id).log_index(seen.index);
+    if !is_paid(&order.held.row) {
+        return Err(conflict("order_not_complete", "The order is not complete; its tickets come when it is"));
+    }
+    if is_refunded || order.held.row.status == OrderStatus::Refunded {
+        return Err(conflict("order_refunded", "The order was refunded; its tickets are void"));
+    }
+    Ok((order, seen.index))
+}
+
+/// `GET /api/orders/:orderId/tickets`: the signed tickets of a complete order that the caller holds. Its payer does not
+/// get those that they have transferred or resold.
+#[utoipa::path(
+    get, path = "/api/orders/{id}/tickets", tag = "orders", security(("session" = [])), params(ReadQuery),
+    responses(
+        (status = 200, description = "A signed ticket for each ticket that the caller holds", body = Vec<HeldView>),
+        (status = 409, description = "The order is not complete, or was refunded", body = Problem),
+    )
+)]
+pub(super) async fn of_order(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let (order, index) = held_of_order(&app, &caller, path_id(&id, "orderId")?, freshness).await?;
+    Ok(json(StatusCode::OK, &order.views(&app).collect::<Vec<_>>(), index))
+}
+
+/// `GET /api/users/me/tickets`: the signed tickets that the caller has bought or received and still holds, the newest
+/// order first. `limit` counts orders. Refunded tickets and those of cancelled shows are left out.
+#[utoipa::path(
+    get, path = "/api/users/me/tickets", tag = "orders", security(("session" = [])), params(PageQuery),
+    responses((status = 200, description = "The tickets of a page of orders", body = Vec<HeldView>))
+)]
+pub(super) async fn held(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+    let find = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let Page { rows, next } = query::tickets_held(state, caller.signed_in.user, state.meta().now_ms, after, limit)?;
+        Ok(Page { rows: rows.into_iter().map(|held| HeldOrder::read(state, held)).collect::<Result<_, _>>()?, next })
+    };
+    let seen = listing.read(&app, find).await?;
+    let rows = seen.value.rows.iter().flat_map(|order| order.views(&app)).collect();
+    Ok(listing.answer_page(&Page { rows, next: seen.value.next.clone() }, seen.index, |view| view))
+}
+
+/// `GET /api/users/me/tickets/:id`: one ticket that the caller holds. 404 for any other.
+#[utoipa::path(
+    get, path = "/api/users/me/tickets/{id}", tag = "orders", security(("session" = [])), params(ReadQuery),
+    responses((status = 200, description = "The ticket", body = HeldView))
+)]
+pub(super) async fn held_ticket(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let id: TicketId = path_id(&id, "id")?;
+    let find = |state: &Ledger| {
+        let Some(held) = query::held_ticket(state, caller.signed_in.user, id, state.meta().now_ms)? else {
+            return Ok(None);
+        };
+        let order = query::order(state, held.code.order)?;
+        order.map(|order| Ok((Completion::read(state, held.code.order, &order)?, held))).transpose()
+    };
+    let seen = app.read(freshness, find).await?;
+    let (completion, held) = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
+    Ok(json(StatusCode::OK, &HeldView::new(&app, &held, completion), seen.index))
+}

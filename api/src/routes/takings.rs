@@ -1,0 +1,327 @@
+//! The totals of sales and refunds: of a seller, of a show, over time, and of the whole shop.
+//!
+//! They are counters in the ledger, so they are exact at any size. They exist once a cluster has reached version 6 and
+//! recorded its old sales.
+
+use std::collections::BTreeMap;
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::{Rfc3339, parse_rfc3339, rfc3339};
+use holdfast_ledger::entities::{RefundSum, RefundSums, Show, Takings};
+use holdfast_ledger::id::ShowId;
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::query::{self, Cursor, Page, TakingsRow};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::app::{App, Ledger, Reading};
+use crate::extract::paging::Listing;
+use crate::extract::roles::Onlooker;
+use crate::extract::session::Caller;
+use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Problem, Time};
+
+const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
+/// How far back the shop's takings are added up, in days.
+const SINCE_DAYS_MAX: u64 = 32;
+
+pub fn routes() -> OpenApiRouter<App> {
+    let of_sellers = OpenApiRouter::new().routes(routes!(totals)).routes(routes!(by_show)).routes(routes!(by_day));
+    of_sellers.routes(routes!(of_show)).routes(routes!(by_hour)).routes(routes!(of_shop))
+}
+
+/// The sales and refunds in one currency. A refund counts at its own time, not at that of its sale, so the numbers for a
+/// span of time can be negative. Decimal amounts are then missing.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Takings)]
+#[serde(rename_all = "camelCase")]
+struct TakingsView {
+    /// The start of the day or hour, in a list over time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    from: Option<Rfc3339>,
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    /// The number of tickets sold. A resale counts as another sale, and its refund as a refund.
+    sales: u64,
+    /// The number of those whose whole price went back.
+    sales_refunded: i64,
+    #[schema(value_type = Amount)]
+    sold: Price,
+    sold_minor: u64,
+    /// Refunds, lost disputes, and payments that were never captured.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    refunded: Option<Price>,
+    refunded_minor: i64,
+    /// What the provider holds, before its fees.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    earned: Option<Price>,
+    earned_minor: i64,
+}
+
+impl TakingsView {
+    fn new(&TakingsRow { from_ms, currency, takings, .. }: &TakingsRow) -> TakingsView {
+        let price = |minor: i128| u64::try_from(minor).ok().map(|minor| Price::new(minor, currency));
+        let bounded = |minor: i128| minor.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
+        TakingsView {
+            from: (from_ms > 0).then(|| rfc3339(from_ms)),
+            currency,
+            sales: takings.sales,
+            sales_refunded: takings.sales_refunded,
+            sold: Price::new(takings.sold_minor, currency),
+            sold_minor: takings.sold_minor,
+            refunded: price(takings.returned_minor()),
+            refunded_minor: bounded(takings.returned_minor()),
+            earned: price(takings.earned_minor()),
+            earned_minor: bounded(takings.earned_minor()),
+        }
+    }
+}
+
+/// A seller's takings in one show.
+#[derive(Serialize, ToSchema)]
+#[schema(as = ShowTakings)]
+#[serde(rename_all = "camelCase")]
+struct ShowTakingsView<'a> {
+    /// Missing for the tickets that belong to no show, like the next three members.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    show_id: Option<ShowId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event_name: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    starts_at: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    time_zone: Option<&'a str>,
+    #[serde(flatten)]
+    takings: TakingsView,
+}
+
+/// The money of a show.
+#[derive(Serialize, ToSchema)]
+#[schema(as = ShowMoney)]
+struct ShowMoneyView {
+    /// The caller's own sales.
+    totals: Vec<TakingsView>,
+    /// The refunds of tickets and amounts, by status. Empty unless the caller organises the show.
+    refunds: Vec<RefundSumsView>,
+}
+
+/// The refunds of a show in one currency.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RefundsByStatus)]
+struct RefundSumsView {
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    owed: RefundSumView,
+    pending: RefundSumView,
+    done: RefundSumView,
+    failed: RefundSumView,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = RefundsOfStatus)]
+#[serde(rename_all = "camelCase")]
+struct RefundSumView {
+    refunds: u64,
+    #[schema(value_type = Amount)]
+    amount: Price,
+    amount_minor: u64,
+}
+
+impl RefundSumsView {
+    fn new((currency, sums): (Currency, RefundSums)) -> RefundSumsView {
+        let [owed, pending, done, failed] =
+            [sums.owed, sums.pending, sums.done, sums.failed].map(|RefundSum { refunds, amount_minor }| {
+                RefundSumView { refunds, amount: Price::new(amount_minor, currency), amount_minor }
+            });
+        RefundSumsView { currency, owed, pending, done, failed }
+    }
+}
+
+/// Runs a query, unless the ledger lacks sales.
+fn recorded<T>(state: &Ledger, read: impl FnOnce() -> Result<T, StoreError>) -> Result<Option<T>, StoreError> {
+    query::sales_are_recorded(state).then(read).transpose()
+}
+
+/// Returns the result of [`recorded`], or 409.
+fn required<T>(seen: &Reading<Option<T>>) -> Result<&T, ApiError> {
+    let message = "Totals exist once the cluster is at version 6 and has recorded its earlier sales";
+    seen.value.as_ref().ok_or_else(|| ApiError::conflict("sales_not_recorded", message).log_index(seen.index))
+}
+
+/// `GET /api/sales/totals`: the totals of all the caller's sales, one for each currency.
+#[utoipa::path(
+    get, path = "/api/sales/totals", tag = "tickets", security(("session" = [])), params(ReadQuery),
+    responses(
+        (status = 200, description = "The totals", body = Vec<TakingsView>),
+        (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
+    )
+)]
+async fn totals(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
+    let seller = caller.signed_in.user;
+    let seen = app.read(freshness, |state| recorded(state, || query::takings_of_seller(state, seller))).await?;
+    Ok(json(StatusCode::OK, &required(&seen)?.iter().map(TakingsView::new).collect::<Vec<_>>(), seen.index))
+}
+
+/// `GET /api/sales/shows`: the caller's totals for each show, the newest show first.
+#[utoipa::path(
+    get, path = "/api/sales/shows", tag = "tickets", security(("session" = [])), params(PageQuery),
+    responses(
+        (status = 200, description = "A page of totals", body = Vec<ShowTakingsView>),
+        (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
+    )
+)]
+async fn by_show(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+    let seller = caller.signed_in.user;
+    let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
+        recorded(state, || {
+            let Page { rows, next } = query::takings_by_show(state, seller, after, limit)?;
+            let show = |row: &TakingsRow| row.show.map_or(Ok(None), |show| query::show(state, show));
+            let rows = rows.into_iter().map(|row| Ok((row, show(&row)?))).collect::<Result<_, StoreError>>()?;
+            Ok(Page { rows, next })
+        })
+    };
+    let seen = listing.read(&app, read).await?;
+    Ok(listing.answer_page(required(&seen)?, seen.index, show_takings))
+}
+
+fn show_takings((row, show): &(TakingsRow, Option<Show>)) -> ShowTakingsView<'_> {
+    let details = show.as_ref().map(|show| &show.details);
+    ShowTakingsView {
+        show_id: row.show,
+        event_name: details.map(|details| details.name.as_str()),
+        starts_at: details.map(|details| rfc3339(details.starts_ms)),
+        time_zone: details.and_then(|details| details.zone.as_deref()),
+        takings: TakingsView::new(row),
+    }
+}
+
+/// `GET /api/sales/days`: the caller's takings for each day in UTC that has any, newest first.
+#[utoipa::path(
+    get, path = "/api/sales/days", tag = "tickets", security(("session" = [])), params(PageQuery),
+    responses(
+        (status = 200, description = "A page of days", body = Vec<TakingsView>),
+        (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
+    )
+)]
+async fn by_day(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+    let seller = caller.signed_in.user;
+    let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
+        recorded(state, || query::takings_by_day(state, seller, after, limit))
+    };
+    let seen = listing.read(&app, read).await?;
+    Ok(listing.answer_page(required(&seen)?, seen.index, TakingsView::new))
+}
+
+/// `GET /api/shows/:id/takings`: the caller's totals in a show, and for its organiser the refunds by status.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/takings", tag = "shows", security(("session" = [])), params(ReadQuery),
+    responses(
+        (status = 200, description = "The money of the show", body = ShowMoneyView),
+        (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
+    )
+)]
+async fn of_show(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let (id, seller): (ShowId, _) = (path_id(&id, "id")?, caller.signed_in.user);
+    let read = |state: &Ledger| {
+        recorded(state, || {
+            let Some(show) = super::shows::visible(state, id, Some(&caller))? else { return Ok(None) };
+            let totals = query::takings_of_show(state, seller, id)?.iter().map(TakingsView::new).collect();
+            let sums = if show.organiser == Some(seller) { query::refund_sums(state, id)? } else { Vec::new() };
+            Ok(Some(ShowMoneyView { totals, refunds: sums.into_iter().map(RefundSumsView::new).collect() }))
+        })
+    };
+    let seen = app.read(freshness, read).await?;
+    let money = required(&seen)?.as_ref().ok_or_else(|| ApiError::not_found("show_not_found").log_index(seen.index))?;
+    Ok(json(StatusCode::OK, money, seen.index))
+}
+
+/// `GET /api/shows/:id/takings/hours`: the caller's takings in a show for each hour that has any, oldest first.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/takings/hours", tag = "shows", security(("session" = [])), params(PageQuery),
+    responses(
+        (status = 200, description = "A page of hours", body = Vec<TakingsView>),
+        (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
+    )
+)]
+async fn by_hour(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    listing: Listing,
+) -> Result<Response, ApiError> {
+    let (id, seller): (ShowId, _) = (path_id(&id, "id")?, caller.signed_in.user);
+    let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
+        recorded(state, || {
+            let show = super::shows::visible(state, id, Some(&caller))?;
+            show.map(|_| query::takings_by_hour(state, seller, id, after, limit)).transpose()
+        })
+    };
+    let seen = listing.read(&app, read).await?;
+    let page = required(&seen)?.as_ref().ok_or_else(|| ApiError::not_found("show_not_found").log_index(seen.index))?;
+    Ok(listing.answer_page(page, seen.index, TakingsView::new))
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct SinceQuery {
+    /// A time in the last 32 days (RFC 3339), rounded down to a quarter of an hour. Default: midnight in UTC.
+    since: Option<String>,
+}
+
+/// `GET /api/operator/takings`: the takings of all sellers since a time, one for each currency.
+#[utoipa::path(
+    get, path = "/api/operator/takings", tag = "operators", security(("session" = ["operator-read"])),
+    params(SinceQuery, ReadQuery),
+    responses(
+        (status = 200, description = "The totals", body = Vec<TakingsView>),
+        (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
+    )
+)]
+async fn of_shop(
+    State(app): State<App>,
+    _: Onlooker,
+    QueryOf(asked): QueryOf<SinceQuery>,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let seen = app.read(freshness, |state| recorded(state, || Ok(()))).await?;
+    required(&seen)?;
+    let since_ms = asked.since.as_deref().map_or(Some(seen.now_ms - seen.now_ms % DAY_MS), parse_rfc3339);
+    let since_ms = since_ms.filter(|since_ms| seen.now_ms.saturating_sub(*since_ms) <= SINCE_DAYS_MAX * DAY_MS);
+    let message = format!("since is a time in the last {SINCE_DAYS_MAX} days, such as 2031-07-26T00:00:00Z");
+    let since_ms = since_ms.ok_or_else(|| ApiError::bad_field("since", "invalid", message))?;
+    let (mut sums, mut after) = (BTreeMap::<String, TakingsRow>::new(), None::<Cursor>);
+    loop {
+        // One read for each page, so that no entry waits long to be applied.
+        let read = |state: &Ledger| query::takings_of_shop(state, since_ms, after.as_ref(), PAGE_ROWS_MAX);
+        let page = app.read(Consistency::Stale, read).await?.value;
+        for row in page.rows {
+            let sum = TakingsRow { from_ms: 0, takings: Takings::default(), ..row };
+            sums.entry(row.currency.to_string()).or_insert(sum).takings.add(&row.takings);
+        }
+        after = page.next;
+        if after.is_none() {
+            return Ok(json(StatusCode::OK, &sums.values().map(TakingsView::new).collect::<Vec<_>>(), seen.index));
+        }
+    }
+}

@@ -1,0 +1,231 @@
+//! Transfers: a holder gives tickets to the first user who presents a link. Since version 6 of the cluster.
+
+mod view;
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::id::{TicketId, TransferId};
+use holdfast_ledger::limits::TRANSFER_TICKETS_MAX;
+use holdfast_ledger::outcome::Reply;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use self::view::{Found, TransferView, named_by, not_found};
+pub use self::view::{Role, Status, link};
+use crate::app::{App, Done};
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::routes::users;
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::headers::{json, located, marked};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
+
+pub fn routes() -> OpenApiRouter<App> {
+    OpenApiRouter::new()
+        .routes(routes!(offer))
+        .routes(routes!(show, cancel))
+        .routes(routes!(preview))
+        .routes(routes!(accept))
+}
+
+#[derive(Deserialize, ToSchema)]
+struct NewTransfer<'a> {
+    /// 1 to 20 tickets that the caller holds.
+    #[serde(borrow, rename = "ticketIds")]
+    #[schema(value_type = Vec<EntityId>)]
+    ticket_ids: Raw<'a>,
+    /// The address to which the link is sent, within that address's daily limit of emails.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    email: Raw<'a>,
+}
+
+impl Members for NewTransfer<'_> {
+    const KNOWN: &'static [&'static str] = &["ticketIds", "email"];
+}
+
+impl NewTransfer<'_> {
+    fn command(&self) -> Result<Command, ApiError> {
+        let mut complaints = Complaints::default();
+        let ids = fields::array(self.ticket_ids, TRANSFER_TICKETS_MAX).unwrap_or_default();
+        let tickets: Option<Vec<TicketId>> = ids.into_iter().map(|id| fields::id(Some(id))).collect();
+        let is_set = |ids: &Vec<TicketId>| (0..ids.len()).all(|at| !ids[..at].contains(&ids[at]));
+        let tickets = tickets.filter(|ids| (1..=TRANSFER_TICKETS_MAX).contains(&ids.len()) && is_set(ids));
+        let tickets = complaints.require(tickets, "ticketIds", "Name 1 to 20 different tickets");
+        let email = self.email.and_then(|raw| users::new_email(Some(raw), &mut complaints));
+        Ok(Command::OfferTransfer { tickets: complaints.settle(tickets)?, email })
+    }
+}
+
+/// `POST /api/transfers`: offers tickets to whoever presents the token. The caller's codes stay valid until then. The
+/// transfer expires after 7 days, or when the show ends transfers.
+#[utoipa::path(
+    post, path = "/api/transfers", tag = "orders", security(("session" = [])),
+    params(IdempotencyParam), request_body = NewTransfer,
+    responses(
+        (status = 201, description = "The transfer, with `token` and `link`", body = TransferView,
+            headers(("Location" = String, description = "The transfer"))),
+        (status = 404, description = "There is no such ticket", body = Problem),
+        (status = 409, description = "A ticket cannot be transferred; see `ticketId`", body = Problem),
+    )
+)]
+async fn offer(
+    State(app): State<App>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let command = body.parse_known::<NewTransfer>()?.command()?;
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let Reply::Transfer { transfer } = done.reply else { unreachable!("an offer replies with its transfer") };
+    let response = respond(&app, &caller, StatusCode::CREATED, transfer, &done).await?;
+    Ok(located(response, &format!("/api/transfers/{transfer}")))
+}
+
+/// `GET /api/transfers/:id`: a transfer that the caller has offered. While it is open, it has its link.
+#[utoipa::path(
+    get, path = "/api/transfers/{id}", tag = "orders", security(("session" = [])),
+    params(ReadQuery), responses((status = 200, description = "The transfer", body = TransferView))
+)]
+async fn show(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let (id, user): (TransferId, _) = (path_id(&id, "id")?, caller.signed_in.user);
+    let seen = app.read(freshness, |state| Found::read(state, id)).await?;
+    let found = seen.value.ok_or_else(|| not_found(seen.index))?;
+    if found.transfer.sender != user {
+        return Err(ApiError::not_owner().log_index(seen.index));
+    }
+    Ok(json(StatusCode::OK, &found.view(&app, Some(user), seen.now_ms), seen.index))
+}
+
+/// `DELETE /api/transfers/:id`: takes the caller's open transfer back, so that its link no longer works.
+#[utoipa::path(
+    delete, path = "/api/transfers/{id}", tag = "orders", security(("session" = [])),
+    params(IdempotencyParam),
+    responses(
+        (status = 200, description = "The transfer, which has ended", body = TransferView),
+        (status = 409, description = "It was accepted first", body = Problem),
+    )
+)]
+async fn cancel(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let transfer = path_id(&id, "id")?;
+    let done = idempotency::once(&app, &caller, &headers, Command::CancelTransfer { transfer }).await??;
+    respond(&app, &caller, StatusCode::OK, transfer, &done).await
+}
+
+#[derive(Deserialize, ToSchema)]
+struct OpenedTransferLink<'a> {
+    /// The transfer's token, or its whole link.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    token: Raw<'a>,
+}
+
+impl Members for OpenedTransferLink<'_> {
+    const KNOWN: &'static [&'static str] = &["token"];
+}
+
+fn token(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
+    complaints.require(fields::text(raw), "token", "Send the token of the transfer's link").map(String::from)
+}
+
+/// `POST /api/transfers/preview`: the transfer that a token names, whatever its status. It changes nothing.
+#[utoipa::path(
+    post, path = "/api/transfers/preview", tag = "orders",
+    security((), ("session" = [])), request_body = OpenedTransferLink,
+    responses(
+        (status = 200, description = "The transfer", body = TransferView),
+        (status = 404, description = "The token is incomplete or forged", body = Problem),
+    )
+)]
+async fn preview(
+    State(app): State<App>,
+    caller: Result<Caller, ApiError>,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let mut complaints = Complaints::default();
+    let token = token(body.parse_known::<OpenedTransferLink>()?.token, &mut complaints);
+    let id = named_by(&app, &complaints.settle(token)?).await?;
+    let seen = app.read(Consistency::Linearizable, |state| Found::read(state, id)).await?;
+    let found = seen.value.ok_or_else(|| not_found(seen.index))?;
+    let reader = caller.ok().map(|caller| caller.signed_in.user);
+    Ok(json(StatusCode::OK, &found.view(&app, reader, seen.now_ms), seen.index))
+}
+
+#[derive(Deserialize, ToSchema)]
+struct TransferAcceptance<'a> {
+    /// The transfer's token, or its whole link.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    token: Raw<'a>,
+    /// A guest's address, unless they have given one before. The tickets and a link back to them are sent there.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    email: Raw<'a>,
+}
+
+impl Members for TransferAcceptance<'_> {
+    const KNOWN: &'static [&'static str] = &["token", "email"];
+}
+
+/// `POST /api/transfers/accept`: makes the caller the holder of a transfer's tickets. They get new codes, and the
+/// sender's are void. The user who has accepted may repeat the request.
+#[utoipa::path(
+    post, path = "/api/transfers/accept", tag = "orders", security(("session" = [])),
+    params(IdempotencyParam), request_body = TransferAcceptance,
+    responses(
+        (status = 200, description = "The accepted transfer", body = TransferView),
+        (status = 403, description = "A guest has received too many tickets", body = Problem),
+        (status = 404, description = "The token is incomplete or forged", body = Problem),
+        (status = 409, description = "The link is used, expired or cancelled, or a ticket cannot move", body = Problem),
+    )
+)]
+async fn accept(
+    State(app): State<App>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (token, email) = {
+        let (sent, mut complaints) = (body.parse_known::<TransferAcceptance>()?, Complaints::default());
+        let token = token(sent.token, &mut complaints);
+        let email = sent.email.and_then(|raw| users::new_email(Some(raw), &mut complaints));
+        (complaints.settle(token)?, email)
+    };
+    let transfer = named_by(&app, &token).await?;
+    if let Some(email) = email {
+        users::set_contact(&app, &caller, email).await?;
+    }
+    let done = idempotency::once(&app, &caller, &headers, Command::AcceptTransfer { transfer }).await??;
+    respond(&app, &caller, StatusCode::OK, transfer, &done).await
+}
+
+/// Responds with the transfer that a command has created or changed.
+async fn respond(
+    app: &App,
+    caller: &Caller,
+    status: StatusCode,
+    id: TransferId,
+    done: &Done,
+) -> Result<Response, ApiError> {
+    let seen = app.read_own(done.index, |state| Found::read(state, id)).await?;
+    let found = seen.value.ok_or_else(|| not_found(seen.index))?;
+    let view = found.view(app, Some(caller.signed_in.user), seen.now_ms);
+    Ok(marked(json(status, &view, seen.index), done.replayed))
+}

@@ -1,0 +1,59 @@
+//! The emails that a user chooses.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::query;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::app::App;
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{Fresh, ReadQuery, idempotency};
+use crate::wire::error::ApiError;
+use crate::wire::fields::Members;
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::IdempotencyParam;
+
+/// A user's choice of emails.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = EmailChoices)]
+#[serde(rename_all = "camelCase")]
+pub struct ChoicesView {
+    /// One summary a day in place of an email for each sale. It is sent 24 hours after its first sale.
+    daily_sales_summary: bool,
+}
+
+impl Members for ChoicesView {
+    const KNOWN: &'static [&'static str] = &["dailySalesSummary"];
+}
+
+/// `GET /api/users/me/emails`: the emails that the caller has chosen.
+#[utoipa::path(
+    get, path = "/api/users/me/emails", tag = "users", security(("session" = [])), params(ReadQuery),
+    responses((status = 200, description = "The choices", body = ChoicesView))
+)]
+pub async fn show(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
+    let seen = app.read(freshness, |state| query::summary_choice(state, caller.signed_in.user)).await?;
+    Ok(json(StatusCode::OK, &ChoicesView { daily_sales_summary: seen.value.is_some() }, seen.index))
+}
+
+/// `PUT /api/users/me/emails`: chooses the caller's emails. Ending the daily summary sends the open one at once. Since
+/// version 6 of the cluster.
+#[utoipa::path(
+    put, path = "/api/users/me/emails", tag = "users", security(("session" = [])), params(IdempotencyParam),
+    request_body = ChoicesView, responses((status = 200, description = "The choices", body = ChoicesView))
+)]
+pub async fn choose(
+    State(app): State<App>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let choices: ChoicesView = body.parse_known()?;
+    let command = Command::SetSalesSummary { daily: choices.daily_sales_summary };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(json(StatusCode::OK, &choices, done.decided_at), done.replayed))
+}

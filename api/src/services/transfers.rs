@@ -1,0 +1,60 @@
+//! The route by which the notifications service gets the link of a transfer, which no event contains.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Service;
+use holdfast_ledger::entities::TransferStatus;
+use holdfast_ledger::id::TransferId;
+use holdfast_ledger::outcome::{Refusal, TransferRefusal};
+use holdfast_ledger::query;
+use http::StatusCode;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use crate::app::{App, Ledger};
+use crate::extract::roles::ServiceCaller;
+use crate::extract::{Fresh, PathText, ReadQuery};
+use crate::routes::transfers::link;
+use crate::wire::error::{ApiError, refused};
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+
+/// What the email about an open transfer needs.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct TransferInvitation {
+    email: String,
+    link: String,
+    /// The sender's address, if they have proved it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sender_email: Option<String>,
+}
+
+/// `GET /api/services/transfers/:id`: the address and the link of an open transfer that is sent by email. 404 for any
+/// other.
+#[utoipa::path(
+    get, path = "/api/services/transfers/{id}", tag = "services", security(("service" = [])), params(ReadQuery),
+    responses((status = 200, description = "The address and the link", body = TransferInvitation))
+)]
+pub async fn invitation(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Notifications)?;
+    let id: TransferId = path_id(&id, "id")?;
+    let find = |state: &Ledger| {
+        let Some(transfer) = query::transfer(state, id)? else { return Ok(None) };
+        let is_proved = query::user(state, transfer.sender)?.is_some_and(|sender| sender.verified);
+        let sender = query::personal(state, transfer.sender)?.filter(|_| is_proved);
+        Ok(Some((transfer, sender.map(|sender| sender.email))))
+    };
+    let seen = app.read(freshness, find).await?;
+    let open = seen.value.filter(|(transfer, _)| transfer.status_at(seen.now_ms) == TransferStatus::Offered);
+    let invitation = open.and_then(|(transfer, sender_email)| {
+        Some(TransferInvitation { link: link(&app, id, &transfer), email: transfer.email?, sender_email })
+    });
+    let missing = || refused(&Refusal::Transfer(TransferRefusal::NotFound), 0).log_index(seen.index);
+    Ok(json(StatusCode::OK, &invitation.ok_or_else(missing)?, seen.index))
+}

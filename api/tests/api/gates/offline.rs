@@ -1,0 +1,50 @@
+//! The upload of scans that gates made without a network.
+
+use serde_json::{Value, json};
+
+use super::{Gate, buy, show_at, tonight};
+use crate::client::Client;
+use crate::server::World;
+use crate::shows::{each, rejected};
+
+fn scan(row: &Value, id: &str, minute: u32) -> Value {
+    let at = format!("2025-02-14T19:{minute}:00.000Z");
+    json!({"scanId": id, "ticketId": row["ticketId"], "orderId": row["orderId"], "issue": row["issue"], "scannedAt": at})
+}
+
+#[tokio::test]
+async fn an_upload_reports_double_entries_and_void_tickets_once() {
+    let (mut show, buyer) = (show_at(&Client::new().await, &tonight(), 0).await, Client::new().await);
+    let (tickets, refunded) = (buy(&show, &buyer, 2).await, buy(&show, &buyer, 1).await.remove(0));
+    let north = Gate::of(&show.organiser, &show.id, "North").await;
+    let south = Gate::of(&show.organiser, &show.id, "South").await;
+    let list = south.get("door-list").await.is(200);
+    assert!(!list.text.contains('@'), "the list has no addresses: {}", list.text);
+    let row = |ticket: &Value| {
+        list.body.as_array().unwrap().iter().find(|row| row["ticketId"] == ticket["ticketId"]).unwrap()
+    };
+    World::shared().refund(refunded["orderId"].as_str().unwrap()).await;
+
+    // The south gate's first scan reached the ledger, and only its response was lost.
+    assert_eq!(south.verdict(&tickets[1], "lost").await, "in");
+    let uploaded = north.post("scans/offline", json!({"scans": [scan(row(&tickets[0]), "a", 49)]})).await.is(200);
+    assert_eq!(uploaded.body, json!([{}]));
+    let scans = [scan(row(&tickets[1]), "lost", 50), scan(row(&tickets[0]), "b", 52), scan(row(&refunded), "c", 53)];
+    for _ in 0..2 {
+        let uploaded = south.post("scans/offline", json!({ "scans": scans })).await.is(200);
+        assert_eq!(uploaded.body, json!([{}, {"conflict": "admitted"}, {"conflict": "refunded"}]));
+    }
+
+    let conflicts = show.send("GET", "/conflicts", Value::Null).await.is(200).body;
+    assert_eq!(each(&conflicts, "reason"), ["refunded", "admitted"]);
+    let double = ["gate", "scannedAt", "admittedGate", "admittedAt"].map(|member| &conflicts[1][member]);
+    assert_eq!(double, ["South", "2025-02-14T19:52:00.000Z", "North", "2025-02-14T19:49:00.000Z"]);
+    assert_eq!(north.get("conflicts").await.is(200).body, conflicts);
+    assert_eq!(north.count().await, [2, 2]);
+    assert_eq!(each(&show.send("GET", "/gates", Value::Null).await.is(200).body, "admitted"), [1, 1]);
+
+    let too_many = vec![scans[0].clone(); 101];
+    rejected(&south.post("scans/offline", json!({ "scans": too_many })).await, 400, "invalid", Some("scans"));
+    let undated = json!({"scans": [scans[0], scan(row(&tickets[0]), "d", 99)]});
+    rejected(&south.post("scans/offline", undated).await, 400, "invalid", Some("scans[1].scannedAt"));
+}

@@ -1,0 +1,96 @@
+//! The body of the events about refunds, and the names of their statuses and reasons.
+
+use holdfast_ledger::entities;
+use holdfast_ledger::id::{OrderId, PaymentId, RefundId, ShowId, TicketId, UserId};
+use holdfast_ledger::money::Currency;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::values::{CurrencyCode, IdText, Price};
+
+/// Defines an enum with the variants of one of the ledger's, and the conversions between them.
+macro_rules! mirrored {
+    ($(#[$doc:meta])* $name:ident of $ledger:ident { $($variant:ident),+ }) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+        #[serde(rename_all = "snake_case")]
+        pub enum $name {
+            $($variant),+
+        }
+
+        impl From<entities::$ledger> for $name {
+            fn from(value: entities::$ledger) -> $name {
+                match value {
+                    $(entities::$ledger::$variant => $name::$variant),+
+                }
+            }
+        }
+
+        impl From<$name> for entities::$ledger {
+            fn from(value: $name) -> entities::$ledger {
+                match value {
+                    $($name::$variant => entities::$ledger::$variant),+
+                }
+            }
+        }
+    };
+}
+
+mirrored! {
+    /// `owed` waits for its turn, `requested` for the payments service, and `pending` for the payer's bank.
+    RefundState of RefundStatus { Owed, Requested, Pending, Done, Failed }
+}
+
+mirrored! {
+    /// Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too.
+    RefundReason of RefundReason { Operator, Request, Resale, Cancellation, Move, Amount, Provider }
+}
+
+/// The part of a refund that concerns one ticket.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundTicket {
+    #[schemars(with = "IdText")]
+    pub id: TicketId,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub show_id: Option<ShowId>,
+    pub amount: Price,
+}
+
+impl RefundTicket {
+    pub(super) fn of(line: &entities::RefundLine, currency: Currency) -> RefundTicket {
+        RefundTicket { id: line.ticket, show_id: line.show, amount: Price::new(line.amount_minor, currency) }
+    }
+}
+
+/// `refund:*`: a refund after the change.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Refund {
+    #[schemars(with = "IdText")]
+    pub id: RefundId,
+    /// Rises by one with every change. 0 when it is first owed.
+    pub version: u64,
+    #[schemars(with = "IdText")]
+    pub order_id: OrderId,
+    /// Absent for an order that cost nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub payment_id: Option<PaymentId>,
+    /// The payer.
+    #[schemars(with = "IdText")]
+    pub user_id: UserId,
+    pub reason: RefundReason,
+    pub status: RefundState,
+    /// It shrinks if the money reaches the payer in another way first.
+    pub amount: Price,
+    #[schemars(with = "CurrencyCode")]
+    pub currency: Currency,
+    pub tickets: Vec<RefundTicket>,
+    /// Counts from 0, and rises with each retry under a new idempotency key.
+    pub attempt: u32,
+    /// The provider's code, if the refund has failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+}

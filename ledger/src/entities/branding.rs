@@ -1,0 +1,35 @@
+//! The shop's name, colour and logo. Since version 6 of the cluster.
+
+use serde::{Deserialize, Serialize};
+
+use super::show::Picture;
+
+/// How the shop presents itself on pages and in emails.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Branding {
+    /// The number of changes so far.
+    pub version: u64,
+    /// `None`: the product's name.
+    pub name: Option<String>,
+    /// Red, green and blue, as the operator chose them. `None`: the stylesheet's own accent.
+    pub colour: Option<[u8; 3]>,
+    pub logo: Option<LogoInfo>,
+}
+
+/// What a page has to know about the logo without reading it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogoInfo {
+    /// The branding's version when the logo was set.
+    pub version: u64,
+    /// In pixels, like `height`.
+    pub width: u32,
+    pub height: u32,
+}
+
+/// One change of the branding.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BrandingChange {
+    NameAndColour { name: Option<String>, colour: Option<[u8; 3]> },
+    Logo { picture: Picture, width: u32, height: u32 },
+    RemoveLogo,
+}

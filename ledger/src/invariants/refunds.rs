@@ -1,0 +1,95 @@
+//! Checks refunds of single tickets: they stay within each price, and payment, order, queue and sums follow them.
+
+use std::collections::BTreeMap;
+
+use super::Scan;
+use crate::entities::{
+    Order, OrderRefund, OrderStatus, Payment, PaymentStatus, PaymentStep, RefundCounts, RefundStatus, RefundSums,
+    Takings,
+};
+use crate::entry::refund_queue::{amounts_by_show, lane, queue_key};
+use crate::id::{OrderId, RefundId};
+use crate::limits::REFUNDS_REQUESTED_MAX;
+use crate::refund_book::RefundBook;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
+use crate::takings::TakingsKey;
+
+/// The counters about money, recounted from refunds and sales.
+#[derive(Default)]
+pub(super) struct MoneyRecount {
+    counts: RefundCounts,
+    sums: BTreeMap<Vec<u8>, RefundSums>,
+    pub takings: BTreeMap<TakingsKey, Takings>,
+}
+
+impl<S: Read> Scan<'_, S> {
+    pub(super) fn check_refunds(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+        if order.refunds.count == 0 {
+            self.holds(order.refunds == Default::default(), || format!("order {id} has no refunds: {order:?}"));
+            return Ok(());
+        }
+        let book = self.state.refund_book(id, order)?;
+        self.holds(book.refunds.len() == order.refunds.count as usize, || format!("order {id} lacks refunds"));
+        for (refund_id, refund) in &book.refunds {
+            self.check_refund(*refund_id, refund, order)?;
+        }
+        for line in &book.lines {
+            let is_returned = order.has_returned(line.ticket);
+            let is_void = book.is_refunding(line.ticket) && !is_returned;
+            let follows = order.refunds.refunding.contains(&line.ticket) == is_void;
+            let is_taken = is_returned || !book.is_refunded(line) || order.status != OrderStatus::Complete;
+            self.holds(book.excess(line) == 0 && follows && is_taken, || {
+                format!("order {id} with {:?} has refunds that do not fit {line:?}: {book:?}", order.refunds)
+            });
+        }
+        let has_tickets = order.kept_lines().next().is_some();
+        self.holds(order.status != OrderStatus::Complete || has_tickets, || format!("order {id} has no tickets left"));
+        self.check_refunded_payment(id, order, &book)
+    }
+
+    fn check_refund(&mut self, id: RefundId, refund: &OrderRefund, order: &Order) -> Result<(), StoreError> {
+        *self.indexed.entry(Table::Refunds).or_default() += 1;
+        self.check_versions(id.0, refund.version, &[])?;
+        let are_lines = refund.lines.iter().all(|line| order.lines.iter().any(|other| other.ticket == line.ticket));
+        let has_money = refund.amount_minor() > 0 || refund.status == RefundStatus::Done;
+        let has_reason = refund.failure.is_some() == (refund.status == RefundStatus::Failed);
+        self.holds(are_lines && has_money && has_reason, || format!("refund {id} is malformed: {refund:?}"));
+        *self.money.counts.of(refund.status) += 1;
+        for (key, amount_minor) in amounts_by_show(refund) {
+            let sum = self.money.sums.entry(key).or_default().of(refund.status);
+            sum.refunds += 1;
+            sum.amount_minor += amount_minor;
+        }
+        Ok(())
+    }
+
+    /// Checks that a payment has one refund at the provider at a time, and none before its capture.
+    fn check_refunded_payment(&mut self, id: OrderId, order: &Order, book: &RefundBook) -> Result<(), StoreError> {
+        let Some(payment) = order.payments.last() else { return Ok(()) };
+        let payment: Payment = self.state.row_required(Table::Payments, payment.as_bytes())?;
+        let is_captured = matches!(payment.status, PaymentStatus::Captured | PaymentStatus::Refunded);
+        let at_provider = book.refunds.iter().filter(|(_, refund)| refund.status.is_at_provider()).count();
+        let is_next = payment.next == Some(PaymentStep::Refund);
+        let fits = at_provider == usize::from(is_next) && (is_captured || (!is_next && book.done_total() == 0));
+        self.holds(fits && book.done_total() <= payment.refunded_minor, || {
+            format!("order {id} has refunds that do not fit its payment: {book:?}, {payment:?}")
+        });
+        let Some(lane) = lane(book, is_captured) else { return Ok(()) };
+        self.money.counts.orders_queued += 1;
+        self.index(Table::RefundQueue, &queue_key(lane, id), &())
+    }
+
+    /// Compares the counters with their recount, after all orders were checked.
+    pub(super) fn check_money_counters(&mut self) -> Result<(), StoreError> {
+        let (MoneyRecount { counts, sums, takings }, stored) =
+            (std::mem::take(&mut self.money), self.state.meta().shows.refunds);
+        let is_paced = counts.requested <= REFUNDS_REQUESTED_MAX;
+        let is_moving = counts.requested == REFUNDS_REQUESTED_MAX || counts.orders_queued == 0;
+        self.holds(counts == stored && is_paced && is_moving, || {
+            format!("refunds: the meta row has {stored:?}, a scan {counts:?}")
+        });
+        sums.iter().try_for_each(|(key, sums)| self.index(Table::RefundSums, key, sums))?;
+        takings.iter().try_for_each(|(key, takings)| self.index(Table::Takings, key, takings))
+    }
+}

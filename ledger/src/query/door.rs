@@ -1,0 +1,132 @@
+//! Queries about doors: their gates, counts, guest lists and conflicts.
+
+use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::tickets::ticket_required;
+use crate::entities::{Admission, Conflict, Door, DoorCounts, Gate, Order, Show, Ticket, User};
+use crate::entry::admissions::check_gate;
+use crate::entry::guest_lists::expected_at;
+use crate::folding::folded;
+use crate::id::{GateId, ID_BYTES, OrderId, TicketId, UserId};
+use crate::outcome::Refusal;
+use crate::state::State;
+use crate::storage::keys;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
+use crate::validity::{Code, Void};
+
+/// The number of words of a lookup that count.
+const LOOKUP_WORDS_MAX: usize = 8;
+
+/// Returns the show of a door, or why the door does not exist.
+pub fn show_of_door<S: Read>(state: &State<S>, door: Door) -> Result<Result<Show, Refusal>, StoreError> {
+    let show = super::show(state, door.show)?;
+    Ok(state.check_door(door, show.as_ref())?.and(show.ok_or(Refusal::ShowNotFound)))
+}
+
+pub fn gate<S: Read>(state: &State<S>, id: GateId) -> Result<Option<Gate>, StoreError> {
+    state.row(Table::Gates, id.as_bytes())
+}
+
+/// Returns whether a gate's link works.
+pub fn gate_is_open<S: Read>(state: &State<S>, gate: &Gate) -> Result<bool, StoreError> {
+    let seller: User = state.row_required(Table::Users, gate.door.seller.as_bytes())?;
+    Ok(check_gate(gate, &seller).is_ok())
+}
+
+/// Returns the gates of a door, oldest first, with the revoked ones.
+pub fn gates<S: Read>(
+    state: &State<S>,
+    door: Door,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(GateId, Gate)>, StoreError> {
+    let list = List { table: Table::GatesByDoor, prefix: &door.key(), order: Direction::Ascending };
+    page(state, &list, after, limit, |key| {
+        let id = GateId(id_at_end(list.table, key)?);
+        Ok(Some((id, state.row_required(Table::Gates, id.as_bytes())?)))
+    })
+}
+
+/// Returns the counters of a door, and the number of its sold tickets. It reads no tickets.
+pub fn door_counts<S: Read>(state: &State<S>, door: Door, show: &Show) -> Result<(DoorCounts, u32), StoreError> {
+    let sold = match show.organiser {
+        Some(_) => super::categories(state, show)?.iter().map(|(_, category)| category.stock.sold).sum(),
+        None => super::stock_of_seller(state, door.show, door.seller)?.sold,
+    };
+    Ok((state.door_counts(door)?, sold))
+}
+
+/// A sold ticket on a guest list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DoorGuest {
+    /// The ticket's current order and issue.
+    pub code: Code,
+    pub ticket: Ticket,
+    pub holder: UserId,
+    /// Why the code admits nobody, if it does not.
+    pub void: Option<Void>,
+    pub admission: Option<Admission>,
+}
+
+fn guest<S: Read>(state: &State<S>, door: Door, id: TicketId) -> Result<Option<DoorGuest>, StoreError> {
+    let ticket = ticket_required(state, id)?;
+    let Some((_, order)) = expected_at(&ticket).filter(|(its, _)| *its == door) else { return Ok(None) };
+    let code = Code { ticket: id, order, issue: ticket.custody.issue };
+    let (holder, void) = match super::validity(state, code)? {
+        Ok(holder) => (holder, None),
+        Err(void) => (ticket.holder(&state.row_required(Table::Orders, order.as_bytes())?), Some(void)),
+    };
+    Ok(Some(DoorGuest { code, ticket, holder, void, admission: super::admission(state, id)? }))
+}
+
+/// Returns the sold tickets of a door, by holder. Each word of `search` must be a part of the holder's address,
+/// regardless of case and accents. A lookup reads one row for each holder, and tickets only of those who match.
+pub fn guests<S: Read>(
+    state: &State<S>,
+    door: Door,
+    search: &str,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<DoorGuest>, StoreError> {
+    let search = folded(search);
+    let words: Vec<&str> = search.split([' ', ',']).filter(|word| !word.is_empty()).take(LOOKUP_WORDS_MAX).collect();
+    let list = List { table: Table::GuestLists, prefix: &door.key(), order: Direction::Ascending };
+    let (mut last, mut matches) = (None, true);
+    page(state, &list, after, limit, |key| {
+        let holder = UserId(keys::id_at(key, 2 * ID_BYTES).ok_or_else(|| damaged(list.table, key, "short key"))?);
+        if !words.is_empty() && last.replace(holder) != Some(holder) {
+            let address = super::personal(state, holder)?.map(|personal| comparable(&personal.email));
+            matches = address.is_some_and(|address| words.iter().all(|word| address.contains(word)));
+        }
+        if matches { guest(state, door, TicketId(id_at_end(list.table, key)?)) } else { Ok(None) }
+    })
+}
+
+/// Folds an address. Nearly all are ASCII, and need no normalisation.
+fn comparable(address: &str) -> String {
+    if address.is_ascii() { address.to_ascii_lowercase() } else { folded(address) }
+}
+
+/// Returns the tickets of a door that an order has bought.
+pub fn guests_of_order<S: Read>(state: &State<S>, door: Door, id: OrderId) -> Result<Vec<DoorGuest>, StoreError> {
+    let order: Option<Order> = state.row(Table::Orders, id.as_bytes())?;
+    let mut guests = Vec::new();
+    for line in order.iter().flat_map(|order| &order.lines) {
+        guests.extend(guest(state, door, line.ticket)?.filter(|guest| guest.code.order == id));
+    }
+    Ok(guests)
+}
+
+/// Returns the conflicts of a door with their tickets, the latest scan first.
+pub fn conflicts<S: Read>(
+    state: &State<S>,
+    door: Door,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(TicketId, Conflict)>, StoreError> {
+    let list = List { table: Table::Conflicts, prefix: &door.key(), order: Direction::Descending };
+    page(state, &list, after, limit, |key| {
+        Ok(Some((TicketId(id_at_end(list.table, key)?), state.row_required(list.table, key)?)))
+    })
+}

@@ -1,0 +1,138 @@
+//! Finds users and their orders by any part of an email address.
+
+use super::orders::orders_of_user;
+use super::pages::{Cursor, List, Page, id_at_end, page};
+use crate::email;
+use crate::entities::{Order, Personal, User};
+use crate::entry::email_index::{SUFFIX_BYTES_MAX, SUFFIX_BYTES_MIN, index_keys};
+use crate::id::{ID_BYTES, OrderId, UserId};
+use crate::limits::PAGE_ROWS_MAX;
+use crate::state::State;
+use crate::storage::keys;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
+
+/// The beginning of a domain label that is stored in Punycode (RFC 5890, 2.3.2.1).
+const ACE_PREFIX: &str = "xn--";
+
+/// A search for a part of an address, regardless of case.
+#[derive(Clone, Copy)]
+pub struct EmailPart<'a> {
+    pub part: &'a str,
+    /// Formats a stored address as people write it: `müller.example` for `xn--mller-kva.example`. Both forms match.
+    pub shown: fn(&str) -> String,
+}
+
+type Found = (UserId, User, Personal);
+
+/// Returns the accounts and guests whose address has the part, each once, in no useful order.
+///
+/// Without the index, and for a part of one or two bytes, the pages pass over all users. The result is the same.
+pub fn users_by_email_part<S: Read>(
+    state: &State<S>,
+    search: EmailPart,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<Found>, StoreError> {
+    let (part, limit) = (email::folded(search.part), limit.clamp(1, PAGE_ROWS_MAX));
+    let in_stored = |address: &str| email::folded(address).contains(&part);
+    let in_shown = |address: &str| email::folded(&(search.shown)(address)).contains(&part);
+    if part.len() < SUFFIX_BYTES_MIN || !state.emails_are_indexed() {
+        let list = List { table: Table::Personal, prefix: &[], order: Direction::Descending };
+        let fits = |address: &str| in_stored(address) || (address.contains(ACE_PREFIX) && in_shown(address));
+        return page(state, &list, after, limit, |key| found(state, list.table, key, |_, address| fits(address)));
+    }
+    let own = &part.as_bytes()[..part.len().min(SUFFIX_BYTES_MAX)];
+    let overlaps = own.starts_with(ACE_PREFIX.as_bytes()) || ACE_PREFIX.as_bytes().starts_with(own);
+    let mut prefixes = if overlaps { vec![own] } else { vec![own, ACE_PREFIX.as_bytes()] };
+    // One cursor serves both ranges, because they are read in the order of their keys.
+    prefixes.sort_unstable();
+    let mut rows = Vec::new();
+    for prefix in prefixes {
+        let list = List { table: Table::UsersByEmailPart, prefix, order: Direction::Ascending };
+        if rows.len() == limit {
+            let has_more = !state.keys(list.table, prefix, 1)?.is_empty();
+            return Ok(Page { rows, next: has_more.then(|| Cursor::at(prefix)) });
+        }
+        let more = page(state, &list, after, limit - rows.len(), |key| {
+            found(state, list.table, key, |user, address| {
+                let fits = if prefix == own { in_stored(address) } else { !in_stored(address) && in_shown(address) };
+                // An address that has the part twice is listed at its first key.
+                fits && index_keys(user, address)
+                    .iter()
+                    .find(|own| own.starts_with(prefix))
+                    .is_some_and(|own| own == key)
+            })
+        })?;
+        rows.extend(more.rows);
+        if more.next.is_some() {
+            return Ok(Page { rows, next: more.next });
+        }
+    }
+    Ok(Page { rows, next: None })
+}
+
+/// Returns the user at the end of `key`, if their address fits.
+fn found<S: Read>(
+    state: &State<S>,
+    table: Table,
+    key: &[u8],
+    fits: impl Fn(UserId, &str) -> bool,
+) -> Result<Option<Found>, StoreError> {
+    let id = UserId(id_at_end(table, key)?);
+    let personal: Personal = state.row_required(Table::Personal, id.as_bytes())?;
+    if personal.email.is_empty() || !fits(id, &personal.email) {
+        return Ok(None);
+    }
+    Ok(Some((id, state.row_required(Table::Users, id.as_bytes())?, personal)))
+}
+
+/// The remainder of a search for orders.
+struct Remainder {
+    /// Continues the orders of one user. Its key begins with that user.
+    orders: Option<Cursor>,
+    /// Continues the users. `None`: there are no more.
+    users: Option<Cursor>,
+}
+
+impl Remainder {
+    const NO_ORDERS: [u8; 2 * ID_BYTES] = [0; 2 * ID_BYTES];
+
+    fn of(cursor: &Cursor) -> Remainder {
+        let (orders, users) = cursor.key().split_at_checked(2 * ID_BYTES).unwrap_or((&Remainder::NO_ORDERS, &[]));
+        Remainder {
+            orders: (orders != Remainder::NO_ORDERS).then(|| Cursor::at(orders)),
+            users: (!users.is_empty()).then(|| Cursor::at(users)),
+        }
+    }
+
+    fn cursor(&self) -> Option<Cursor> {
+        let orders = self.orders.as_ref().map_or(&Remainder::NO_ORDERS[..], Cursor::key);
+        let users = self.users.as_ref().map_or(&[][..], Cursor::key);
+        (self.orders.is_some() || self.users.is_some()).then(|| Cursor::at(&[orders, users].concat()))
+    }
+}
+
+/// Returns the orders of the next user that [`users_by_email_part`] finds, newest first. A page has the orders of at
+/// most one user, so it may be empty and still name a next one.
+pub fn orders_by_email_part<S: Read>(
+    state: &State<S>,
+    search: EmailPart,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(OrderId, Order)>, StoreError> {
+    let mut rest = after.map_or(Remainder { orders: None, users: None }, Remainder::of);
+    let user = match &rest.orders {
+        Some(orders) => keys::id_at(orders.key(), 0).map(UserId),
+        None if after.is_some() && rest.users.is_none() => None,
+        None => {
+            let users = users_by_email_part(state, search, rest.users.as_ref(), 1)?;
+            rest.users = users.next;
+            users.rows.first().map(|(user, ..)| *user)
+        }
+    };
+    let Some(user) = user else { return Ok(Page { rows: Vec::new(), next: rest.cursor() }) };
+    let orders = orders_of_user(state, user, rest.orders.as_ref(), limit)?;
+    rest.orders = orders.next;
+    Ok(Page { rows: orders.rows, next: rest.cursor() })
+}

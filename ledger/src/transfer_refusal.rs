@@ -1,0 +1,108 @@
+//! The reasons why a transfer or a resale is rejected. Since version 6 of the cluster.
+
+use serde::{Deserialize, Serialize};
+
+use crate::id::TicketId;
+use crate::money::Currency;
+
+/// Why a command about a transfer or a resale did nothing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TransferRefusal {
+    NotFound,
+    /// Another user has accepted the transfer.
+    Used,
+    Expired,
+    Cancelled,
+    /// The sender cannot accept their own transfer.
+    Own,
+    /// The ticket is not listed for resale.
+    ResaleNotFound,
+    /// The price is above what the reseller has paid and not got back.
+    PriceTooHigh {
+        max_minor: u64,
+        currency: Currency,
+    },
+    Ticket {
+        ticket: TicketId,
+        obstacle: Obstacle,
+    },
+}
+
+/// Why a ticket cannot be transferred, resold, changed or used.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Obstacle {
+    NotHolder,
+    Admitted,
+    /// It is in an open transfer.
+    Offered,
+    /// It is listed for resale.
+    Listed,
+    Resold,
+    /// The payer gave it away.
+    Transferred,
+    /// It was refunded, or is being refunded.
+    Refunded,
+    ShowCancelled,
+    /// The time for transfers and resales is over.
+    Closed,
+    ResaleForbidden,
+    NotCaptured,
+    Disputed,
+    /// The charge is older than [`RESALE_CHARGE_AGE_MS_MAX`](crate::limits::RESALE_CHARGE_AGE_MS_MAX).
+    ChargeTooOld,
+    /// It was free, or its whole price went back.
+    NothingPaid,
+    /// It was offered [`OFFERS_PER_TICKET_MAX`](crate::limits::OFFERS_PER_TICKET_MAX) times, or its holder has
+    /// [`OFFERS_PER_USER_MAX`](crate::limits::OFFERS_PER_USER_MAX) open offers.
+    TooManyOffers,
+    /// It is a listing, which only its reseller controls.
+    IsListing,
+    /// The rows from before version 6 are still being migrated.
+    Migrating,
+}
+
+impl Obstacle {
+    /// Returns the stable code for clients.
+    pub fn code(self) -> &'static str {
+        match self {
+            Obstacle::NotHolder => "not_holder",
+            Obstacle::Admitted => "ticket_admitted",
+            Obstacle::Offered => "ticket_offered",
+            Obstacle::Listed => "ticket_listed",
+            Obstacle::Resold => "ticket_resold",
+            Obstacle::Transferred => "ticket_transferred",
+            Obstacle::Refunded => "ticket_refunded",
+            Obstacle::ShowCancelled => "show_cancelled",
+            Obstacle::Closed => "transfer_closed",
+            Obstacle::ResaleForbidden => "resale_forbidden",
+            Obstacle::NotCaptured => "charge_not_captured",
+            Obstacle::Disputed => "charge_disputed",
+            Obstacle::ChargeTooOld => "charge_too_old",
+            Obstacle::NothingPaid => "nothing_paid",
+            Obstacle::TooManyOffers => "too_many_offers",
+            Obstacle::IsListing => "ticket_is_listing",
+            Obstacle::Migrating => "resale_not_ready",
+        }
+    }
+}
+
+impl TransferRefusal {
+    /// Returns the stable code for clients.
+    pub fn code(&self) -> &'static str {
+        match self {
+            TransferRefusal::NotFound => "transfer_not_found",
+            TransferRefusal::Used => "transfer_used",
+            TransferRefusal::Expired => "transfer_expired",
+            TransferRefusal::Cancelled => "transfer_cancelled",
+            TransferRefusal::Own => "own_transfer",
+            TransferRefusal::ResaleNotFound => "resale_not_found",
+            TransferRefusal::PriceTooHigh { .. } => "resale_price_too_high",
+            TransferRefusal::Ticket { obstacle, .. } => obstacle.code(),
+        }
+    }
+
+    /// Returns whether the reason passes without the caller's doing, so that a retry may succeed.
+    pub(crate) fn is_temporary(&self) -> bool {
+        matches!(self, TransferRefusal::Ticket { obstacle: Obstacle::NotCaptured | Obstacle::Migrating, .. })
+    }
+}

@@ -1,0 +1,215 @@
+//! Which code of a ticket is valid, and whether its holder may transfer or resell it.
+//!
+//! A code signs a ticket, an order and an issue. The signature shows that the code was valid once, and only the ledger
+//! knows whether it still is. Commands and queries share these rules, so a page offers exactly what the ledger accepts.
+
+use serde::{Deserialize, Serialize};
+
+use crate::entities::{Dispute, Holding, Offer, Order, OrderStatus, Payment, PaymentStatus, Show, Ticket};
+use crate::id::{OrderId, TicketId, UserId};
+use crate::limits::{OFFERS_PER_TICKET_MAX, RESALE_CHARGE_AGE_MS_MAX};
+use crate::outcome::{Obstacle, Refusal};
+use crate::planted::{Bug, at_work};
+use crate::state::State;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
+use crate::version::Feature;
+
+/// What a ticket's code signs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Code {
+    pub ticket: TicketId,
+    pub order: OrderId,
+    /// 0 until the first transfer, and in all codes from before version 6 of the cluster.
+    pub issue: u32,
+}
+
+/// Why a code admits nobody.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Void {
+    /// The ticket or the order is unknown, or the order has other tickets.
+    NotFound,
+    /// The order is live or cancelled.
+    NotSold(OrderStatus),
+    /// The ticket was refunded, or is being refunded.
+    Refunded,
+    ShowCancelled,
+    /// A newer code has replaced it.
+    Transferred,
+    /// It is suspended while the ticket is listed for resale.
+    Listed,
+    Resold,
+}
+
+/// The holder of a valid code, or why it is void. An earlier admission is not considered.
+pub type Validity = Result<UserId, Void>;
+
+impl Void {
+    /// Returns the reason as clients see it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Void::NotFound | Void::NotSold(_) => "unknown",
+            Void::Refunded => "refunded",
+            Void::ShowCancelled => "cancelled",
+            Void::Transferred => "transferred",
+            Void::Listed => "listed",
+            Void::Resold => "resold",
+        }
+    }
+
+    /// Returns the refusal of an admission with `code`.
+    pub fn refusal(self, code: &Code) -> Refusal {
+        match self {
+            Void::NotFound => Refusal::TicketNotFound { ticket: code.ticket },
+            Void::NotSold(status) => status.refusal(code.order),
+            Void::Refunded => Refusal::OrderRefunded { order: code.order },
+            _ => Refusal::of_ticket(code.ticket, self.obstacle()),
+        }
+    }
+
+    fn obstacle(self) -> Obstacle {
+        match self {
+            Void::NotFound | Void::NotSold(_) => Obstacle::NotHolder,
+            Void::Refunded => Obstacle::Refunded,
+            Void::ShowCancelled => Obstacle::ShowCancelled,
+            Void::Transferred => Obstacle::Transferred,
+            Void::Listed => Obstacle::Listed,
+            Void::Resold => Obstacle::Resold,
+        }
+    }
+}
+
+/// A ticket with an order that a code names, and its show. The caller reads the show, because an entry caches it.
+#[derive(Debug, Clone)]
+pub(crate) struct Purchase {
+    pub id: TicketId,
+    pub ticket: Ticket,
+    pub order_id: OrderId,
+    pub order: Order,
+    pub show: Option<Show>,
+    /// Whether a lost dispute voids the code while the order is still complete, as it is after a loss at version 3.
+    /// Entries below version 6 admit such a ticket, because released builds do.
+    pub counts_lost_dispute: bool,
+}
+
+/// The terms on which a ticket may be listed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ResaleTerms {
+    /// What is left of the price paid.
+    pub price_max_minor: u64,
+    /// The ledger time at which an unsold listing expires.
+    pub ends_ms: u64,
+}
+
+/// Returns the time from which a ticket cannot be transferred: the show's own, or else when the event has begun and
+/// the sale has ended. `u64::MAX` for a ticket without such a time.
+pub(crate) fn transfers_end_ms(ticket: &Ticket, show: Option<&Show>) -> u64 {
+    match (show.filter(|show| show.organiser.is_some()), ticket.details.starts_ms) {
+        (Some(show), _) => show.transfers_end_ms(),
+        (None, Some(starts_ms)) => starts_ms.max(sale_ends_ms(ticket)),
+        (None, None) => u64::MAX,
+    }
+}
+
+/// Checks that the show allows the resale of a ticket, or the purchase of a listing, at `now_ms`. Returns until when.
+pub(crate) fn resale_end_ms(ticket: &Ticket, show: Option<&Show>, now_ms: u64) -> Result<u64, Obstacle> {
+    let ends_ms = transfers_end_ms(ticket, show).min(sale_ends_ms(ticket));
+    match show {
+        Some(show) if show.is_cancelled() => Err(Obstacle::ShowCancelled),
+        Some(show) if show.details.resale_forbidden => Err(Obstacle::ResaleForbidden),
+        _ if now_ms >= ends_ms => Err(Obstacle::Closed),
+        _ => Ok(ends_ms),
+    }
+}
+
+fn sale_ends_ms(ticket: &Ticket) -> u64 {
+    ticket.sale_ends_ms(Feature::Transfers.since()).unwrap_or(u64::MAX)
+}
+
+impl Purchase {
+    /// Returns the code with the current issue.
+    pub fn code(&self) -> Code {
+        Code { ticket: self.id, order: self.order_id, issue: self.ticket.custody.issue }
+    }
+
+    /// Returns whether a code of this ticket and order with `issue` is valid.
+    pub fn validity<S: Read>(&self, state: &State<S>, issue: u32) -> Result<Validity, StoreError> {
+        let Purchase { id, ticket, order, .. } = self;
+        let is_sold = ticket.holding == Holding::Sold { order: self.order_id };
+        let is_paid = matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded);
+        Ok(Err(if !is_paid {
+            Void::NotSold(order.status)
+        } else if order.status == OrderStatus::Complete && order.lines.iter().all(|line| line.ticket != *id) {
+            Void::NotFound
+        } else if self.show.as_ref().is_some_and(Show::is_cancelled) {
+            Void::ShowCancelled
+        } else if ticket.is_resold() && (is_sold || ticket.refunded == Some(self.order_id)) {
+            Void::Resold
+        } else if !is_sold || self.is_given_back(state)? {
+            Void::Refunded
+        } else if issue != ticket.custody.issue && !at_work(Bug::OldIssueAdmits) {
+            Void::Transferred
+        } else if matches!(ticket.custody.offer, Some(Offer::Resale(_))) {
+            Void::Listed
+        } else {
+            return Ok(Ok(ticket.holder(order)));
+        }))
+    }
+
+    fn payment<S: Read>(&self, state: &State<S>) -> Result<Option<Payment>, StoreError> {
+        self.order.payments.last().map(|id| state.row_required(Table::Payments, id.as_bytes())).transpose()
+    }
+
+    /// Returns whether the payer has the ticket's price back, or is about to get it.
+    fn is_given_back<S: Read>(&self, state: &State<S>) -> Result<bool, StoreError> {
+        let is_lost = |payment: &Payment| self.counts_lost_dispute && payment.dispute == Some(Dispute::Lost);
+        Ok(state.is_being_refunded(&self.order, self.id)? || self.payment(state)?.as_ref().is_some_and(is_lost))
+    }
+
+    /// Checks that the ticket can change hands at `now_ms`: its code is valid and unused, and it is not too late.
+    pub fn check_transferable<S: Read>(&self, state: &State<S>, now_ms: u64) -> Checked<u64> {
+        if let Err(void) = self.validity(state, self.ticket.custody.issue)? {
+            return Ok(Err(void.obstacle()));
+        }
+        if state.store.get(Table::Admissions, self.id.as_bytes())?.is_some() {
+            return Ok(Err(Obstacle::Admitted));
+        }
+        let ends_ms = transfers_end_ms(&self.ticket, self.show.as_ref());
+        Ok(if now_ms < ends_ms { Ok(ends_ms) } else { Err(Obstacle::Closed) })
+    }
+
+    /// Checks that `user` may offer the ticket at `now_ms`, and returns the time from which they may not.
+    pub fn check_offer<S: Read>(&self, state: &State<S>, user: UserId, now_ms: u64) -> Checked<u64> {
+        if self.ticket.holder(&self.order) != user {
+            return Ok(Err(if self.order.user == user { Obstacle::Transferred } else { Obstacle::NotHolder }));
+        }
+        Ok(self.check_transferable(state, now_ms)?.and_then(|ends_ms| match self.ticket.custody {
+            custody if custody.offer.is_some() => Err(Obstacle::Offered),
+            custody if custody.offers >= OFFERS_PER_TICKET_MAX => Err(Obstacle::TooManyOffers),
+            _ => Ok(ends_ms),
+        }))
+    }
+
+    /// Checks that `user` may list the ticket for resale at `now_ms`.
+    pub fn check_resale<S: Read>(&self, state: &State<S>, user: UserId, now_ms: u64) -> Checked<ResaleTerms> {
+        let open = self.check_offer(state, user, now_ms)?;
+        let ends_ms = match open.and_then(|_| resale_end_ms(&self.ticket, self.show.as_ref(), now_ms)) {
+            Err(obstacle) => return Ok(Err(obstacle)),
+            Ok(_) if self.order.user != user => return Ok(Err(Obstacle::Transferred)),
+            Ok(_) if state.migration_is_due() => return Ok(Err(Obstacle::Migrating)),
+            Ok(ends_ms) => ends_ms,
+        };
+        let Some(payment) = self.payment(state)? else { return Ok(Err(Obstacle::NothingPaid)) };
+        let too_old_ms = payment.created_ms + RESALE_CHARGE_AGE_MS_MAX;
+        Ok(match state.refundable(self.order_id, self.id)? {
+            _ if matches!(payment.dispute, Some(Dispute::Opened | Dispute::Lost)) => Err(Obstacle::Disputed),
+            0 => Err(Obstacle::NothingPaid),
+            _ if payment.status != PaymentStatus::Captured => Err(Obstacle::NotCaptured),
+            _ if now_ms >= too_old_ms => Err(Obstacle::ChargeTooOld),
+            price_max_minor => Ok(ResaleTerms { price_max_minor, ends_ms: ends_ms.min(too_old_ms) }),
+        })
+    }
+}
+
+/// The result of a check that reads the store.
+type Checked<T> = Result<Result<T, Obstacle>, StoreError>;

@@ -1,0 +1,24 @@
+//! The notation of commands about the shop's branding.
+//!
+//! | line | meaning |
+//! |---|---|
+//! | `brand ["name"] [grey=128]` | sets the name and the colour |
+//! | `logo [bytes=N]` | sets a logo of this size, or removes the logo |
+
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{BrandingChange, Picture};
+
+use super::Fallible;
+use super::arguments::Arguments;
+
+pub fn parse(name: &str, arguments: &mut Arguments) -> Fallible<Command> {
+    let change = if name == "brand" {
+        let colour = arguments.take_key("grey").map(str::parse::<u8>).transpose()?.map(|grey| [grey; 3]);
+        BrandingChange::NameAndColour { name: arguments.next_pos().map(String::from), colour }
+    } else if let Some(bytes) = arguments.take_key("bytes") {
+        BrandingChange::Logo { picture: Picture(vec![7; bytes.parse()?]), width: 96, height: 96 }
+    } else {
+        BrandingChange::RemoveLogo
+    };
+    Ok(Command::SetBranding(change))
+}

@@ -1,0 +1,131 @@
+//! Refunds of single tickets in stories. Refunds are called `f1`, `f2` …
+//!
+//! | line | meaning |
+//! |---|---|
+//! | `refund_lines o1 [t1 t2] [amount=10]`, `retry_refund o1 f1` | an operator's refund |
+//! | `bob: ask_tickets o1 [t1 t2]`, `ann: grant_request o1`, `ann: refuse_request o1 [reason=…]` | a request, and its answer |
+//! | `payments: result p1 f1 pending\|done\|failed\|key_used [attempt=N]` | the result of an attempt |
+//! | `payments: outside p1 500 [failure=…] [version=N]` | the sum of the refunds made at the provider |
+//! | `payments: lost_refund p1 "5000" "none" [number=N]` | a refund that a restore has lost, by line |
+//! | `refunds o1`, `refund_sums s1`, `takings ann`, `requests ann` | prints the state |
+
+use holdfast_ledger::command::{Command, RefundPart, RefundResult};
+use holdfast_ledger::entities::{RefundLine, RefundReason, RefundStatus};
+use holdfast_ledger::id::{Id, OrderId, PaymentId, RefundId, ShowId, TicketId, UserId};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::Write;
+
+use super::arguments::{Arguments, number, subject};
+use super::describe::words;
+use super::names::Names;
+use super::{Fallible, Story};
+
+pub const COMMANDS: &[&str] = &[
+    "refund_lines",
+    "retry_refund",
+    "ask_tickets",
+    "grant_request",
+    "refuse_request",
+    "result",
+    "outside",
+    "lost_refund",
+];
+
+pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
+    let id = subject(arguments, story)?;
+    let order = OrderId(id);
+    let reason = arguments.take_key("reason").unwrap_or_default().to_string();
+    Ok(match name {
+        "refund_lines" => {
+            let amount = arguments.take_key("amount").map(str::parse).transpose()?.map(RefundPart::Amount);
+            let part = amount.or(tickets(arguments, story)?.map(RefundPart::Tickets));
+            Command::RefundLines { order, part: part.unwrap_or(RefundPart::All) }
+        }
+        "retry_refund" => Command::RetryRefund { order, refund: RefundId(subject(arguments, story)?) },
+        "ask_tickets" => Command::AskTicketRefund { order, tickets: tickets(arguments, story)?, reason },
+        "grant_request" | "refuse_request" => {
+            Command::AnswerRefundRequest { order, grant: name == "grant_request", reason }
+        }
+        _ => record(name, PaymentId(id), arguments, story)?,
+    })
+}
+
+fn record<S: Write>(name: &str, payment: PaymentId, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
+    Ok(match name {
+        "result" => {
+            let refund = RefundId(subject(arguments, story)?);
+            let result = match arguments.next_pos() {
+                Some("pending") => RefundResult::Pending,
+                Some("done") => RefundResult::Done,
+                Some("failed") => RefundResult::Failed("lost_or_stolen_card".into()),
+                Some("key_used") => RefundResult::KeyUsed,
+                _ => return Err("which result?".into()),
+            };
+            let attempt = number(arguments, "attempt")?.unwrap_or(0) as u32;
+            Command::RecordRefundResult { payment, refund, attempt, result }
+        }
+        "outside" => {
+            let current = query::payment(story.state(), payment)?.map_or(0, |payment| payment.version);
+            Command::RecordOutsideRefunds {
+                payment,
+                version: number(arguments, "version")?.unwrap_or(current),
+                outside_minor: arguments.next_pos().ok_or("how much?")?.parse()?,
+                failure: arguments.take_key("failure").map(String::from),
+            }
+        }
+        _ => Command::RecordLostRefund {
+            payment,
+            refund: RefundId(Id::mint(0, 1_000, number(arguments, "number")?.unwrap_or(0) as u32)),
+            reason: if arguments.take_key("for") == Some("amount") {
+                RefundReason::Amount
+            } else {
+                RefundReason::Operator
+            },
+            amounts: std::iter::from_fn(|| arguments.next_pos()).map(|amount| amount.parse().ok()).collect(),
+        },
+    })
+}
+
+fn tickets<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Option<Vec<TicketId>>> {
+    let ids = std::iter::from_fn(|| arguments.next_pos()).map(|name| story.names.id(name).map(TicketId));
+    Ok(Some(ids.collect::<Fallible<Vec<_>>>()?).filter(|tickets| !tickets.is_empty()))
+}
+
+impl<S: Write> Story<S> {
+    pub(super) fn printed_about_refunds(&self, name: &str, arguments: &mut Arguments) -> Fallible<String> {
+        let (state, names, id) = (self.state(), &self.names, subject(arguments, self)?);
+        let lines: Vec<String> = match name {
+            "refunds" => {
+                let order = query::order(state, OrderId(id))?.ok_or("no such order")?;
+                let refunds = query::refunds_of_order(state, OrderId(id), &order)?.into_iter();
+                let refunds = refunds.map(|(id, it)| (id, names.refund_line(it.reason, it.status, &it.lines)));
+                refunds.map(|(id, line)| format!("{} {line}", names.of(id.0))).collect()
+            }
+            "refund_sums" => {
+                let sums = query::refund_sums(state, ShowId(id))?.into_iter();
+                let sums = sums.map(|(_, it)| [it.owed, it.pending, it.done, it.failed].map(|sum| sum.amount_minor));
+                sums.map(|[owed, pending, done, failed]| {
+                    format!("owed {owed}, pending {pending}, done {done}, failed {failed}")
+                })
+                .collect()
+            }
+            "takings" => {
+                let rows = query::takings_of_seller(state, UserId(id))?.into_iter().map(|row| row.takings);
+                rows.map(|it| format!("{} sold for {}, {} earned", it.sales, it.sold_minor, it.earned_minor()))
+                    .collect()
+            }
+            _ => {
+                let requests = query::refund_requests_of_seller(state, UserId(id), None, 100)?.rows;
+                requests.iter().map(|(order, ..)| names.of(order.0)).collect()
+            }
+        };
+        Ok(if lines.is_empty() { "none".into() } else { lines.join("\n") })
+    }
+}
+
+impl Names {
+    pub(super) fn refund_line(&self, reason: RefundReason, status: RefundStatus, lines: &[RefundLine]) -> String {
+        let lines: Vec<_> = lines.iter().map(|it| format!("{} {}", self.of(it.ticket.0), it.amount_minor)).collect();
+        format!("{} ({}): {}", words(status), words(reason), lines.join(", "))
+    }
+}

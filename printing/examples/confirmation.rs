@@ -1,0 +1,50 @@
+//! Measures what the attachments of one confirmation email cost: two codes, their PNGs and the PDF.
+//!
+//! `cargo run --release -p holdfast-printing --example confirmation [SHOW [FILE]]` also writes the PDF to `FILE`.
+
+use std::error::Error;
+use std::time::{Duration, Instant};
+
+use holdfast_printing::Code;
+use holdfast_printing::pdf::{self, Shop, Ticket};
+
+const ROUNDS: u32 = 20;
+
+fn ticket(show: &str, seat: u32) -> Result<Ticket, Box<dyn Error>> {
+    let code = format!("{}{seat}", "MFRGGZDFMZTWQ2LKNNWG23TPOBYXE43UOV3HO6DZPI".repeat(3));
+    Ok(Ticket {
+        show: show.into(),
+        starts: "Sat 13 Feb 2027, 19:30 Berlin time".into(),
+        venue: "Riverside Theatre, Hamburg".into(),
+        kind: "Reduced".into(),
+        section: "Stalls".into(),
+        row: "C".into(),
+        seat: seat.to_string(),
+        order_number: "000019".into(),
+        price: "€58.00".into(),
+        code: Code::of_ticket("https://tickets.example", &code)?,
+    })
+}
+
+fn main() -> Result<(), Box<dyn Error>> {
+    let show = std::env::args().nth(1).unwrap_or("The Importance of Being Earnest".into());
+    let (mut least, mut file, mut png_bytes) = ([Duration::MAX; 3], Vec::new(), 0);
+    for _ in 0..ROUNDS {
+        let began = Instant::now();
+        let tickets = [ticket(&show, 22)?, ticket(&show, 23)?];
+        let encoded = Instant::now();
+        png_bytes = tickets.iter().map(|ticket| ticket.code.png().len()).sum();
+        let drawn = Instant::now();
+        file = pdf::tickets(Shop { name: "Riverside Tickets", colour: "#8a1c3c" }, &tickets)?;
+        for (least, took) in least.iter_mut().zip([encoded - began, drawn - encoded, drawn.elapsed()]) {
+            *least = took.min(*least);
+        }
+    }
+    let [codes, pngs, pdf] = least;
+    println!("fastest of {ROUNDS} rounds: codes {codes:.1?}, PNGs {pngs:.1?}, PDF {pdf:.1?}");
+    println!("bytes: PNGs {png_bytes}, PDF {}", file.len());
+    if let Some(path) = std::env::args().nth(2) {
+        std::fs::write(path, file)?;
+    }
+    Ok(())
+}

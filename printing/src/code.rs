@@ -1,0 +1,121 @@
+//! A QR code, as SVG and as PNG.
+
+use std::fmt::Write as _;
+
+use qrcode::{Color, EcLevel, QrCode};
+
+/// The light margin that a scanner needs, in modules (ISO/IEC 18004).
+const QUIET_ZONE: usize = 4;
+/// The side of a module in a PNG. At one bit a pixel, a module is one byte of a row.
+const MODULE_PIXELS: usize = 8;
+
+/// The text does not fit into a QR code.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("the text is too long for a QR code")]
+pub struct CodeTooLong;
+
+/// A QR code with its quiet zone. It is always black on white.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Code {
+    side: usize,
+    bars: Vec<Bar>,
+}
+
+/// Adjacent dark modules of one row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Bar {
+    pub x: usize,
+    pub y: usize,
+    pub length: usize,
+}
+
+impl Code {
+    /// Encodes a text with the lowest error correction: a phone at a dark door reads few modules more easily than many.
+    pub fn new(text: &str) -> Result<Code, CodeTooLong> {
+        let code = QrCode::with_error_correction_level(text, EcLevel::L).map_err(|_| CodeTooLong)?;
+        let (width, mut bars) = (code.width(), Vec::new());
+        for (y, row) in code.into_colors().chunks(width).enumerate() {
+            let mut x = QUIET_ZONE;
+            for run in row.chunk_by(|left, right| left == right) {
+                if run[0] == Color::Dark {
+                    bars.push(Bar { x, y: y + QUIET_ZONE, length: run.len() });
+                }
+                x += run.len();
+            }
+        }
+        Ok(Code { side: width + 2 * QUIET_ZONE, bars })
+    }
+
+    /// Encodes the address at which a ticket is checked. `site` is the URL of the pages, and `code` the ticket's code.
+    pub fn of_ticket(site: &str, code: &str) -> Result<Code, CodeTooLong> {
+        Code::new(&format!("{}/verify?token={code}", site.trim_end_matches('/')))
+    }
+
+    /// Returns the side in modules, with the quiet zone.
+    pub(crate) fn side(&self) -> usize {
+        self.side
+    }
+
+    pub(crate) fn bars(&self) -> &[Bar] {
+        &self.bars
+    }
+
+    /// Returns an `<svg>` element that scales to its box.
+    pub fn svg(&self) -> String {
+        let (side, mut path) = (self.side, String::with_capacity(self.bars.len() * 16));
+        for Bar { x, y, length } in &self.bars {
+            write!(path, "M{x} {y}h{length}v1H{x}z").expect("a string takes all text");
+        }
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {side} {side}\" shape-rendering=\"crispEdges\">\
+             <path fill=\"#fff\" d=\"M0 0h{side}v{side}H0z\"/><path fill=\"#000\" d=\"{path}\"/></svg>"
+        )
+    }
+
+    /// Returns an opaque PNG, which stays readable in an email client's dark mode.
+    pub fn png(&self) -> Vec<u8> {
+        let mut rows = vec![vec![u8::MAX; self.side]; self.side];
+        for bar in &self.bars {
+            rows[bar.y][bar.x..bar.x + bar.length].fill(0);
+        }
+        let pixels: Vec<u8> = rows.iter().flat_map(|row| row.repeat(MODULE_PIXELS)).collect();
+        let (side, mut file) = ((self.side * MODULE_PIXELS) as u32, Vec::new());
+        let mut encoder = png::Encoder::new(&mut file, side, side);
+        encoder.set_color(png::ColorType::Grayscale);
+        encoder.set_depth(png::BitDepth::One);
+        encoder.set_filter(png::Filter::Up);
+        encoder.set_compression(png::Compression::Fast);
+        let written = encoder.write_header().and_then(|mut writer| {
+            writer.write_image_data(&pixels)?;
+            writer.finish()
+        });
+        written.expect("the pixels fill the image, and memory takes all bytes");
+        file
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn png_and_svg_have_the_modules_of_the_code() {
+        let text = "https://tickets.example/verify?token=ABC";
+        let code = Code::of_ticket("https://tickets.example/", "ABC").unwrap();
+        let expected = QrCode::with_error_correction_level(text, EcLevel::L).unwrap();
+        let inner = QUIET_ZONE..QUIET_ZONE + expected.width();
+        let is_dark = |x: usize, y: usize| {
+            inner.contains(&x) && inner.contains(&y) && expected[(x - QUIET_ZONE, y - QUIET_ZONE)] == Color::Dark
+        };
+        let mut reader = png::Decoder::new(std::io::Cursor::new(code.png())).read_info().unwrap();
+        let mut pixels = vec![0; reader.output_buffer_size().unwrap()];
+        let frame = reader.next_frame(&mut pixels).unwrap();
+        assert_eq!((frame.line_size, frame.height as usize), (inner.end + QUIET_ZONE, code.side * MODULE_PIXELS));
+        for (at, byte) in pixels.iter().enumerate() {
+            let (x, y) = (at % code.side, at / code.side / MODULE_PIXELS);
+            assert_eq!(*byte, if is_dark(x, y) { 0 } else { u8::MAX }, "{x}, {y}");
+        }
+        assert!(code.svg().contains("d=\"M4 4h7v1H4z"), "the finder pattern comes first");
+        assert_eq!(Code::new(&"x".repeat(3_000)), Err(CodeTooLong));
+    }
+}

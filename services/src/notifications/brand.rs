@@ -1,0 +1,57 @@
+//! The shop's name and colour, as emails show them.
+
+use std::sync::{Mutex, MutexGuard};
+
+use holdfast_events::consumer::HandlerError;
+use serde::Deserialize;
+
+use super::lookup::found;
+use crate::client::Signed;
+
+/// Time for which a response is reused, in seconds.
+const CACHED_S: u64 = 60;
+const NAME: &str = "Holdfast";
+/// The accent of the pages.
+const COLOUR: &str = "#4430c4";
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Brand {
+    pub(super) name: String,
+    /// `#rrggbb`. White text on it is readable.
+    pub(super) colour: String,
+}
+
+#[derive(Deserialize)]
+struct BrandingView {
+    name: String,
+    accent: Option<AccentView>,
+}
+
+#[derive(Deserialize)]
+struct AccentView {
+    light: String,
+}
+
+/// The last brand that was read, with the time of the request in seconds.
+#[derive(Default)]
+pub(super) struct BrandCache(Mutex<Option<(u64, Brand)>>);
+
+impl BrandCache {
+    pub(super) async fn get(&self, api: &Signed) -> Result<Brand, HandlerError> {
+        let now_s = api.now_s();
+        let cached = self.lock().clone();
+        if let Some((_, brand)) = cached.filter(|(read_s, _)| (*read_s..read_s + CACHED_S).contains(&now_s)) {
+            return Ok(brand);
+        }
+        // A node of an older build has no such route.
+        let view = found(api.get::<BrandingView>("/api/branding?consistency=stale").await)?;
+        let (name, accent) = view.map_or((NAME.into(), None), |view| (view.name, view.accent));
+        let brand = Brand { name, colour: accent.map_or(COLOUR.into(), |accent| accent.light) };
+        *self.lock() = Some((now_s, brand.clone()));
+        Ok(brand)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Option<(u64, Brand)>> {
+        self.0.lock().expect("nothing panics while it holds the brand")
+    }
+}

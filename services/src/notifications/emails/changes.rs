@@ -1,0 +1,33 @@
+//! The email about a sold ticket whose date, place or seat the seller has corrected. The changes of a whole show
+//! are in [`notices`](super::notices).
+
+use holdfast_events::wire::types::TicketStatus;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::notices::{CANCELLED, MESSAGE, MOVED, REMINDER};
+use super::prelude::*;
+
+const CORRECTED: Template = Template::limited_if_free("corrected", "free-changes");
+pub(super) const TEMPLATES: &[Template] = &[CORRECTED, CANCELLED, MOVED, MESSAGE, REMINDER];
+
+pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
+    let (EventType::TicketUpdated, Body::Ticket(ticket)) = received.kind() else { return Ok(()) };
+    let is_corrected = ticket.details_version == Some(about.version) && ticket.status == TicketStatus::Sold;
+    let Some(order) = ticket.order_id.filter(|_| is_corrected) else { return Ok(()) };
+    debounce(received)?;
+    // A later correction has its own event.
+    let order = mailer.order(order).await?.filter(|order| order.details_version(ticket.id) <= about.version);
+    let Some(order) = order else { return Ok(()) };
+    mailer.send_with_tickets(order.buyer, corrected(about, &order), &order.ticket_ids(), Some(order.id)).await
+}
+
+/// Its name follows from the tickets' current state, so the events of all tickets of an order lead to one email. The
+/// revision tells a return to earlier details from a repeat.
+fn corrected(about: About<'_>, order: &Order) -> Letter {
+    let state = xxh3_64(order.description().as_bytes()).wrapping_add(order.revision());
+    let purchase = order.purchase();
+    Letter::new(CORRECTED, about, format!("Changed: {}", purchase.event), BUYER)
+        .says("The seller has changed the date, the place or the seats of your tickets. This is how they are now.")
+        .about_order(about, "Show your tickets", purchase)
+        .named(format!("corrected.{}.{state:016x}", order.id))
+}

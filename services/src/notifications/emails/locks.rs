@@ -1,0 +1,112 @@
+//! Emails about a live lock. Most buyers pay at once, so theirs waits a few minutes, and is left out if they have paid.
+//!
+//! The wait has a consumer of its own, which reads only `order:created`. It sleeps until its oldest event is due, so
+//! the backlog stays in the broker: it takes no memory here, and delays no other email.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use holdfast_events::consumer::{Handler, OnGap};
+use serde::Deserialize;
+use tokio::sync::watch;
+
+use super::prelude::*;
+
+const LOCKED: Template = Template::limited("locked", "reminders");
+const TURN: Template = Template::limited("turn", "offers");
+pub(super) const TEMPLATES: &[Template] = &[LOCKED, TURN];
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct OriginView {
+    #[serde(default)]
+    from_waiting_list: bool,
+}
+
+/// Returns the end of the lock that an event creates, unless that has passed. The service may start long after the
+/// nodes.
+fn lock_end_ms(mailer: &Mailer, received: &Received) -> Option<u64> {
+    let (EventType::OrderCreated, Body::Order(order)) = received.kind() else { return None };
+    Some(order.expires_at.ms).filter(|end_ms| *end_ms > mailer.api.now_s() * 1_000)
+}
+
+/// Tells a party from a waiting list at once: the ledger has placed their order, and they may not be at the page.
+pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
+    let Some(end_ms) = lock_end_ms(mailer, received) else { return Ok(()) };
+    let id = OrderId(about.entity);
+    let origin = found(mailer.api.get::<OriginView>(&format!("/api/services/orders/{id}")).await)?;
+    if !origin.is_some_and(|origin| origin.from_waiting_list) {
+        return Ok(());
+    }
+    let Some(order) = Order::read_live(&mailer.api, id).await? else { return Ok(()) };
+    let (purchase, span) = (order.purchase(), duration(end_ms.saturating_sub(about.time_ms)));
+    let label = if purchase.is_free { "Confirm now" } else { "Pay now" };
+    let reason = "You receive this because you joined the waiting list for this event.";
+    let letter = Letter::new(TURN, about, format!("It is your turn: {}", purchase.event), reason)
+        .says(format!("Tickets have become free, and are held for you for {span}."))
+        .says("After that they go to the next on the waiting list.")
+        .about_order(about, label, purchase);
+    mailer.send(order.buyer, &letter).await
+}
+
+/// The handler of the consumer that waits.
+pub struct Unpaid {
+    pub(in crate::notifications) mailer: Arc<Mailer>,
+    /// The wait for a long lock. It is never more than a third of the lock.
+    pub(in crate::notifications) delay: Duration,
+    pub(in crate::notifications) stop: watch::Receiver<bool>,
+}
+
+impl Unpaid {
+    async fn remind(&self, received: &Received) -> Result<(), HandlerError> {
+        let (mailer, about) = (&*self.mailer, self.mailer.about(received));
+        let Some(end_ms) = lock_end_ms(mailer, received) else { return Ok(()) };
+        let lock_ms = end_ms.saturating_sub(about.time_ms);
+        let delay_ms = (self.delay.as_millis() as u64).min(lock_ms / 3);
+        // This machine's clock may be behind the ledger's.
+        let age_ms = (mailer.api.now_s() * 1_000).saturating_sub(about.time_ms);
+        self.sleep(delay_ms.saturating_sub(age_ms)).await?;
+        let order = Order::read_live(&mailer.api, OrderId(about.entity)).await?;
+        let Some(order) = order.filter(|order| !order.is_from_waiting_list) else { return Ok(()) };
+        mailer.send(order.buyer, &locked(about, order.purchase(), &duration(lock_ms - delay_ms))).await
+    }
+
+    /// Waits, or gives the event back to the broker when the service stops.
+    async fn sleep(&self, ms: u64) -> Result<(), HandlerError> {
+        if ms == 0 {
+            return Ok(());
+        }
+        let mut stop = self.stop.clone();
+        tokio::select! {
+            biased;
+            () = tokio::time::sleep(Duration::from_millis(ms)) => Ok(()),
+            _ = stop.wait_for(|raised| *raised) => Err(HandlerError::Later(Duration::ZERO, "the service stops".into())),
+        }
+    }
+}
+
+impl Handler for Unpaid {
+    fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
+        self.remind(received).boxed()
+    }
+
+    fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
+        std::future::ready(Ok(OnGap::Handle)).boxed()
+    }
+}
+
+fn locked(about: About<'_>, purchase: Purchase, span: &str) -> Letter {
+    let letter = Letter::new(LOCKED, about, format!("Held for {span}: {}", purchase.event), BUYER);
+    if purchase.is_free {
+        return letter
+            .says(format!("These free tickets are held for you for another {span}."))
+            .says("If you do not confirm your order in this time, others can have them.")
+            .about_order(about, "Confirm now", purchase);
+    }
+    letter
+        .says(format!("These tickets are held for you for another {span}, and their price is fixed."))
+        .says("If you do not pay in this time, they go back on sale and you pay nothing.")
+        .about_order(about, "Pay now", purchase)
+}

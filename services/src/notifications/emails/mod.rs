@@ -1,0 +1,42 @@
+//! The emails, in one file for each feature.
+//!
+//! A file has `TEMPLATES`, its kinds of letters, and `handle`, which gets every event and ignores those of others.
+
+mod account;
+mod changes;
+pub(super) mod locks;
+pub(super) mod notices;
+mod orders;
+mod prelude;
+mod refunds;
+mod summaries;
+mod transfers;
+mod watching;
+
+use prelude::{HandlerError, Mailer, Received, Template};
+
+macro_rules! features {
+    ($($feature:ident,)+) => {
+        /// Returns all kinds of letters.
+        pub(super) fn templates() -> Vec<Template> {
+            [$($feature::TEMPLATES),+].concat()
+        }
+
+        /// Writes an event's emails. If one fails for now, the event is redelivered, and sent ones are skipped.
+        pub(super) async fn handle(mailer: &Mailer, received: &Received) -> Result<(), HandlerError> {
+            let about = mailer.about(received);
+            [$($feature::handle(mailer, received, about).await),+].into_iter().collect()
+        }
+    };
+}
+
+features! {
+    account,
+    changes,
+    locks,
+    orders,
+    refunds,
+    transfers,
+    summaries,
+    watching,
+}

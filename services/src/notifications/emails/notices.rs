@@ -1,0 +1,214 @@
+//! The emails to all payers and holders of a show: it is cancelled, it has moved, its organiser writes, it is tomorrow.
+//!
+//! One such change causes thousands. So they have a consumer of their own, which reads only `notice:created` and sends
+//! at a fixed rate: the backlog stays in the broker, and delays no other email. Each email is written from the show as
+//! it is then, and is left out if a later change has made it untrue. That change has its own notice.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use holdfast_events::consumer::{Handler, OnGap};
+use holdfast_events::wire::Time;
+use holdfast_events::wire::types::{Notice, NoticeKind};
+use serde::Deserialize;
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::prelude::*;
+use crate::notifications::format::Details;
+use crate::notifications::letter::Group;
+
+// Each kind has its own daily allowance, so that messages cannot use up that of a move or of the cancellation.
+pub(super) const CANCELLED: Template = Template::limited_if_free("show-cancelled", "free-cancellations");
+pub(super) const MOVED: Template = Template::limited_if_free("show-moved", "free-moves");
+pub(super) const MESSAGE: Template = Template::limited_if_free("show-message", "free-messages");
+pub(super) const REMINDER: Template = Template::limited_if_free("show-reminder", "free-show-reminders");
+
+const HOLDER: &str = "You receive this because you have tickets for this event.";
+/// The shortest time between two notices of one instance.
+const INTERVAL: Duration = Duration::from_millis(50);
+/// The number of locks that the readers share.
+const READER_LOCKS: usize = 16;
+
+/// A job's message, and its show as it is now.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Announcement {
+    superseded: bool,
+    message: String,
+    name: String,
+    venue: String,
+    time_zone: Option<String>,
+    starts_at: Time,
+    doors_at: Option<Time>,
+    refunds_end_at: Option<Time>,
+}
+
+impl Announcement {
+    fn at(&self, time: Time) -> Details {
+        Details {
+            title: self.name.clone(),
+            venue: Some(self.venue.clone()).filter(|venue| !venue.is_empty()),
+            starts_at: Some(time),
+            time_zone: self.time_zone.clone(),
+            ..Details::default()
+        }
+    }
+
+    /// Formats a time by the clocks of the venue.
+    fn time(&self, time: Time) -> String {
+        self.at(time).starts_in_full().unwrap_or_default()
+    }
+
+    /// Returns the show as a list without tickets.
+    fn listed(&self) -> Purchase {
+        let details = self.at(self.starts_at);
+        let facts = [details.starts_in_full(), details.venue.clone()].into_iter().flatten().collect();
+        let groups = vec![Group { name: self.name.clone(), facts, lines: Vec::new() }];
+        Purchase { order: None, event: details.event_and_day(), groups, total: String::new(), is_free: false }
+    }
+}
+
+/// The handler of the consumer for notices.
+pub struct Notices {
+    mailer: Arc<Mailer>,
+    /// The earliest time for the next notice.
+    next: Mutex<Instant>,
+    /// One reader's emails are written and sent one at a time, so that an earlier one cannot overtake a later one.
+    readers: [Mutex<()>; READER_LOCKS],
+}
+
+impl Notices {
+    pub(in crate::notifications) fn new(mailer: Arc<Mailer>) -> Notices {
+        Notices { mailer, next: Mutex::new(Instant::now()), readers: Default::default() }
+    }
+
+    async fn tell(&self, received: &Received) -> Result<(), HandlerError> {
+        let Body::Notice(notice) = &received.message.body else { return Ok(()) };
+        let (mailer, user) = (&*self.mailer, notice.user_id);
+        let _in_turn = self.readers[xxh3_64(user.as_bytes()) as usize % READER_LOCKS].lock().await;
+        self.pace().await;
+        let path = format!("/api/services/shows/{}/jobs/{}", notice.show_id, notice.job_id);
+        let show = found(mailer.api.get::<Announcement>(&path).await)?;
+        let Some(show) = show.filter(|show| !show.superseded) else { return Ok(()) };
+        let (about, now_ms) = (mailer.about(received), mailer.api.now_s() * 1_000);
+        let held = match notice.kind {
+            NoticeKind::Move | NoticeKind::Reminder if !notice.ticket_ids.is_empty() => {
+                mailer.held(user, &notice.ticket_ids).await?
+            }
+            _ => Vec::new(),
+        };
+        let tickets = if held.is_empty() { None } else { mailer.tickets(&held).await? };
+        let listed = Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| show.listed()) };
+        let letter = match notice.kind {
+            NoticeKind::Cancellation => cancelled(about, notice, &show, listed),
+            NoticeKind::Move => moved(about, notice, &show, listed, now_ms),
+            NoticeKind::Message => message(about, notice, &show, listed),
+            NoticeKind::Reminder if held.is_empty() || now_ms >= show.starts_at.ms => return Ok(()),
+            NoticeKind::Reminder => reminder(about, notice, &show, listed),
+        };
+        if held.is_empty() {
+            return mailer.send(user, &letter).await;
+        }
+        mailer.send_with_tickets(user, letter, &held, None).await
+    }
+
+    /// Waits for this notice's turn.
+    async fn pace(&self) {
+        let mut next = self.next.lock().await;
+        tokio::time::sleep_until(*next).await;
+        *next = Instant::now() + INTERVAL;
+    }
+}
+
+impl Handler for Notices {
+    fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
+        self.tell(received).boxed()
+    }
+
+    fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
+        std::future::ready(Ok(OnGap::Handle)).boxed()
+    }
+}
+
+fn begin(template: Template, about: About<'_>, notice: &Notice, title: &str, listed: &Purchase) -> Letter {
+    let reason = if notice.order_id.is_some() { BUYER } else { HOLDER };
+    Letter::new(template, about, format!("{title}: {}", listed.event), reason)
+}
+
+/// Adds the organiser's message, if there is one.
+fn with_message(letter: Letter, show: &Announcement) -> Letter {
+    if show.message.is_empty() { letter } else { letter.quotes(&show.message) }
+}
+
+/// Adds the list, and leads a holder to their tickets and anybody else to their order.
+fn finish(letter: Letter, about: About<'_>, notice: &Notice, listed: Purchase) -> Letter {
+    let shown = listed.groups.iter().map(|group| group.lines.len()).sum::<usize>() as u32;
+    let letter = letter.lists(listed);
+    let has_more = shown > 0 && notice.tickets_held as usize > notice.ticket_ids.len();
+    let letter =
+        if has_more { letter.line("Further tickets", (notice.tickets_held - shown).to_string()) } else { letter };
+    match notice.order_id {
+        _ if notice.tickets_held > 0 && notice.kind != NoticeKind::Cancellation => {
+            letter.leads_in(about, "Show your tickets", &format!("/my/tickets/{}", notice.show_id))
+        }
+        Some(order) => letter.leads_in(about, "Show the order", &format!("/orders/{order}")),
+        None => letter.leads("Show the event", format!("{}/shows/{}", about.site, notice.show_id)),
+    }
+}
+
+fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> Letter {
+    let letter = begin(CANCELLED, about, notice, "Cancelled", &listed)
+        .says("This event is cancelled, and its tickets are no longer valid.");
+    let sums: Vec<String> = notice.refunds.iter().map(|sum| money(sum.amount, sum.currency)).collect();
+    let letter = match notice.order_id {
+        _ if !sums.is_empty() => letter.says(format!(
+            "We are refunding {} to the card that you paid with. You do not have to do anything. Your bank may take a \
+             few days to show it.",
+            sums.join(" and ")
+        )),
+        None if !notice.free => letter.says("The money goes back to the person who paid for your tickets."),
+        _ => letter,
+    };
+    finish(with_message(letter, show), about, notice, listed)
+}
+
+fn moved(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase, now_ms: u64) -> Letter {
+    let letter = begin(MOVED, about, notice, "Moved", &listed).says(format!(
+        "This event now takes place on {}, at {}. All tickets stay valid.",
+        show.time(show.starts_at),
+        show.venue
+    ));
+    let may_return = notice.order_id.is_some() && notice.tickets_held > 0 && !notice.free;
+    let letter = match show.refunds_end_at.filter(|end| may_return && now_ms < end.ms) {
+        Some(end) => letter.says(format!(
+            "If you cannot come, ask for a refund on the page of your order before {}. It is granted at once for \
+             the tickets that you paid for and still hold.",
+            show.time(end)
+        )),
+        None => letter,
+    };
+    let letter = finish(with_message(letter, show), about, notice, listed);
+    match notice.order_id {
+        Some(order) => letter.leads_in(about, "Show the order", &format!("/orders/{order}")),
+        None => letter,
+    }
+}
+
+fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> Letter {
+    let letter = begin(MESSAGE, about, notice, "From the organiser", &listed);
+    finish(with_message(letter, show), about, notice, listed)
+}
+
+fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> Letter {
+    let letter = begin(REMINDER, about, notice, "Reminder", &listed)
+        .says(format!("This event starts on {}. Show your code at the door.", show.time(show.starts_at)));
+    let letter = match show.doors_at {
+        Some(doors) => letter.line("Doors open", show.time(doors)),
+        None => letter,
+    };
+    finish(letter, about, notice, listed)
+}

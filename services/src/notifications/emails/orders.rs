@@ -1,0 +1,101 @@
+//! Emails about the end of a lock: the confirmation with its tickets, the seller's notice, and a lock that has ended
+//! unpaid.
+
+use holdfast_events::wire::types::CancelReason;
+use serde::Deserialize;
+
+use super::prelude::*;
+
+const CONFIRMED: Template = Template::limited_if_free("confirmed", "free-tickets");
+const SALE: Template = Template::limited_if_free("sale", "free-sales");
+const EXPIRED: Template = Template::limited("expired", "reminders");
+const UNAVAILABLE: Template = Template::limited("unavailable", "reminders");
+pub(super) const TEMPLATES: &[Template] = &[CONFIRMED, SALE, EXPIRED, UNAVAILABLE];
+
+const RESERVED: &str = "If your bank still shows an amount, it is only reserved and will be released.";
+const MAY_HAVE_PAID: &str = "We have had an outage, and are checking the payments from that time. If you have paid for this \
+    order, you will get either your tickets, with another email, or your money back.";
+
+#[derive(Deserialize)]
+struct ShowView {
+    status: String,
+}
+
+pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
+    let (event_type, Body::Order(body)) = received.kind() else { return Ok(()) };
+    let id = OrderId(about.entity);
+    // The ledger was restored since the order was placed, and may have lost its payment.
+    let is_restored = about.entity.lineage() < received.message.envelope.lineage;
+    match (event_type, body.reason) {
+        (EventType::OrderCompleted | EventType::OrderReinstated, _) => {
+            let Some(order) = mailer.order(id).await? else { return Ok(()) };
+            let confirmed = confirm(mailer, about, &order).await;
+            confirmed.and(mailer.tell_sellers_of(&order, |purchase| sale(about, purchase)).await)
+        }
+        (EventType::OrderCancelled, Some(CancelReason::Expired)) => {
+            mailer.tell_buyer(id, |order| expired(about, order.purchase(), is_restored)).await
+        }
+        (EventType::OrderCancelled, Some(CancelReason::Withdrawn)) => {
+            mailer.tell_buyer(id, |order| unavailable(about, order.purchase(), is_restored)).await
+        }
+        _ => Ok(()),
+    }
+}
+
+async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
+    let purchase = order.purchase();
+    let thanks = if purchase.is_free { "Thank you for your order." } else { "Thank you for your payment." };
+    let letter = Letter::new(CONFIRMED, about, format!("Your tickets: {}", purchase.event), BUYER)
+        .says(thanks)
+        .about_order(about, "Show your tickets", purchase);
+    let letter = mailer.with_tickets(order.buyer, letter, &order.ticket_ids(), Some(order.id)).await?;
+    // The notice of the cancellation may have been sent already, and has to stay the newest email.
+    if letter.passes.as_ref().is_some_and(Vec::is_empty) && is_cancelled(mailer, order).await? {
+        return Ok(());
+    }
+    mailer.send(order.buyer, &letter).await
+}
+
+/// Returns whether all tickets of the order are for one show, which is cancelled.
+async fn is_cancelled(mailer: &Mailer, order: &Order) -> Result<bool, HandlerError> {
+    let Some(show) = order.show() else { return Ok(false) };
+    let show = found(mailer.api.get::<ShowView>(&format!("/api/shows/{show}")).await)?;
+    Ok(show.is_some_and(|show| show.status == "cancelled"))
+}
+
+fn sale(about: About<'_>, purchase: Purchase) -> Letter {
+    let state = if purchase.is_free { "taken, free of charge" } else { "sold and paid for" };
+    let reason = "You receive this because you sell tickets with this address. In your account you can choose one \
+        summary a day instead.";
+    let letter = Letter::new(SALE, about, format!("Sold: {}", purchase.event), reason)
+        .says(format!("These tickets of yours are {state}."))
+        .lists(purchase)
+        .leads("Show your sales", format!("{}/sell/sales", about.site));
+    Letter { is_in_summary: true, unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
+}
+
+fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> Letter {
+    let letter = Letter::new(EXPIRED, about, format!("No longer held: {}", purchase.event), BUYER);
+    let letter = match (purchase.is_free, is_restored) {
+        (true, _) => letter.says("Your time to confirm has run out, so others can have these tickets."),
+        (false, false) => letter
+            .says("Your time to pay has run out, so these tickets are on sale again. You have paid nothing.")
+            .says(RESERVED),
+        (false, true) => {
+            letter.says("Your time to pay has run out, so these tickets are no longer held.").says(MAY_HAVE_PAID)
+        }
+    };
+    letter.about_order(about, "Show the order", purchase)
+}
+
+/// Returns the email about a lock that has ended with its seller's account or listing.
+fn unavailable(about: About<'_>, purchase: Purchase, is_restored: bool) -> Letter {
+    let letter = Letter::new(UNAVAILABLE, about, format!("No longer available: {}", purchase.event), BUYER)
+        .says("Tickets of this order are no longer for sale, so the order is cancelled.");
+    let letter = match (purchase.is_free, is_restored) {
+        (true, _) => letter,
+        (false, false) => letter.says(format!("You have paid nothing. {RESERVED}")),
+        (false, true) => letter.says(MAY_HAVE_PAID),
+    };
+    letter.about_order(about, "Show the order", purchase)
+}

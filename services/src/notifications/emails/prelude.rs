@@ -1,0 +1,12 @@
+//! The names that the files of emails share.
+
+pub(super) use holdfast_events::consumer::{HandlerError, Received};
+pub(super) use holdfast_events::wire::Body;
+pub(super) use holdfast_ledger::event::EventType;
+pub(super) use holdfast_ledger::id::{OrderId, TicketId, UserId};
+
+pub(super) use crate::notifications::format::{duration, money};
+pub(super) use crate::notifications::letter::{About, BUYER, Letter, Purchase, SELLER, Template};
+pub(super) use crate::notifications::lookup::found;
+pub(super) use crate::notifications::mailer::{Kind, Mailer, debounce};
+pub(super) use crate::notifications::orders::{Order, TicketView};

@@ -1,0 +1,261 @@
+//! Emails about money that goes back: refunds, requests for them, and lost disputes.
+//!
+//! A refund of version 6 has its own events, and its emails name its tickets and amount. The events of its order and
+//! payment then cause emails only for money that went back at the provider.
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::refunds::{Refund, RefundReason, RefundState};
+use holdfast_events::wire::types::{self, DisputeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundStatus};
+use holdfast_ledger::entities;
+use serde::Deserialize;
+
+use super::prelude::*;
+
+const REFUNDED: Template = Template::unlimited("refunded");
+const PARTLY_REFUNDED: Template = Template::unlimited("partly-refunded");
+const REFUND_FAILED: Template = Template::unlimited("refund-failed");
+const CHARGED_BACK: Template = Template::unlimited("charged-back");
+const REFUND_ASKED: Template = Template::limited_if_free("refund-asked", "refunds");
+const REFUND_REFUSED: Template = Template::unlimited("refund-refused");
+const SALE_REFUNDED: Template = Template::unlimited("sale-refunded");
+pub(super) const TEMPLATES: &[Template] =
+    &[REFUNDED, PARTLY_REFUNDED, REFUND_FAILED, CHARGED_BACK, REFUND_ASKED, REFUND_REFUSED, SALE_REFUNDED];
+
+/// The parts of an order that concern its money.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct MoneyBack {
+    refunds: Vec<ListedRefund>,
+    refund_request: Option<Request>,
+    charged_back: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ListedRefund {
+    version: u64,
+    amount_minor: u64,
+    order_version: Option<u64>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct Request {
+    reason: Option<String>,
+    open_ticket_ids: Vec<TicketId>,
+    refused_ticket_ids: Vec<TicketId>,
+}
+
+impl MoneyBack {
+    async fn read(mailer: &Mailer, order: OrderId) -> Result<MoneyBack, HandlerError> {
+        Ok(found(mailer.api.get(&format!("/api/services/orders/{order}")).await)?.unwrap_or_default())
+    }
+
+    /// Returns whether a refund's own event reports this change of the order.
+    fn reports(&self, order_version: u64) -> bool {
+        self.refunds.iter().any(|it| it.order_version == Some(order_version) && is_news(it.amount_minor, it.version))
+    }
+}
+
+/// A refund that ends without money is news only if it never had any: its tickets were free.
+fn is_news(amount_minor: u64, version: u64) -> bool {
+    amount_minor > 0 || version == 0
+}
+
+pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
+    let id = OrderId(about.entity);
+    match received.kind() {
+        (EventType::RefundRequested | EventType::RefundUpdated, Body::Refund(refund)) => {
+            of_refund(mailer, about, refund).await
+        }
+        (EventType::OrderRefunded, Body::Order(body)) => of_order(mailer, about, body).await,
+        // Only the events of the request and of its answers have it.
+        (EventType::OrderUpdated, Body::Order(body)) => match body.refund_request.as_ref().map(|it| it.answer) {
+            Some(None) => tell_of_request(mailer, about, id).await,
+            Some(Some(RefundAnswer::Refused)) => {
+                let tickets = MoneyBack::read(mailer, id).await?.refund_request.unwrap_or_default().refused_ticket_ids;
+                mailer.tell_buyer(id, |order| refund_refused(about, order, &tickets)).await
+            }
+            _ => Ok(()),
+        },
+        (EventType::PaymentUpdated, Body::Payment(payment)) => {
+            let Some(letter) = of_payment(payment) else { return Ok(()) };
+            let is_lost = payment.dispute == Some(DisputeStatus::Lost);
+            if !is_lost && !MoneyBack::read(mailer, payment.order_id).await?.refunds.is_empty() {
+                return Ok(());
+            }
+            mailer.tell_buyer(payment.order_id, |order| letter(about, order.purchase())).await
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The notice of a cancellation has named the sum, so only a failure of its refund is news.
+async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result<(), HandlerError> {
+    let is_news = match refund.status {
+        RefundState::Done if refund.reason == RefundReason::Cancellation => false,
+        RefundState::Done => is_news(refund.amount.minor(refund.currency).unwrap_or_default(), refund.version),
+        RefundState::Failed => true,
+        RefundState::Owed | RefundState::Requested | RefundState::Pending => false,
+    };
+    if !is_news {
+        return Ok(());
+    }
+    let Some(order) = mailer.order(refund.order_id).await? else { return Ok(()) };
+    let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
+    let (purchase, amount) = (order.purchase_of(&tickets), money(refund.amount, refund.currency));
+    let takes_tickets = entities::RefundReason::from(refund.reason).takes_tickets_back();
+    let letter = match refund.status {
+        RefundState::Failed => refund_failed(about, purchase).line("Refund", amount),
+        _ => refund_done(about, refund, purchase, tickets.len() < order.ticket_ids().len()),
+    };
+    let told = mailer.send(order.buyer, &letter).await;
+    if refund.status == RefundState::Failed || !takes_tickets {
+        return told;
+    }
+    told.and(tell_sellers_of(mailer, &order, &tickets, |purchase| sale_refunded(about, purchase)).await)
+}
+
+async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Result<(), HandlerError> {
+    let back = MoneyBack::read(mailer, body.id).await?;
+    match (body.status, body.refunded) {
+        _ if back.reports(about.version) => Ok(()),
+        (OrderStatus::Complete, Some(sum)) => {
+            mailer.tell_buyer(body.id, |order| partly_refunded(about, order, sum)).await
+        }
+        (OrderStatus::Refunded, _) => {
+            let told = mailer.tell_sellers(body.id, |purchase| sale_refunded(about, purchase)).await;
+            if back.refunds.is_empty() || back.charged_back {
+                return told;
+            }
+            told.and(mailer.tell_buyer(body.id, |order| refunded(about, order.purchase())).await)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Writes to the sellers whose answer a request still waits for.
+async fn tell_of_request(mailer: &Mailer, about: About<'_>, id: OrderId) -> Result<(), HandlerError> {
+    let request = MoneyBack::read(mailer, id).await?.refund_request;
+    let Some(request) = request.filter(|request| !request.open_ticket_ids.is_empty()) else { return Ok(()) };
+    let Some(order) = mailer.order(id).await? else { return Ok(()) };
+    let letter = |purchase| refund_asked(about, purchase, request.reason.as_deref());
+    tell_sellers_of(mailer, &order, &request.open_ticket_ids, letter).await
+}
+
+/// Writes to the sellers of some tickets of an order, each about their own.
+async fn tell_sellers_of(
+    mailer: &Mailer,
+    order: &Order,
+    tickets: &[TicketId],
+    letter: impl Fn(Purchase) -> Letter + Send,
+) -> Result<(), HandlerError> {
+    let (sales, mut told) = (order.sales(), Ok(()));
+    for (seller, sold) in &sales {
+        let sold = sold.groups.iter().flat_map(|group| &group.lines).filter_map(|line| line.ticket);
+        let own: Vec<TicketId> = sold.filter(|ticket| tickets.contains(ticket)).collect();
+        if own.is_empty() {
+            continue;
+        }
+        let letter = letter(order.purchase_of(&own));
+        let letter = if sales.len() == 1 { letter } else { letter.with_reader(*seller) };
+        told = told.and(mailer.send(*seller, &letter).await);
+    }
+    told
+}
+
+/// `has_others`: the order has further tickets.
+fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others: bool) -> Letter {
+    let amount = money(refund.amount, refund.currency);
+    let (template, heading, tickets) = match refund.reason {
+        RefundReason::Amount => (PARTLY_REFUNDED, "Partly refunded", "This refund does not affect your tickets."),
+        RefundReason::Provider => (REFUNDED, "Refunded", "An earlier refund had not reached you."),
+        RefundReason::Resale => (REFUNDED, "Refunded", "This is the money for the ticket that you have resold."),
+        _ if has_others => (REFUNDED, "Refunded", "These tickets are no longer valid. Your others are not affected."),
+        _ => (REFUNDED, "Refunded", "These tickets are no longer valid."),
+    };
+    let money = match refund.amount.minor(refund.currency) == Some(0) {
+        true => "We have taken these tickets back. No money is left to refund for them.".to_string(),
+        false => format!("We have given back {amount}. Your bank may take a few days to show it."),
+    };
+    Letter::new(template, about, format!("{heading}: {}", purchase.event), BUYER)
+        .says(money)
+        .says(tickets)
+        .about_order(about, "Show the order", purchase)
+        .line("Refund", amount)
+}
+
+fn refund_asked(about: About<'_>, purchase: Purchase, reason: Option<&str>) -> Letter {
+    let mut letter = Letter::new(REFUND_ASKED, about, format!("Refund request: {}", purchase.event), SELLER)
+        .says("The buyer of these tickets asks for the money back, and waits for your answer.");
+    if let Some(reason) = reason {
+        letter = letter.says("Their reason:").quotes(reason);
+    }
+    letter.lists(purchase).leads("Answer the request", format!("{}/refund-requests", about.site))
+}
+
+/// A dispute changes the payment again after its refund, and the buyer already has an email about that. Once the seller
+/// has won the dispute, a refund is news.
+fn of_payment(payment: &types::Payment) -> Option<fn(About<'_>, Purchase) -> Letter> {
+    match (payment.status, payment.refund, payment.dispute) {
+        (PaymentStatus::Refunded, _, None | Some(DisputeStatus::Won)) => Some(refunded),
+        // A part that was refunded before is recorded again after the failure.
+        (_, Some(RefundStatus::Failed), None) if payment.refunded.is_some() => None,
+        (_, Some(RefundStatus::Failed), None) => Some(refund_failed),
+        (PaymentStatus::Captured, _, Some(DisputeStatus::Lost)) => Some(charged_back),
+        _ => None,
+    }
+}
+
+fn refunded(about: About<'_>, purchase: Purchase) -> Letter {
+    Letter::new(REFUNDED, about, format!("Refunded: {}", purchase.event), BUYER)
+        .says(format!("We have given back {}. Your bank may take a few days to show it.", purchase.total))
+        .says("These tickets are no longer valid.")
+        .about_order(about, "Show the order", purchase)
+}
+
+/// `sum`: all refunds so far.
+fn partly_refunded(about: About<'_>, order: &Order, sum: Price) -> Letter {
+    let (purchase, sum) = (order.purchase(), money(sum, order.currency));
+    Letter::new(PARTLY_REFUNDED, about, format!("Partly refunded: {}", purchase.event), BUYER)
+        .says(format!("We have given back {sum} of {}. Your bank may take a few days to show it.", purchase.total))
+        .says("Your tickets stay valid.")
+        .about_order(about, "Show the order", purchase)
+}
+
+fn refund_failed(about: About<'_>, purchase: Purchase) -> Letter {
+    Letter::new(REFUND_FAILED, about, format!("Your refund is delayed: {}", purchase.event), BUYER)
+        .says("We tried to give your money back, and your bank did not take it.")
+        .says("We know about it and will try again. You do not have to do anything.")
+        .about_order(about, "Show the order", purchase)
+}
+
+/// Returns the email about a dispute that the buyer has won. Its name has no version, because later changes of the
+/// payment are no news.
+fn charged_back(about: About<'_>, purchase: Purchase) -> Letter {
+    Letter::new(CHARGED_BACK, about, format!("Money back from your bank: {}", purchase.event), BUYER)
+        .says("You disputed this payment, and your bank has given you the money back.")
+        .says("These tickets are no longer valid.")
+        .about_order(about, "Show the order", purchase)
+        .named(format!("{}.{}", CHARGED_BACK.name, about.entity))
+}
+
+/// Without `tickets`, the whole order was refused.
+fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> Letter {
+    let purchase = if tickets.is_empty() { order.purchase() } else { order.purchase_of(tickets) };
+    let refused = if tickets.is_empty() { "this order" } else { "these tickets" };
+    let mut letter = Letter::new(REFUND_REFUSED, about, format!("No refund: {}", purchase.event), BUYER)
+        .says(format!("You have asked for your money back. We cannot refund {refused}."));
+    if let Some(reason) = &order.refusal {
+        letter = letter.says("The reason:").quotes(reason);
+    }
+    letter.says("Your tickets stay valid.").about_order(about, "Show the order", purchase)
+}
+
+fn sale_refunded(about: About<'_>, purchase: Purchase) -> Letter {
+    Letter::new(SALE_REFUNDED, about, format!("Sale refunded: {}", purchase.event), SELLER)
+        .says("The buyer of these tickets has got the money back.")
+        .says("The tickets are off sale. You can put them on sale again.")
+        .lists(purchase)
+        .leads("Show your listings", format!("{}/sell", about.site))
+}

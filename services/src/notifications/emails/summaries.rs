@@ -1,0 +1,72 @@
+//! A seller's daily summary of sales. The ledger collects it, and its event says that it is complete.
+
+use holdfast_events::wire::{Price, Time};
+use holdfast_intake::moment::Zone;
+use holdfast_ledger::money::Currency;
+use serde::Deserialize;
+
+use super::prelude::*;
+use crate::notifications::format::Details;
+
+/// The ledger closes one a day, but also whenever the seller goes back to single emails.
+const SALES_SUMMARY: Template = Template::limited("sales-summary", "summaries");
+pub(super) const TEMPLATES: &[Template] = &[SALES_SUMMARY];
+
+#[derive(Deserialize)]
+struct SummaryView {
+    from: Time,
+    lines: Vec<LineView>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct LineView {
+    /// `None` for the shows that the summary does not name.
+    name: Option<String>,
+    starts_at: Option<Time>,
+    time_zone: Option<String>,
+    tickets: u64,
+    amount: Price,
+    currency: Currency,
+}
+
+pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
+    let (EventType::UserSalesSummarised, _) = received.kind() else { return Ok(()) };
+    let seller = UserId(about.entity);
+    let path = format!("/api/services/users/{seller}/sales-summary?version={}", about.version);
+    let Some(summary) = found(mailer.api.get::<SummaryView>(&path).await)? else { return Ok(()) };
+    mailer.send(seller, &letter(about, summary)).await
+}
+
+fn tickets(count: u64) -> String {
+    format!("{count} ticket{}", if count == 1 { "" } else { "s" })
+}
+
+/// Returns the sum of each currency.
+fn total(lines: &[LineView]) -> String {
+    let mut sums: Vec<(Currency, u64)> = Vec::new();
+    for line in lines {
+        let minor = line.amount.minor(line.currency).unwrap_or_default();
+        match sums.iter_mut().find(|(currency, _)| *currency == line.currency) {
+            Some((_, sum)) => *sum = sum.saturating_add(minor),
+            None => sums.push((line.currency, minor)),
+        }
+    }
+    let sums = sums.into_iter().map(|(currency, sum)| money(Price::new(sum, currency), currency));
+    sums.collect::<Vec<_>>().join(" and ")
+}
+
+fn letter(about: About<'_>, SummaryView { from, lines }: SummaryView) -> Letter {
+    let (sold, total) = (tickets(lines.iter().map(|line| line.tickets).sum()), total(&lines));
+    let since = Zone::utc().show(from.ms).map(|shown| shown.to_string()).unwrap_or_default();
+    let reason = "You receive this because you chose one summary a day. You can change that in your account.";
+    let mut letter = Letter::new(SALES_SUMMARY, about, format!("Your sales: {sold} for {total}"), reason)
+        .says(format!("These are your sales since {since}, before refunds."));
+    for LineView { name, starts_at, time_zone, tickets: count, amount, currency } in lines {
+        let show = Details { title: name.unwrap_or("Other events".into()), starts_at, time_zone, ..Details::default() };
+        letter = letter.line(format!("{} · {}", show.event_and_day(), tickets(count)), money(amount, currency));
+    }
+    Letter { unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
+        .line("Total", total)
+        .leads("Show your sales", format!("{}/sell/sales", about.site))
+}

@@ -1,0 +1,83 @@
+//! Emails to people who follow one ticket: its new price, and their turn in its line.
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::types::{self, PlaceStatus};
+
+use super::prelude::*;
+
+const PRICE_CHANGED: Template = Template::limited("price-changed", "reminders");
+const OFFER: Template = Template::limited("offer", "offers");
+pub(super) const TEMPLATES: &[Template] = &[PRICE_CHANGED, OFFER];
+
+pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
+    match received.kind() {
+        // After any later change the price's version is lower than the ticket's.
+        (EventType::TicketUpdated, Body::Ticket(ticket))
+            if ticket.price_version == about.version && ticket.details_version != Some(about.version) =>
+        {
+            tell_watchers(mailer, received, about, ticket.price).await
+        }
+        (EventType::LineOffered, Body::Place(place)) => offer(mailer, about, place).await,
+        _ => Ok(()),
+    }
+}
+
+/// Writes to each watcher of the ticket. If one letter fails for now, the event is redelivered, and those who have
+/// theirs are skipped.
+async fn tell_watchers(
+    mailer: &Mailer,
+    received: &Received,
+    about: About<'_>,
+    price: Price,
+) -> Result<(), HandlerError> {
+    let ticket = TicketId(about.entity);
+    let path = format!("/api/services/tickets/{ticket}/watchers");
+    let (mut cursor, mut letter, mut told) = (None::<String>, None::<Letter>, Ok(()));
+    loop {
+        let page = found(mailer.api.page::<UserId>(&path, cursor.as_deref()).await)?;
+        let Some((watchers, next)) = page else { return Ok(()) };
+        // Most tickets have no watchers, so the ticket is looked up only if there is one.
+        if letter.is_none() && !watchers.is_empty() {
+            debounce(received)?;
+            let view = TicketView::read(&mailer.api, ticket).await?;
+            let Some(mut view) = view.filter(|view| view.price_version <= about.version) else { return Ok(()) };
+            view.price = price;
+            letter = Some(price_changed(about, ticket, &view));
+        }
+        for watcher in watchers {
+            let Some(letter) = letter.clone() else { break };
+            told = told.and(mailer.send(watcher, &letter.with_reader(watcher)).await);
+        }
+        match next {
+            Some(next) => cursor = Some(next),
+            None => return told,
+        }
+    }
+}
+
+fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> Letter {
+    let subject = format!("Now {}: {}", money(view.price, view.currency), view.details.event_and_day());
+    let reason = "You receive this because you watch this ticket. You can stop that on its page.";
+    let letter =
+        Letter::new(PRICE_CHANGED, about, subject, reason).says("The price of a ticket that you watch has changed.");
+    about_ticket(letter, "Show the ticket", ticket, view)
+}
+
+async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Result<(), HandlerError> {
+    // After its end, the next in line has the offer.
+    let until = place.offered_until.filter(|until| until.ms > mailer.api.now_s() * 1_000);
+    let Some(until) = until.filter(|_| place.status == PlaceStatus::Offered) else { return Ok(()) };
+    let Some(view) = TicketView::read(&mailer.api, place.ticket_id).await? else { return Ok(()) };
+    let span = duration(until.ms.saturating_sub(about.time_ms));
+    let reason = "You receive this because you are in the line for this ticket. You can leave the line on its page.";
+    let letter = Letter::new(OFFER, about, format!("It is your turn: {}", view.details.event_and_day()), reason)
+        .says(format!("The ticket that you are waiting for is free again. It is kept for you for {span}."))
+        .says("After that it is offered to the next in line.");
+    mailer.send(place.user_id, &about_ticket(letter, "Buy it", place.ticket_id, &view)).await
+}
+
+/// Ends the letter with a ticket and a link to its page, where the reader can also stop such emails.
+fn about_ticket(letter: Letter, label: &'static str, ticket: TicketId, view: &TicketView) -> Letter {
+    let url = format!("{}/tickets/{ticket}", letter.site);
+    Letter { unsubscribe: Some(url.clone()), ..letter }.lists(view.on_sale(ticket)).leads(label, url)
+}

@@ -1,0 +1,217 @@
+//! The content of an email: subject, paragraphs, a list of tickets and a link.
+//!
+//! A letter has the same content in its plain and in its HTML part. Its name follows from its event, so a letter that
+//! is written again is the same one.
+
+use holdfast_events::order_number::order_number;
+use holdfast_ledger::id::{Id, OrderId, TicketId, UserId};
+
+use super::passes::Pass;
+
+pub(super) const BUYER: &str = "You receive this because you ordered tickets with this address.";
+pub(super) const SELLER: &str = "You receive this because you sell tickets with this address.";
+
+/// The kind of a letter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Template {
+    /// Part of the letter's identity and a label of the metrics, so it never changes.
+    pub(super) name: &'static str,
+    pub(super) limit: Limit,
+}
+
+/// Whether letters count towards the daily limit of an unconfirmed address, and in which group.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Limit {
+    Never,
+    Always(&'static str),
+    IfFree(&'static str),
+}
+
+impl Template {
+    /// For letters about money, and for those whose routes limit the requests.
+    pub(super) const fn unlimited(name: &'static str) -> Template {
+        Template { name, limit: Limit::Never }
+    }
+
+    /// For letters that a stranger can cause at no cost.
+    pub(super) const fn limited(name: &'static str, group: &'static str) -> Template {
+        Template { name, limit: Limit::Always(group) }
+    }
+
+    /// For letters that cost nothing only if their order is free.
+    pub(super) const fn limited_if_free(name: &'static str, group: &'static str) -> Template {
+        Template { name, limit: Limit::IfFree(group) }
+    }
+}
+
+/// A line of a letter's list: a ticket and its price, or a name and its value.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Line {
+    pub(super) title: String,
+    pub(super) price: String,
+    pub(super) ticket: Option<TicketId>,
+}
+
+/// A show, named once, and its tickets.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Group {
+    pub(super) name: String,
+    /// The start and the venue, as far as they are known.
+    pub(super) facts: Vec<String>,
+    pub(super) lines: Vec<Line>,
+}
+
+/// Tickets as a letter lists them: those of an order, of one of its sellers, or of a holder.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Purchase {
+    /// `None` for a reader who has not paid. They see neither prices nor the order's number.
+    pub(super) order: Option<OrderId>,
+    /// The show and its day, for the subject.
+    pub(super) event: String,
+    pub(super) groups: Vec<Group>,
+    pub(super) total: String,
+    /// The total is 0, so nobody pays.
+    pub(super) is_free: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Paragraph {
+    pub(super) text: String,
+    /// A user wrote it. It keeps its line breaks, and is set off from the shop's own words.
+    pub(super) is_quoted: bool,
+}
+
+/// The page to which the letter leads.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Link {
+    pub(super) label: &'static str,
+    pub(super) url: String,
+    /// The path, if the page needs the reader's session.
+    private_path: Option<String>,
+}
+
+/// One letter, without its reader.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Letter {
+    pub(super) template: Template,
+    /// Template, entity and version. The reader's id follows if one event has several readers.
+    pub(super) name: String,
+    /// Ledger time of the event.
+    pub(super) time_ms: u64,
+    /// The URL of the pages.
+    pub(super) site: String,
+    pub(super) subject: String,
+    /// The subject without the show, which the list names.
+    pub(super) heading: String,
+    pub(super) paragraphs: Vec<Paragraph>,
+    pub(super) groups: Vec<Group>,
+    /// They follow the groups.
+    pub(super) lines: Vec<Line>,
+    /// The valid codes of the listed tickets. `None` for a letter that carries no codes.
+    pub(super) passes: Option<Vec<Pass>>,
+    pub(super) link: Option<Link>,
+    /// The reason why the reader gets the letter.
+    pub(super) reason: &'static str,
+    /// The page on which the reader stops letters of this kind.
+    pub(super) unsubscribe: Option<String>,
+    /// It is about an order that costs nothing.
+    pub(super) is_free: bool,
+    /// A seller who has chosen the daily summary does not get it.
+    pub(super) is_in_summary: bool,
+}
+
+/// The event that a letter is about, and the address of the pages.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct About<'a> {
+    pub(super) entity: Id,
+    pub(super) version: u64,
+    pub(super) time_ms: u64,
+    /// Without a slash at its end.
+    pub(super) site: &'a str,
+}
+
+impl Letter {
+    pub(super) fn new(template: Template, about: About<'_>, subject: String, reason: &'static str) -> Letter {
+        Letter {
+            template,
+            name: format!("{}.{}.{}", template.name, about.entity, about.version),
+            time_ms: about.time_ms,
+            site: about.site.into(),
+            heading: subject.clone(),
+            subject,
+            paragraphs: Vec::new(),
+            groups: Vec::new(),
+            lines: Vec::new(),
+            passes: None,
+            link: None,
+            reason,
+            unsubscribe: None,
+            is_free: false,
+            is_in_summary: false,
+        }
+    }
+
+    pub(super) fn says(mut self, paragraph: impl Into<String>) -> Letter {
+        self.paragraphs.push(Paragraph { text: paragraph.into(), is_quoted: false });
+        self
+    }
+
+    /// Adds a user's words.
+    pub(super) fn quotes(mut self, text: impl Into<String>) -> Letter {
+        self.paragraphs.push(Paragraph { text: text.into(), is_quoted: true });
+        self
+    }
+
+    /// Adds a name and its value below the tickets.
+    pub(super) fn line(mut self, title: impl Into<String>, value: impl Into<String>) -> Letter {
+        self.lines.push(Line { title: title.into(), price: value.into(), ticket: None });
+        self
+    }
+
+    /// Adds the tickets, and for an order their sum and its number.
+    pub(super) fn lists(mut self, purchase: Purchase) -> Letter {
+        if let Some(heading) = self.subject.strip_suffix(&format!(": {}", purchase.event)) {
+            self.heading = heading.into();
+        }
+        (self.is_free, self.groups) = (purchase.is_free, purchase.groups);
+        match purchase.order {
+            Some(order) => self.line("Total", purchase.total).line("Order number", order_number(&order.to_string())),
+            None => self,
+        }
+    }
+
+    /// Leads to a page that opens without a session, or that only accounts have.
+    pub(super) fn leads(self, label: &'static str, url: String) -> Letter {
+        Letter { link: Some(Link { label, url, private_path: None }), ..self }
+    }
+
+    /// Leads to a page of the reader's own, which a guest opens through their link. `path` has no query.
+    pub(super) fn leads_in(self, about: About<'_>, label: &'static str, path: &str) -> Letter {
+        let link = Link { label, url: format!("{}{path}", about.site), private_path: Some(path.into()) };
+        Letter { link: Some(link), ..self }
+    }
+
+    /// Ends with the tickets, and leads the buyer to the order.
+    pub(super) fn about_order(self, about: About<'_>, label: &'static str, purchase: Purchase) -> Letter {
+        let path = purchase.order.map_or("/my/tickets".into(), |order| format!("/orders/{order}"));
+        self.lists(purchase).leads_in(about, label, &path)
+    }
+
+    /// Returns the letter for a guest, who cannot sign in: its link goes through `guest_link`.
+    pub(super) fn for_guest(self, guest_link: &str) -> Letter {
+        let Some(Link { label, private_path: Some(path), .. }) = self.link.clone() else { return self };
+        self.says("The link below opens your tickets without a password. Keep this email, and do not pass it on.")
+            .leads(label, format!("{guest_link}&next={}", path.replace('/', "%2F")))
+    }
+
+    /// Adds the reader to the letter's name, because its event has several.
+    pub(super) fn with_reader(mut self, reader: UserId) -> Letter {
+        self.name = format!("{}.{reader}", self.name);
+        self
+    }
+
+    /// Replaces the name, so that several events lead to one email. It has only letters, digits, `.` and `-`.
+    pub(super) fn named(self, name: String) -> Letter {
+        Letter { name, ..self }
+    }
+}

@@ -1,0 +1,137 @@
+//! What the [emails](super::emails) of all features use: reads orders and tickets, and sends letters.
+
+use std::time::Duration;
+
+use holdfast_events::consumer::{HandlerError, Received};
+use holdfast_events::wire::Body;
+use holdfast_ledger::event::EventType;
+use holdfast_ledger::id::{OrderId, TicketId, UserId};
+
+use super::delivery::Delivery;
+use super::letter::{About, Letter, Purchase};
+use super::orders::{self, Order};
+use super::passes;
+use crate::client::Signed;
+
+/// The email about a change waits this long, and is left out if another change has followed.
+const DEBOUNCE: Duration = Duration::from_secs(2);
+
+/// Postpones the first delivery of an event about a change.
+pub(super) fn debounce(received: &Received) -> Result<(), HandlerError> {
+    match received.deliveries {
+        1 => Err(HandlerError::Later(DEBOUNCE, "more changes may follow".into())),
+        _ => Ok(()),
+    }
+}
+
+/// The parts of an event by which a feature recognises its own.
+pub(super) trait Kind {
+    fn kind(&self) -> (EventType, &Body);
+}
+
+impl Kind for Received {
+    fn kind(&self) -> (EventType, &Body) {
+        (self.message.envelope.event_type, &self.message.body)
+    }
+}
+
+/// Reads what letters need, and sends them.
+pub(super) struct Mailer {
+    pub(super) api: Signed,
+    pub(super) public_url: String,
+    pub(super) delivery: Delivery,
+}
+
+impl Mailer {
+    pub(super) fn about(&self, received: &Received) -> About<'_> {
+        let event = &received.message.envelope;
+        About { entity: event.entity, version: event.version, time_ms: event.time_ms, site: &self.public_url }
+    }
+
+    /// Returns an order with the current descriptions of its tickets; `None` if the ledger does not have it.
+    pub(super) async fn order(&self, id: OrderId) -> Result<Option<Order>, HandlerError> {
+        Order::read(&self.api, id).await
+    }
+
+    /// Returns the current descriptions of tickets, without prices; `None` if the ledger has none of them.
+    pub(super) async fn tickets(&self, ids: &[TicketId]) -> Result<Option<Purchase>, HandlerError> {
+        orders::unpriced(&self.api, ids).await
+    }
+
+    /// Returns those of the tickets for which the user has a valid code.
+    pub(super) async fn held(&self, user: UserId, tickets: &[TicketId]) -> Result<Vec<TicketId>, HandlerError> {
+        let passes = passes::read(&self.api, user, tickets).await?;
+        Ok(passes.iter().flatten().map(|pass| pass.ticket_id).collect())
+    }
+
+    pub(super) async fn send(&self, reader: UserId, letter: &Letter) -> Result<(), HandlerError> {
+        self.delivery.send(reader, letter).await
+    }
+
+    /// Sends a letter to an address that a user has typed. It always counts towards the daily limit.
+    pub(super) async fn send_to_address(&self, address: &str, letter: &Letter) -> Result<(), HandlerError> {
+        self.delivery.send_to_address(address, letter).await
+    }
+
+    /// Sends a letter with the codes, the PDF and the calendar file of those `tickets` that the reader holds. With
+    /// `order`, a seat that they have bought again since is left out.
+    pub(super) async fn send_with_tickets(
+        &self,
+        reader: UserId,
+        letter: Letter,
+        tickets: &[TicketId],
+        order: Option<OrderId>,
+    ) -> Result<(), HandlerError> {
+        self.send(reader, &self.with_tickets(reader, letter, tickets, order).await?).await
+    }
+
+    /// Returns the letter that [`Mailer::send_with_tickets`] sends.
+    pub(super) async fn with_tickets(
+        &self,
+        reader: UserId,
+        letter: Letter,
+        tickets: &[TicketId],
+        order: Option<OrderId>,
+    ) -> Result<Letter, HandlerError> {
+        let mut passes = passes::read(&self.api, reader, tickets).await?;
+        if let Some((passes, order)) = passes.as_mut().zip(order) {
+            passes.retain(|pass| pass.order_id == order);
+        }
+        Ok(Letter { passes, ..letter })
+    }
+
+    pub(super) async fn tell_buyer(
+        &self,
+        order: OrderId,
+        letter: impl Fn(&Order) -> Letter + Send,
+    ) -> Result<(), HandlerError> {
+        let Some(order) = self.order(order).await? else { return Ok(()) };
+        self.send(order.buyer, &letter(&order)).await
+    }
+
+    pub(super) async fn tell_sellers(
+        &self,
+        order: OrderId,
+        letter: impl Fn(Purchase) -> Letter + Send,
+    ) -> Result<(), HandlerError> {
+        let Some(order) = self.order(order).await? else { return Ok(()) };
+        self.tell_sellers_of(&order, letter).await
+    }
+
+    /// Writes to each seller of the order. If one letter fails for now, the event is redelivered, and those who have
+    /// theirs are skipped.
+    pub(super) async fn tell_sellers_of(
+        &self,
+        order: &Order,
+        letter: impl Fn(Purchase) -> Letter + Send,
+    ) -> Result<(), HandlerError> {
+        let sales = order.sales();
+        let (is_one, mut told) = (sales.len() == 1, Ok(()));
+        for (seller, purchase) in sales {
+            let letter = letter(purchase);
+            let letter = if is_one { letter } else { letter.with_reader(seller) };
+            told = told.and(self.send(seller, &letter).await);
+        }
+        told
+    }
+}

@@ -1,0 +1,54 @@
+//! The codes that an email carries.
+//!
+//! A node signs them when the email is written, for the tickets that the reader holds at that moment. So no code is in
+//! an event, a webhook or a dead letter, and a code that is void by then is not sent.
+
+use holdfast_events::consumer::HandlerError;
+use holdfast_events::wire::Price;
+use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::limits::ORDER_TICKETS_MAX;
+use holdfast_ledger::money::Currency;
+use serde::Deserialize;
+
+use super::format::Details;
+use super::lookup::found;
+use crate::client::Signed;
+
+/// A ticket with its valid code.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Pass {
+    pub(super) ticket_id: TicketId,
+    pub(super) order_id: OrderId,
+    #[serde(flatten)]
+    pub(super) details: Details,
+    /// `None` if the holder has received the ticket from somebody else.
+    pub(super) price: Option<Price>,
+    pub(super) currency: Currency,
+    /// The text in the QR code's address.
+    pub(super) code: String,
+    pub(super) calendar: CalendarKey,
+}
+
+/// The identity and the revision of a ticket's calendar entry.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub(super) struct CalendarKey {
+    pub(super) id: String,
+    pub(super) sequence: u64,
+}
+
+/// Returns those of `tickets` that `holder` has a valid code for. `None` if the node is of a build without the route.
+pub(super) async fn read(
+    api: &Signed,
+    holder: UserId,
+    tickets: &[TicketId],
+) -> Result<Option<Vec<Pass>>, HandlerError> {
+    let mut passes = Vec::with_capacity(tickets.len());
+    for tickets in tickets.chunks(ORDER_TICKETS_MAX) {
+        let ids: Vec<String> = tickets.iter().map(TicketId::to_string).collect();
+        let path = format!("/api/services/users/{holder}/tickets?ids={}", ids.join(","));
+        let Some(found) = found(api.get::<Vec<Pass>>(&path).await)? else { return Ok(None) };
+        passes.extend(found);
+    }
+    Ok(Some(passes))
+}

@@ -1,0 +1,229 @@
+//! Refunds of single tickets or of an amount, at the provider.
+//!
+//! Idempotency keys expire, and the provider would pay a repeated partial refund twice. So each refund carries its id,
+//! and the charge's refunds are read before every attempt. The same read finds refunds that failed later, and those
+//! that a restore has lost.
+
+use holdfast_events::wire::refunds::RefundState;
+use holdfast_ledger::planted::{Bug, at_work};
+use serde_json::{Value, json};
+use tracing::{info, warn};
+
+use super::provider::{
+    MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission,
+};
+use super::row::{PaymentRow, RefundRow};
+use super::step::{StepError, cut};
+use crate::client::{RequestError, Signed};
+
+/// How often a charge is read in a row while the ledger still changes because of it.
+const READS_MAX: usize = 4;
+
+/// A request that brings the ledger in line with the provider.
+#[derive(Debug, PartialEq)]
+struct Record {
+    step: &'static str,
+    body: Value,
+}
+
+impl Record {
+    fn result(refund: &RefundRow, attempt: u32, state: &Refund) -> Record {
+        let (result, failure) = match state {
+            Refund::Arrived => ("done", None),
+            Refund::Pending => ("pending", None),
+            Refund::Failed(why) => ("failed", Some(cut(why))),
+        };
+        let body = json!({ "refundId": refund.id, "attempt": attempt, "result": result, "failure": failure });
+        Record { step: "refund-result", body }
+    }
+
+    fn key_used(refund: &RefundRow) -> Record {
+        let body = json!({ "refundId": refund.id, "attempt": refund.attempt, "result": "key_used" });
+        Record { step: "refund-result", body }
+    }
+
+    fn lost(tag: &RefundTag) -> Record {
+        Record {
+            step: "lost-refund",
+            body: json!({ "refundId": tag.id, "reason": tag.reason, "amounts": tag.amounts }),
+        }
+    }
+}
+
+/// The refunds of one payment.
+pub(super) struct Refunds<'a> {
+    pub api: &'a Signed,
+    pub provider: &'a dyn PaymentProvider,
+    pub intent_id: &'a str,
+}
+
+impl Refunds<'_> {
+    /// Takes the next step of a payment's current refund. `key` is the idempotency key of its attempt.
+    pub async fn advance(&self, row: &PaymentRow, refund: &RefundRow, key: &str) -> Result<PaymentRow, StepError> {
+        if at_work(Bug::RefundRetryPaysAgain) {
+            return self.submit(row, refund, &format!("{key}:{}", rand::random::<u32>())).await;
+        }
+        let listed = match self.provider.refunds(self.intent_id, &row.currency).await {
+            Err(ProviderError::Refused(code)) => return self.record_state(row, refund, Refund::Failed(code)).await,
+            listed => listed?,
+        };
+        if let Some(changed) = self.record_all(row, news(row, &listed)).await? {
+            return Ok(changed);
+        }
+        let is_there = live(refund, &listed).is_some();
+        // Refunds in the provider's dashboard may leave too little for this one. They count once they have arrived.
+        let in_flight = listed.iter().any(|other| other.state == Refund::Pending);
+        let taken_minor: u64 = listed.iter().filter(|other| other.is_live()).map(|other| other.amount_minor).sum();
+        if is_there || (in_flight && taken_minor + refund.amount_minor > row.amount_minor) {
+            return self.record_state(row, refund, Refund::Pending).await;
+        }
+        self.submit(row, refund, key).await
+    }
+
+    async fn submit(&self, row: &PaymentRow, refund: &RefundRow, key: &str) -> Result<PaymentRow, StepError> {
+        let RefundRow { id, attempt, reason, amount_minor, .. } = *refund;
+        let tag = RefundTag { id, attempt, reason, amounts: refund.amounts.clone() };
+        let currency = row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?;
+        match self.provider.refund_part(key, self.intent_id, &NewRefund { tag, amount_minor, currency }).await {
+            Ok(Submission::Made(state)) => self.record_state(row, refund, state).await,
+            Ok(Submission::KeyUsed) => Ok(self.record(row, &Record::key_used(refund)).await?),
+            Err(ProviderError::Refused(code) | ProviderError::Declined(code)) => {
+                // Another instance may have made it, or money that went back in another way may have shrunk it.
+                let row = self.synchronise(self.reread(row).await?).await?;
+                match row.current_refund() == Some(refund) {
+                    true => self.record_state(&row, refund, Refund::Failed(code)).await,
+                    false => Ok(row),
+                }
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    async fn record_state(&self, row: &PaymentRow, refund: &RefundRow, state: Refund) -> Result<PaymentRow, StepError> {
+        if state == Refund::Pending && refund.status == RefundState::Pending {
+            return Err(StepError::Waits);
+        }
+        let row = self.record(row, &Record::result(refund, refund.attempt, &state)).await?;
+        if state == Refund::Pending { Err(StepError::Waits) } else { Ok(row) }
+    }
+
+    /// Records all that the provider knows and the ledger does not. The caller has read `row` before this call, so the
+    /// provider's response is the newer one.
+    pub async fn synchronise(&self, mut row: PaymentRow) -> Result<PaymentRow, StepError> {
+        for _ in 0..READS_MAX {
+            let back = self.provider.money_back(&self.provider.inspect(self.intent_id).await?).await?;
+            match self.record_differences(&row, &back).await? {
+                Some(changed) => row = changed,
+                None => break,
+            }
+        }
+        Ok(row)
+    }
+
+    /// Records the differences from one read of the charge. Returns the payment, if there were any.
+    async fn record_differences(&self, row: &PaymentRow, back: &MoneyBack) -> Result<Option<PaymentRow>, RequestError> {
+        let mut records: Vec<Record> = outside(row, back).into_iter().chain(news(row, &back.refunds)).collect();
+        if let Some(status) = back.dispute.filter(|dispute| row.dispute != Some(*dispute)) {
+            records.push(Record { step: "dispute", body: json!({ "status": status }) });
+        }
+        self.record_all(row, records).await
+    }
+
+    async fn record_all(&self, row: &PaymentRow, records: Vec<Record>) -> Result<Option<PaymentRow>, RequestError> {
+        let mut changed = None;
+        for record in records {
+            changed = Some(self.record(row, &record).await?);
+        }
+        Ok(changed.filter(|changed| changed.version != row.version || changed.refunds != row.refunds))
+    }
+
+    async fn record(&self, row: &PaymentRow, Record { step, body }: &Record) -> Result<PaymentRow, RequestError> {
+        let (payment, order) = (row.id, row.order_id);
+        match *step {
+            "lost-refund" => warn!(%payment, %order, %body, "the provider has a refund that the restored ledger lacks"),
+            "dispute" => warn!(%payment, %order, %body, "the buyer disputes the payment at their bank"),
+            "outside-refunds" => info!(%payment, %order, %body, "money was given back at the provider"),
+            _ if body["result"] == "failed" => {
+                warn!(%payment, %order, %body, "a refund failed: an operator has to look")
+            }
+            _ => {}
+        }
+        self.api.post(&format!("/api/services/payments/{payment}/{step}"), body).await
+    }
+
+    async fn reread(&self, row: &PaymentRow) -> Result<PaymentRow, RequestError> {
+        self.api.get(&format!("/api/services/payments/{}", row.id)).await
+    }
+}
+
+/// Returns the provider's refunds that were made for this one.
+pub(super) fn attempts<'a>(
+    refund: &RefundRow,
+    listed: &'a [ProviderRefund],
+) -> impl Iterator<Item = (u32, &'a ProviderRefund)> + use<'a> {
+    let id = refund.id;
+    listed.iter().filter_map(move |other| Some((other.tag.as_ref().filter(|tag| tag.id == id)?.attempt, other)))
+}
+
+/// Returns the attempt of a refund that has not failed. One that has arrived comes first.
+fn live<'a>(refund: &RefundRow, listed: &'a [ProviderRefund]) -> Option<(u32, &'a ProviderRefund)> {
+    attempts(refund, listed).filter(|(_, it)| it.is_live()).max_by_key(|(_, it)| it.state == Refund::Arrived)
+}
+
+/// Returns the tag of a refund that an earlier lineage of the ledger has made, and that this one lacks.
+pub(super) fn lost<'a>(row: &PaymentRow, refund: &'a ProviderRefund) -> Option<&'a RefundTag> {
+    let is_lost = |tag: &&RefundTag| tag.id.0.lineage() < row.lineage && row.refunds.iter().all(|it| it.id != tag.id);
+    refund.tag.as_ref().filter(is_lost).filter(|_| refund.is_live() && row.takes_line_refunds())
+}
+
+/// Returns the records of lost refunds, and of those whose state at the provider is news to the ledger.
+fn news(row: &PaymentRow, listed: &[ProviderRefund]) -> Vec<Record> {
+    let lost = listed.iter().filter_map(|refund| lost(row, refund)).map(Record::lost);
+    let known = row.refunds.iter().filter(|refund| refund.amount_minor > 0);
+    lost.chain(known.filter_map(|refund| result(refund, listed))).collect()
+}
+
+fn result(refund: &RefundRow, listed: &[ProviderRefund]) -> Option<Record> {
+    use RefundState::{Done, Failed, Owed, Pending, Requested};
+    if let Some((attempt, found)) = live(refund, listed) {
+        // A failure is final for its attempt, so only a later one can overrule it.
+        let attempt = attempt.max(refund.attempt + u32::from(refund.status == Failed));
+        let is_news = matches!(
+            (&found.state, refund.status),
+            (Refund::Arrived, Owed | Requested | Pending | Failed) | (Refund::Pending, Requested | Failed)
+        );
+        return is_news.then(|| Record::result(refund, attempt, &found.state));
+    }
+    let (attempt, failed) = attempts(refund, listed).max_by_key(|(attempt, _)| *attempt)?;
+    let is_news = match refund.status {
+        Owed | Requested => attempt >= refund.attempt,
+        Pending | Done => !refund.untagged,
+        Failed => attempt > refund.attempt,
+    };
+    is_news.then(|| Record::result(refund, attempt.max(refund.attempt), &failed.state))
+}
+
+/// Returns the record of the money that went back without one of our ids, if the ledger has another sum.
+fn outside(row: &PaymentRow, back: &MoneyBack) -> Option<Record> {
+    if row.refunds.is_empty() {
+        return None;
+    }
+    let has_arrived = |refund: &&RefundRow| attempts(refund, &back.refunds).any(|(_, it)| it.state == Refund::Arrived);
+    let lost = back.refunds.iter().filter(|it| it.state == Refund::Arrived && lost(row, it).is_some());
+    let ours_minor: u64 = row.refunds.iter().filter(has_arrived).map(|refund| refund.amount_minor).sum();
+    let untagged_minor = back.refunded_minor.saturating_sub(ours_minor + lost.map(|it| it.amount_minor).sum::<u64>());
+    let failure = back.refunds.iter().find(|it| it.tag.is_none() && !it.is_live()).map(|it| &it.state);
+    // A service that knows no ids may have made one of our refunds.
+    let by_old_service =
+        row.refunds.iter().find(|it| it.untagged && it.status == RefundState::Done && !has_arrived(it));
+    let old_minor = by_old_service.map_or(0, |refund| refund.amount_minor);
+    if let (Some(refund), Some(failure)) = (by_old_service, failure)
+        && untagged_minor <= row.outside_minor()
+    {
+        return Some(Record::result(refund, refund.attempt, failure));
+    }
+    let outside_minor = untagged_minor.saturating_sub(old_minor);
+    let failure = failure.and_then(|state| if let Refund::Failed(why) = state { Some(cut(why)) } else { None });
+    let body = json!({ "version": row.version, "outsideMinor": outside_minor, "failure": failure });
+    (outside_minor != row.outside_minor()).then_some(Record { step: "outside-refunds", body })
+}

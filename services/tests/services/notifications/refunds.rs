@@ -1,0 +1,70 @@
+//! Emails about refunds of single tickets or of an amount, and about requests for them.
+
+use holdfast_ledger::entities::{RefundLine, RefundReason, RefundStatus};
+
+use super::*;
+
+fn refund(number: u32, reason: RefundReason, status: RefundStatus, amount_minor: u64) -> Event {
+    let body = EventBody::Refund {
+        order: order(),
+        payment: Some(PaymentId(id(4))),
+        user: buyer(),
+        reason,
+        status,
+        lines: vec![RefundLine { ticket: ticket(), show: None, amount_minor }],
+        currency: Currency::USD,
+        attempt: 0,
+        failure: None,
+    };
+    event(EventType::RefundUpdated, id(number), 2, body)
+}
+
+/// Returns the routes of an order with these further members, whose seller has an address.
+fn routes_with(members: Value) -> Routes {
+    let routes = Routes::with_buyer("Gala");
+    let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
+    routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
+    routes.change(format!("GET /api/services/orders/{}", order()), members);
+    routes
+}
+
+#[tokio::test]
+async fn a_refund_is_told_once_with_its_tickets_and_amount() {
+    use RefundReason::{Amount, Cancellation, Request};
+    let routes = routes_with(json!({ "refunds": [{ "version": 2, "amountMinor": 1_250, "orderVersion": 5 }] }));
+    let (sent, mut running) = started(&routes).await;
+    for event in [
+        refund(20, Request, RefundStatus::Pending, 1_250),
+        refund(21, Request, RefundStatus::Done, 1_250),
+        order_event(EventType::OrderRefunded, 5, OrderStatus::Refunded),
+        refund(22, Amount, RefundStatus::Done, 300),
+        refund(23, Amount, RefundStatus::Done, 0),
+        refund(24, Cancellation, RefundStatus::Done, 1_999),
+        refund(25, Cancellation, RefundStatus::Failed, 1_999),
+    ] {
+        running.publish(&event).await;
+    }
+    running.has_handled_all().await;
+    let mut names = sent.names();
+    names.sort();
+    let expected = [("partly-refunded", 22), ("refund-failed", 25), ("refunded", 21), ("sale-refunded", 21)];
+    assert_eq!(names, expected.map(|(template, number)| format!("{template}.{}.2", id(number))));
+    let text = &sent.texts("refunded.")[0];
+    assert!(text.contains("We have given back $12.50.") && text.contains("Oracle Park"), "{text}");
+    running.end().await;
+}
+
+#[tokio::test]
+async fn a_seller_is_told_of_a_request_that_waits_for_them() {
+    let routes = routes_with(json!({ "refundRequest": { "reason": "We are ill", "openTicketIds": [ticket()] } }));
+    let (sent, mut running) = started(&routes).await;
+    let more = More::RefundRequest { refunded_minor: 0, asked_ms: TIME_MS, answer: None };
+    running.publish(&Event { more, ..order_event(EventType::OrderUpdated, 3, OrderStatus::Complete) }).await;
+    running.has_handled_all().await;
+    let texts = sent.texts("refund-asked.");
+    assert!(
+        texts.len() == 1 && texts[0].contains("seller@example.org") && texts[0].contains("We are ill"),
+        "{texts:?}"
+    );
+    running.end().await;
+}

@@ -1,0 +1,168 @@
+//! Refunds of a part of a charge: each is paid once, whatever else happens to the charge.
+
+use std::sync::Arc;
+
+use holdfast_events::wire::refunds::RefundReason;
+use holdfast_ledger::command::{Command, RefundPart, Service};
+use holdfast_ledger::id::{Id, RefundId};
+use holdfast_ledger::money::Currency;
+use holdfast_services::payments::PaymentProgress;
+use holdfast_services::payments::account::AccountWatch;
+use holdfast_services::payments::provider::{NewRefund, PaymentProvider, ProviderError, RefundTag};
+use holdfast_services::payments::reconcile::{Kind, reconcile};
+use holdfast_services::payments::sandbox::Sandbox;
+use serde_json::{Value, json};
+
+use super::provider::{Forgetful, Scripted};
+use super::world::{Person, World, usual};
+
+/// An order of 20 dollars whose payment is captured. No service runs.
+struct Paid {
+    world: World,
+    bank: Arc<Sandbox>,
+    buyer: Person,
+    order: String,
+    payment: String,
+    intent: String,
+}
+
+impl Paid {
+    async fn new() -> Paid {
+        let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+        let (buyer, order, payment) = world.paid_with("tok_visa").await;
+        assert_eq!(world.saga(bank.clone()).take_up(payment.parse().unwrap()).await, PaymentProgress::Done);
+        let intent = bank.charges()[0].intent_id.clone();
+        Paid { world, bank, buyer, order, payment, intent }
+    }
+
+    async fn refund(&self, amount: &str) {
+        let part = RefundPart::Amount(amount.parse().unwrap());
+        self.world.as_system(Command::RefundLines { order: self.order.parse().unwrap(), part }).await;
+    }
+
+    async fn work(&self, provider: Arc<dyn PaymentProvider>) -> PaymentProgress {
+        self.world.saga(provider).take_up(self.payment.parse().unwrap()).await
+    }
+
+    /// Returns the amounts of the provider's refunds, oldest first.
+    fn paid_back(&self) -> Vec<u64> {
+        self.bank.refunds_of(&self.intent).iter().rev().map(|refund| refund.amount_minor).collect()
+    }
+
+    /// Returns the ledger's refunds, and all that it counts as refunded.
+    async fn recorded(&self) -> Value {
+        let row = self.world.payment(&self.payment).await;
+        let refunds: Vec<_> =
+            row["refunds"].as_array().unwrap().iter().map(|it| [&it["status"], &it["amountMinor"]]).collect();
+        json!([refunds, row["refundedMinor"]])
+    }
+
+    /// Makes a refund at the provider, as another instance or a lost history would.
+    async fn pay_back(&self, id: RefundId, attempt: u32, amount_minor: u64) {
+        let tag = RefundTag { id, attempt, reason: RefundReason::Amount, amounts: vec![Some(amount_minor)] };
+        let refund = NewRefund { tag, amount_minor, currency: Currency::USD };
+        self.bank.refund_part(&format!("{id}-{attempt}"), &self.intent, &refund).await.unwrap();
+    }
+
+    /// Has the charge read, as after a webhook, until the ledger has this refunded amount.
+    async fn watch_until(&self, refunded_minor: u64) {
+        let (api, saga) = (self.world.signed(Service::Payments), self.world.saga(self.bank.clone()));
+        let (account, watching) = AccountWatch { api, provider: self.bank.clone(), saga, has_webhooks: true }.start();
+        assert!(account.look_at(self.intent.clone()));
+        tokio::select! {
+            () = watching => unreachable!("it watches until it is dropped"),
+            _ = self.world.payment_until(&self.payment, |row| row["refundedMinor"] == refunded_minor) => {}
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_lost_response_and_a_forgotten_key_pay_once() {
+    let mut paid = Paid::new().await;
+    paid.refund("5").await;
+    paid.refund("5").await;
+    let forgetful = Arc::new(Forgetful::new(paid.bank.clone()));
+    for _ in 0..2 {
+        assert!(matches!(paid.work(forgetful.clone()).await, PaymentProgress::Away(_)));
+    }
+    assert_eq!(paid.work(forgetful).await, PaymentProgress::Done);
+    assert_eq!(paid.paid_back(), [500, 500]);
+    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 500]], 1_000]));
+    assert_eq!(paid.buyer.order_status(&paid.order).await, "complete");
+}
+
+/// Release f9c267a refunds all that is left of a charge whenever `next` is `refund`.
+#[tokio::test]
+async fn an_old_service_is_shown_only_the_refund_of_all_that_is_left() {
+    let mut paid = Paid::new().await;
+    let (api, path) =
+        (paid.world.signed(Service::Payments), format!("/api/services/payments/{}/refunded", paid.payment));
+    paid.refund("5").await;
+    assert_eq!(paid.world.payment(&paid.payment).await["next"], Value::Null);
+    assert_eq!(api.post::<Value>(&path, &json!({})).await.unwrap_err().code(), Some("payment_conflict"));
+    paid.work(paid.bank.clone()).await;
+    paid.refund("15").await;
+    assert_eq!(paid.world.payment(&paid.payment).await["next"], "refund");
+    paid.bank.refund("", &paid.intent).await.unwrap();
+    api.post::<Value>(&path, &json!({})).await.unwrap();
+    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 1_500]], 2_000]));
+    assert_eq!(paid.buyer.order_status(&paid.order).await, "refunded");
+}
+
+#[tokio::test]
+async fn a_refund_that_a_restore_lost_is_not_paid_again() {
+    let paid = Paid::new().await;
+    paid.pay_back(RefundId(Id::mint(0, 1_000_000, 0)), 0, 500).await;
+    paid.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    paid.refund("5").await;
+    assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);
+    assert_eq!(paid.paid_back(), [500]);
+    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 0]], 500]));
+}
+
+#[tokio::test]
+async fn a_refund_in_the_dashboard_is_counted_apart_and_shrinks_ours() {
+    let mut paid = Paid::new().await;
+    paid.refund("5").await;
+    paid.work(paid.bank.clone()).await;
+    paid.bank.give_back(&paid.intent, Some(300)).unwrap();
+    paid.watch_until(800).await;
+    paid.refund("10").await;
+    paid.bank.give_back(&paid.intent, Some(800)).unwrap();
+    assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);
+    assert_eq!(paid.paid_back(), [500, 300, 800, 400]);
+    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 400]], 2_000]));
+    assert_eq!(paid.buyer.order_status(&paid.order).await, "refunded");
+}
+
+#[tokio::test]
+async fn a_rejected_refund_fails_and_blocks_no_other() {
+    let paid = Paid::new().await;
+    paid.refund("5").await;
+    paid.refund("3").await;
+    let rejecting = Arc::new(Scripted::default());
+    Scripted::refunds(&rejecting, Err(ProviderError::Refused("charge_not_refundable".into())));
+    assert_eq!(paid.work(rejecting).await, PaymentProgress::Done);
+    assert_eq!(paid.recorded().await, json!([[["failed", 500], ["failed", 300]], 0]));
+    let refund = paid.world.payment(&paid.payment).await["refunds"][1]["id"].as_str().unwrap().parse().unwrap();
+    paid.world.as_system(Command::RetryRefund { order: paid.order.parse().unwrap(), refund }).await;
+    paid.work(paid.bank.clone()).await;
+    assert_eq!(paid.recorded().await, json!([[["failed", 500], ["done", 300]], 300]));
+}
+
+#[tokio::test]
+async fn reconcile_knows_partial_refunds_and_finds_one_that_was_paid_twice() {
+    let paid = Paid::new().await;
+    let api = paid.world.signed(Service::Payments);
+    paid.refund("5").await;
+    assert_eq!(reconcile(&api, &*paid.bank).await.unwrap().under_way, 1);
+    paid.work(paid.bank.clone()).await;
+    let report = reconcile(&api, &*paid.bank).await.unwrap();
+    assert_eq!((report.differences, report.captured_minor["USD"]), (Vec::new(), 1_500));
+    paid.pay_back(paid.bank.refunds_of(&paid.intent)[0].tag.as_ref().unwrap().id, 1, 500).await;
+    let kinds =
+        async || reconcile(&api, &*paid.bank).await.unwrap().differences.iter().map(|it| it.kind).collect::<Vec<_>>();
+    assert_eq!(kinds().await, [Kind::RefundDiffers]);
+    paid.watch_until(1_000).await;
+    assert_eq!(kinds().await, [Kind::RefundedTwice]);
+}

@@ -1,0 +1,178 @@
+//! The check of emails against the events that cause them. An email's name is `template.entity.version`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::checks::evidence::{Cause, Evidence, PostedMail, Row, Subject};
+use crate::checks::trading::Model;
+use crate::clients::request::Request;
+
+/// Returns the templates of the emails that an event requires, each with its reader. [`Context::excuses`] has the
+/// exceptions.
+pub(super) fn required(row: &Row) -> Vec<(&'static str, &str)> {
+    let template = match (row.kind.as_str(), row.detail.as_str(), &row.subject) {
+        ("order:completed" | "order:reinstated", ..) => "confirmed",
+        ("order:cancelled", "expired", _) => "expired",
+        ("payment:updated", "refunded", _) => "refunded",
+        (.., Subject::Refund(refund)) if refund.is_done && refund.amount_minor() > 0 => match refund.cause {
+            // Its notice has named the sum.
+            Cause::Cancellation => return Vec::new(),
+            Cause::Amount => "partly-refunded",
+            Cause::Tickets | Cause::Resale | Cause::Provider => "refunded",
+        },
+        (.., Subject::Transfer { recipient, .. }) => {
+            return vec![("transfer-accepted", &row.user), ("transfer-received", recipient)];
+        }
+        ("resale:listed", ..) => "resale-listed",
+        ("resale:sold", "refunded", _) => "resale-sold",
+        ("notice:created", "cancellation", _) => "show-cancelled",
+        ("notice:created", "move", _) => "show-moved",
+        _ => return Vec::new(),
+    };
+    vec![(template, &row.user)]
+}
+
+/// Returns the templates of the emails that may follow from an event, depending on when it is handled.
+fn optional(row: &Row) -> &'static [&'static str] {
+    match (row.kind.as_str(), row.detail.as_str()) {
+        ("order:created", _) => &["locked"],
+        ("order:completed" | "order:reinstated", _) => &["sale"],
+        ("order:refunded" | "refund:updated", _) => &["sale-refunded"],
+        // A refund without money is done at once, and still returns its tickets.
+        ("refund:requested", _) => &["refunded", "sale-refunded"],
+        ("order:cancelled", _) => &["unavailable"],
+        ("order:updated", _) => &["refund-asked", "refund-refused"],
+        ("payment:updated", _) => &["refund-failed"],
+        ("transfer:voided", _) => &["transfer-voided"],
+        ("resale:ended", _) => &["resale-ended"],
+        ("line:offered", _) => &["offer"],
+        ("ticket:updated", "price") => &["price-changed"],
+        ("user:reset_requested", _) => &["reset"],
+        ("user:verification_requested", _) => &["verification"],
+        _ => &[],
+    }
+}
+
+/// The facts of a run that decide whether an email is due, and whether its text may change.
+struct Context<'a> {
+    evidence: &'a Evidence,
+    sales: Model<'a>,
+    guests: BTreeSet<&'a str>,
+    /// The loose tickets and the shows that somebody has tried to move.
+    moved: BTreeSet<&'a str>,
+}
+
+impl<'a> Context<'a> {
+    fn of(evidence: &'a Evidence) -> Context<'a> {
+        let moved = evidence.calls.iter().chain(&evidence.lost).filter_map(|call| call.request.moves()).collect();
+        let begun = evidence.answered().filter(|(call, _)| call.request == Request::BeginGuest);
+        let guests = begun.filter_map(|(_, answer)| answer.id.as_deref()).collect();
+        Context { evidence, sales: Model::of(evidence), guests, moved }
+    }
+
+    /// Returns the tickets that an event's emails describe.
+    fn tickets(&self, row: &'a Row) -> &'a [String] {
+        let of_order = |order: &String| self.evidence.orders.get(order).map_or(&[][..], |end| &end.tickets);
+        match &row.subject {
+            Subject::Order { tickets, .. } | Subject::Transfer { tickets, .. } => tickets,
+            Subject::Payment { order, .. } => of_order(order),
+            Subject::Refund(refund) => of_order(&refund.order),
+            Subject::Resale(resale) => std::slice::from_ref(&resale.ticket),
+            _ => &[],
+        }
+    }
+
+    fn has_moved(&self, ticket: &str) -> bool {
+        self.moved.iter().any(|moved| self.evidence.shows.is_part_of(ticket, moved))
+    }
+
+    /// Returns whether a repeated email may differ, because it describes the seats and the show as they are by then.
+    fn may_vary(&self, row: &'a Row) -> bool {
+        let is_moved_show = matches!(&row.subject, Subject::Notice { show } if self.moved.contains(show.as_str()));
+        is_moved_show || self.tickets(row).iter().any(|ticket| self.has_moved(ticket))
+    }
+
+    /// Returns whether an email may be missing.
+    fn excuses(&self, template: &str, row: &'a Row) -> bool {
+        let is_cancelled = |ticket: &String| self.sales.cancellation_of(self.evidence, ticket).is_some();
+        let is_change = |it: &&Row| it.seq > row.seq && matches!(it.kind.as_str(), "show:moved" | "show:cancelled");
+        match (template, &row.subject) {
+            // A guest who has not paid may have no address.
+            ("expired", _) => self.guests.contains(row.user.as_str()),
+            // The notice of the cancellation, or of a later move, has to stay the newest email.
+            ("confirmed", Subject::Order { tickets, .. }) => tickets.iter().all(is_cancelled),
+            ("show-moved", Subject::Notice { show }) => {
+                self.evidence.events.rows.iter().filter(is_change).any(|later| later.entity == *show)
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns whether the event is about a payment whose refunds have emails of their own.
+    fn is_itemised(&self, row: &Row) -> bool {
+        matches!(&row.subject, Subject::Payment { order, .. } if self.sales.itemised.contains(order.as_str()))
+    }
+}
+
+/// An email that an event causes.
+struct Expected<'a> {
+    reader: &'a str,
+    is_due: bool,
+    may_vary: bool,
+}
+
+/// Returns the emails with a known reader by name, and the names of the others that may be sent.
+fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<String>) {
+    let (seen, context) = (&evidence.events, Context::of(evidence));
+    let name = |template: &str, row: &Row| format!("{template}.{}.{}", row.entity, row.version);
+    let (mut known, mut possible) = (BTreeMap::new(), BTreeSet::new());
+    for row in seen.rows.iter().filter(|row| !context.is_itemised(row)) {
+        for (template, reader) in required(row) {
+            // No consumer may have received the event: its lineage has ended, or a broker has lost it for good.
+            let is_due = seen.is_due(row) && !context.excuses(template, row);
+            known.insert(name(template, row), Expected { reader, is_due, may_vary: context.may_vary(row) });
+        }
+    }
+    for row in seen.rows.iter().chain(&seen.lost) {
+        possible.extend(optional(row).iter().map(|template| name(template, row)));
+        if matches!(row.subject, Subject::Order { .. }) && context.may_vary(row) {
+            possible.insert(format!("corrected.{}", row.entity));
+        }
+    }
+    for row in &seen.lost {
+        // A lost event has happened, and may happen again with other content.
+        possible.extend(required(row).into_iter().map(|(template, _)| name(template, row)));
+    }
+    (known, possible)
+}
+
+/// Checks that every required email was sent to the right reader, and no other email was sent. Repeated emails must be
+/// identical.
+pub fn mails(evidence: &Evidence) -> Vec<String> {
+    let seen = &evidence.events;
+    let (known, possible) = expected(evidence);
+    let mut wrong = Vec::new();
+    let mut sent: BTreeMap<&str, &PostedMail> = BTreeMap::new();
+    for mail in &seen.mails {
+        let first = *sent.entry(&mail.name).or_insert(mail);
+        match known.get(&mail.name) {
+            Some(Expected { reader, may_vary, .. }) => {
+                if *mail != *first && !may_vary && !possible.contains(&mail.name) {
+                    wrong.push(format!("email {} was sent with two texts", mail.name));
+                }
+                if seen.addresses.get(*reader).is_some_and(|address| *address != mail.reader) {
+                    wrong.push(format!("email {} went to {}", mail.name, mail.reader));
+                }
+            }
+            None if possible.contains(&mail.name) => {}
+            // The name of an email with several readers ends with the reader, that of a correction with a hash.
+            None if mail.name.rsplit_once('.').is_some_and(|(event, _)| possible.contains(event)) => {}
+            None => wrong.push(format!("email {} was sent without a cause", mail.name)),
+        }
+    }
+    let banned: BTreeSet<&str> =
+        seen.rows.iter().filter(|row| row.kind == "user:banned").map(|row| row.user.as_str()).collect();
+    let due = known.iter().filter(|(_, email)| seen.at_rest && email.is_due && !banned.contains(email.reader));
+    let missing = due.filter(|(name, _)| !sent.contains_key(name.as_str()));
+    wrong.extend(missing.map(|(name, _)| format!("email {name} was never sent")));
+    wrong
+}

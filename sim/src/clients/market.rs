@@ -1,0 +1,66 @@
+//! What clients tell each other outside the shop: links of transfers, listings, codes, and gates.
+
+use std::collections::BTreeMap;
+
+use rand::RngExt;
+use rand::rngs::SmallRng;
+
+use super::trade::{Code, Gate};
+
+/// The number of newest items among which a client picks. It is small, so that clients often race for the same one.
+const NEWEST: usize = 3;
+
+/// An offered transfer.
+#[derive(Debug, Clone)]
+pub struct Link {
+    pub transfer: String,
+    pub token: String,
+}
+
+/// A ticket that its buyer has listed for resale.
+#[derive(Debug, Clone)]
+pub struct Offer {
+    pub ticket: String,
+    pub listing: String,
+    pub price_minor: u64,
+}
+
+/// A code that a holder has seen. Holders keep their old ones, as screenshots.
+#[derive(Debug, Clone)]
+pub struct SignedCode {
+    pub code: Code,
+    pub text: String,
+    pub show: Option<String>,
+}
+
+/// The shared knowledge of all clients. Nothing is removed, so clients also try used links and ended listings.
+#[derive(Debug, Default)]
+pub struct Market {
+    pub links: Vec<Link>,
+    pub offers: Vec<Offer>,
+    /// The tickets whose listing somebody has paid for.
+    pub resold: Vec<String>,
+    pub codes: Vec<SignedCode>,
+    /// The tickets that their holders have offered or listed, so that they may have several codes.
+    pub traded: Vec<String>,
+    /// The gate of each organised show.
+    pub gates: BTreeMap<String, Gate>,
+}
+
+impl Market {
+    pub fn add_code(&mut self, signed: SignedCode) {
+        if self.codes.iter().all(|known| known.code != signed.code) {
+            self.codes.push(signed);
+        }
+    }
+}
+
+/// Picks one of the newest items.
+pub fn recent<T: Clone>(rng: &mut SmallRng, items: &[T]) -> Option<T> {
+    any(rng, &items[items.len().saturating_sub(NEWEST)..])
+}
+
+/// Picks any item.
+pub fn any<T: Clone>(rng: &mut SmallRng, items: &[T]) -> Option<T> {
+    items.get(rng.random_range(0..items.len().max(1))).cloned()
+}

@@ -1,0 +1,138 @@
+//! The bank's record of one charge, with its refunds.
+
+use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_services::payments::provider::{self, Charge, Intent, ProviderRefund, RefundTag};
+
+use crate::world::clocks::EPOCH_MS;
+
+/// The status of a charge.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Standing {
+    Created,
+    Authorized,
+    Declined,
+    Captured,
+    Voided,
+    /// All of it was refunded.
+    Refunded,
+}
+
+/// One charge.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Line {
+    pub order: String,
+    /// The name of the ledger that created it, which changes with the payments service's key.
+    pub ledger: String,
+    pub payment: PaymentId,
+    pub amount_minor: u64,
+    pub currency: String,
+    pub standing: Standing,
+    /// The number of captures. More than one is an error of the caller.
+    pub captures: u32,
+    /// The times of the requests for its first and its last step, since the run began.
+    pub created_ns: u64,
+    pub asked_ns: u64,
+    /// The time at which the money was taken.
+    pub captured_ns: Option<u64>,
+    /// The oldest first.
+    pub refunds: Vec<BankRefund>,
+    /// The number of refunds that were rejected because less was left. Each is an error of the caller.
+    pub excess_refunds: u32,
+}
+
+/// One refund.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BankRefund {
+    /// The caller's metadata. A refund of a whole charge has none.
+    pub tag: Option<RefundTag>,
+    pub amount_minor: u64,
+    /// The time at which it was paid, since the run began.
+    pub at_ns: u64,
+}
+
+impl BankRefund {
+    /// Returns the ledger's id for it.
+    pub fn id(&self) -> Option<String> {
+        self.tag.as_ref().map(|tag| tag.id.to_string())
+    }
+}
+
+impl Line {
+    pub(super) fn new(charge: &Charge, asked_ns: u64) -> Line {
+        Line {
+            order: charge.order.to_string(),
+            ledger: charge.ledger.clone(),
+            payment: charge.payment,
+            amount_minor: charge.amount_minor,
+            currency: charge.currency.to_string(),
+            standing: Standing::Created,
+            captures: 0,
+            created_ns: asked_ns,
+            asked_ns,
+            captured_ns: None,
+            refunds: Vec::new(),
+            excess_refunds: 0,
+        }
+    }
+
+    pub fn refunded_minor(&self) -> u64 {
+        self.refunds.iter().map(|refund| refund.amount_minor).sum()
+    }
+
+    /// Pays a refund, or returns the code of its rejection. As at Stripe, a charge takes any number of refunds until
+    /// nothing is left (<https://docs.stripe.com/api/refunds/create>).
+    pub(super) fn refund(&mut self, refund: BankRefund, asked_ns: u64) -> Result<(), &'static str> {
+        if !matches!(self.standing, Standing::Captured | Standing::Refunded) {
+            return Err("payment_intent_unexpected_state");
+        }
+        if self.refunded_minor() + refund.amount_minor > self.amount_minor {
+            self.excess_refunds += 1;
+            return Err("amount_too_large");
+        }
+        self.refunds.push(refund);
+        if self.refunded_minor() == self.amount_minor {
+            (self.standing, self.asked_ns) = (Standing::Refunded, asked_ns);
+        }
+        Ok(())
+    }
+
+    /// Returns the refunds as the payments service reads them, the newest first.
+    pub(super) fn listed_refunds(&self) -> Vec<ProviderRefund> {
+        let listed = |BankRefund { tag, amount_minor, .. }: &BankRefund| ProviderRefund {
+            tag: tag.clone(),
+            amount_minor: *amount_minor,
+            state: provider::Refund::Arrived,
+        };
+        self.refunds.iter().rev().map(listed).collect()
+    }
+
+    pub(super) fn intent(&self, id: &str) -> Intent {
+        let standing = match self.standing {
+            Standing::Created => provider::Standing::Created,
+            Standing::Authorized => provider::Standing::Held,
+            Standing::Declined => provider::Standing::Declined,
+            Standing::Captured => provider::Standing::Captured,
+            Standing::Voided => provider::Standing::Voided,
+            Standing::Refunded => provider::Standing::Refunded,
+        };
+        Intent {
+            id: id.to_string(),
+            payment: Some(self.payment),
+            order: self.order.parse::<OrderId>().ok(),
+            ledger: Some(self.ledger.clone()),
+            created_s: Some(epoch_s(self.created_ns)),
+            refunded_minor: self.refunded_minor(),
+            disputed: false,
+            amount_minor: self.amount_minor,
+            currency: self.currency.clone(),
+            standing,
+            failure: None,
+            action_url: None,
+        }
+    }
+}
+
+/// Converts a time of the run to seconds since the Unix epoch.
+pub(super) fn epoch_s(at_ns: u64) -> u64 {
+    (EPOCH_MS + at_ns / 1_000_000) / 1_000
+}

@@ -1,0 +1,315 @@
+//! The simulated payment provider, called the bank. It is correct, but slow, and loses responses.
+//!
+//! A response may be lost after its step was taken, and during an outage there are none. A repeated idempotency key
+//! gets the first response again, but the keys of partial refunds expire. The bank is outside the cluster and survives
+//! every crash, and the checks compare the ledger with its records.
+
+mod charge;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use holdfast_services::payments::provider::{
+    Authorization, Charge, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund,
+    Submission,
+};
+use rand::RngExt;
+use rand::rngs::SmallRng;
+use tokio::time::sleep;
+
+use charge::epoch_s;
+pub use charge::{BankRefund, Line, Standing};
+
+use super::clocks::elapsed;
+use crate::random::stream;
+use crate::trace::Trace;
+
+/// A token with which payments succeed, and one with which they are declined.
+pub const GOOD_TOKEN: &str = "tok_visa";
+pub const BAD_TOKEN: &str = "tok_chargeDeclined";
+
+/// The percentage of steps that are taken but not answered. Each run uses one of these.
+const LOST_ANSWERS_PERCENT: [u32; 3] = [2, 6, 25];
+/// One of this many steps takes long. Each run uses one of these.
+const SLOW_ONE_IN: [u32; 3] = [40, 20, 6];
+/// The longest time for a step. A slow one takes much longer than a lock and its grace.
+const STEP_MS_MAX: u64 = 60;
+const SLOW_STEP_MS_MAX: u64 = 9_000;
+/// The start of a charge's id, as at the sandbox. Below version 6 the payments service takes any other id for Stripe's,
+/// and then takes no more steps at a bank with play money.
+const INTENT_PREFIX: &str = "pi_sandbox_";
+/// The code for an unknown charge.
+const MISSING: &str = "resource_missing";
+/// The number of charges in one page of a list.
+const PAGE: usize = 100;
+/// A partial refund that is sent this long after the first one with its key is paid again. Stripe may drop keys after a
+/// day (<https://docs.stripe.com/api/idempotent_requests>); here that happens within most retries.
+const REFUND_KEY_TTL: Duration = Duration::from_secs(1);
+
+/// The bank.
+pub struct Bank {
+    trace: Arc<Trace>,
+    lost_answers_percent: u32,
+    slow_one_in: u32,
+    accounts: Mutex<Accounts>,
+}
+
+/// The charges, by intent.
+type Lines = BTreeMap<String, Line>;
+
+struct Accounts {
+    rng: SmallRng,
+    outages: u32,
+    authorisation_delay: Duration,
+    lines: Lines,
+    /// The response to each key, and the time from which new requests no longer get it.
+    answered: BTreeMap<String, (Result<String, String>, Duration)>,
+}
+
+impl Bank {
+    pub fn new(seed: u64, trace: Arc<Trace>) -> Bank {
+        let accounts = Accounts {
+            rng: stream(seed, "bank"),
+            outages: 0,
+            authorisation_delay: Duration::ZERO,
+            lines: BTreeMap::new(),
+            answered: BTreeMap::new(),
+        };
+        let mut mood = stream(seed, "bank's mood");
+        Bank {
+            trace,
+            lost_answers_percent: LOST_ANSWERS_PERCENT[mood.random_range(0..LOST_ANSWERS_PERCENT.len())],
+            slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
+            accounts: Mutex::new(accounts),
+        }
+    }
+
+    fn accounts(&self) -> MutexGuard<'_, Accounts> {
+        self.accounts.lock().expect("nothing panics while the book is open")
+    }
+
+    /// Begins or ends an outage.
+    pub fn outage(&self, begins: bool) {
+        let mut accounts = self.accounts();
+        accounts.outages = if begins { accounts.outages + 1 } else { accounts.outages - 1 };
+    }
+
+    /// Delays every authorisation that begins from now on.
+    pub fn delay_authorisations(&self, delay: Duration) {
+        self.accounts().authorisation_delay = delay;
+    }
+
+    /// Returns the charges, by intent.
+    pub fn lines(&self) -> BTreeMap<String, Line> {
+        self.accounts().lines.clone()
+    }
+
+    /// Waits as long as a request takes. During an outage there is no answer.
+    async fn take_time(&self) -> Result<(), ProviderError> {
+        let delay_ms = {
+            let slow_one_in = self.slow_one_in;
+            let rng = &mut self.accounts().rng;
+            let max_ms = if rng.random_range(0..slow_one_in) == 0 { SLOW_STEP_MS_MAX } else { STEP_MS_MAX };
+            rng.random_range(0..max_ms)
+        };
+        sleep(Duration::from_millis(delay_ms)).await;
+        if self.accounts().outages > 0 {
+            return Err(ProviderError::Unreachable("the bank does not answer".into()));
+        }
+        Ok(())
+    }
+
+    /// Takes a step under its key: late, once, and perhaps without a response.
+    fn step<'a>(
+        &'a self,
+        key: &'a str,
+        take: impl FnOnce(&mut Lines, u64) -> Result<String, String> + Send + 'a,
+    ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.step_with_ttl(key, Duration::MAX, take)
+    }
+
+    /// The same, under a key that expires.
+    fn step_with_ttl<'a>(
+        &'a self,
+        key: &'a str,
+        key_ttl: Duration,
+        take: impl FnOnce(&mut Lines, u64) -> Result<String, String> + Send + 'a,
+    ) -> BoxFuture<'a, Result<String, ProviderError>> {
+        async move {
+            let asked = elapsed();
+            self.take_time().await?;
+            let mut accounts = self.accounts();
+            let answer = match accounts.answered.get(key).filter(|(_, expires)| asked < *expires) {
+                Some((answer, _)) => answer.clone(),
+                None => {
+                    let answer = take(&mut accounts.lines, asked.as_nanos() as u64);
+                    accounts.answered.insert(key.to_string(), (answer.clone(), elapsed().saturating_add(key_ttl)));
+                    answer
+                }
+            };
+            self.trace.note(format_args!("bank {key} {answer:?}"));
+            if accounts.rng.random_range(0..100) < self.lost_answers_percent {
+                return Err(ProviderError::Unreachable("the answer was lost".into()));
+            }
+            answer.map_err(ProviderError::Refused)
+        }
+        .boxed()
+    }
+
+    /// Reads a charge, late.
+    async fn read<T>(&self, intent_id: &str, read: impl FnOnce(&Line) -> T) -> Result<T, ProviderError> {
+        self.take_time().await?;
+        self.accounts().lines.get(intent_id).map(read).ok_or_else(|| ProviderError::Refused(MISSING.into()))
+    }
+}
+
+fn now_ns() -> u64 {
+    elapsed().as_nanos() as u64
+}
+
+fn unexpected<T>() -> Result<T, String> {
+    Err("payment_intent_unexpected_state".into())
+}
+
+/// Advances a charge, if its status allows the step.
+fn advance(
+    lines: &mut Lines,
+    (intent_id, asked_ns): (&str, u64),
+    allowed: &[Standing],
+    to: Standing,
+) -> Result<String, String> {
+    match lines.get_mut(intent_id) {
+        Some(line) if allowed.contains(&line.standing) => {
+            line.standing = to;
+            line.captures += u32::from(to == Standing::Captured);
+            line.captured_ns = line.captured_ns.or_else(|| (to == Standing::Captured).then(now_ns));
+            line.asked_ns = asked_ns;
+            Ok(String::new())
+        }
+        Some(_) => unexpected(),
+        None => Err(MISSING.into()),
+    }
+}
+
+fn done(answer: BoxFuture<'_, Result<String, ProviderError>>) -> BoxFuture<'_, Result<(), ProviderError>> {
+    answer.map(|result| result.map(|_| ())).boxed()
+}
+
+impl PaymentProvider for Bank {
+    fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
+        self.step(key, move |lines, asked_ns| {
+            let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);
+            let line = Line::new(charge, asked_ns);
+            lines.insert(id.clone(), line);
+            Ok(id)
+        })
+    }
+
+    fn authorize<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        token: &'a str,
+    ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
+        let held = |result: Result<(), ProviderError>| result.map(|()| Authorization::Held);
+        let step = done(self.step(key, move |lines, asked_ns| {
+            if token != GOOD_TOKEN {
+                advance(lines, (intent_id, asked_ns), &[Standing::Created], Standing::Declined)?;
+                return Err("generic_decline".into());
+            }
+            advance(lines, (intent_id, asked_ns), &[Standing::Created], Standing::Authorized)
+        }));
+        let delay = self.accounts().authorisation_delay;
+        async move {
+            sleep(delay).await;
+            held(step.await)
+        }
+        .boxed()
+    }
+
+    fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
+        done(self.step(key, move |lines, asked_ns| {
+            advance(lines, (intent_id, asked_ns), &[Standing::Authorized], Standing::Captured)
+        }))
+    }
+
+    fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
+        let open = &[Standing::Created, Standing::Authorized, Standing::Declined];
+        done(self.step(key, move |lines, asked_ns| advance(lines, (intent_id, asked_ns), open, Standing::Voided)))
+    }
+
+    fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
+        let step = self.step(key, move |lines, asked_ns| {
+            let line = lines.get_mut(intent_id).ok_or(MISSING)?;
+            let amount_minor = line.amount_minor - line.refunded_minor();
+            if amount_minor == 0 {
+                return unexpected();
+            }
+            line.refund(BankRefund { tag: None, amount_minor, at_ns: now_ns() }, asked_ns)?;
+            Ok(String::new())
+        });
+        step.map(|result| result.map(|_| Refund::Arrived)).boxed()
+    }
+
+    fn refund_part<'a>(
+        &'a self,
+        key: &'a str,
+        intent_id: &'a str,
+        refund: &'a NewRefund,
+    ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
+        let amount_minor = refund.amount_minor;
+        let step = self.step_with_ttl(key, REFUND_KEY_TTL, move |lines, asked_ns| {
+            let paid = BankRefund { tag: Some(refund.tag.clone()), amount_minor, at_ns: now_ns() };
+            lines.get_mut(intent_id).ok_or(MISSING)?.refund(paid, asked_ns)?;
+            Ok(amount_minor.to_string())
+        });
+        let submission = move |paid: String| match paid == amount_minor.to_string() {
+            true => Submission::Made(Refund::Arrived),
+            false => Submission::KeyUsed,
+        };
+        step.map(move |result| result.map(submission)).boxed()
+    }
+
+    fn refunds<'a>(
+        &'a self,
+        intent_id: &'a str,
+        _: &'a str,
+    ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
+        self.read(intent_id, Line::listed_refunds).boxed()
+    }
+
+    fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
+        self.read(&intent.id, |line| MoneyBack::of(line.amount_minor, line.listed_refunds(), &[])).boxed()
+    }
+
+    fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
+        async move {
+            self.take_time().await?;
+            let is_recent = |refund: &BankRefund| epoch_s(refund.at_ns) >= since_s;
+            let refunded = self.lines().into_iter().filter(|(_, line)| line.refunds.iter().any(is_recent));
+            Ok(refunded.map(|(id, _)| id).collect())
+        }
+        .boxed()
+    }
+
+    fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
+        self.read(intent_id, move |line| line.intent(intent_id)).boxed()
+    }
+
+    fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {
+        async move {
+            self.take_time().await?;
+            let accounts = self.accounts();
+            // The newest come first, as at Stripe: https://docs.stripe.com/api/pagination
+            let lines = accounts.lines.iter().rev().filter(|(id, _)| after.is_none_or(|after| id.as_str() < after));
+            let lines = lines.take(PAGE);
+            Ok(lines.map(|(id, line)| line.intent(id)).collect())
+        }
+        .boxed()
+    }
+}
