@@ -220,6 +220,8 @@ if [ "$purpose" = tests ]; then
     command -v curl >/dev/null && command -v ip >/dev/null || needs network
     command -v npm >/dev/null || needs node
     command -v chromium >/dev/null && command -v chromedriver >/dev/null || needs browser
+    # Optional: it makes the browser tests faster.
+    [ "$system" != debian ] || command -v chromium-headless-shell >/dev/null || needs headless-shell
     [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer
     command -v strace >/dev/null || needs tracer
     fc-list 2>/dev/null | grep -q NotoColorEmoji || needs fonts

@@ -28,6 +28,7 @@ package() {
         debian:python | ubuntu:python) echo python3 python3-venv ;;
         debian:node | ubuntu:node) echo nodejs npm ;;
         debian:browser) echo chromium chromium-driver ;;
+        debian:headless-shell) echo chromium-headless-shell ;;
         # Ubuntu's Chromium is a snap, which contains the driver.
         ubuntu:browser) echo chromium-browser chromium-chromedriver ;;
         debian:fonts | ubuntu:fonts) echo fonts-noto-core fonts-noto-color-emoji ;;

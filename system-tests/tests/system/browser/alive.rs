@@ -57,7 +57,7 @@ async fn a_refused_stream_is_asked_for_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn six_tabs_leave_connections_for_the_next_click() {
-    let shop = Shop::open(1).await;
+    let shop = Shop::open(1).await.with_full_browser();
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
     let browser = buyer_at(&shop, &proxy.site, "compares@shop.example").await;
     let first = shop.ticket("Seat 1", "20.00").await;
@@ -84,7 +84,7 @@ async fn six_tabs_leave_connections_for_the_next_click() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_tab_in_the_background_is_up_to_date() {
-    let shop = Shop::open(1).await;
+    let shop = Shop::open(1).await.with_full_browser();
     let ticket = shop.ticket("Row H, seat 1", "20.00").await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;
@@ -166,7 +166,7 @@ async fn a_page_waits_through_an_outage_and_goes_on() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_that_is_opened_in_an_outage_is_not_loaded_again() {
     const WAITS: &str = "This page opens by itself";
-    let mut shop = Shop::open(3).await;
+    let mut shop = Shop::open(3).await.with_full_browser();
     let (browser, _) = shop.buyer(DESK).await;
     shop.cluster.kill(1);
     shop.cluster.kill(2);
@@ -289,7 +289,7 @@ async fn a_changed_list_holds_the_seat_that_it_names() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stopped_form_can_be_sent_again() {
     const EMAIL: &str = "stops@shop.example";
-    let shop = Shop::open(1).await;
+    let shop = Shop::open(1).await.with_full_browser();
     shop.account(EMAIL).await;
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
     let mut browser = shop.visitor(DESK).await;

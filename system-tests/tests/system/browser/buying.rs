@@ -204,7 +204,7 @@ async fn a_bank_that_takes_its_time_is_waited_for_on_the_page() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn back_and_reload_after_a_declined_card_send_nothing_again() {
-    let shop = Shop::open(1).await;
+    let shop = Shop::open(1).await.with_full_browser();
     let tickets = [shop.ticket("Row M, seat 1", "20.00").await, shop.ticket("Row M, seat 2", "20.00").await];
     for (ticket, device) in tickets.iter().zip([DESK, NO_SCRIPTS]) {
         let (browser, email) = shop.buyer(device).await;

@@ -135,6 +135,7 @@ async fn a_card_is_given_to_the_provider_and_its_token_to_us() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_typed_card_outlives_tabs_more_time_and_a_decline() {
     let (shop, origin) = shop_with_provider().await;
+    let shop = shop.with_full_browser();
     let ticket = shop.ticket("Row E, seat 10", "28.50").await;
     let (browser, _) = shop.buyer(DESK).await;
     buy(&browser, &ticket).await;

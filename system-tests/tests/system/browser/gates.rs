@@ -144,7 +144,7 @@ async fn photograph(browser: &Browser, ticket: &Value) -> Vec<u8> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_camera_stays_on_and_reads_codes_without_barcode_detector() {
-    let (shop, dir) = (Shop::open(1).await, tempfile::tempdir().expect("a directory"));
+    let (shop, dir) = (Shop::open(1).await.with_full_browser(), tempfile::tempdir().expect("a directory"));
     let (show, tickets) = shop.show_tonight(2).await;
     let film = dir.path().join("camera.mjpeg");
     let source = format!("--use-file-for-fake-video-capture={}", film.display());

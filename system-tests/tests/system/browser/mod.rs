@@ -57,6 +57,12 @@ impl Shop {
         Shop { cluster, client, seller, driver, visitors: AtomicU64::new(0), _dir: dir }
     }
 
+    /// Gives visitors the full browser, with background tabs, a back/forward cache and a camera.
+    fn with_full_browser(mut self) -> Shop {
+        self.driver.is_full = true;
+        self
+    }
+
     /// Opens a browser at the first node.
     async fn visitor(&self, device: Device) -> Browser {
         self.driver.open(&self.cluster.urls()[0], device).await

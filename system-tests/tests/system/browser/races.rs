@@ -49,7 +49,7 @@ async fn a_click_that_comes_too_late_learns_that_another_was_faster() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_tabs_of_one_buyer_make_one_order() {
-    let shop = Shop::open(1).await;
+    let shop = Shop::open(1).await.with_full_browser();
     let ticket = shop.ticket("Two tabs", "12.00").await;
     let (browser, email) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;

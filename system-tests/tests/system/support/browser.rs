@@ -30,6 +30,9 @@ const STARTS_MAX: usize = 5;
 /// The driver's process, which opens browsers.
 pub struct Driver {
     url: String,
+    /// Whether its browsers are the full Chromium. The headless shell takes a third of the CPU time, but has no
+    /// background tabs and no back/forward cache.
+    pub is_full: bool,
     _process: Guarded,
 }
 
@@ -52,6 +55,7 @@ pub const NO_SCRIPTS: Device = Device { scripts: false, ..DESK };
 pub struct Browser {
     client: Client,
     site: String,
+    is_full: bool,
 }
 
 impl Driver {
@@ -65,7 +69,7 @@ impl Driver {
                 Guarded::start(&program(), &driver, ["--port=0"], &[], &log).expect("chromedriver starts");
             if let Ok(line) = process.wait_for_line("started successfully on port ", WAIT).await {
                 let port = line.rsplit(' ').next().expect("a port").trim_end_matches('.');
-                return Driver { url: format!("http://127.0.0.1:{port}"), _process: process };
+                return Driver { url: format!("http://127.0.0.1:{port}"), is_full: false, _process: process };
             }
         }
         panic!("chromedriver does not start: {}", std::fs::read_to_string(log).unwrap_or_default());
@@ -79,20 +83,22 @@ impl Driver {
     /// Opens a fresh browser with further flags of Chromium.
     pub async fn open_with(&self, site: &str, device: Device, flags: &[&str]) -> Browser {
         let size = format!("--window-size={},{}", device.width, device.height);
+        let shell = tools::find("chromium-headless-shell", &program()).ok().filter(|_| !self.is_full);
         let mut options = json!({
-            "binary": tools::find("chromium", &program()).expect("the test tools"),
+            "binary": shell.unwrap_or_else(|| tools::find("chromium", &program()).expect("the test tools")),
             "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
                      "--disable-background-networking", "--no-first-run", "--lang=en-GB", "--accept-lang=en-GB", size],
         });
         options["args"].as_array_mut().expect("a list").extend(flags.iter().map(|flag| json!(flag)));
         let mut capabilities = fantoccini::wd::Capabilities::new();
         capabilities.insert("goog:chromeOptions".into(), options);
+        capabilities.insert("timeouts".into(), json!({ "script": WAIT.as_secs() * 1_000 }));
         let client = ClientBuilder::new(HttpConnector::new())
             .capabilities(capabilities)
             .connect(&self.url)
             .await
             .expect("a browser opens");
-        let browser = Browser { client, site: site.trim_end_matches('/').to_string() };
+        let browser = Browser { client, site: site.trim_end_matches('/').to_string(), is_full: self.is_full };
         browser.pretend(device).await;
         browser
     }
@@ -137,6 +143,7 @@ impl Browser {
 
     /// Opens a second tab of the same browser, and uses it from now on.
     pub async fn second_tab(&self, device: Device) {
+        assert!(self.is_full, "only the full browser has background tabs");
         let tab = self.client.new_window(true).await.expect("a tab");
         self.client.switch_to_window(tab.handle).await.expect("the tab");
         self.pretend(device).await;
