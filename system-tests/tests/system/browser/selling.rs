@@ -101,7 +101,7 @@ async fn a_seller_changes_all_prices_of_an_event_in_five_taps() {
     }
     let mut taps = Taps::from_front_page(&browser).await;
     taps.press("My listings", "0 of 2 sold").await;
-    taps.tap("a[href$='/tickets']", "These 2 tickets cost").await;
+    taps.tap("main a[href^='/sell'][href$='/tickets']", "These 2 tickets cost").await;
     taps.fill("New price", "+25 %").await;
     taps.press("Change the price", "2 tickets will cost $25.00").await;
     taps.tap("#confirm", "All 2 tickets are changed").await;

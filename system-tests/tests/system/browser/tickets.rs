@@ -82,7 +82,9 @@ async fn the_turn_on_a_waiting_list_appears_on_any_open_page() {
     for (screen, name, month) in [(SCREENS[0], "Night Swim", "03"), (SCREENS[1], "Day Swim", "02")] {
         let sell = async |path: &str, body| post(&shop.client, &shop.seller, path, body).await.expect("the show");
         let starts = format!("2031-{month}-01T20:00:00Z");
-        let show = json!({ "name": name, "venue": "Roundhouse, London", "startsAt": starts, "currency": "GBP" });
+        let show = json!({
+            "name": name, "venue": "Roundhouse", "timeZone": "Europe/London", "startsAt": starts, "currency": "GBP",
+        });
         let show = format!("/api/shows/{}", id_of(&sell("/api/shows", Some(show)).await));
         sell(&format!("{show}/categories"), Some(json!({ "name": "Standing", "price": 20, "capacity": 2 }))).await;
         sell(&format!("{show}/publish"), None).await;
