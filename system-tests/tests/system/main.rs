@@ -37,6 +37,7 @@ mod refusals;
 mod rush;
 mod services;
 mod setup;
+mod sign_up;
 mod signals;
 mod soak;
 mod support;

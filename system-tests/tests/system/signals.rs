@@ -16,7 +16,7 @@ async fn status(url: &str) -> Option<u16> {
     http(WAIT).get(url).send().await.ok().map(|response| response.status().as_u16())
 }
 
-async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
+pub async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
     let started = Instant::now();
     while !holds().await {
         assert!(started.elapsed() < WAIT, "{what}");

@@ -6,7 +6,7 @@
 use aws_lc_rs::digest::{SHA256, digest};
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_ledger::command::{Actor, Command};
+use holdfast_ledger::command::Command;
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::planted::{Bug, at_work};
@@ -20,6 +20,7 @@ use super::account::account_of;
 use super::agent;
 use super::credentials::{check_older_forms, email_refused, new_password};
 use super::email_links::{BAD_LINK, bad_link, token};
+use super::retry::start_session;
 use super::sign_in::{UserView, signed_in};
 use crate::app::App;
 use crate::app::signing_key::base64url_encode;
@@ -88,7 +89,7 @@ impl Members for NewGuest {
 pub async fn begin(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
     let NewGuest { with_token } = body.parse_known()?;
-    let done = app.propose(Actor::Anonymous, None, Command::BeginGuest { agent: agent::label(&headers) }).await??;
+    let done = start_session(&app, Command::BeginGuest { agent: agent::label(&headers) }).await??;
     Ok(signed_in(&app, &headers, StatusCode::CREATED, "", &done, with_token))
 }
 
@@ -123,7 +124,7 @@ pub async fn resume(State(app): State<App>, headers: HeaderMap, body: JsonBody) 
     let email = email.ok_or_else(bad_link)?;
     let command = Command::ResumeGuest { user, email: email.clone(), agent };
     // The response does not reveal why a link fails: the guest may be banned, or have an account by now.
-    let done = app.propose(Actor::Anonymous, None, command).await?.map_err(|_| bad_link())?;
+    let done = start_session(&app, command).await?.map_err(|_| bad_link())?;
     Ok(signed_in(&app, &headers, StatusCode::OK, &email, &done, sent.with_token))
 }
 

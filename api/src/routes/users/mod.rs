@@ -14,6 +14,7 @@ mod guesses;
 mod guests;
 mod keys;
 mod public_keys;
+mod retry;
 mod sessions;
 mod sign_in;
 

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_ledger::command::{Actor, Command};
+use holdfast_ledger::command::Command;
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::{Field, Refusal};
 use holdfast_raft::node::Consistency;
@@ -17,6 +17,7 @@ use super::credentials::{
     with_session,
 };
 use super::guesses::{Guesser, known_browser_cookie};
+use super::retry::start_session;
 use crate::app::{App, Done, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
@@ -96,7 +97,7 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
     check_older_forms(&app, &email).await?;
     let password_hash = app.passwords.hash(password).await?;
     let command = Command::SignUp { email: email.clone(), password_hash, agent: agent::label(&headers) };
-    match app.propose(Actor::Anonymous, None, command).await? {
+    match start_session(&app, command).await? {
         Ok(done) => Ok(signed_in(&app, &headers, StatusCode::CREATED, &email, &done, with_token)),
         Err(RefusedCommand { refusal: Refusal::Invalid { field: Field::Email }, .. }) => {
             Err(ApiError::bad_field("email", "invalid", BAD_EMAIL))
@@ -132,7 +133,7 @@ pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody)
         return Err(ApiError::invalid_credentials());
     };
     let command = Command::SignIn { user, epoch: record.epoch, agent: agent::label(&headers) };
-    match app.propose(Actor::Anonymous, None, command).await? {
+    match start_session(&app, command).await? {
         Ok(done) => Ok(signed_in(&app, &headers, StatusCode::OK, &personal.email, &done, with_token)),
         Err(RefusedCommand { refusal: Refusal::Banned, .. }) => {
             Err(ApiError::forbidden("banned", "This account is banned"))
