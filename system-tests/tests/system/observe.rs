@@ -197,7 +197,10 @@ async fn counters_with_labels_exist_before_their_first_event() {
     let cluster = cluster(dir.path(), 1).await;
     let url = format!("http://{}/metrics", cluster.members[0].operator);
     let shown = reqwest::get(url).await.expect("an answer").text().await.expect("text");
-    let refusals = names_in("ledger/src/outcome.rs", "pub fn code(&self)");
+    let mut refusals = names_in("ledger/src/outcome.rs", "pub fn code(&self)");
+    for function in ["pub fn code(self)", "pub fn code(&self)"] {
+        refusals.extend(names_in("ledger/src/transfer_refusal.rs", function));
+    }
     let failures = names_in("raft/src/answer.rs", "pub fn name(&self)");
     assert!(refusals.len() > 50 && failures.len() > 5, "{refusals:?} {failures:?}");
     for (name, label, values) in [

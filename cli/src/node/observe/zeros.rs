@@ -125,6 +125,7 @@ const REFUSALS: &[&str] = &[
     "ticket_admitted",
     "ticket_offered",
     "ticket_listed",
+    "ticket_refunded",
     "ticket_resold",
     "ticket_transferred",
     "transfer_closed",
