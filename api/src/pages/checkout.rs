@@ -21,6 +21,8 @@ pub struct Checkout {
     pub items: Vec<Item>,
     pub seller: String,
     pub is_cancelled: bool,
+    /// The show's deadline for refund requests has passed.
+    pub refunds_ended: bool,
 }
 
 impl Checkout {
@@ -37,11 +39,13 @@ impl Checkout {
             card: show.as_ref().map(Card::of),
             items: if has_one_event { items(order) } else { Vec::new() },
             seller: match organised {
+                _ if order.tickets.iter().all(|line| line.resale) => "a private reseller".into(),
                 Some(show) if !show.organiser_name.is_empty() => show.organiser_name.clone(),
                 Some(_) => "the organiser".into(),
                 None => "a private seller".into(),
             },
             is_cancelled: show.as_ref().is_some_and(Show::is_cancelled),
+            refunds_ended: organised.is_some_and(|show| show.refunds_ended(visit.now_ms())),
         };
         (checkout, refund_rule)
     }

@@ -150,6 +150,11 @@ impl Beside {
         self.tickets.get(&ticket).map(SeatView::new).unwrap_or_default()
     }
 
+    /// Returns whether a ticket was listed by a reseller.
+    pub fn is_resale(&self, ticket: TicketId) -> bool {
+        self.tickets.get(&ticket).is_some_and(|it| it.resale_of.is_some())
+    }
+
     /// Returns a locked ticket as its buyer last saw it, if it has changed since.
     pub fn unseen(&self, order: OrderId, ticket: TicketId) -> Option<&Listing> {
         self.unseen.get(&(order, ticket))

@@ -36,6 +36,8 @@ pub struct Line {
     pub refundable_until: Option<Moment>,
     #[serde(default, rename = "showCancelled")]
     pub show_cancelled: bool,
+    #[serde(default)]
+    pub resale: bool,
 }
 
 /// A ticket before a change.

@@ -121,6 +121,11 @@ impl Order {
         self.unrefunded_tickets().into_iter().filter(|line| !is_refused(line) && !is_gone(line)).collect()
     }
 
+    /// Returns whether a ticket has changed since its sale. Its buyer may then ask for a refund after the deadline.
+    pub fn has_changed_ticket(&self) -> bool {
+        self.tickets.iter().any(|line| line.changed_after_sale)
+    }
+
     /// Returns the names of the tickets in the open request, unless it is for the whole order.
     pub fn requested_names(&self) -> Option<String> {
         self.names_of(&self.open_request()?.open_ticket_ids)

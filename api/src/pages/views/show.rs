@@ -171,10 +171,14 @@ impl Show {
         if self.city.is_empty() || is_named { self.venue.clone() } else { format!("{}, {}", self.venue, self.city) }
     }
 
+    pub fn refunds_ended(&self, now_ms: u64) -> bool {
+        self.refunds_end_at.as_ref().and_then(Moment::ms).is_some_and(|end_ms| end_ms <= now_ms)
+    }
+
     /// Returns the rule for refunds at `now_ms`: the deadline, and the organiser's own words.
     pub fn refund_words(&self, now_ms: u64) -> String {
         let deadline = match &self.refunds_end_at {
-            Some(end) if end.ms().is_some_and(|end_ms| end_ms <= now_ms) => "This event has no refunds.".into(),
+            Some(_) if self.refunds_ended(now_ms) => "This event has no refunds.".into(),
             Some(end) => format!("You can request a refund until {}.", self.at_venue(end).local),
             None if self.refund_rule.is_empty() => "The organiser decides each refund request.".into(),
             None => String::new(),

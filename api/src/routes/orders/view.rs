@@ -47,6 +47,9 @@ struct LineView<'a> {
     /// `transferred`, `listed` or `resold`, if the payer has passed the ticket on or offers it for resale.
     #[serde(skip_serializing_if = "Option::is_none")]
     custody: Option<&'static str>,
+    /// Present and true if the ticket comes from a resale.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resale: Option<bool>,
     /// Present after a move of its show, while the payer holds the ticket. Until then they are refunded on request.
     #[serde(rename = "refundableUntil", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
@@ -134,6 +137,7 @@ impl<'a> OrderView<'a> {
             was: None,
             changed_after_sale: None,
             custody: None,
+            resale: None,
             refundable_until: None,
             show_cancelled: None,
             refund: TicketRefund::of(order, line.ticket),
@@ -184,6 +188,7 @@ impl<'a> OrderView<'a> {
             });
             line.changed_after_sale = beside.is_changed_after_sale(self.id, line.id).then_some(true);
             line.custody = beside.custody(self.id, self.user_id, line.id);
+            line.resale = beside.is_resale(line.id).then_some(true);
             match beside.change(self.id, line.id) {
                 Some(LineChange::Cancelled) => line.show_cancelled = Some(true),
                 Some(LineChange::Moved { refunds_end_ms }) => {

@@ -163,8 +163,15 @@ async fn the_seller_and_the_refund_rule_are_known_before_paying() {
         show.publish().await;
         let browser = Browser::new();
         browser.get(&page(&show)).await.is(200).has(rule);
-        let checkout = browser.get(&browser.hold(&page(&show), "best").await).await.is(200);
+        let order = browser.hold(&page(&show), "best").await;
+        let checkout = browser.get(&order).await.is(200);
         checkout.has(&format!("Sold by <bdi>{seller}")).has(rule).has_not("type=\"password\"");
+        let card = [("token", "tok_visa"), ("email", "refund-rule@test.example")];
+        browser.submit(&order, &format!("{order}/pay"), &card).await.is(303);
+        let paid = browser.get(&order).await.is(200);
+        let is_over = rule == "This event has no refunds.";
+        let shown = ["id=\"ask-refund\"", "id=\"no-refunds\""].map(|id| paid.html.contains(id));
+        assert_eq!(shown, [!is_over, is_over], "{rule}");
     }
 }
 
