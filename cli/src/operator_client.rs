@@ -289,7 +289,7 @@ fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
         // A request that only reads changes nothing, and neither does one without a connection.
         None
     } else if error.is_timeout() {
-        Some("no answer in time")
+        Some("timed out")
     } else {
         unread(error).is_none().then_some("the connection broke")
     };
@@ -298,10 +298,10 @@ fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
             Exit::Unknown,
             ErrorCode::Unknown,
             format!(
-                "--operator {address}: {why}; it may or may not have been done: look with `holdfast cluster status`"
+                "--operator {address}: {why}; it may or may not have been done: check with `holdfast cluster status`"
             ),
         ),
-        None => Failure::unreachable(format!("--operator {address}: no answer: {}", reason(error))),
+        None => Failure::unreachable(format!("--operator {address}: no response: {}", reason(error))),
     }
 }
 

@@ -88,7 +88,7 @@ pub async fn follow(broker: SharedBroker, users: BannedUsers, mut stop: watch::R
             _ = stop.wait_for(|raised| *raised) => return,
             result = session(&broker, &users) => {
                 if let Err(error) = result {
-                    tracing::debug!("bans are not followed at the moment: {error}");
+                    tracing::debug!("cannot read bans from the event stream: {error}");
                 }
             }
         }

@@ -24,10 +24,10 @@ pub const DEAD_STREAM: &str = "LEDGER_DEAD";
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BrokerError {
     /// The broker cannot be reached, or did not answer in time. The request may have been carried out or not.
-    #[error("the broker is away: {0}")]
+    #[error("the broker is unavailable: {0}")]
     Away(String),
     /// The stream's last number is not the expected one: another relay has published, or the broker has lost messages.
-    #[error("the stream does not end where it should: {0}")]
+    #[error("unexpected last sequence number in the stream: {0}")]
     WrongLast(String),
     /// There is no such stream.
     #[error("no stream {0}")]
@@ -36,7 +36,7 @@ pub enum BrokerError {
     #[error("{0}")]
     Misconfigured(String),
     /// The broker refused the request.
-    #[error("the broker refuses: {0}")]
+    #[error("the broker rejected the request: {0}")]
     Refused(String),
 }
 

@@ -63,7 +63,7 @@ impl Overview {
         {
             return found.clone();
         }
-        let late = |_| Err(BrokerError::Away("no answer in time".into()));
+        let late = |_| Err(BrokerError::Away("timed out".into()));
         let found = timeout(LOOK_WAIT, self.ask()).await.unwrap_or_else(late);
         *seen = Some((Instant::now(), found.clone()));
         found

@@ -81,7 +81,7 @@ impl Manifest {
                 Exit::Newer,
                 format!(
                     "backup {}: its cluster was at version {version}, and this build knows {known}: \
-                     take a build that knows it; nothing was changed",
+                     use a build that supports it; nothing was changed",
                     self.name()
                 ),
             )),
@@ -99,7 +99,7 @@ impl Manifest {
         let Head { format } = serde_json::from_slice(json).map_err(unreadable)?;
         if format > FORMAT {
             let message = format!("backup {name}: its manifest has format {format}, and this build knows {FORMAT}");
-            return Err(Failure::new(Exit::Newer, format!("{message}: take a build that knows it")));
+            return Err(Failure::new(Exit::Newer, format!("{message}: use a build that supports it")));
         }
         let manifest: Manifest = serde_json::from_slice(json).map_err(unreadable)?;
         if manifest.format != FORMAT {
@@ -111,7 +111,7 @@ impl Manifest {
         let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
         let is_name = |name: &str| !name.is_empty() && !name.starts_with('.') && name.bytes().all(plain);
         if manifest.files.len() > FILES_MAX || !manifest.files.iter().all(|file| is_name(&file.name)) {
-            return Err(damaged("it names files that no node makes".into()));
+            return Err(damaged("it lists files that no node creates".into()));
         }
         Ok(manifest)
     }
@@ -199,7 +199,7 @@ mod tests {
         let outside =
             Manifest { files: vec![FileView { name: "../key".into(), bytes: 0, sha256: String::new() }], ..manifest() };
         let json = serde_json::to_vec(&outside.sealed()).unwrap();
-        assert!(Manifest::read("x", &json).unwrap_err().message.contains("no node makes"));
+        assert!(Manifest::read("x", &json).unwrap_err().message.contains("no node creates"));
     }
 
     #[test]

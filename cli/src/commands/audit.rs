@@ -62,7 +62,7 @@ async fn verify(args: &VerifyArgs) -> Result<(), Failure> {
     let (kept, newest) = (page.last - page.dropped, hex(&page.hash));
     match args.reach.json {
         true => say!("{}", json!({ "holds": true, "rows": kept, "last": page.last, "hash": newest })),
-        false => say!("{kept} rows hold, up to number {}; the newest has the hash {newest}", page.last),
+        false => say!("{kept} rows are intact, up to number {}; the newest has the hash {newest}", page.last),
     }
     Ok(())
 }
@@ -84,7 +84,7 @@ impl Chain {
         let said = (seq, row.index, row.time_ms, row.actor, row.action, &row.subject, row.previous_hash);
         let digest: [u8; 32] = Sha256::digest(codec::encode(&said)).into();
         if seq != self.seq || digest != self.hash || row.hash != self.hash {
-            return Err(format!("row {} of the audit was changed or taken out", self.seq));
+            return Err(format!("row {} of the audit was changed or removed", self.seq));
         }
         *self = Chain { seq: seq - 1, hash: row.previous_hash };
         Ok(())
@@ -122,11 +122,11 @@ mod tests {
         assert_eq!(check(&good, &newest), Ok(()));
         let mut changed = good.clone();
         changed[1].1.time_ms += 1;
-        assert_eq!(check(&changed, &newest), Err("row 2 of the audit was changed or taken out".into()));
+        assert_eq!(check(&changed, &newest), Err("row 2 of the audit was changed or removed".into()));
         let mut missing = good.clone();
         missing.remove(1);
-        assert_eq!(check(&missing, &newest), Err("row 2 of the audit was changed or taken out".into()));
+        assert_eq!(check(&missing, &newest), Err("row 2 of the audit was changed or removed".into()));
         let other = AuditRow { hash: [1; 32], ..newest };
-        assert_eq!(check(&good, &other), Err("row 3 of the audit was changed or taken out".into()));
+        assert_eq!(check(&good, &other), Err("row 3 of the audit was changed or removed".into()));
     }
 }

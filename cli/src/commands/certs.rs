@@ -137,7 +137,8 @@ fn init(args: &InitArgs) -> Result<(), Failure> {
     let cluster_id = match (&args.cluster_id, &args.data) {
         (Some(id), _) => parse_hex(id.trim()).ok_or_else(|| Failure::usage("--cluster-id: not 32 hex digits"))?,
         (None, Some(data)) => {
-            let nobody = || Failure::usage(format!("--data {}: this folder belongs to no cluster yet", data.display()));
+            let nobody =
+                || Failure::usage(format!("--data {}: this directory belongs to no cluster yet", data.display()));
             cluster_of(data)?.ok_or_else(nobody)?
         }
         (None, None) => rand::random(),
@@ -149,7 +150,7 @@ fn make_authority(dir: &Path, cluster_id: u128, days: u32) -> Result<(), Failure
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--authority {}: {error}", dir.display()));
     std::fs::create_dir_all(dir).map_err(complain)?;
     if dir.join(CA_KEY).exists() {
-        return Err(Failure::usage(format!("--authority {}: there is an authority already", dir.display())));
+        return Err(Failure::usage(format!("--authority {}: a CA already exists there", dir.display())));
     }
     let key = KeyPair::generate().map_err(unusable)?;
     let mut params = params(&format!("Holdfast cluster {cluster_id:032x}"), days)?;
@@ -217,7 +218,7 @@ fn prepare(args: &PrepareArgs) -> Result<(), Failure> {
 /// cluster's id.
 pub fn for_new_cluster(cluster_id: &str) -> String {
     format!(
-        "With TLS it needs its own certificates: `holdfast certs init --authority FOLDER --cluster-id {cluster_id}`."
+        "With TLS it needs its own certificates: `holdfast certs init --authority DIRECTORY --cluster-id {cluster_id}`."
     )
 }
 
@@ -225,7 +226,7 @@ pub fn for_new_cluster(cluster_id: &str) -> String {
 fn cluster_of(data: &Path) -> Result<Option<u128>, Failure> {
     let complain = |error: std::io::Error| offline::unreadable(data, &error);
     if !data.is_dir() {
-        return Err(Failure::cannot_start(format!("--data {}: no such folder", data.display())));
+        return Err(Failure::cannot_start(format!("--data {}: no such directory", data.display())));
     }
     let identity = Identity::read(&disk::Folder::open(data).map_err(complain)?).map_err(complain)?;
     Ok(identity.and_then(|identity| identity.place).map(|place| place.cluster_id))
@@ -320,7 +321,7 @@ mod tests {
         let path = |name: &str| root.path().join(name);
         let (data, out) = (path("data"), path("certs"));
         let args = PrepareArgs { authority: path("authority"), out: out.clone(), data: Some(data.clone()), days: 9 };
-        assert!(prepare(&args).unwrap_err().message.contains("no such folder"));
+        assert!(prepare(&args).unwrap_err().message.contains("no such directory"));
         let disk = disk::Folder::open(&data).unwrap();
         Identity::open(&disk).unwrap().join(&disk, Place { cluster_id: 7, node_id: 1 }).unwrap();
         let holder = |name: &str| {

@@ -129,13 +129,13 @@ pub async fn publish(node: &Node, key: &ServiceKey) {
             Ok(answer) => {
                 if let Err(refusal) = answer.outcome.settled {
                     let name = service_name(key.service());
-                    tracing::warn!(code = refusal.code(), "the {name} service beside this node is not accepted");
+                    tracing::warn!(code = refusal.code(), "the {name} service in this node's process is not accepted");
                     std::future::pending::<()>().await;
                 }
                 return;
             }
             Err(error) => {
-                tracing::debug!(%error, "the key of a service beside this node is not published yet");
+                tracing::debug!(%error, "the key of an in-process service is not published yet");
                 tokio::time::sleep(KEY_INTERVAL).await;
             }
         }

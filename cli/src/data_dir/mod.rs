@@ -90,9 +90,10 @@ impl Folder {
     ) -> Result<Folder, Failure> {
         match flock(&lock, kind) {
             Ok(()) => Ok(Folder { path: path.to_path_buf(), _lock: Some(lock) }),
-            Err(rustix::io::Errno::WOULDBLOCK) => {
-                Err(Failure::cannot_start(format!("--data {}: another process is using this folder", path.display())))
-            }
+            Err(rustix::io::Errno::WOULDBLOCK) => Err(Failure::cannot_start(format!(
+                "--data {}: another process is using this directory",
+                path.display()
+            ))),
             Err(error) => Err(complain(error.into())),
         }
     }
@@ -175,7 +176,7 @@ impl Folder {
 fn check_exists(path: &Path) -> Result<(), Failure> {
     match path.is_dir() {
         true => Ok(()),
-        false => Err(Failure::cannot_start(format!("--data {}: no such folder", path.display()))),
+        false => Err(Failure::cannot_start(format!("--data {}: no such directory", path.display()))),
     }
 }
 

@@ -57,7 +57,7 @@ pub fn hand_over() {
             }
         });
         if let Some(error) = searched.err().or(failed) {
-            tracing::warn!(%error, "{}: the folder's owner may not be able to use root's new files", path.display());
+            tracing::warn!(%error, "{}: the directory's owner may not be able to use root's new files", path.display());
         }
     }
 }

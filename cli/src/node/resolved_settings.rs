@@ -100,7 +100,7 @@ impl Resolved {
             }
         }
         if self.bootstrap && !self.join.is_empty() {
-            return Err(Failure::usage("--bootstrap and --join: only one of them can be meant"));
+            return Err(Failure::usage("--bootstrap and --join: only one of them may be given"));
         }
         if self.join.len() > JOIN_ADDRESSES_MAX {
             return Err(Failure::usage(format!("--join: more than {JOIN_ADDRESSES_MAX} addresses")));

@@ -328,7 +328,7 @@ impl Settings {
         let keep = self.backup_keep.map(|keep| keep.max(1));
         let resolved = Resolved {
             tls,
-            data: self.data.ok_or_else(|| Failure::usage("--data: the folder of the node's data must be given"))?,
+            data: self.data.ok_or_else(|| Failure::usage("--data: the node's data directory must be given"))?,
             http: listen("--http", &self.http, 3000)?,
             peer: listen("--peer", &self.peer, 4000)?,
             operator: listen("--operator", &self.operator, 5000)?,

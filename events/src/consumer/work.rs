@@ -150,7 +150,7 @@ impl Work<'_> {
             let Some(Some(fetched)) = unless_stopped(stop, unless_stopped(ended, fetch)).await else { return Ok(()) };
             let fetched = fetched?;
             if lineage.is_some() && self.outage.ended() {
-                tracing::info!("consumer {}: the broker works again", self.consumer.settings.durable);
+                tracing::info!("consumer {}: the broker is available again", self.consumer.settings.durable);
             }
             if fetched.is_empty() {
                 let newest = newest_lineage(self.connection).await?;
@@ -222,7 +222,7 @@ impl Work<'_> {
             loop {
                 tokio::time::sleep(self.consumer.settings.ack_wait / 3).await;
                 if let Err(error) = delivery.keep().await {
-                    tracing::debug!(%error, "the broker does not learn that an event is in work");
+                    tracing::debug!(%error, "cannot send the in-progress acknowledgement of an event");
                 }
             }
         };
@@ -259,7 +259,7 @@ impl Work<'_> {
         let begun = Instant::now();
         match timeout(self.consumer.settings.handle_timeout, self.consumer.handler.handle(received)).await {
             Ok(handled) => handled?,
-            Err(_) => return Err(HandlerError::Away("it took too long".into()).into()),
+            Err(_) => return Err(HandlerError::Away("the handler timed out".into()).into()),
         }
         tracing::trace!(
             target: "holdfast::spans",
@@ -287,7 +287,7 @@ impl Work<'_> {
             return self.bury(delivery, Some(received), &reason).await;
         }
         let (durable, id) = (&self.consumer.settings.durable, &received.message.envelope.id);
-        tracing::debug!(durable, id, deliveries = delivery.deliveries, "an event is put off: {reason}");
+        tracing::debug!(durable, id, deliveries = delivery.deliveries, "an event will be redelivered later: {reason}");
         delivery.nak(self.consumer.settings.retry_after(delivery.deliveries)).await
     }
 
@@ -295,7 +295,7 @@ impl Work<'_> {
     /// been handled.
     async fn bury(&self, delivery: &Delivery, received: Option<&Received>, reason: &str) -> Result<(), BrokerError> {
         let durable = &self.consumer.settings.durable;
-        tracing::error!(durable, stream = self.stream, seq = delivery.seq, "an event is a dead letter: {reason}");
+        tracing::error!(durable, stream = self.stream, seq = delivery.seq, "an event is dead-lettered: {reason}");
         dead_letters(durable).increment(1);
         dead::bury(self.connection, durable, &self.stream, delivery, reason).await?;
         self.failing().remove(&delivery.seq);

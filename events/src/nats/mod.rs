@@ -170,7 +170,7 @@ fn name_of(server: &ServerAddr) -> String {
 
 /// Gives a call a deadline. The client's own timeouts do not cover its queue, which fills when a server stops reading.
 async fn within<T>(limit: Duration, call: impl Future<Output = Result<T, BrokerError>>) -> Result<T, BrokerError> {
-    timeout(limit, call).await.unwrap_or_else(|_| Err(BrokerError::Away("no answer in time".into())))
+    timeout(limit, call).await.unwrap_or_else(|_| Err(BrokerError::Away("timed out".into())))
 }
 
 /// Describes the problem with a server, and its possible solution, without secrets.
@@ -183,7 +183,7 @@ fn no_connection(server: &ServerAddr, error: &ConnectError) -> BrokerError {
         )),
         // Errors of the handshake arrive as errors of reading and writing.
         kind if kind == ConnectErrorKind::Tls || text.contains("certificate") => BrokerError::Refused(format!(
-            "{name}: {text}: give the certificate of the authority that its own is from as the CA file"
+            "{name}: {text}: set the CA file to the certificate of the CA that issued the server's"
         )),
         _ => BrokerError::Away(format!("{name}: {text}")),
     }
@@ -236,14 +236,14 @@ impl NatsConnection {
                 return Err(BrokerError::Away("JetStream is not enabled there, or has no leader".into()));
             }
             Ok(Err(error)) => return Err(BrokerError::Away(format!("{subject}: {error}"))),
-            Err(_) => return Err(BrokerError::Away(format!("{subject}: no answer in time"))),
+            Err(_) => return Err(BrokerError::Away(format!("{subject}: timed out"))),
         };
         match serde_json::from_slice::<Response<T>>(&answer.payload) {
             Ok(Response::Ok(answer)) => Ok(Answer::Good(answer)),
             Ok(Response::Err { error }) => {
                 Ok(Answer::Code(error.error_code(), BrokerError::Refused(format!("{subject}: {error}"))))
             }
-            Err(error) => Err(BrokerError::Refused(format!("{subject}: an answer that cannot be read: {error}"))),
+            Err(error) => Err(BrokerError::Refused(format!("{subject}: malformed response: {error}"))),
         }
     }
 

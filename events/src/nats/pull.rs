@@ -123,7 +123,7 @@ impl Pull for NatsPull {
                 biased;
                 _ = is_lost.wait_for(|lost| *lost) => Err(broken()),
                 taken = timeout(wait + ANSWER_WAIT, self.take(limit, wait)) => {
-                    taken.unwrap_or_else(|_| Err(BrokerError::Away("no messages and no answer in time".into())))
+                    taken.unwrap_or_else(|_| Err(BrokerError::Away("the pull request timed out".into())))
                 }
             }
         }
@@ -147,7 +147,7 @@ async fn collect(mut batch: Batch, silence_max: Duration) -> Result<Vec<Delivery
 
 fn delivery(fetched: jetstream::Message) -> Result<Delivery, BrokerError> {
     let info =
-        fetched.info().map_err(|error| BrokerError::Refused(format!("a delivery without its place: {error}")))?;
+        fetched.info().map_err(|error| BrokerError::Refused(format!("a delivery has no valid metadata: {error}")))?;
     let (seq, deliveries) = (info.stream_sequence, info.delivered.max(1) as u64);
     let (fetched, acker) = fetched.split();
     let message = message(&fetched.subject, fetched.headers.as_ref(), fetched.payload);

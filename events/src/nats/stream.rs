@@ -84,7 +84,7 @@ impl NatsConnection {
             let config = Config { num_replicas: replicas, ..info.config.clone() };
             let updated = self.ask::<Info>(format!("STREAM.UPDATE.{}", config.name), Some(&config)).await;
             if let Ok(Answer::Good(more)) = updated {
-                tracing::info!(stream = config.name, replicas, "the stream has more copies now");
+                tracing::info!(stream = config.name, replicas, "raised the stream's replica count");
                 return more;
             }
         }

@@ -78,13 +78,13 @@ impl Default for Settings {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 enum RelayError {
     /// Another node leads now.
-    #[error("this node does not lead any more")]
+    #[error("this node is no longer the leader")]
     NotLeading,
     /// The stream has lost events that it had acknowledged, and the ledger now knows this.
-    #[error("the stream has lost its events after {0}, and gets them again")]
+    #[error("the stream has lost its events after {0}; republishing them")]
     Lost(u64),
     /// The outbox has changed: a lineage has begun, or rows were dropped.
-    #[error("the outbox has moved on")]
+    #[error("the outbox changed during the session")]
     MovedOn,
     #[error(transparent)]
     Broker(#[from] BrokerError),

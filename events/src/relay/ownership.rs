@@ -36,7 +36,7 @@ pub async fn acknowledge_alone(outbox: NodeOutbox, interval: Duration) {
             missing().set(u8::from(is_missing));
             if is_missing {
                 tracing::error!(
-                    "this node leads a cluster with a broker, and has none: events wait; start it with --nats"
+                    "the cluster uses a broker, but its leader has none, so events wait: start this node with --nats"
                 );
             }
         }

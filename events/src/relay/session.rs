@@ -73,7 +73,7 @@ impl<O: Outbox> Relay<O> {
     pub(super) async fn session(&self, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
         self.board.opens();
         let opening = tokio::time::timeout(self.settings.ack_timeout * 2, self.open()).await;
-        let away = || BrokerError::Away("no answer in time".into());
+        let away = || BrokerError::Away("timed out".into());
         let opened = opening.map_err(|_| RelayError::Broker(away()))??;
         self.board.relays(&opened.stream, opened.last);
         self.pump(opened, delay).await
@@ -90,7 +90,7 @@ impl<O: Outbox> Relay<O> {
         let Figures { lineage, last: emitted, first: kept, .. } = figures;
         if let Some(newer) = newest_lineage(&*connection).await?.filter(|newest| *newest > lineage) {
             return Err(RelayError::Stopped(format!(
-                "the broker holds events of lineage {newer} and this ledger is of lineage {lineage}: an older ledger must not publish beside it. \
+                "the broker holds events of lineage {newer} and this ledger is of lineage {lineage}: an older ledger must not publish to the same broker. \
                  Stop this cluster if the restored one replaces it. If that one was given up, run `nats stream rm {}`, \
                  or restore again with a --lineage above {newer}",
                 ledger_stream(newer)
@@ -184,7 +184,7 @@ impl<O: Outbox> Relay<O> {
     /// Checks that the stream still ends with `confirmed`. The next session examines any other end.
     async fn look_at_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
         let state = tokio::time::timeout(self.settings.ack_timeout, opened.connection.state(&opened.stream)).await;
-        match state.map_err(|_| BrokerError::Away("no answer in time".into()))?? {
+        match state.map_err(|_| BrokerError::Away("timed out".into()))?? {
             Some(state) if state.last == confirmed => Ok(()),
             state => {
                 let ends = state.map_or("is not there".into(), |state| format!("ends with {}", state.last));
@@ -305,7 +305,7 @@ impl<O: Outbox> Relay<O> {
             }
             told = told, if telling => Step::Mirrored(told),
             () = sleep_until(window.due), if waiting => {
-                return Err(RelayError::Broker(BrokerError::Away("no acknowledgement in time".into())));
+                return Err(RelayError::Broker(BrokerError::Away("timed out waiting for an acknowledgement".into())));
             }
             () = self.outbox.applied_beyond(index), if idle => Step::Applied,
             () = sleep_until(look) => Step::Look,
@@ -337,5 +337,5 @@ pub(crate) fn difference(event: &Event, cluster: &str, stored: &Stored) -> Optio
     // Another build may have written a field that is unknown here.
     let known = || wire::rewritten(|name| stored.message.header(name), &stored.message.body);
     let is_equal = wanted.body == stored.message.body || known().is_some_and(|body| wanted.body == body);
-    (!is_equal).then(|| "its body is another one".into())
+    (!is_equal).then(|| "its body differs".into())
 }

@@ -133,7 +133,7 @@ impl Board {
             status.waiting = figures.last.saturating_sub(status.published.max(figures.acked));
             let too_many = status.waiting > figures.waiting_soft_max;
             if too_many && !status.waiting_too_many {
-                tracing::error!(waiting = status.waiting, "more events are waiting for the broker than they should");
+                tracing::error!(waiting = status.waiting, "the backlog of unpublished events exceeds its soft limit");
             }
             status.waiting_too_many = too_many;
             metrics::gauge!("holdfast_events_waiting").set(status.waiting as f64);
@@ -150,7 +150,7 @@ impl Board {
                 return;
             }
             match status.phase {
-                Phase::Stopped => tracing::error!("events are not relayed until an operator has looked: {trouble}"),
+                Phase::Stopped => tracing::error!("events are not relayed until an operator intervenes: {trouble}"),
                 _ => tracing::warn!("events are not relayed at the moment: {trouble}"),
             }
             status.trouble = Some(trouble);

@@ -68,7 +68,7 @@ pub enum Malformed {
     UnknownType(String),
     #[error("the body does not fit the type: {0}")]
     Body(String),
-    #[error("the body speaks of {body}, the headers of {headers}")]
+    #[error("the body refers to {body}, the headers to {headers}")]
     Entity { body: Id, headers: Id },
 }
 

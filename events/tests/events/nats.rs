@@ -99,7 +99,7 @@ async fn a_wrong_address_is_one_log_line_with_retries() {
     let status = relay.relay.status();
     let trouble = status.trouble.expect("a reason");
     assert_eq!(status.phase, Phase::Retrying);
-    assert!(trouble.starts_with("the broker is away") && !trouble.contains('\n'), "{trouble}");
+    assert!(trouble.starts_with("the broker is unavailable") && !trouble.contains('\n'), "{trouble}");
     for bad in [vec![], vec!["not a server at all".to_string()]] {
         assert!(Nats::new(&bad, None).is_err(), "{bad:?}");
     }

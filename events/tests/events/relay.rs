@@ -124,7 +124,7 @@ async fn the_relay_waits_for_an_unreachable_broker() {
     ledger.emit_tickets(1_000);
     eventually("the relay reports its reason", || async {
         let status = relay.relay.status();
-        status.phase == Phase::Retrying && status.trouble.is_some_and(|trouble| trouble.contains("away"))
+        status.phase == Phase::Retrying && status.trouble.is_some_and(|trouble| trouble.contains("unavailable"))
     })
     .await;
     assert_eq!(ledger.acked(), 0);
@@ -223,7 +223,7 @@ async fn a_restored_ledger_publishes_to_its_own_stream() {
     memory.lose_newest(0);
     older.emit_tickets(1);
     let reason = old_relay.is_stopped().await;
-    assert!(reason.contains("an older ledger must not publish beside it"), "{reason}");
+    assert!(reason.contains("an older ledger must not publish to the same broker"), "{reason}");
 }
 
 /// A broker without the conditions that fence publishes. Two relays look at the stream's end at the same time, which is

@@ -35,7 +35,7 @@ where
         async move {
             let answered = router.oneshot(request.map(B::from)).await.unwrap_or_else(|never| match never {});
             let (head, body) = answered.into_parts();
-            let body = body.collect().await.map_err(|_| Unreachable("the answer broke off".into()))?;
+            let body = body.collect().await.map_err(|_| Unreachable("the response was truncated".into()))?;
             Ok(http::Response::from_parts(head, body.to_bytes()))
         }
         .boxed()

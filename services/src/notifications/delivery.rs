@@ -112,7 +112,7 @@ impl Delivery {
             Ok(()) => count(letter, "sent"),
             // Another try would get the same answer.
             Err(DeliveryError::Never(why)) => {
-                tracing::warn!("mail {}: refused: {why}", letter.name);
+                tracing::warn!("email {}: rejected: {why}", letter.name);
                 count(letter, "refused");
             }
             Err(DeliveryError::Refused(why)) => {

@@ -178,7 +178,7 @@ impl Notifications {
             biased;
             _ = work => {}
             () = is_overdue(stop) => {
-                tracing::warn!("stopped before all mails and posts had an answer: their events come again");
+                tracing::warn!("stopped with emails or webhooks in flight: their events will be redelivered");
             }
         }
     }

@@ -32,7 +32,7 @@ fn a_wrong_flag_is_named() {
     refused(&["bench", "lock", "--url", "https://127.0.0.1:1"], 2, &["--url"]);
     refused(&["import", "no-such-file.csv", "--url", "http://127.0.0.1:1"], 2, &["no-such-file.csv"]);
     refused(&["import", "no-such-file.csv", "--url", "ftp://here"], 2, &["--url"]);
-    refused(&["verify", "--data", data], 3, &["--data", "no such folder"]);
+    refused(&["verify", "--data", data], 3, &["--data", "no such directory"]);
     let outbox = dir.path().join("mail");
     let service =
         ["notifications", "--api", "http://127.0.0.1:1", "--outbox", outbox.to_str().expect("text"), "--nats"];
@@ -41,7 +41,7 @@ fn a_wrong_flag_is_named() {
     refused(&[&service[..], &["nats://127.0.0.1:1", "--key", data, "--from", "nobody"]].concat(), 2, &["--from"]);
     refused(&["events", "tail"], 2, &["--nats"]);
     refused(&["events", "tail", "--nats", "not a server"], 2, &["--nats", "not the address of a NATS server"]);
-    refused(&["events", "dead", "list", "--nats", "nats://127.0.0.1:1"], 4, &["--nats", "the broker is away"]);
+    refused(&["events", "dead", "list", "--nats", "nats://127.0.0.1:1"], 4, &["--nats", "the broker is unavailable"]);
     refused(&["events", "status", "--operator", "127.0.0.1:1"], 4, &["--operator"]);
     refused(&["nonsense"], 2, &["nonsense"]);
     assert!(dir.path().read_dir().expect("a folder").next().is_none(), "a refused command leaves nothing behind");

@@ -100,7 +100,7 @@ fn the_demonstration_holds() {
     let shown = holdfast(&["demo", "--once", "--tickets", "60", "--buyers", "12"]);
     let said = text(&shown.stdout);
     assert!(shown.status.success(), "{said}{}", text(&shown.stderr));
-    for row in ["tickets", "lost races", "retried over the fail-over", "double-sold", "time without a leader"] {
+    for row in ["tickets", "lost races", "retried during the failover", "double-sold", "time without a leader"] {
         assert!(said.contains(row), "{row}: {said}");
     }
 }

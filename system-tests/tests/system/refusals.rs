@@ -182,7 +182,7 @@ async fn a_missing_broker_delays_nobody() {
     nowhere.stop();
     let url = nowhere.url();
     let mut shop = Shop::open(dir, nowhere, &["--nats", &url]).await;
-    let bought = shop.complains(&["the broker is away", &url, "Connection refused"]).await;
+    let bought = shop.complains(&["the broker is unavailable", &url, "Connection refused"]).await;
     shop.broker.restart().await.expect("the broker starts");
     shop.catches_up(bought).await;
 }
@@ -194,7 +194,8 @@ async fn a_broker_that_refuses_the_password_delays_nobody() {
     restart(&mut guarded, &["--user", "relay", "--pass", "another"]).await;
     let url = format!("nats://relay:{PASSWORD}@{}", guarded.address());
     let mut shop = Shop::open(dir, guarded, &["--nats", &url]).await;
-    let bought = shop.complains(&["the broker refuses", "authorization violation", "credentials file"]).await;
+    let bought =
+        shop.complains(&["the broker rejected the request", "authorization violation", "credentials file"]).await;
     let operators = holdfast_beside(&["events", "dead", "list", "--nats", &url]).await;
     let said = text(&operators.stderr);
     assert_eq!((operators.status.code(), said.lines().count()), (Some(7), 1), "{said}");
@@ -211,7 +212,7 @@ async fn a_broker_over_tls_is_trusted_only_through_its_authority() {
     restart(&mut secure, &["--tls", "--tlscert", &wrong_cert, "--tlskey", &wrong_key]).await;
     let url = format!("tls://{}", secure.address());
     let mut shop = Shop::open(dir, secure, &["--nats", &url, "--nats-ca", &ours]).await;
-    let bought = shop.complains(&["the broker refuses", "certificate", "CA file"]).await;
+    let bought = shop.complains(&["the broker rejected the request", "certificate", "CA file"]).await;
     restart(&mut shop.broker, &["--tls", "--tlscert", &cert, "--tlskey", &key]).await;
     shop.catches_up(bought).await;
 }

@@ -228,7 +228,7 @@ async fn the_doctor_uses_the_certificate_of_the_settings_file() {
     std::fs::write(&file, settings).expect("written");
     let found = holdfast(&["doctor", "--json", "--config", file.to_str().expect("text")]);
     assert!(found.status.success(), "{}{}", text(&found.stdout), text(&found.stderr));
-    assert!(text(&found.stdout).contains(&format!("{} answers", cluster.members[0].operator)));
+    assert!(text(&found.stdout).contains(&format!("{} responds", cluster.members[0].operator)));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -164,7 +164,7 @@ async fn started(operators: &Operators, address: &str, deadline: Instant) -> Res
 /// Checks that a node waits for an order. Only an address where nothing responds stays `Unreachable`, and is retried.
 async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Failure> {
     match operators.ask_at(address, "/cluster/waiting", NOTHING).await {
-        Err(failure) if failure.code == ErrorCode::Unreachable && !failure.message.contains("no answer") => {
+        Err(failure) if failure.code == ErrorCode::Unreachable && !failure.message.contains("no response") => {
             let reason = match operators.ask_at::<StatusView>(address, "/cluster/status", NOTHING).await {
                 Ok(_) => "this node belongs to a cluster already: `holdfast cluster status`".to_string(),
                 Err(_) => format!("{NOT_AN_OPERATOR}: name the node's --operator address, not its --http"),

@@ -28,7 +28,8 @@ pub async fn look(operators: &Operators, problem: Failure) -> Failure {
     let answer: BTreeSet<u64> = answering.iter().map(|(_, status)| status.node_id).collect();
     let live: BTreeSet<u64> = voters.intersection(&answer).copied().collect();
     let quorum = voters.len() / 2 + 1;
-    let counted = format!("no leader: {} of {} voters answer here, {quorum} are a quorum", live.len(), voters.len());
+    let counted =
+        format!("no leader: {} of {} voters are reachable from here, {quorum} are a quorum", live.len(), voters.len());
     if live.len() >= quorum {
         let message = format!(
             "{counted}. They elect one within seconds if they reach each other; if they have all moved: `holdfast cluster meet`"

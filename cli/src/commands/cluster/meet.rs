@@ -32,7 +32,7 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
     let answering = started(&operators).await;
     let Some((_, first)) = answering.first() else {
-        let message = "no node answers: name their operators' addresses with --operator";
+        let message = "no node responds: give their operator addresses with --operator";
         return Err(Failure::coded(Exit::Unreachable, ErrorCode::Unreachable, message));
     };
     let cluster_id = first.cluster_id.clone();
@@ -83,7 +83,7 @@ async fn started(operators: &Operators) -> Vec<(String, StatusView)> {
         }
         if !is_told {
             let (there, all) = (answering.len(), operators.addresses.len());
-            say_aside!("{there} of {all} nodes answer; the others have {} seconds to start", START_WAIT.as_secs());
+            say_aside!("{there} of {all} nodes respond; the others have {} seconds to start", START_WAIT.as_secs());
             is_told = true;
         }
         tokio::time::sleep(LOOK_INTERVAL).await;

@@ -182,7 +182,7 @@ async fn plan(args: &PlanArgs) -> Result<(), Failure> {
     say!("{}", show::tolerance(&plan.before));
     match plan.unfinished {
         Some(_) => show::plan(&plan),
-        None => say!("No change of the voters was left unfinished."),
+        None => say!("No membership change was left unfinished."),
     }
     Ok(())
 }

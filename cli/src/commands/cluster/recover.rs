@@ -81,12 +81,12 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
         match farthest {
             Some((there, other)) => say!("{}: its log ends at {}.", other.display(), named(there)),
             None => say!(
-                "No other folder was compared (--other): it is not known here what others have beyond {last}.",
+                "No other data directory was compared (--other): it is not known here what others have beyond {last}.",
                 last = named(last)
             ),
         }
         say!(
-            "A later term counts more than a higher entry: entries that only the older term has were never acknowledged."
+            "A later term takes precedence over a higher index: entries that only the older term has were never acknowledged."
         );
         say!(
             "Lost is what was acknowledged after {}. Orders, payments and events of it are missing in the ledger.",
@@ -95,7 +95,7 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
     }
     if let Some((there, other)) = farthest.filter(|(there, _)| *there > last) {
         let message = format!(
-            "the log in {} ends at {}, and this one at {}: recover from that folder",
+            "the log in {} ends at {}, and this one at {}: recover from that directory",
             other.display(),
             named(there),
             named(last)
@@ -117,7 +117,7 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
         say!(
             "It is the only voter of the new cluster {cluster}, lineage {lineage}. Start it, and let empty nodes join it."
         );
-        say!("Never start the other members on their old folders: they belong to the old cluster.");
+        say!("Never start the other members on their old data directories: they belong to the old cluster.");
         if args.backup_to.is_none() {
             say!(
                 "No store has recorded this lineage (--backup-to): give a later restore or recovery a higher --lineage."

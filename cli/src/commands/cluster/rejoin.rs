@@ -92,7 +92,7 @@ fn allowed(plan: &Plan, old: u64) -> Result<Join, Failure> {
         return Err(refused(&ChangeRefusal::NotAMember { node_id: old }));
     };
     if member.live {
-        return Err(Failure::refused(ErrorCode::StillLive, format!("node {old} is at work: stop it first")));
+        return Err(Failure::refused(ErrorCode::StillLive, format!("node {old} is running: stop it first")));
     }
     let (live, voters) = show::voters(plan);
     if !show::has_quorum(plan) {

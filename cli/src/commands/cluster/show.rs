@@ -77,11 +77,11 @@ pub fn outlook(plan: &Plan) -> String {
     let (away, of) = (nodes(&away), format!("{live} of {voters} {}", if voters == 1 { "voter" } else { "voters" }));
     if !has_quorum(plan) {
         return format!(
-            "NO QUORUM: {of} answer, and nothing can be changed. Start {away} again; if they are lost for good, see `holdfast cluster recover`."
+            "NO QUORUM: {of} respond, and nothing can be changed. Start {away} again; if they are lost for good, see `holdfast cluster recover`."
         );
     }
     let sentence = match plan.before.faults_tolerated_now {
-        0 if live < voters => format!("One more failure would stop all changes: {of} answer."),
+        0 if live < voters => format!("One more failure would stop all changes: {of} respond."),
         0 if voters == 1 => "One failure would stop all changes: add two nodes with `holdfast cluster add`.".into(),
         0 => "One failure would stop all changes: add a node with `holdfast cluster add`.".into(),
         1 => "One more failure would change nothing; after it, the next one would stop all changes.".into(),
@@ -94,12 +94,12 @@ pub fn outlook(plan: &Plan) -> String {
 pub fn plan(plan: &Plan) {
     if let Some((from, to)) = &plan.unfinished {
         say!("left unfinished: voters {} are to become {}", ids(from), ids(to));
-        say!("    complete it with `holdfast cluster plan --resume`, or take it back with `--undo`");
+        say!("    complete it with `holdfast cluster plan --resume`, or revert it with `--undo`");
     }
     let Some(change) = &plan.change else { return };
     say!("plan:    {}", sentence(change));
     if let Some(to) = plan.hand_over_to {
-        say!("first:   node {to} takes leadership over");
+        say!("first:   node {to} takes over leadership");
     }
     for (name, side) in [("before", &plan.before), ("after", &plan.after)] {
         say!("{:8} members {}, voters {}", format!("{name}:"), ids(&side.members), ids(&side.voters));
@@ -117,9 +117,9 @@ pub fn sentence(change: &Change) -> String {
         Change::Demote { node_id } => format!("node {node_id} becomes a learner"),
         Change::Replace { node_id, by } => format!("node {by} takes the place of node {node_id}"),
         Change::Remove { node_id } => format!("node {node_id} leaves the cluster"),
-        Change::Transfer { to } => format!("node {to} takes leadership over"),
+        Change::Transfer { to } => format!("node {to} takes over leadership"),
         Change::Resume => "the change that was left unfinished is completed".into(),
-        Change::Undo => "the change that was left unfinished is taken back".into(),
+        Change::Undo => "the change that was left unfinished is reverted".into(),
     }
 }
 
@@ -163,8 +163,8 @@ mod tests {
             (1, 1, "One failure would stop all changes: add two nodes"),
             (2, 2, "One failure would stop all changes: add a node"),
             (3, 3, "One more failure would change nothing; after it"),
-            (3, 2, "One more failure would stop all changes: 2 of 3 voters answer. Start node 3 again."),
-            (3, 1, "NO QUORUM: 1 of 3 voters answer, and nothing can be changed. Start nodes 2 and 3 again"),
+            (3, 2, "One more failure would stop all changes: 2 of 3 voters respond. Start node 3 again."),
+            (3, 1, "NO QUORUM: 1 of 3 voters respond, and nothing can be changed. Start nodes 2 and 3 again"),
             (5, 2, "Start nodes 3, 4 and 5 again"),
             (5, 5, "The next 2 failures would change nothing."),
             (5, 4, "the next one would stop all changes. Start node 5 again."),

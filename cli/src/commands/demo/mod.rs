@@ -118,7 +118,7 @@ struct Sale {
 }
 
 async fn demonstrate(args: &DemoArgs, plan: Plan) -> Result<(Report, Demo), Failure> {
-    say!("Starting {NODES} nodes, a broker, a bank without money, payments and notifications on loopback …");
+    say!("Starting {NODES} nodes, a broker, a sandbox payment provider, payments and notifications on loopback …");
     let mut demo = Demo::start(plan).await?;
     let client = Client::new(&demo.deployment.cluster.urls(), PATIENCE)?;
     open_office(&client, &demo).await?;
@@ -152,7 +152,7 @@ async fn demonstrate(args: &DemoArgs, plan: Plan) -> Result<(Report, Demo), Fail
     let fail_over = fail_over?;
     demo.deployment.cluster.wait_for_voters().await?;
 
-    say!("Reading every order, payment, charge, event and mail again …");
+    say!("Reading every order, payment, charge, event and email again …");
     let settled = demo.wait_until_idle(SETTLE_TIMEOUT).await?;
     let audit = audit(&client, &buyers, &settled.charges).await?;
     say!("Selling a seated and a standing show to guests …");
@@ -291,7 +291,7 @@ async fn show_progress(sale: Arc<Sale>) {
         let tally = &sale.tally;
         bar.set_position(Tally::read(&tally.bought));
         bar.set_message(format!(
-            "lost races {}  refused for price {}  price raises {}  retried {}",
+            "lost races {}  rejected for price {}  price raises {}  retried {}",
             Tally::read(&tally.lost),
             Tally::read(&tally.price_changed),
             Tally::read(&tally.edits),

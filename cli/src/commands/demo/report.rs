@@ -77,7 +77,7 @@ impl Report {
         let settled = &self.settled;
         Err(Failure::failed(format!(
             "an invariant does not hold: {} of {} tickets sold ({} acknowledged), {} sold twice, {} acknowledged and lost, {} at another price; \
-             {} events missing, {} published twice; {} charges captured, {} left held; {} mails missing",
+             {} events missing, {} published twice; {} charges captured, {} left held; {} emails missing",
             self.audit.sold,
             self.tickets,
             self.sold,
@@ -101,10 +101,10 @@ impl Report {
             ("sold (acknowledged)", self.sold.to_string()),
             ("sold (read again afterwards)", self.audit.sold.to_string()),
             ("lost races", self.lost_races.to_string()),
-            ("refused for price", self.refused_for_price.to_string()),
+            ("rejected for price", self.refused_for_price.to_string()),
             ("price raises", self.price_raises.to_string()),
-            ("price raises refused, ticket locked", self.raises_refused.to_string()),
-            ("retried over the fail-over", self.resent.to_string()),
+            ("price raises rejected, ticket locked", self.raises_refused.to_string()),
+            ("retried during the failover", self.resent.to_string()),
             ("time without a leader", format!("{} ms", self.fail_over.without_leader.as_millis())),
             ("sold before the leader was killed", self.fail_over.sold_before.to_string()),
             ("double-sold", self.audit.double_sold.to_string()),

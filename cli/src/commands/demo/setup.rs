@@ -110,7 +110,7 @@ impl Demo {
         say!("\nLook at it:   {}   (any of {})", urls[0], urls.join("  "));
         say!("A seller:     {SELLER}  password {PASSWORD}   {}/sell", urls[0]);
         say!("An operator:  {OPERATOR}  password {PASSWORD}   {}/operator", urls[0]);
-        say!("The mails:    {}", self.mail.display());
+        say!("Emails:       {}", self.mail.display());
         say!("Everything stays up until Ctrl-C.");
     }
 

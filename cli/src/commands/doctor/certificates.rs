@@ -44,7 +44,7 @@ fn days(check: &'static str, not_after_s: u64) -> Finding {
     let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     let mend = "renew it: the files are read again without a restart";
     match not_after_s.checked_sub(now_s).map(|left| left / DAY_S) {
-        None => Finding::bad(check, Exit::CannotStart, "it has run out", mend),
+        None => Finding::bad(check, Exit::CannotStart, "it has expired", mend),
         Some(left) if left < DAYS_FEW => Finding::warning(check, format!("good for {left} days"), mend),
         Some(left) => Finding::good(check, format!("good for {left} days")),
     }

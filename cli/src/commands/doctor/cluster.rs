@@ -15,7 +15,7 @@ const BUILT_AFTER_S: u64 = 1_767_225_600;
 /// The largest difference between two clocks, in seconds. The header `Date` has whole seconds, and the response takes
 /// time.
 const DIFFERENCE_MAX_S: u64 = 2;
-const SET_CLOCK: &str = "set the clock by the network: timedatectl set-ntp true, or run chrony";
+const SET_CLOCK: &str = "synchronise the clock with NTP: timedatectl set-ntp true, or run chrony";
 
 pub async fn look(settings: &Resolved) -> Vec<Finding> {
     let now_s = now_s();
@@ -39,12 +39,12 @@ pub async fn look(settings: &Resolved) -> Vec<Finding> {
     }
     if !settings.join.is_empty() {
         findings.push(match answers {
-            Some(address) => Finding::good(JOIN, format!("{address} answers")),
+            Some(address) => Finding::good(JOIN, format!("{address} responds")),
             None => Finding::bad(
                 JOIN,
                 Exit::Unreachable,
-                format!("no answer from {}", settings.join.join(", ")),
-                "name operators' addresses of running members, and open the way to them",
+                format!("no response from {}", settings.join.join(", ")),
+                "give the operator addresses of running members, and allow traffic to them",
             ),
         });
     }

@@ -15,7 +15,7 @@ use crate::failure::Exit;
 
 const DISK: &str = "disk";
 const SPACE: &str = "disk space";
-const FOLDER: &str = "data folder";
+const FOLDER: &str = "data directory";
 const KEY: &str = "signing key";
 const IDENTITY: &str = "identity";
 /// With less free space, in bytes, a node soon cannot write.
@@ -25,12 +25,12 @@ const SPACE_LOW: u64 = 5 << 30;
 const BAD_PLACES: [(u32, &str); 8] = [
     (0x0102_1994, "memory (tmpfs): everything is gone after a restart"),
     (0x8584_58f6, "memory (ramfs): everything is gone after a restart"),
-    (0x794c_7630, "the container's own layer (overlay): it goes with the container"),
+    (0x794c_7630, "the container's own layer (overlay): it is deleted with the container"),
     (0x0000_6969, "a network disk (NFS): syncs are slow and locks may be lost"),
     (0xff53_4d42, "a network disk (CIFS): syncs are slow and locks may be lost"),
     (0xfe53_4d42, "a network disk (SMB): syncs are slow and locks may be lost"),
-    (0x6573_5546, "a disk of a program (FUSE): what a sync promises is up to that program"),
-    (0x0102_1997, "a folder of the host (9p): what a sync promises is up to the host"),
+    (0x6573_5546, "a user-space file system (FUSE): durability depends on its implementation"),
+    (0x0102_1997, "a directory of the host (9p): durability depends on the host"),
 ];
 
 /// Returns whether a node is running on the directory.
@@ -48,7 +48,7 @@ pub fn look(data: &Path, runs: bool) -> Vec<Finding> {
         return vec![Finding::bad(
             FOLDER,
             Exit::CannotStart,
-            format!("{}: no such place", data.display()),
+            format!("{}: no such path", data.display()),
             "choose another --data",
         )];
     };
@@ -68,13 +68,13 @@ fn writable(data: &Path, there: &Path, runs: bool) -> Finding {
         return Finding::bad(
             FOLDER,
             Exit::CannotStart,
-            format!("{} is no folder", there.display()),
+            format!("{} is not a directory", there.display()),
             "choose another --data",
         );
     }
     match access(there, Access::WRITE_OK | Access::EXEC_OK) {
         Ok(()) if there == data => Finding::good(FOLDER, name.to_string()),
-        Ok(()) => Finding::good(FOLDER, format!("{name}: it will be made")),
+        Ok(()) => Finding::good(FOLDER, format!("{name}: it will be created")),
         Err(error) => Finding::bad(
             FOLDER,
             Exit::CannotStart,
@@ -96,7 +96,7 @@ fn disk_below(there: &Path) -> Vec<Finding> {
     if let Ok(disk) = statvfs(there) {
         let free = disk.f_bavail.saturating_mul(disk.f_frsize);
         let found = format!("{:.1} GiB free", free as f64 / f64::from(1 << 30));
-        let mend = "make room, or move the folder to a larger disk";
+        let mend = "free some space, or move the directory to a larger disk";
         findings.push(match free {
             0..SPACE_BAD => Finding::bad(SPACE, Exit::CannotStart, found, mend),
             SPACE_BAD..SPACE_LOW => Finding::warning(SPACE, found, mend),
@@ -127,9 +127,9 @@ fn key(data: &Path) -> Finding {
         Err(failure) => Finding::failed(
             KEY,
             &failure,
-            "let the node's user read it; where it is damaged, remove it: users sign in again",
+            "let the node's user read it; if it is corrupt, remove it: users sign in again",
         ),
-        Ok(None) => Finding::good(KEY, "it will be made"),
+        Ok(None) => Finding::good(KEY, "it will be created"),
         Ok(Some(_)) => {
             let mode = path.metadata().map_or(0, |metadata| metadata.permissions().mode() & 0o777);
             match mode & 0o077 {

@@ -29,14 +29,14 @@ fn listener(flag: &'static str, address: SocketAddr, runs: bool) -> Finding {
     let mend = match error.kind() {
         ErrorKind::AddrInUse => {
             format!(
-                "stop the program that listens there (ss -ltnp sport = :{}), or choose another port",
+                "stop the process that listens there (ss -ltnp sport = :{}), or choose another port",
                 address.port()
             )
         }
         ErrorKind::AddrNotAvailable => {
             "name an address of this machine (ip addr), or 0.0.0.0 for all of them".to_string()
         }
-        ErrorKind::PermissionDenied => "choose a port above 1023, or give the program CAP_NET_BIND_SERVICE".to_string(),
+        ErrorKind::PermissionDenied => "choose a port above 1023, or give the binary CAP_NET_BIND_SERVICE".to_string(),
         _ => "choose another address".to_string(),
     };
     Finding::bad(flag, Exit::CannotStart, format!("{address}: {error}"), mend)

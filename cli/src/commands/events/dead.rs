@@ -79,7 +79,7 @@ async fn show(args: LetterArgs) -> Result<(), Failure> {
 async fn replay(args: LetterArgs) -> Result<(), Failure> {
     let connection = args.nats.connect().await?;
     match dead::replay(&*connection, args.letter).await.map_err(failed)? {
-        true => say!("Letter {} is on its way to its consumer.", args.letter),
+        true => say!("Letter {} is queued for redelivery to its consumer.", args.letter),
         false => return Err(absent(args.letter)),
     }
     Ok(())

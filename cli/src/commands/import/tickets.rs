@@ -111,7 +111,7 @@ async fn send(client: &Client, account: &Account, listing: &Listing, query: &str
         }
         let ask = Ask::post(format!("/api/tickets/bulk{query}"), Value::Array(bodies)).by(account);
         let Value::Array(answers) = client.send(ask).await?.expect(200, "bulk")? else {
-            return Err(Failure::failed("bulk: the answer is no list"));
+            return Err(Failure::failed("bulk: the response is not a list"));
         };
         if answers.len() != lines.len() {
             return Err(Failure::failed(format!("bulk: {} results for {} lines", answers.len(), lines.len())));
@@ -139,7 +139,7 @@ fn conclude(args: &ImportArgs, account: &Account, report: &Report) -> Result<(),
     print_table([("seller".to_string(), account.email.clone())].into_iter().chain(counts));
     match report.refused() {
         0 => Ok(()),
-        1 => Err(Failure::failed("1 line was refused")),
-        count => Err(Failure::failed(format!("{count} lines were refused"))),
+        1 => Err(Failure::failed("1 line was rejected")),
+        count => Err(Failure::failed(format!("{count} lines were rejected"))),
     }
 }

@@ -133,12 +133,12 @@ fn sender(typed: Option<Sender>, smtp: Option<&Smtp>) -> Result<Sender, Failure>
         None if smtp.is_none_or(Smtp::is_local) => {
             if smtp.is_some() {
                 tracing::warn!(
-                    "mails come from {LOCAL_SENDER}, which servers elsewhere refuse: set --from to send there"
+                    "emails come from {LOCAL_SENDER}, which remote servers reject: set --from to reach them"
                 );
             }
             Ok(LOCAL_SENDER.parse().expect("our own address is one"))
         }
-        None => Err(Failure::usage("--from: needed with --smtp, an address from which the mail server accepts mails")),
+        None => Err(Failure::usage("--from: needed with --smtp, an address from which the mail server accepts email")),
     }
 }
 

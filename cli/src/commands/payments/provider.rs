@@ -97,11 +97,13 @@ impl Opened {
         let Some(stripe) = &self.stripe else { return Ok(()) };
         match public_url {
             None => match stripe.return_url() {
-                Some(url) => tracing::warn!("--public-url is missing: buyers return from their bank to {url}"),
-                None => tracing::warn!("--public-url is missing: cards whose bank wants to ask the buyer are declined"),
+                Some(url) => tracing::warn!("--public-url is missing: buyers return from 3-D Secure to {url}"),
+                None => {
+                    tracing::warn!("--public-url is missing: cards that require a 3-D Secure challenge are declined")
+                }
             },
             Some(url) if stripe.is_live() && !url.starts_with("https://") => {
-                tracing::warn!("--public-url {url}: buyers return from their bank without https://");
+                tracing::warn!("--public-url {url}: buyers return from 3-D Secure without https://");
             }
             Some(_) => {}
         }
@@ -116,8 +118,8 @@ impl Opened {
             Ok(Err(ProviderError::Fault(why))) => {
                 return Err(Failure::cannot_start(format!("--stripe-key-file: {why}")));
             }
-            Ok(Err(why)) => tracing::warn!(%why, "Stripe cannot be asked yet whether it accepts the key"),
-            Err(_) => tracing::warn!("Stripe does not answer yet"),
+            Ok(Err(why)) => tracing::warn!(%why, "cannot verify the key with Stripe yet"),
+            Err(_) => tracing::warn!("Stripe does not respond yet"),
         }
         Ok(())
     }

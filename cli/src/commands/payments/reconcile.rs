@@ -53,7 +53,7 @@ fn exit_code(error: &ReconcileError) -> Exit {
 
 fn show(report: &Report) {
     let Report { payments, charges, under_way, captured, .. } = report;
-    say!("{payments} payments of the ledger, {charges} charges of the provider; {under_way} under way, not compared");
+    say!("{payments} payments of the ledger, {charges} charges of the provider; {under_way} in progress, not compared");
     let sums: Vec<_> =
         report.captured_minor.iter().map(|(currency, minor)| format!("{minor} minor units of {currency}")).collect();
     say!("{captured} charges captured: {}", if sums.is_empty() { "nothing".to_string() } else { sums.join(", ") });

@@ -51,7 +51,7 @@ pub async fn run(args: TopArgs) -> Result<(), Failure> {
     if args.once {
         let first = looker.look(None).await;
         if first.nodes.iter().all(|node| node.figures.is_none()) {
-            return Err(Failure::unreachable("--operator: no node answers"));
+            return Err(Failure::unreachable("--operator: no node responds"));
         }
         // Rates need two readings.
         tokio::time::sleep(LOOK_INTERVAL).await;

@@ -43,11 +43,11 @@ pub enum RotationError {
     Folder(Failure),
     #[error("{0}")]
     Unavailable(#[from] Unavailable),
-    #[error("the ledger refuses this: {0}")]
+    #[error("the ledger rejects this: {0}")]
     Refused(&'static str),
     #[error("this key signs here: rotate with --now instead")]
     Signs,
-    #[error("it is under way, but did not finish in time: check with `holdfast keys list`")]
+    #[error("it is in progress, but did not finish in time: check with `holdfast keys list`")]
     Unfinished,
 }
 

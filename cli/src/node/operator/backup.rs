@@ -52,7 +52,7 @@ async fn hold(State(held): State<Held>, by: AuditActor) -> Result<Json<HeldView>
         let mut snapshots = held.snapshots();
         snapshots.retain(|_, (used, _)| used.elapsed() < IDLE_MAX);
         if snapshots.len() >= HELD_MAX {
-            let message = format!("{HELD_MAX} backups are under way at this node: wait for one to end");
+            let message = format!("{HELD_MAX} backups are in progress on this node: wait for one to finish");
             return Err(ErrorAnswer(StatusCode::CONFLICT, message));
         }
     }

@@ -47,7 +47,7 @@ pub async fn audit(
     let Json(asked) = body?;
     let after: Option<Cursor> = match asked.after.map(|after| after.parse()).transpose() {
         Ok(after) => after,
-        Err(_) => return Err(ErrorAnswer(StatusCode::BAD_REQUEST, "after: not what a page said".into())),
+        Err(_) => return Err(ErrorAnswer(StatusCode::BAD_REQUEST, "after: not a cursor from an earlier page".into())),
     };
     let page = node.read(Consistency::Stale, move |state| {
         let page = query::audit(state, after.as_ref(), ROWS_PER_PAGE)?;

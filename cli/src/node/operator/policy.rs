@@ -50,7 +50,7 @@ pub async fn put(
     for command in commands {
         let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
         if let Err(refusal) = response.outcome.settled {
-            return Err(Declined::malformed(&format!("the ledger refuses this: {}", refusal.code())));
+            return Err(Declined::malformed(&format!("the ledger rejects this: {}", refusal.code())));
         }
     }
     Ok(Json(rules))

@@ -37,6 +37,6 @@ pub async fn register(
     let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
     match answer.outcome.settled {
         Ok(_) => Ok(Json(json!({ "log_index": answer.outcome.decided_at }))),
-        Err(refusal) => Err(bad(&format!("the ledger refuses this: {}", refusal.code()))),
+        Err(refusal) => Err(bad(&format!("the ledger rejects this: {}", refusal.code()))),
     }
 }

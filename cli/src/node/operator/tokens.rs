@@ -90,7 +90,7 @@ async fn give(
     by: AuditActor,
 ) -> Result<Json<TokenView>, ErrorAnswer> {
     let too_many = || {
-        let message = format!("{TOKENS_MAX} tokens are open: wait until some of them run out");
+        let message = format!("{TOKENS_MAX} tokens are outstanding: wait until some of them expire");
         ErrorAnswer(StatusCode::TOO_MANY_REQUESTS, message)
     };
     let token = tokens.give().ok_or_else(too_many)?;

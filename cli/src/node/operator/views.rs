@@ -112,6 +112,6 @@ pub struct NewServiceKey {
 /// Reads the place of a joining node from the response.
 pub fn place(joined: Joined) -> Result<Place, Failure> {
     let cluster_id = parse_hex(&joined.cluster_id)
-        .ok_or_else(|| Failure::unreachable("--join: the answer's cluster_id is not 32 hex digits"))?;
+        .ok_or_else(|| Failure::unreachable("--join: the response's cluster_id is not 32 hex digits"))?;
     Ok(Place { cluster_id, node_id: joined.node_id })
 }

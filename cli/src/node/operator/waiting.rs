@@ -60,7 +60,7 @@ pub async fn wait(
 ) -> Result<Order, Failure> {
     let (orders, mut ordered) = mpsc::channel(1);
     let (stop, stopping) = watch::channel(false);
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("waiting for an order: {error}"));
+    let complain = |error: std::io::Error| Failure::cannot_start(format!("waiting to join a cluster: {error}"));
     let operator = server::serve_members(
         public.limits,
         tls,
@@ -74,7 +74,7 @@ pub async fn wait(
     stop.send_replace(true);
     // The response is sent before the node starts.
     let _ = served.await;
-    order.ok_or_else(|| Failure::cannot_start("waiting for an order: the listener has ended"))
+    order.ok_or_else(|| Failure::cannot_start("waiting to join a cluster: the listener has ended"))
 }
 
 fn operator_routes(waiting: Waiting) -> Router {
@@ -110,7 +110,7 @@ async fn order(
         }
         join.iter().try_for_each(|address| host_and_port("join", address)).map_err(bad)?;
     }
-    let told_already = |_| ErrorAnswer(StatusCode::CONFLICT, "this node has been told already".into());
+    let told_already = |_| ErrorAnswer(StatusCode::CONFLICT, "this node has already been assigned to a cluster".into());
     waiting.orders.try_send(order).map_err(told_already)?;
     Ok(Json(json!({ "accepted": true })))
 }

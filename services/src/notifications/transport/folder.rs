@@ -62,8 +62,8 @@ impl Post for Folder {
             let written = tokio::task::spawn_blocking(move || place.put(&name, &bytes)).await;
             match written {
                 Ok(Ok(())) => Ok(()),
-                Ok(Err(error)) => Err(DeliveryError::Later(format!("the folder of mails: {error}"))),
-                Err(_) => Err(DeliveryError::Later("the folder of mails: writing was interrupted".into())),
+                Ok(Err(error)) => Err(DeliveryError::Later(format!("the email directory: {error}"))),
+                Err(_) => Err(DeliveryError::Later("the email directory: writing was interrupted".into())),
             }
         }
         .boxed()

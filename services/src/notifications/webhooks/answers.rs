@@ -82,8 +82,8 @@ impl Answers {
             state.last.insert(webhook.to_string(), answer)
         };
         match (before.is_none_or(|before| before.is_good()), is_good) {
-            (true, false) => tracing::warn!("webhook {webhook}: its receiver does not take events: {words}"),
-            (false, true) => tracing::info!("webhook {webhook}: its receiver takes events again"),
+            (true, false) => tracing::warn!("webhook {webhook}: its receiver does not accept events: {words}"),
+            (false, true) => tracing::info!("webhook {webhook}: its receiver accepts events again"),
             _ => {}
         }
     }
@@ -139,7 +139,7 @@ async fn replace(broker: &SharedBroker, body: Vec<u8>, former: Option<u64>) -> R
     connection.ensure(&stream()).await?;
     let message = Message { subject: SUBJECT.into(), headers: Vec::new(), body: body.into() };
     let stored = connection.publish(STREAM, message, None).await?;
-    let late = |_| Err(BrokerError::Away("the answers of receivers are not acknowledged".into()));
+    let late = |_| Err(BrokerError::Away("the broker did not acknowledge the receivers' responses".into()));
     let stored = timeout(STORE_WAIT, stored).await.unwrap_or_else(late)?;
     if let Some(former) = former {
         connection.delete(STREAM, former).await?;

@@ -77,7 +77,7 @@ impl Deliverer {
         }
         let seq = envelope.seq;
         if let Some(left) = self.retries.wait(seq) {
-            return Err(HandlerError::Later(left, "it waits for its pause".into()));
+            return Err(HandlerError::Later(left, "it is backing off".into()));
         }
         let sending = match self.sent.begin(&format!("webhook-{}:{}", endpoint.id, envelope.id)) {
             SendState::Sent => return Ok(()),
@@ -157,7 +157,7 @@ impl Deliverer {
         let disabled = self.api.post::<Value>(&path, &json!({ "reason": GONE_REASON })).await;
         self.gone.end(id, at_ms, disabled.is_ok());
         match disabled {
-            Ok(_) => tracing::warn!(webhook = id, url, "a webhook is disabled: its receiver answered 410"),
+            Ok(_) => tracing::warn!(webhook = id, url, "a webhook is disabled: its receiver responded with 410"),
             Err(error) => {
                 tracing::debug!(webhook = id, url, "a webhook cannot be disabled: {error}");
                 return false;
@@ -171,7 +171,7 @@ impl Deliverer {
         let (answers, broker) = (self.answers.clone(), self.broker.clone());
         tokio::spawn(async move {
             if let Err(error) = answers.store(&broker).await {
-                tracing::debug!("other copies do not know yet that a receiver is gone: {error}");
+                tracing::debug!("other instances do not know yet that a receiver is gone: {error}");
             }
         });
     }
@@ -187,7 +187,7 @@ impl Deliverer {
         }
         count("let_go");
         self.retries.forget(seq);
-        HandlerError::Hopeless(format!("not taken within three days: {why}"))
+        HandlerError::Hopeless(format!("not accepted within three days: {why}"))
     }
 }
 

@@ -96,7 +96,7 @@ impl GoneReceivers {
     pub(super) async fn follow(&self, broker: &SharedBroker) {
         loop {
             if let Err(error) = self.read_answers(broker).await {
-                tracing::debug!("the receivers' answers to other copies are not followed: {error}");
+                tracing::debug!("cannot read the receivers' responses to other instances: {error}");
             }
             sleep(FOLLOW_AGAIN).await;
         }

@@ -136,7 +136,7 @@ impl Webhooks {
                 Err(error) => tracing::debug!("the list of webhooks: {}", trouble(error)),
             }
             if let Err(error) = self.answers.store(&self.broker).await {
-                tracing::debug!("the receivers' last answers are not stored: {error}");
+                tracing::debug!("cannot store the receivers' last responses: {error}");
             }
             tokio::select! {
                 biased;
@@ -161,7 +161,7 @@ impl Webhooks {
             if !listed.contains_key(&id)
                 && let Err(error) = self.forget(&id).await
             {
-                tracing::warn!("webhook {id}: its consumer stays at the broker: {error}");
+                tracing::warn!("webhook {id}: cannot delete its consumer from the broker: {error}");
             }
         }
         self.answers.keep(|id| listed.contains_key(id));

@@ -85,10 +85,10 @@ async fn keys_and_events_end_with_the_exit_codes_of_the_table() {
     let cases: [(&[&str], i32, &str); 7] = [
         (&["keys", "list", "--operator", &operator], 0, ""),
         (&["keys", "retire", "unknown", "--operator", &operator], 7, "key_not_found"),
-        (&["keys", "list", "--operator", gone], 4, "no answer"),
-        (&["keys", "service", "payments", "--operator", gone, "--key", key.to_str().expect("text")], 4, "no answer"),
-        (&["events", "status", "--operator", gone], 4, "no answer"),
-        (&["events", "dead", "list", "--nats", nats], 4, "the broker is away"),
+        (&["keys", "list", "--operator", gone], 4, "no response"),
+        (&["keys", "service", "payments", "--operator", gone, "--key", key.to_str().expect("text")], 4, "no response"),
+        (&["events", "status", "--operator", gone], 4, "no response"),
+        (&["events", "dead", "list", "--nats", nats], 4, "the broker is unavailable"),
         (&["events", "dead", "list", "--nats", nats, "--nats-ca", "absent.pem"], 2, "absent.pem"),
     ];
     for (args, code, said) in cases {

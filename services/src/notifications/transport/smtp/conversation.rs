@@ -118,7 +118,7 @@ fn transact(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) 
     let mut parameters = Vec::new();
     if !(is_sender_ascii && is_reader_ascii) {
         if !connection.server_info().supports_feature(Extension::SmtpUtfEight) {
-            let why = "the SMTP server takes no addresses beyond ASCII (SMTPUTF8)".to_string();
+            let why = "the SMTP server does not accept non-ASCII addresses (SMTPUTF8)".to_string();
             return Err(if is_sender_ascii { DeliveryError::Never(why) } else { DeliveryError::Refused(why) });
         }
         parameters.push(MailParameter::SmtpUtfEight);

@@ -92,7 +92,7 @@ impl Smtp {
 
     /// Sends a mail in a separate thread. The process does not wait for the thread at its end.
     async fn hand_over(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
-        let broken = || DeliveryError::Later("the mail was not handed over completely".into());
+        let broken = || DeliveryError::Later("the email was not transmitted completely".into());
         let (server, (answer, answered)) = (self.server.clone(), oneshot::channel());
         let conversation = move || {
             // Nobody waits any more if the service has stopped.
