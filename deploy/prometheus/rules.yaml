@@ -1,4 +1,4 @@
-# Alerts on what docs/METRICS.md lists. Those of replication follow etcd's mixin; the others are of tickets and money.
+# Alerts on the metrics in docs/METRICS.md. The replication alerts follow etcd's mixin; the others cover tickets and money.
 # `job` is the name under which Prometheus scrapes the operator listeners of the nodes. tests.yaml has a case for each rule.
 groups:
   - name: holdfast.replication
@@ -9,54 +9,54 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: No node answers.
-          action: Look at the nodes' logs and at the network between them and Prometheus. Delete no data folder.
+          summary: No node responds.
+          action: Check the nodes' logs and the network between them and Prometheus. Do not delete any data directory.
       - alert: HoldfastMemberMissing
         expr: max by (job) (holdfast_voters) > count by (job) (up{job="holdfast"} == 1)
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The cluster has more voters than nodes that answer.
+          summary: The cluster has more voters than nodes that respond.
           action: "`holdfast cluster status` names the voter that is gone; start it again or replace it."
       - alert: HoldfastMembersDown
         expr: max without (instance) (up{job="holdfast"} == 0)
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: A node does not answer.
-          action: Look at its log; `holdfast cluster status` at another node tells what the cluster can still lose.
+          summary: A node does not respond.
+          action: Check its log. `holdfast cluster status` on another node shows how many more failures the cluster tolerates.
       - alert: HoldfastInsufficientMembers
         expr: sum by (job) (up{job="holdfast"} == bool 1) < ((max by (job) (holdfast_voters) + 1) / 2)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: Fewer nodes answer than a quorum needs; nothing is sold.
-          action: "Start those that are away; `holdfast cluster status` names them. If they are lost for good, see the end of docs/BACKUPS.md."
+          summary: Too few nodes respond to form a quorum, so sales have stopped.
+          action: "Start the nodes that are down; `holdfast cluster status` names them. If they are lost for good, see the end of docs/BACKUPS.md."
       - alert: HoldfastNoLeader
         expr: holdfast_has_leader == 0
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: A node has not heard of a leader for half a minute.
-          action: "`holdfast cluster status` names the nodes that are away. If the others have a leader, look at this node's network and certificate."
+          action: "`holdfast cluster status` names the nodes that are down. If the others have a leader, check this node's network and certificate."
       - alert: HoldfastHighNumberOfLeaderChanges
         expr: increase(holdfast_leader_changes_total[15m]) >= 4
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Leaders change often; unless nodes were restarted on purpose, look for a slow disk or network.
+          summary: The leader changes often. Unless nodes were restarted on purpose, check for a slow disk or network.
       - alert: HoldfastHighNumberOfFailedProposals
         expr: sum by (instance) (rate(holdfast_proposals_failed_total[15m])) > 5
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: Proposals end without an answer of the ledger.
+          summary: Proposals end without an outcome from the ledger.
       - alert: HoldfastMemberCommunicationSlow
         expr: histogram_quantile(0.99, sum by (instance, peer, le) (rate(holdfast_peer_round_trip_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Two nodes are further apart than the default heartbeat.
+          summary: The round-trip time between two nodes exceeds the default heartbeat interval.
       - alert: HoldfastHighSyncDurations
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(holdfast_log_sync_seconds_bucket[5m]))) > 0.5
         for: 10m
@@ -74,7 +74,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: A call to a node's disk does not return; the node counts as failed.
+          summary: A call to a node's disk does not return; the node is treated as failed.
           action: Check the device. If it does not come back, replace the node as docs/CLUSTER.md describes.
       - alert: HoldfastSnapshotTransferFails
         expr: holdfast_problems{kind="snapshot_fails"} > 0
@@ -88,41 +88,41 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: A node has begun a new cluster at the address of a member, probably by --bootstrap on an emptied disk.
+          summary: A node has bootstrapped a new cluster at the address of a member, probably by --bootstrap on an emptied disk.
           action: Its log says how to bring it back as a member.
       - alert: HoldfastMemberLags
         expr: holdfast_peer_lag_entries > 10000
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: A member is far behind the leader and does not count when something fails.
+          summary: A member lags far behind the leader, so it adds no fault tolerance.
       - alert: HoldfastFault
         expr: holdfast_fault == 1
         labels: { severity: critical }
         annotations:
-          summary: A node stopped on a fault of its storage or a broken invariant. Do not delete its folder.
-          action: Its log names the reason. Mend the disk and start it again. If its data is damaged, `holdfast cluster rejoin` gives it a new id.
+          summary: A node stopped on a storage fault or a violated invariant. Do not delete its data directory.
+          action: Its log names the reason. Repair the disk and restart the node. If its data is corrupt, `holdfast cluster rejoin` gives it a new id.
       - alert: HoldfastDiskFull
         expr: holdfast_disk_free_bytes < 0.1 * holdfast_disk_bytes
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: A node's disk is nearly full. The node stops when it cannot write its log.
-          action: Give the disk more room, or remove what is not Holdfast's. Delete no file in the data folder.
+          action: Enlarge the disk, or remove files that are not Holdfast's. Do not delete any file in the data directory.
       - alert: HoldfastOpenFiles
         expr: holdfast_open_files > 0.9 * holdfast_open_files_max
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: A node has nearly as many files and connections open as the system allows it.
+          summary: A node is close to its limit of open files and connections.
           action: Raise the hard limit, LimitNOFILE in the unit or `ulimit -Hn`, and start the node again.
       - alert: HoldfastClocksDisagree
         expr: max by (job) (holdfast_is_leader * (1 - holdfast_clock_agreed)) == 1
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: The voters' clocks do not agree; time runs on by one monotonic clock.
-          action: Set the clocks by NTP. The alert HoldfastClockOff names those that are off.
+          summary: The voters' clocks disagree, so ledger time follows one monotonic clock.
+          action: Synchronise the clocks with NTP. The alert HoldfastClockOff names those that are off.
       - alert: HoldfastClockOff
         expr: abs(holdfast_clock_offset_seconds) > 0.5
         for: 10m
@@ -134,36 +134,36 @@ groups:
         expr: holdfast_tls_certificate_not_after_seconds > 0 and holdfast_tls_certificate_not_after_seconds - time() < 7 * 86400
         labels: { severity: warning }
         annotations:
-          summary: A node's certificate ends within a week.
-          action: holdfast certs rotate; the node reads the new files by itself.
+          summary: A node's certificate expires within a week.
+          action: holdfast certs rotate; the node reloads the files automatically.
       - alert: HoldfastCertificateExpiry
         expr: holdfast_tls_certificate_not_after_seconds > 0 and holdfast_tls_certificate_not_after_seconds - time() < 86400
         labels: { severity: critical }
         annotations:
-          summary: A node's certificate ends within a day.
-          action: holdfast certs rotate; the node reads the new files by itself.
+          summary: A node's certificate expires within a day.
+          action: holdfast certs rotate; the node reloads the files automatically.
       - alert: HoldfastPublicCertificateExpiry
         expr: holdfast_http_certificate_not_after_seconds > 0 and holdfast_http_certificate_not_after_seconds - time() < 7 * 86400
         labels: { severity: critical }
         annotations:
-          summary: The certificate for clients ends within a week.
-          action: Renew the files of --http-tls-cert and --http-tls-key; the node reads them by itself.
+          summary: The certificate for clients expires within a week.
+          action: Renew the files of --http-tls-cert and --http-tls-key; the node reloads them automatically.
   - name: holdfast.tickets
     rules:
       - alert: HoldfastInvariantsViolated
         expr: holdfast_invariants_violated > 0
         labels: { severity: critical }
         annotations:
-          summary: The ledger does not hold what it promises. Stop the sale.
-          action: Let no visitors through at the balancer, and delete nothing. `holdfast verify` lists what is broken on each node.
+          summary: A ledger invariant is violated. Stop the sale.
+          action: Block traffic at the load balancer, and delete nothing. `holdfast verify` lists the violations on each node.
       - alert: HoldfastLocksExpireLate
         expr: max by (job) (holdfast_is_leader * holdfast_lock_expiry_lag_seconds) > 10
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Locks that are over are taken back late. Buyers see no difference, the lists do.
+          summary: Expired locks are released late. Purchases are unaffected, but lists are stale.
       - alert: HoldfastPaymentsStuck
-        # Payments are open, and none of any status has come or gone. A buyer at their bank and a refund on its way may take longer:
+        # Payments are open, and no status count has changed. A 3-D Secure challenge or a pending refund may take longer:
         # then the payments service reports that it waits.
         expr: >-
           min by (job) (min_over_time(holdfast_payments_open[15m])) > 0 and sum by (job) (changes(holdfast_payments_by_status[15m])) == 0
@@ -171,15 +171,15 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: Payments are open and none moves.
-          action: See whether the payments service runs and reaches the bank; its `/readyz?verbose` says what it waits for.
+          summary: Payments are open, and none makes progress.
+          action: Check that the payments service is running and can reach the provider; its `/readyz?verbose` says what it waits for.
       - alert: HoldfastPaymentsFault
         expr: sum by (step) (increase(holdfast_payments_steps_total{outcome="fault"}[5m])) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: The bank refuses a step for a reason that an operator has to mend, such as a wrong key.
-          action: The log of the payments service names the reason. It repeats the step by itself.
+          summary: The payment provider rejects a step for a reason that an operator must fix, such as a wrong key.
+          action: The log of the payments service names the reason. It retries the step automatically.
       - alert: HoldfastLostCharges
         expr: max(holdfast_payments_lost_charges) > 0
         labels: { severity: critical }
@@ -192,12 +192,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: New charges wait until the provider's charges are compared with the restored ledger.
-          action: The log of the payments service names the cause. It retries by itself.
+          action: The log of the payments service names the cause. It retries automatically.
       - alert: HoldfastWrongProvider
         expr: holdfast_payments_wrong_provider == 1
         labels: { severity: warning }
         annotations:
-          summary: A node or service has another payment provider than its cluster, and takes no payments.
+          summary: A node or service is configured with a different payment provider than its cluster, and accepts no payments.
           action: Give it the settings of the others.
       - alert: HoldfastUnknownTokens
         # One buyer can send unknown tokens, so it counts only while no payment succeeds.
@@ -206,35 +206,35 @@ groups:
           unless sum(increase(holdfast_payments_steps_total{step="capture", outcome="recorded"}[15m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: Stripe knows none of the buyers' cards.
+          summary: Stripe recognises none of the buyers' card tokens.
           action: Check that the nodes' publishable key and the service's secret key belong to one account.
       - alert: HoldfastCaptureFailed
         # A new node counts from 0 while it catches up, so only the highest number counts.
         expr: delta(max by (job) (holdfast_payments_by_status{status="capture_failed"})[15m:1m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: The bank took no money for an order that is complete; an operator decides what becomes of it.
-          action: The page /operator/payments has the reason, and a button to ask the bank again.
+          summary: The capture for a complete order has failed; an operator must decide what happens to the order.
+          action: The page /operator/payments has the reason, and a button to retry the capture.
       - alert: HoldfastEventsWaiting
         expr: holdfast_events_waiting > 100000
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The broker does not keep up or is away. At the hard limit no new lock is taken on.
+          summary: The broker is lagging or unavailable. At the hard limit, new locks are rejected.
       - alert: HoldfastServiceDown
         expr: up{job="holdfast-services"} == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: A copy of the services for payments and mails does not answer.
-          action: Look at its log. The events wait for it, and another copy takes them.
+          summary: An instance of the payments or notifications service does not respond.
+          action: Check its log. Its events wait in the broker until it returns or another instance handles them.
       - alert: HoldfastMailsWait
         expr: sum(increase(holdfast_mails_total{outcome=~"waits|later"}[15m])) > 0 unless sum(increase(holdfast_mails_total{outcome="sent"}[15m])) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: The mail server takes no mail, so buyers get none.
-          action: The log of the notifications service has the server's answer. The mails are sent once the server takes them.
+          summary: The mail server accepts no emails, so buyers get none.
+          action: The log of the notifications service has the server's reply. The emails are sent once the server accepts them.
       - alert: HoldfastMailsRejected
         expr: >-
           sum(increase(holdfast_mails_total{outcome="refused"}[1h])) > 5
@@ -248,7 +248,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: A consumer of the events does not keep up or is away. The label `consumer` names it, and its log has the reason.
+          summary: An event consumer is lagging or down. The label `consumer` names it, and its log has the reason.
       - alert: HoldfastRelayErrors
         expr: rate(holdfast_relay_errors_total[5m]) > 0.1
         for: 10m
@@ -260,7 +260,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The relay has stopped, or the leader has no broker, so no emails and webhooks are sent.
-          action: Run `holdfast events status`, which names the cause and the way out.
+          action: Run `holdfast events status`, which names the cause and the fix.
       - alert: HoldfastRelayFailing
         expr: holdfast_relay_failing{phase="retrying"} == 1
         for: 2m
@@ -285,7 +285,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A scheduled backup failed.
-          action: The log of the node says why; `holdfast backup create --to` tries it by hand.
+          action: The log of the node says why; `holdfast backup create --to` runs one manually.
       - alert: HoldfastBackupStoreFailing
         expr: holdfast_problems{kind="backups_fail"} > 0
         for: 10m
@@ -303,14 +303,14 @@ groups:
         expr: holdfast_backup_running_seconds > 6 * 3600
         labels: { severity: warning }
         annotations:
-          summary: A backup has been under way for more than six hours.
+          summary: A backup has been running for more than six hours.
       - alert: HoldfastBackupDoesNotRestore
         expr: holdfast_backup_timestamp_seconds > 0 and holdfast_backup_drill_holds == 0
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: The last drill did not restore the same state from its backup.
-          action: The log of the node that drilled says why; `holdfast backup drill --from` tries it by hand.
+          action: The log of the node that drilled says why; `holdfast backup drill --from` runs one manually.
       - alert: HoldfastBackupNotDrilled
         # The metric has no value before the first result, and once a good one is old. A drill may take an hour, and begins again after
         # a change of the leader.
@@ -325,4 +325,4 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: More than one request in twenty fails.
+          summary: More than 5% of requests fail.

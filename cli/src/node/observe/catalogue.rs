@@ -83,9 +83,9 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_ready", "1 if this node can serve requests, else 0"),
     gauge("holdfast_has_leader", "1 if this node has heard of a leader recently, else 0"),
     gauge("holdfast_is_leader", "1 if this node leads, else 0"),
-    gauge("holdfast_term", "The term that this node is in"),
+    gauge("holdfast_term", "This node's current Raft term"),
     gauge("holdfast_voters", "Voters of the cluster"),
-    gauge("holdfast_members", "Members of the cluster, learners among them"),
+    gauge("holdfast_members", "Members of the cluster, including learners"),
     gauge("holdfast_last_log_index", "The last entry in this node's log"),
     gauge("holdfast_committed_index", "The last entry that this node knows to be committed"),
     gauge("holdfast_applied_index", "The last entry that this node has applied"),
@@ -93,19 +93,19 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_purged_index", "The last entry that was purged from this node's log"),
     gauge("holdfast_peer_lag_entries", "Number of entries by which a member is behind; only on the leader")
         .by(&["peer"]),
-    histogram("holdfast_peer_round_trip_seconds", "Time of a small request to another voter and back").by(&["peer"]),
-    counter("holdfast_leader_changes_total", "Changes of the leader that this node has seen"),
+    histogram("holdfast_peer_round_trip_seconds", "Round-trip time of a small request to another voter").by(&["peer"]),
+    counter("holdfast_leader_changes_total", "Leader changes that this node has seen"),
     gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, backups_fail, backup_store_shared, or snapshot_fails on the leader")
         .by(&["kind"]),
     gauge("holdfast_fault", "1 if this node stops on a fault of its storage or a broken invariant, else 0"),
     // Proposals and their cost.
-    histogram("holdfast_proposal_seconds", "Time of one entry from the queue to the answer; only on the leader"),
+    histogram("holdfast_proposal_seconds", "Latency of an entry from the queue to the response; only on the leader"),
     histogram("holdfast_proposal_stage_seconds", "Time of one entry in each stage: queue, append, sync, commit, apply")
         .by(&["stage"]),
-    histogram("holdfast_log_sync_seconds", "Time of one write of the log with its sync"),
+    histogram("holdfast_log_sync_seconds", "Latency of a log write, including its sync"),
     histogram("holdfast_apply_seconds", "Time to apply one entry"),
     counter("holdfast_slow_operations_total", "Entries that took longer than the limit for slow operations"),
-    counter("holdfast_proposals_failed_total", "Proposals that the ledger has not answered").by(&["reason"]),
+    counter("holdfast_proposals_failed_total", "Proposals that ended without an outcome from the ledger").by(&["reason"]),
     // Clocks.
     gauge("holdfast_clock_agreed", "1 if the voters' clocks agree; else 0, and time follows one monotonic clock"),
     gauge("holdfast_clock_offset_seconds", "How far a voter's clock is ahead of this node's").by(&["peer"]),
@@ -123,7 +123,7 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_refunds_by_status", "Refunds by status, finished ones included").by(&["status"]),
     gauge("holdfast_show_jobs_running", "Cancellations, moves, messages and reminders whose jobs are not finished"),
     gauge("holdfast_users", "Accounts"),
-    gauge("holdfast_idempotency_records", "Stored answers of requests with idempotency keys"),
+    gauge("holdfast_idempotency_records", "Stored responses to requests with idempotency keys"),
     counter("holdfast_commands_total", "Commands of clients: done, refused, or unavailable").by(&["outcome"]),
     counter(
         "holdfast_refusals_total",
@@ -144,20 +144,20 @@ pub const CATALOGUE: &[Metric] = &[
     // HTTP.
     counter("holdfast_http_requests_total", "Requests to the public listener; pages send further requests to the API")
         .by(&["method", "route", "status"]),
-    histogram("holdfast_http_request_seconds", "Time from the head of a request to the head of its answer")
+    histogram("holdfast_http_request_seconds", "Latency from the request headers to the response headers")
         .by(&["route"]),
     counter(
         "holdfast_connections_closed_for_others_total",
-        "Idle connections that were closed because all places were taken",
+        "Idle connections that were closed because the connection limit was reached",
     ),
     counter("holdfast_log_lines_dropped_total", "Log lines that were dropped because nobody read standard error"),
     gauge("holdfast_open_files", "Files and connections that this process has open"),
     gauge("holdfast_open_files_max", "Files and connections that this process may have open"),
-    gauge("holdfast_disk_free_bytes", "Free space on the disk with the data folder"),
-    gauge("holdfast_disk_bytes", "Size of the disk with the data folder"),
+    gauge("holdfast_disk_free_bytes", "Free space on the disk with the data directory"),
+    gauge("holdfast_disk_bytes", "Size of the disk with the data directory"),
     gauge(
         "holdfast_http_certificate_not_after_seconds",
-        "End of validity of the certificate for clients, since the Unix epoch; 0: no TLS",
+        "Expiry time of the certificate for clients, since the Unix epoch; 0: no TLS",
     ),
     // Backups.
     gauge(
@@ -180,20 +180,20 @@ pub const CATALOGUE: &[Metric] = &[
     // TLS.
     gauge(
         "holdfast_tls_certificate_not_after_seconds",
-        "End of validity of the certificate, since the Unix epoch; 0: no TLS",
+        "Expiry time of the certificate, since the Unix epoch; 0: no TLS",
     ),
-    counter("holdfast_tls_reloads_total", "Certificates that were read again: done, failed").by(&["outcome"]),
+    counter("holdfast_tls_reloads_total", "Certificate reloads: done, failed").by(&["outcome"]),
     // Services.
-    counter("holdfast_payments_steps_total", "Steps with the bank, by outcome").by(&["step", "outcome"]).of_services(),
-    counter("holdfast_payments_webhooks_total", "Webhooks from the bank").by(&["status"]).of_services(),
+    counter("holdfast_payments_steps_total", "Calls to the payment provider, by outcome").by(&["step", "outcome"]).of_services(),
+    counter("holdfast_payments_webhooks_total", "Webhooks from the payment provider").by(&["status"]).of_services(),
     counter("holdfast_payments_unknown_tokens_total", "Card tokens that the provider does not know").of_services(),
     gauge("holdfast_payments_wrong_provider", "1 while the cluster has another provider than this process")
         .of_services(),
     gauge("holdfast_payments_reconciling", "1 while charges are compared with a restored ledger").of_services(),
     gauge("holdfast_payments_lost_charges", "Charges that a restore has lost, neither refunded nor kept").of_services(),
-    counter("holdfast_mails_total", "Mails, by template and outcome").by(&["template", "outcome"]).of_services(),
-    counter("holdfast_webhooks_total", "Webhooks to other programs").by(&["outcome"]).of_services(),
-    counter("holdfast_dead_letters_total", "Events that could not be handled and were put aside")
+    counter("holdfast_mails_total", "Emails, by template and outcome").by(&["template", "outcome"]).of_services(),
+    counter("holdfast_webhooks_total", "Outgoing webhook deliveries").by(&["outcome"]).of_services(),
+    counter("holdfast_dead_letters_total", "Events that could not be handled and were dead-lettered")
         .by(&["consumer"])
         .of_services(),
 ];
@@ -203,7 +203,7 @@ pub fn document() -> String {
     let mut page = String::from(
         "# Metrics\n\nThe metrics of a node at `/metrics` of its operator listener, and of a service at `/metrics` of `--listen`, as Prometheus text.\n\
          Generated from `cli/src/node/observe/catalogue.rs`. Alerts are in `deploy/prometheus/rules.yaml`, and a dashboard is in `deploy/grafana/`.\n\n\
-         Counters begin at 0 for the labels that are known beforehand. A status of a route is counted from its first answer on.\n",
+         Counters begin at 0 for the labels that are known beforehand. A status of a route is counted from its first response on.\n",
     );
     for (of, title) in [(Of::Node, "Nodes"), (Of::Service, "Services")] {
         let _ = writeln!(page, "\n## {title}\n\n| metric | kind | labels | unit | meaning |\n|---|---|---|---|---|");
