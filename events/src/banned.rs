@@ -1,4 +1,4 @@
-//! Recently banned users, for services that check tokens by their signature alone and do not ask the ledger.
+//! Recently banned users, for services that check tokens by their signature alone and do not query the ledger.
 //!
 //! A token is valid for its lifetime, whatever happens to its user. So a ban is remembered for exactly one lifetime,
 //! because after that no earlier token is left. On a cold start the bans of the last lifetime are replayed from the
@@ -43,7 +43,7 @@ impl BannedUsers {
         BannedUsers { token_ttl, known: Arc::default() }
     }
 
-    /// Returns whether the user's tokens must be refused at `now_ms`. This holds for all users until the bans are
+    /// Returns whether the user's tokens must be rejected at `now_ms`. This holds for all users until the bans are
     /// replayed.
     pub fn is_banned(&self, user: UserId, now_ms: u64) -> bool {
         let known = self.lock();
@@ -107,8 +107,8 @@ async fn session(broker: &SharedBroker, users: &BannedUsers) -> Result<(), Broke
     let settings = PullSettings {
         durable: None,
         filter: Some(wire::filter_of(EventType::UserBanned)),
-        // A broker that was filled again has later times for its events. So more than necessary is replayed, and never
-        // less.
+        // A repopulated broker has later timestamps for its events, so the replay may cover more than necessary but
+        // never less.
         start: StartAt::Since(users.token_ttl),
         ack_wait: Duration::from_secs(30),
         ack_pending_max: 2 * BATCH_MAX,

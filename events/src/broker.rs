@@ -1,11 +1,11 @@
-//! The broker as the relay and the consumers need it: streams with numbered messages, and durable pull consumers.
+//! The broker interface for the relay and the consumers: streams of sequenced messages, and durable pull consumers.
 //!
 //! There are two implementations: [`memory`](crate::memory) runs in this process and can simulate every failure of a
 //! broker, and [`nats`](crate::nats) uses JetStream. Both pass the same conformance suite.
 //!
 //! The broker is a cache of the ledger's outbox and is not trusted. It may lose acknowledged messages, deliver twice,
-//! late and out of order, and forget acknowledgements. The ledger relies only on the compare-and-set of
-//! [`Connection::publish`]: a message is appended only if the stream's last number is the expected one.
+//! late and out of order, and lose acknowledgements. The ledger relies only on the compare-and-set of
+//! [`Connection::publish`]: a message is appended only if the stream's last sequence number is the expected one.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -15,32 +15,33 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 
-/// The beginning of the names of the ledger's streams. The lineage follows as four hex digits.
+/// The name prefix of the ledger's streams. The lineage follows as four hex digits.
 const LEDGER_STREAM_PREFIX: &str = "LEDGER_V1_";
 /// The stream of events that could not be handled, and of their replays.
 pub const DEAD_STREAM: &str = "LEDGER_DEAD";
 
-/// The reason why the broker did not do it. One line for a log.
+/// A failed broker operation. Displays as a single log line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BrokerError {
-    /// The broker cannot be reached, or did not answer in time. The request may have been carried out or not.
+    /// The broker is unreachable or timed out. The request may or may not have been executed.
     #[error("the broker is unavailable: {0}")]
     Away(String),
-    /// The stream's last number is not the expected one: another relay has published, or the broker has lost messages.
+    /// The stream's last sequence number is not the expected one: another relay has published, or the broker has lost
+    /// messages.
     #[error("unexpected last sequence number in the stream: {0}")]
     WrongLast(String),
     /// There is no such stream.
     #[error("no stream {0}")]
     NoStream(String),
-    /// The stream or consumer exists but has the wrong settings. An operator has to look.
+    /// The stream or consumer exists but has the wrong settings. An operator must fix them.
     #[error("{0}")]
     Misconfigured(String),
-    /// The broker refused the request.
+    /// The broker rejected the request.
     #[error("the broker rejected the request: {0}")]
     Refused(String),
 }
 
-/// A message, without its number.
+/// A message, without its sequence number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Message {
     pub subject: String,
@@ -63,14 +64,14 @@ impl From<crate::wire::Published> for Message {
     }
 }
 
-/// A message of a stream, with its number.
+/// A stored message, with its sequence number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stored {
     pub seq: u64,
     pub message: Message,
 }
 
-/// The numbers of a stream's messages. An empty stream has `first == last + 1`.
+/// The sequence number range of a stream. An empty stream has `first == last + 1`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StreamState {
     pub first: u64,
@@ -84,7 +85,7 @@ pub struct StreamSettings {
     pub name: String,
     pub subjects: Vec<String>,
     pub max_age: Duration,
-    /// Within this time, a repeated message id is not appended again.
+    /// The deduplication window: within it, a repeated message id is not appended again.
     pub duplicate_window: Duration,
     /// The number of the first message, if the stream has to be created.
     pub first_seq: u64,
@@ -134,7 +135,7 @@ pub async fn newest_lineage(connection: &dyn Connection) -> Result<Option<u16>, 
     Ok(connection.streams().await?.iter().filter_map(|name| lineage_of(name)).max())
 }
 
-/// The start of a new consumer.
+/// The position at which a new consumer starts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StartAt {
     First,
@@ -154,13 +155,13 @@ pub struct PullSettings {
     /// A subject, with wildcards. `None` for the whole stream.
     pub filter: Option<String>,
     pub start: StartAt,
-    /// Messages that are not acknowledged within this time are delivered again.
+    /// Messages that are not acknowledged within this time are redelivered.
     pub ack_wait: Duration,
-    /// The number of messages that may be delivered and not acknowledged.
+    /// The maximum number of delivered but unacknowledged messages.
     pub ack_pending_max: usize,
 }
 
-/// The broker's counts of a durable consumer at a moment.
+/// A snapshot of the broker's counters for a durable consumer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConsumerState {
     pub name: String,
@@ -177,13 +178,13 @@ pub struct ConsumerState {
 /// A delivered message.
 pub struct Delivery {
     pub seq: u64,
-    /// The number of deliveries, with this one.
+    /// The delivery count, including this delivery.
     pub deliveries: u64,
     pub message: Message,
     pub(crate) acker: Box<dyn Acker>,
 }
 
-/// The consumer's answers to a delivery. None of them is certain to arrive, and unacknowledged messages come again.
+/// Acknowledges a delivery. Any acknowledgement may be lost, and unacknowledged messages are redelivered.
 pub(crate) trait Acker: Send + Sync {
     fn settle(&self, verdict: Verdict) -> BoxFuture<'_, Result<(), BrokerError>>;
 }
@@ -191,23 +192,24 @@ pub(crate) trait Acker: Send + Sync {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Verdict {
     Done,
-    /// The message is in work, and the time until it comes again starts over.
+    /// The message is still being processed, which resets its redelivery timer.
     Working,
     Again(Duration),
 }
 
 impl Delivery {
-    /// Reports that the message is settled and need not come again. Success of this call proves nothing.
+    /// Acknowledges the message, so that it need not be redelivered. Success does not prove that the broker received
+    /// it.
     pub async fn ack(&self) -> Result<(), BrokerError> {
         self.acker.settle(Verdict::Done).await
     }
 
-    /// Reports that the message is still in work, and must not go to another worker yet.
+    /// Reports that the message is still being processed, so that it is not redelivered to another worker yet.
     pub async fn keep(&self) -> Result<(), BrokerError> {
         self.acker.settle(Verdict::Working).await
     }
 
-    /// Requests that the message comes again after `delay`.
+    /// Requests redelivery after `delay`.
     pub async fn nak(&self, delay: Duration) -> Result<(), BrokerError> {
         self.acker.settle(Verdict::Again(delay)).await
     }
@@ -226,7 +228,7 @@ impl std::fmt::Debug for Delivery {
 /// A broker that several users share.
 pub type SharedBroker = Arc<dyn Broker>;
 
-/// The address of a broker, with its login.
+/// The address of a broker, with its credentials.
 pub trait Broker: Send + Sync + 'static {
     /// Opens a connection. It ends when the last handle is dropped, or when the broker closes it. Then every call
     /// fails.
@@ -238,7 +240,7 @@ pub trait Broker: Send + Sync + 'static {
     }
 }
 
-/// The acknowledgement of a publish, when it arrives: the number of the message.
+/// The pending acknowledgement of a publish. Resolves to the message's sequence number.
 pub type Acknowledged = BoxFuture<'static, Result<u64, BrokerError>>;
 
 /// One connection to a broker.
@@ -249,11 +251,11 @@ pub trait Connection: Send + Sync + 'static {
     /// Returns the state of a stream, or `None` if it does not exist.
     fn state<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<Option<StreamState>, BrokerError>>;
 
-    /// Creates the stream if it is missing, and refuses one with other settings.
+    /// Creates the stream if it is missing. Fails if it exists with incompatible settings.
     fn ensure<'a>(&'a self, settings: &'a StreamSettings) -> BoxFuture<'a, Result<StreamState, BrokerError>>;
 
-    /// Gives a stream as many copies as the broker can keep now. It may have been created while servers were missing.
-    /// A broker that is one server does nothing.
+    /// Raises a stream's replica count as far as the cluster allows now, because it may have been created while servers
+    /// were down. Does nothing on a single server.
     fn spread<'a>(&'a self, _stream: &'a str) -> BoxFuture<'a, Result<(), BrokerError>> {
         Box::pin(std::future::ready(Ok(())))
     }
@@ -266,7 +268,7 @@ pub trait Connection: Send + Sync + 'static {
 
     /// Sends a message to `stream`. The outer future resolves once the message is sent, in call order; the returned
     /// [`Acknowledged`] once the stream has stored it. With `expected_last`, it is appended only if that is the
-    /// stream's last number.
+    /// stream's last sequence number.
     fn publish<'a>(
         &'a self,
         stream: &'a str,
@@ -302,7 +304,7 @@ pub trait Pull: Send + Sync {
     fn fetch(&self, limit: usize, wait: Duration) -> BoxFuture<'_, Result<Vec<Delivery>, BrokerError>>;
 }
 
-/// Returns whether a filter matches a subject: `*` stands for one part, `>` for all that follow.
+/// Returns whether a filter matches a subject: `*` matches one token, `>` all remaining tokens.
 pub(crate) fn matches(filter: &str, subject: &str) -> bool {
     let (mut wanted, mut parts) = (filter.split('.'), subject.split('.'));
     loop {

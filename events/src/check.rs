@@ -1,9 +1,10 @@
-//! Compares the stream with the outbox, row by row, and names every difference.
+//! Compares the stream with the outbox, row by row, and reports every difference.
 //!
 //! Both sides are read in pages and compared by number, id, and a hash of subject and body. Events that the stream does
-//! not have yet are waiting, not different. Events that either side has dropped by age are not compared.
+//! not have yet are reported as waiting, not as differences. Events that either side has dropped by age are not
+//! compared.
 //!
-//! The check changes nothing. The relay repairs what it can by itself, and an operator has to repair the rest.
+//! The check is read-only. The relay repairs what it can, and an operator must repair the rest.
 
 use std::future::Future;
 use std::time::Duration;
@@ -16,11 +17,11 @@ use crate::broker::{BrokerError, Connection, Message, PullSettings, StartAt, Sto
 use crate::outbox::Outbox;
 use crate::wire::{self, header};
 
-/// The number of differences that are named. Others are only counted.
+/// The maximum number of differences that are listed. Further ones are only counted.
 pub const NAMED_MAX: usize = 100;
 /// The number of messages read at once.
 const MESSAGES: usize = 256;
-/// How long the broker may take for the next message of a stream that is known to have it.
+/// The timeout for the next message of a stream that is known to have it.
 const MESSAGE_WAIT: Duration = Duration::from_secs(5);
 
 /// The compared parts of an event.
@@ -52,7 +53,7 @@ fn hash(subject: &str, body: &[u8]) -> String {
     format!("{:032x}", xxh3_128(&[subject.as_bytes(), &[0], body].concat()))
 }
 
-/// Some rows of the outbox, and its bounds.
+/// A page of outbox rows, and the outbox's bounds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowPage {
     pub lineage: u16,
@@ -85,7 +86,7 @@ impl<O: Outbox> Rows for OutboxRows<'_, O> {
     }
 }
 
-/// The reason why there is no report.
+/// The reason why the comparison could not be completed.
 #[derive(Debug, thiserror::Error)]
 pub enum CheckError {
     #[error(transparent)]
@@ -127,7 +128,7 @@ impl Report {
     }
 }
 
-/// Compares the stream of the present lineage with the outbox, as far as both are stored.
+/// Compares the stream of the current lineage with the outbox, as far as both are stored.
 pub async fn check(rows: &impl Rows, connection: &dyn Connection) -> Result<Report, CheckError> {
     let figures = rows.page(u64::MAX - 1).await.map_err(CheckError::Outbox)?;
     let stream = ledger_stream(figures.lineage);
@@ -192,14 +193,14 @@ fn is_of(message: &Message, row: &Row) -> bool {
     is_equal(&message.body) || known().is_some_and(|body| is_equal(&body))
 }
 
-/// The events that were found, one bit each.
+/// A bitset of the events that were found.
 struct EventSet {
     from: u64,
     events: Vec<u64>,
 }
 
 impl EventSet {
-    /// Events far beyond the requested ones are not counted, so that a made-up number takes no memory.
+    /// Events far beyond the requested ones are not counted, so that a bogus sequence number cannot exhaust memory.
     const EVENTS_MAX: u64 = 1 << 32;
 
     fn first_time(&mut self, event: u64) -> bool {
@@ -214,7 +215,7 @@ impl EventSet {
     }
 }
 
-/// The rows of an outbox, one after the other.
+/// Reads the rows of an outbox in order.
 struct RowReader<'a, R> {
     rows: &'a R,
     page: std::vec::IntoIter<Row>,

@@ -11,9 +11,9 @@ use crate::broker::{
     BrokerError, Connection, DEAD_STREAM, Delivery, Message, PullSettings, StartAt, Stored, StreamSettings,
 };
 
-/// The length of a stored reason, in bytes. A longer one is truncated.
+/// The maximum length of a stored reason, in bytes. A longer one is truncated.
 const REASON_BYTES_MAX: usize = 500;
-/// How long the broker may take to store a letter.
+/// The timeout for storing a dead letter.
 const STORE_WAIT: Duration = Duration::from_secs(5);
 /// How long to wait for letters that may not be there.
 const LIST_WAIT: Duration = Duration::from_millis(500);
@@ -134,7 +134,7 @@ pub async fn replay(connection: &dyn Connection, seq: u64) -> Result<bool, Broke
     Ok(true)
 }
 
-/// Converts a message to its letter. Returns `None` for other messages, such as a replay on its way.
+/// Converts a message to its letter. Returns `None` for other messages, such as a pending replay.
 fn read(stored: Stored) -> Option<DeadLetter> {
     let Stored { seq, mut message } = stored;
     let text = |name| message.header(name).map(str::to_string);

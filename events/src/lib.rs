@@ -1,5 +1,4 @@
-//! Delivers committed changes to all followers of the ledger: the relay, the broker's client, and a library for
-//! consumers.
+//! Delivers committed changes to the ledger's subscribers: the relay, the broker client, and a consumer library.
 
 pub mod backoff;
 pub mod banned;

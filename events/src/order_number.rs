@@ -1,9 +1,8 @@
 //! The short number of an order, which people can say on the telephone: `00F3K9`.
 //!
-//! It is the order's id in other digits, so nothing has to be stored or looked up. The digits are those of Crockford's
-//! Base32, which has no letter that is taken for a digit. The first part is the log index of the order's entry. A
-//! second part, as in `00F3K9-4`, tells orders of one entry apart, and a third one those of a cluster that was
-//! restored.
+//! It is a re-encoding of the order's id, so nothing has to be stored or looked up. The alphabet is Crockford's Base32,
+//! which has no letter that can be mistaken for a digit. The first part is the log index of the order's entry. A second
+//! part, as in `00F3K9-4`, distinguishes orders of one entry, and a third those of a restored cluster.
 
 use holdfast_ledger::id::Id;
 
@@ -39,7 +38,7 @@ pub fn order_id(number: &str) -> Option<String> {
     (index < 1 << 48).then(|| Id::mint(lineage, index, ordinal).to_string())
 }
 
-/// Returns a value in these digits; empty for 0.
+/// Encodes a value in this alphabet; empty for 0.
 fn digits(mut value: u64) -> String {
     let mut digits = Vec::new();
     while value > 0 {

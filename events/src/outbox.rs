@@ -1,4 +1,4 @@
-//! The ledger's outbox, as the relay needs it: rows without gaps, and the ledger's knowledge of the stream's progress.
+//! The relay's view of the ledger's outbox: rows without gaps, and the stream's progress as the ledger has recorded it.
 
 use std::future::Future;
 
@@ -10,7 +10,7 @@ use holdfast_ledger::version::Feature;
 use holdfast_raft::failpoint::{Point, reach};
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 
-/// The stored rows, and the progress of the stream.
+/// The range of stored rows, and the stream's progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Figures {
     pub lineage: u16,
@@ -20,7 +20,7 @@ pub struct Figures {
     pub last: u64,
     /// The stream is known to have all events up to this number.
     pub acked: u64,
-    /// The number of the stream's known losses.
+    /// How often the stream is known to have lost acknowledged events.
     pub losses: u32,
     /// The number of waiting events above which an alert is raised.
     pub waiting_soft_max: u64,
@@ -42,7 +42,7 @@ pub trait Outbox: Send + Sync + 'static {
     /// Returns the cluster's id, 32 hex digits.
     fn cluster(&self) -> String;
 
-    /// Returns figures that include every earlier acknowledgement, on whichever node it was made.
+    /// Returns statistics that reflect every earlier acknowledgement, whichever node made it.
     fn figures(&self) -> impl Future<Output = Result<Figures, Unavailable>> + Send;
 
     /// Returns at most `limit` rows with a number above `after` that this node has applied. There may be fewer.
@@ -132,7 +132,7 @@ impl Outbox for NodeOutbox {
     async fn acknowledge(&self, upto: u64, losses: u32) -> Result<(), Unavailable> {
         reach(Point::BeforeOutboxAcknowledgement);
         let command = Command::AckOutbox { upto, losses };
-        // The outcome needs no reaction: a refused acknowledgement is repeated with the next number.
+        // The outcome can be ignored: a rejected acknowledgement is superseded by the next one.
         let answer = self.0.propose(Submitted { actor: Actor::System, idempotency: None, command }).await;
         reach(Point::AfterOutboxAcknowledgement);
         answer.map(|_| ())

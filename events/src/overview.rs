@@ -1,7 +1,7 @@
 //! The overview of the events for operators: this node's relay, the stream, its consumers, and the dead letters.
 //!
-//! The overview has a separate connection, so that it disturbs nobody. All requests within a second share one answer,
-//! so repeated requests put no load on the broker.
+//! The overview uses its own connection, so that it does not interfere with the relay. The result is cached for a
+//! second, so repeated requests put no load on the broker.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,12 +14,12 @@ use crate::broker::{BrokerError, Connection, ConsumerState, SharedBroker, Stream
 use crate::dead;
 use crate::relay::{Status, StatusWatch};
 
-/// How long the broker's answer is reused.
+/// How long the broker's response is cached.
 const FRESH: Duration = Duration::from_secs(1);
-/// How long the broker may take for the whole answer.
+/// The timeout for all queries of one overview.
 const LOOK_WAIT: Duration = Duration::from_secs(4);
 
-/// The content of the broker at a moment.
+/// A snapshot of the broker's stream, consumers and dead letters.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Following {
     /// The stream of the newest lineage with its state, or `None` until the relay has created one.
@@ -52,10 +52,10 @@ impl Overview {
         self.broker.connect().await
     }
 
-    /// Returns the broker's figures, at most a second old.
+    /// Returns the broker's statistics, at most a second old.
     ///
     /// # Errors
-    /// Returns the error if the broker is away, or does not answer in time.
+    /// Fails if the broker is unavailable or times out.
     pub async fn look(&self) -> Result<Following, BrokerError> {
         let mut seen = self.seen.lock().await;
         if let Some((at, found)) = seen.as_ref()

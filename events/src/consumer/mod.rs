@@ -1,18 +1,19 @@
 //! Consumers of the ledger's events: durable, in order per entity, and each event takes effect once.
 //!
-//! A broker delivers at least once, late, twice and in the wrong order, and several workers share one durable consumer.
-//! The entity's version, which rises by one with every change, corrects this. An event with a known version is
-//! acknowledged and dropped, and one with the next version is handled. After a gap, the handler reads the entity from
-//! the ledger, or the event comes again later. The [`Inbox`] stores the versions. Acknowledgements prove nothing, so a
-//! handler's effects must be idempotent: commands with deterministic ids, or effects that the inbox covers.
+//! A broker delivers at least once, so messages may be late, duplicated or reordered, and several workers share one
+//! durable consumer. The entity's version, which increases by one with every change, corrects for this. An event with a
+//! known version is acknowledged and dropped, and one with the next version is handled. After a gap, either the handler
+//! reads the entity from the ledger or the event is redelivered later. The [`Inbox`] stores the versions.
+//! Acknowledgements can be lost, so a handler's effects must be idempotent: commands with deterministic ids, or effects
+//! that the inbox covers.
 //!
-//! An event that cannot be read or handled does not block others. It goes to the dead-letter stream with its reason,
-//! and an operator can replay it. The handler decides whether another party is merely away (`HandlerError::Away`) or
-//! the message itself is bad; only the latter is counted. The count is ours, because the broker's would include waiting
-//! for a gap to close.
+//! An event that cannot be decoded or handled does not block others. It goes to the dead-letter stream with its reason,
+//! and an operator can replay it. The handler decides whether a dependency is merely unavailable (`HandlerError::Away`)
+//! or the message itself is bad; only the latter counts as a failure. We count failures ourselves, because the broker's
+//! delivery count includes waiting for a gap to close.
 //!
-//! When a lineage rises, versions start again, because a restored ledger may have gone back. Entities are then read
-//! again.
+//! When the lineage increases, the known versions are discarded, because a restore may have rolled the ledger back.
+//! Entities are then read again.
 
 mod inbox;
 mod outage;
@@ -33,32 +34,32 @@ use crate::backoff::Backoff;
 use crate::broker::{SharedBroker, StartAt};
 use crate::wire;
 
-/// The consumer's name, filter and time limits.
+/// The consumer's name, filter and timeouts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Settings {
     /// The consumer's name: workers of the same name share its messages. Letters, digits, `-` and `_`.
     pub durable: String,
     /// The subjects, as [`wire::filter`] names them. `None` for all of them.
     pub filter: Option<String>,
-    /// The start of a consumer that the broker does not know yet.
+    /// The start position, if the broker does not have this consumer yet.
     pub start: StartAt,
-    /// The number of messages in one fetch. Those of one entity are handled one after the other, and different entities
-    /// at the same time.
+    /// The maximum number of messages per fetch. Those of one entity are handled sequentially, and different entities
+    /// concurrently.
     pub batch_max: usize,
-    /// The number of messages that may be postponed at the same time. At this number no new ones arrive.
+    /// The maximum number of messages awaiting redelivery. At this limit the broker delivers no new ones.
     pub put_off_max: usize,
-    /// The longest time for handling an event. Beyond it the attempt ends, and the event comes again.
+    /// The timeout for handling an event. After it the attempt is cancelled, and the event is redelivered.
     pub handle_timeout: Duration,
-    /// Messages that are neither acknowledged nor reported as in work within this time come again, because their worker
-    /// has failed.
+    /// A message that is neither acknowledged nor reported as in progress within this time is redelivered, because its
+    /// worker is presumed dead.
     pub ack_wait: Duration,
-    /// The first pause before a message comes again. Pauses grow …
+    /// The initial backoff before a redelivery.
     pub retry_min: Duration,
-    /// … up to this.
+    /// The maximum backoff before a redelivery.
     pub retry_max: Duration,
-    /// A message becomes a dead letter after this many failures …
+    /// A message is dead-lettered after this many failures.
     pub failures_max: u32,
-    /// … or after this many deliveries without a result, whatever the reason.
+    /// A message is also dead-lettered after this many deliveries without a result, whatever the reason.
     pub deliveries_max: u64,
 }
 
@@ -84,11 +85,11 @@ impl Settings {
     }
 }
 
-/// An event with the data of its delivery.
+/// An event with its delivery metadata.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Received {
     pub message: wire::Message,
-    /// The number of deliveries, with this one.
+    /// The delivery count, including this delivery.
     pub deliveries: u64,
     /// The event was a dead letter, and an operator has replayed it. Later events of the entity may have been handled
     /// before.
@@ -98,16 +99,16 @@ pub struct Received {
 /// The reason why a message could not be handled now.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum HandlerError {
-    /// Another party is away. The event comes again, and nothing is counted.
+    /// A dependency is unavailable. The event is redelivered, and no failure is counted.
     #[error("{0}")]
     Away(String),
-    /// The event comes again after this time, however often. The handler counts by itself.
+    /// The event is redelivered after this delay, without a limit. The handler counts attempts itself.
     #[error("{1}")]
     Later(Duration, String),
-    /// The attempt failed. The event comes again a few times, and then it is a dead letter.
+    /// The attempt failed. The event is retried a few times, and then dead-lettered.
     #[error("{0}")]
     Failed(String),
-    /// The event can never be handled, and becomes a dead letter at once.
+    /// The event can never be handled, and is dead-lettered immediately.
     #[error("{0}")]
     Hopeless(String),
 }
@@ -119,13 +120,13 @@ pub enum OnGap {
     Handle,
     /// The entity was read from the ledger at this version. This covers the event, unless the event is newer.
     CaughtUp { version: u64 },
-    /// Let the event come again later, because the missing ones are on their way.
+    /// Redeliver the event later, because the missing ones are expected to arrive.
     Later,
 }
 
 /// The handler of a consumer's events.
 pub trait Handler: Send + Sync + 'static {
-    /// Handles one event. It may come more than once, in rare cases after it succeeded.
+    /// Handles one event. It may be delivered more than once, in rare cases after it succeeded.
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>>;
 
     /// Handles an event whose predecessors have not arrived. `seen` is the last handled version, if there is one.
@@ -133,7 +134,8 @@ pub trait Handler: Send + Sync + 'static {
         std::future::ready(Ok(OnGap::Later)).boxed()
     }
 
-    /// Handles a restore or recovery of the ledger. Known entities may be newer than the truth, so read them again.
+    /// Handles a restore or recovery of the ledger. Known entities may be ahead of the restored state, so read them
+    /// again.
     fn lineage_rose(&self, _lineage: u16) -> BoxFuture<'_, Result<(), HandlerError>> {
         std::future::ready(Ok(())).boxed()
     }
@@ -153,8 +155,8 @@ impl Consumer {
         Consumer { broker, settings, inbox, handler: Arc::new(handler) }
     }
 
-    /// Consumes until `stop` becomes true or its sender is dropped, and finishes the current events. After a failure of
-    /// the broker it connects again.
+    /// Consumes until `stop` becomes true or its sender is dropped, and finishes the current events. Reconnects after a
+    /// broker failure.
     pub async fn run(&self, stop: watch::Receiver<bool>) {
         work::run(self, stop).await;
     }

@@ -1,7 +1,7 @@
 //! Logs the beginning and the end of a consumer's outage.
 //!
-//! A cluster of brokers fails requests for a moment whenever it elects a leader, also right after a consumer was
-//! created. Such failures are not worth a warning.
+//! A broker cluster briefly fails requests whenever it elects a leader, also right after a consumer was created. Such
+//! failures are not worth a warning.
 
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;

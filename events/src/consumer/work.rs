@@ -1,4 +1,4 @@
-//! The loop of one worker: fetches events, sorts them by entity, handles them, and answers the broker.
+//! The loop of one worker: fetches events, groups them by entity, handles them, and acknowledges them.
 
 use std::collections::BTreeMap;
 use std::sync::MutexGuard;
@@ -20,11 +20,11 @@ use crate::broker::{
 };
 use crate::{dead, wire};
 
-/// How long a fetch waits for a first message. Then the worker looks for a new lineage.
+/// How long a fetch waits for a first message. Then the worker checks for a new lineage.
 const FETCH_WAIT: Duration = Duration::from_secs(2);
-/// The delays before a worker looks again for a missing stream or an unreachable broker.
+/// The backoff before a worker retries after a missing stream or an unreachable broker.
 const RECONNECT: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(2));
-/// The number of entities that are handled at the same time.
+/// The maximum number of entities that are handled concurrently.
 const ENTITIES_MAX: usize = 16;
 /// Maximum number of messages whose failures are counted. Beyond it, counting starts again for the oldest.
 const FAILING_MAX: usize = 10_000;
@@ -35,7 +35,7 @@ struct Work<'a> {
     connection: &'a dyn Connection,
     outage: &'a Outage,
     stream: String,
-    /// Failures by the number of the message.
+    /// Failure counts by sequence number.
     failures: std::sync::Mutex<BTreeMap<u64, u32>>,
 }
 
@@ -59,7 +59,7 @@ impl From<HandlerError> for Undone {
 
 pub(super) async fn run(consumer: &Consumer, stop: watch::Receiver<bool>) {
     let durable = &consumer.settings.durable;
-    // The first dead letter is then an increase, which an alert sees.
+    // Start the counter at 0, so that alerts see the first dead letter as an increase.
     dead_letters(durable).increment(0);
     let (outage, mut delay) = (Outage::default(), None);
     while !is_raised(&stop) {
@@ -68,7 +68,7 @@ pub(super) async fn run(consumer: &Consumer, stop: watch::Receiver<bool>) {
         if let Some(error) = failure.as_ref().filter(|error| outage.failed(error)) {
             tracing::warn!("consumer {durable}: {error}");
         }
-        // A session that has worked for a while has met a new problem.
+        // The session worked for a while, so this is a new problem.
         let is_repeated = failure.is_some() && began.elapsed() <= FETCH_WAIT;
         let next = RECONNECT.after(delay.filter(|_| is_repeated));
         unless_stopped(&stop, sleep(jittered(next))).await;
@@ -164,7 +164,7 @@ impl Work<'_> {
         }
     }
 
-    /// Handles several entities at the same time, and the events of one entity in the stream's order.
+    /// Handles entities concurrently, and the events of each entity in stream order.
     async fn take_in_all(&self, deliveries: Vec<Delivery>, replayed: bool) -> Result<(), BrokerError> {
         let mut by_entity: BTreeMap<String, Vec<Delivery>> = BTreeMap::new();
         for delivery in deliveries {
@@ -215,8 +215,7 @@ impl Work<'_> {
         }
     }
 
-    /// Handles the event. Meanwhile it reports to the broker that the event is in work, so that no other worker gets
-    /// it.
+    /// Handles the event, and meanwhile sends in-progress acknowledgements so that no other worker gets it.
     async fn settle_in_time(&self, delivery: &Delivery, received: &Received) -> Result<(), Undone> {
         let keep = async {
             loop {
@@ -233,7 +232,7 @@ impl Work<'_> {
         }
     }
 
-    /// Handles the event if it is its turn.
+    /// Handles the event if it is next in its entity's order.
     async fn settle(&self, received: &Received) -> Result<(), Undone> {
         let envelope = &received.message.envelope;
         self.follow_lineage(envelope.lineage).await?;
@@ -242,7 +241,7 @@ impl Work<'_> {
         let Some(_claim) = inbox.claim(Key::of(envelope)) else { return Err(Undone::Later) };
         match inbox.place(envelope) {
             Place::Over => return Ok(()),
-            // An operator wants it handled, even after later events.
+            // An operator has replayed it, so it is handled even after later events.
             _ if received.replayed => {}
             Place::Seen => return Ok(()),
             Place::Next => {}
@@ -251,7 +250,7 @@ impl Work<'_> {
                 OnGap::Later => return Err(Undone::Later),
                 OnGap::CaughtUp { version } => {
                     inbox.record(envelope, version)?;
-                    // The read state may be older than the event. Then the missing changes arrive soon.
+                    // The state that was read may be older than the event. The missing changes then arrive soon.
                     return if version >= envelope.version { Ok(()) } else { Err(Undone::Later) };
                 }
             },
@@ -291,8 +290,8 @@ impl Work<'_> {
         delivery.nak(self.consumer.settings.retry_after(delivery.deliveries)).await
     }
 
-    /// Moves the message to the dead letters, with the reason. Later events of the same entity are handled as if it had
-    /// been handled.
+    /// Dead-letters the message, with the reason. Later events of the same entity are handled as if it had been
+    /// handled.
     async fn bury(&self, delivery: &Delivery, received: Option<&Received>, reason: &str) -> Result<(), BrokerError> {
         let durable = &self.consumer.settings.durable;
         tracing::error!(durable, stream = self.stream, seq = delivery.seq, "an event is dead-lettered: {reason}");

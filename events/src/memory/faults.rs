@@ -1,4 +1,4 @@
-//! The faults of the broker in memory, and the random draws that decide about them.
+//! Fault injection for the in-memory broker, and the random number generator that drives it.
 
 use std::time::Duration;
 
@@ -9,19 +9,19 @@ pub struct Faults {
     pub publish_lost_permille: u32,
     /// A publish is stored, but its acknowledgement is lost.
     pub publish_ack_lost_permille: u32,
-    /// A publish is carried out late, when its sender may have given up on it.
+    /// A publish is executed late, possibly after its sender has timed out.
     pub publish_late_permille: u32,
     /// The longest delay of a late publish.
     pub late_max: Duration,
-    /// A fetch brings its first message twice.
+    /// A fetch delivers its first message twice.
     pub delivery_twice_permille: u32,
-    /// A fetch brings its messages in another order.
+    /// A fetch delivers its messages out of order.
     pub delivery_reordered_permille: u32,
-    /// A consumer's acknowledgement is lost, and the message comes again.
+    /// A consumer's acknowledgement is lost, and the message is redelivered.
     pub ack_lost_permille: u32,
 }
 
-/// A small generator of random numbers (splitmix64). It is seeded, copied with the state, and the same everywhere.
+/// A small deterministic random number generator (splitmix64). It is seeded, and cloned with the state.
 #[derive(Debug, Clone, Copy)]
 pub struct Draw(u64);
 

@@ -1,9 +1,9 @@
-//! A broker in this process: for a single node without other programs, for tests, and for the simulator.
+//! An in-process broker: for a standalone node, for tests, and for the simulator.
 //!
-//! It keeps everything in memory, with a bounded number of messages in each stream. It can fail like real brokers. It
-//! loses a publish or its acknowledgement, or carries out a publish after its sender has disconnected. It delivers
-//! twice and in another order, and ignores acknowledgements. It can be away, be wiped, and come back with an older
-//! copy. The faults come from random numbers with the caller's seed, so a run can be repeated.
+//! It keeps a bounded number of messages per stream in memory, and can fail like a real broker. It can lose a publish
+//! or its acknowledgement, or execute a publish after its sender has disconnected. It can duplicate and reorder
+//! deliveries, and ignore acknowledgements. It can be stopped, wiped, or restored from an older snapshot. Faults are
+//! drawn from the caller's seed, so a run is reproducible.
 //!
 //! It does not survive the process, age messages out by time, or route publishes by subject.
 
@@ -28,12 +28,12 @@ use crate::broker::{
 use faults::Draw;
 use stream::Stream;
 
-/// The highest number of streams. There are few lineages.
+/// The maximum number of streams. There are few lineages.
 const STREAMS_MAX: usize = 1_000;
-/// The number of late publishes at the same time.
+/// The maximum number of pending late publishes.
 const GHOSTS_MAX: usize = 10_000;
 
-/// The broker. Clones are the same one.
+/// The broker. Clones share its state.
 #[derive(Clone)]
 pub struct Memory {
     shared: Arc<Shared>,
@@ -49,14 +49,14 @@ struct Shared {
 struct Inner {
     streams: BTreeMap<String, Stream>,
     away: bool,
-    /// Raised when the broker goes away. Earlier connections no longer work.
+    /// Incremented when the broker goes down, which invalidates earlier connections.
     generation: u64,
     faults: Faults,
     draw: Draw,
     ghosts: Vec<Ghost>,
 }
 
-/// A publish that is carried out later than its sender believes.
+/// A delayed publish, which is executed later than its sender believes.
 struct Ghost {
     due: Instant,
     stream: String,
@@ -64,7 +64,7 @@ struct Ghost {
     expected_last: Option<u64>,
 }
 
-/// The content of a broker at a moment.
+/// A snapshot of the broker's content.
 #[derive(Clone)]
 pub struct Image(BTreeMap<String, Stream>);
 
@@ -166,7 +166,8 @@ impl Shared {
         self.inner.lock().expect("no holder of the broker's lock panics")
     }
 
-    /// Returns the broker, for a connection that was made in `generation`. Late publishes that are due have arrived.
+    /// Returns the broker, for a connection that was made in `generation`. First executes the late publishes that are
+    /// due.
     fn reach(&self, generation: u64) -> Result<MutexGuard<'_, Inner>, BrokerError> {
         let mut inner = self.lock();
         if inner.away || inner.generation != generation {
@@ -187,7 +188,7 @@ impl Inner {
         let (due, waiting) = std::mem::take(&mut self.ghosts).into_iter().partition(|ghost: &Ghost| ghost.due <= now);
         self.ghosts = waiting;
         for ghost in due {
-            // The sender no longer waits for the answer.
+            // The sender no longer waits for the acknowledgement.
             if let Some(stream) = self.streams.get_mut(&ghost.stream) {
                 let _ = stream.append(ghost.message, ghost.expected_last, messages_max);
             }
@@ -313,7 +314,7 @@ struct MemoryPull {
 }
 
 impl MemoryPull {
-    /// Returns the available messages, or the time at which to look again.
+    /// Returns the available messages, or the time at which to poll again.
     fn take(&self, limit: usize) -> Result<(Vec<Delivery>, Option<Instant>), BrokerError> {
         let mut inner = self.shared.reach(self.generation)?;
         let (faults, mut draw) = (inner.faults, inner.draw);
@@ -351,7 +352,7 @@ impl Pull for MemoryPull {
         async move {
             loop {
                 let mut news = std::pin::pin!(self.shared.news.notified());
-                // From here on, no news is missed.
+                // From here on, no wakeup is missed.
                 news.as_mut().enable();
                 let (taken, next) = self.take(limit)?;
                 if !taken.is_empty() || Instant::now() >= until {

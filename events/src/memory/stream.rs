@@ -1,4 +1,4 @@
-//! One stream of the broker in memory, and its consumers.
+//! One stream of the in-memory broker, and its consumers.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -164,7 +164,7 @@ impl Stream {
         let (ack_wait, ack_pending_max) = (settings.ack_wait, settings.ack_pending_max);
         let fresh = Consumer { settings, next, pending: BTreeMap::new() };
         let consumer = self.consumers.entry(name.clone()).or_insert(fresh);
-        // A known consumer continues from its place, with the present limits.
+        // An existing consumer keeps its position, and gets the current limits.
         (consumer.settings.ack_wait, consumer.settings.ack_pending_max) = (ack_wait, ack_pending_max);
         name
     }
@@ -200,8 +200,8 @@ impl Stream {
         self.consumers.remove(consumer).is_some()
     }
 
-    /// Returns at most `limit` messages for a consumer, due repeats first and then new ones, and the time at which the
-    /// next repeat is due.
+    /// Returns at most `limit` messages for a consumer, due redeliveries first and then new ones, and the time at which
+    /// the next redelivery is due.
     pub fn take(&mut self, consumer: &str, limit: usize) -> Result<(Due, Option<Instant>), BrokerError> {
         let Some(mut consumer) = self.consumers.remove(consumer).map(|found| (consumer.to_string(), found)) else {
             return Err(BrokerError::Away(format!("consumer {consumer} does not exist")));
@@ -216,7 +216,7 @@ impl Stream {
         let now = Instant::now();
         let again = now + consumer.settings.ack_wait;
         let first = self.state().first;
-        // A message that the stream has dropped cannot come again.
+        // A message that the stream has dropped cannot be redelivered.
         consumer.pending.retain(|seq, _| *seq >= first);
         let mut taken = Vec::new();
         for (seq, pending) in consumer.pending.iter_mut().filter(|(_, pending)| pending.again <= now).take(limit) {
@@ -245,7 +245,7 @@ impl Stream {
         figures.map_or(self.kept.len() as u64, |figures| figures.pending + figures.ack_pending)
     }
 
-    /// Applies an answer, and returns whether waiting readers may have news.
+    /// Applies an acknowledgement, and returns whether waiting readers should be woken.
     pub fn settle(&mut self, consumer: &str, seq: u64, verdict: Verdict) -> bool {
         let Some(consumer) = self.consumers.get_mut(consumer) else { return false };
         let delay = match verdict {

@@ -1,4 +1,4 @@
-//! The server's counts of consumers, and of messages by subject.
+//! Statistics from the server: consumer states, and message counts by subject.
 
 use std::collections::BTreeMap;
 

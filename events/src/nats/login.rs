@@ -4,7 +4,7 @@
 
 use async_nats::{ConnectOptions, ServerAddr};
 
-/// The part before a host.
+/// The userinfo part of a URL.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) enum Login {
     User { name: String, password: String },

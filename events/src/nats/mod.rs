@@ -4,8 +4,9 @@
 //! ignores that. There a stream can be created only while the outbox still has event 1; otherwise the relay reports it.
 //! Both have everything else that is used here.
 //!
-//! A broken connection is not repaired. The caller connects again and looks at the stream again, and nothing in flight
-//! continues silently. JetStream acknowledges before it syncs, so acknowledged messages may be lost by then.
+//! The client does not reconnect by itself. The caller reconnects and reads the stream's state again, so nothing in
+//! flight continues unnoticed. JetStream acknowledges before it syncs, so acknowledged messages may have been lost by
+//! then.
 
 mod figures;
 mod login;
@@ -41,7 +42,7 @@ use crate::broker::{
 };
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-/// The longest wait for one answer of the broker.
+/// The timeout of one request to the broker.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The deadline of a call that makes several requests.
 const CALL_TIMEOUT: Duration = Duration::from_secs(30);
@@ -62,9 +63,9 @@ pub struct Nats {
 }
 
 impl Nats {
-    /// Uses the cluster that answers at any of these URLs (`nats://host:port`, `tls://…`). The login is a user's name
-    /// and password or a token in the URL, or a credentials file. The file is read at each connection, so that it can
-    /// be replaced.
+    /// Uses the cluster at any of these URLs (`nats://host:port`, `tls://…`). The credentials are a user name and
+    /// password or a token in the URL, or a credentials file. The file is read at each connection, so that it can be
+    /// replaced.
     pub fn new(urls: &[String], credentials: Option<&Path>) -> Result<Nats, BrokerError> {
         let misconfigured = |url: &str, error: &dyn std::fmt::Display| {
             BrokerError::Misconfigured(format!("{}: not the address of a NATS server: {error}", without_password(url)))
@@ -80,8 +81,8 @@ impl Nats {
         Ok(Nats { servers, preferred: Arc::default(), login, credentials, ca: None })
     }
 
-    /// Trusts the authorities in this PEM file instead of the system's, and connects only over TLS. The file is read at
-    /// each connection.
+    /// Trusts the CA certificates in this PEM file instead of the system's, and connects only over TLS. The file is
+    /// read at each connection.
     pub fn trusting(self, ca: Option<&Path>) -> Nats {
         Nats { ca: ca.map(Path::to_path_buf), ..self }
     }
@@ -101,7 +102,7 @@ impl Nats {
                 }
                 Err(BrokerError::Away(reason)) => reasons.push(reason),
                 Err(BrokerError::Refused(reason)) => {
-                    // The error of a server that answered is more useful than that of one that did not.
+                    // An error from a server that responded is more useful than one from a server that did not.
                     refused = true;
                     reasons.insert(0, reason);
                 }
@@ -112,8 +113,8 @@ impl Nats {
         Err(if refused { BrokerError::Refused(reasons) } else { BrokerError::Away(reasons) })
     }
 
-    /// Connects to a server. If there is a choice, its JetStream must respond too: a server that is cut off from its
-    /// cluster still accepts connections.
+    /// Connects to a server. If there is a choice, its JetStream must respond too: a server that is partitioned from
+    /// its cluster still accepts connections.
     async fn open_working(&self, server: &ServerAddr) -> Result<NatsConnection, BrokerError> {
         let connection = within(CONNECT_TIMEOUT + REQUEST_TIMEOUT, self.open_at(server)).await?;
         if self.servers.len() > 1 {
@@ -163,7 +164,7 @@ impl Nats {
     }
 }
 
-/// Returns a server's URL without its login.
+/// Returns a server's URL without its credentials.
 fn name_of(server: &ServerAddr) -> String {
     format!("{}://{}:{}", server.scheme(), server.host(), server.port())
 }
@@ -181,7 +182,7 @@ fn no_connection(server: &ServerAddr, error: &ConnectError) -> BrokerError {
         ConnectErrorKind::Authentication | ConnectErrorKind::AuthorizationViolation => BrokerError::Refused(format!(
             "{name}: {text}: give a user and their password in the URL, or a credentials file, that it accepts"
         )),
-        // Errors of the handshake arrive as errors of reading and writing.
+        // Handshake failures surface as I/O errors.
         kind if kind == ConnectErrorKind::Tls || text.contains("certificate") => BrokerError::Refused(format!(
             "{name}: {text}: set the CA file to the certificate of the CA that issued the server's"
         )),
@@ -213,7 +214,7 @@ struct NatsConnection {
 /// The body of requests without one.
 const EMPTY: Option<&()> = None;
 
-/// An answer of JetStream: its content or its error code.
+/// A JetStream response: its content or its error code.
 enum Answer<T> {
     Good(T),
     Code(ErrorCode, BrokerError),
@@ -338,7 +339,7 @@ fn message(subject: &str, headers: Option<&HeaderMap>, body: bytes::Bytes) -> Me
         Some((name.to_string().into(), value.as_str().to_string()))
     });
     let mut headers: Vec<_> = headers.collect();
-    // The client stores them in no order.
+    // The client does not preserve header order.
     headers.sort();
     Message { subject: subject.to_string(), headers, body }
 }

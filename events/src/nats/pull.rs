@@ -16,12 +16,12 @@ use super::{NatsConnection, REQUEST_TIMEOUT, broken, message, with_cause, within
 use crate::broker::{Acker, BrokerError, Delivery, Pull, PullSettings, StartAt, Verdict};
 use crate::wire::time::rfc3339;
 
-/// Additional time for the server's answer, beyond the requested wait.
+/// Extra time for the server's response, beyond the requested wait.
 const ANSWER_WAIT: Duration = Duration::from_secs(5);
-/// The server does not end a request while a consumer has as many open messages as it may have. So nothing more is
-/// available after this time without a message.
+/// The server keeps a pull request open while the consumer is at its limit of unacknowledged messages. So this much
+/// time without a message is taken to mean that no more are available.
 const SILENCE_MAX: Duration = Duration::from_secs(1);
-/// The server forgets a temporary reader after this time without a request.
+/// The server deletes an ephemeral consumer after this time without a request.
 const INACTIVE: Duration = Duration::from_secs(60);
 
 struct NatsPull {
@@ -39,7 +39,7 @@ impl NatsConnection {
         };
         let fits = |known: &Consumer<Config>| known.cached_info().config.filter_subject == config.filter_subject;
         let consumer = match known {
-            // Its start no longer matters. Another filter would mean that two programs share a name.
+            // Its start position no longer matters. A different filter would mean that two applications share a name.
             Some(known) if fits(&known) => self.adjusted(known, stream, &config).await,
             Some(known) => {
                 let (name, filter) = (&known.cached_info().name, &known.cached_info().config.filter_subject);
@@ -56,7 +56,7 @@ impl NatsConnection {
         Ok(Box::new(NatsPull { consumer, is_lost: self.is_lost.clone() }))
     }
 
-    /// Gives a known consumer the present limits. If the server refuses them, the consumer works with the old ones.
+    /// Updates an existing consumer to the current limits. If the server rejects them, the consumer keeps the old ones.
     async fn adjusted(&self, known: Consumer<Config>, stream: &str, wanted: &Config) -> Consumer<Config> {
         let found = &known.cached_info().config;
         if found.ack_wait == wanted.ack_wait && found.max_ack_pending == wanted.max_ack_pending {
@@ -91,8 +91,8 @@ fn config(settings: &PullSettings) -> Config {
         deliver_policy,
         ack_policy: AckPolicy::Explicit,
         ack_wait: settings.ack_wait,
-        // Never by the server: NAKs count as deliveries, and waiting for a gap to close is no fault of the message. So
-        // bad messages are counted by the consumer itself.
+        // No delivery limit at the server: NAKs count as deliveries, and waiting for a gap to close is not the
+        // message's fault. So the consumer counts bad messages itself.
         max_deliver: -1,
         filter_subject: settings.filter.clone().unwrap_or_default(),
         max_ack_pending: settings.ack_pending_max as i64,

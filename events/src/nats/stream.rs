@@ -9,11 +9,10 @@ use serde::Deserialize;
 use super::{Answer, EMPTY, NatsConnection, message, with_cause};
 use crate::broker::{BrokerError, Stored, StreamSettings, StreamState, lineage_of};
 
-/// The numbers of copies of a stream, the highest first. A cluster allows as many as it has brokers, and a single
-/// broker one.
+/// The replica counts to try, highest first. A cluster allows as many replicas as it has servers.
 const REPLICAS: [usize; 3] = [5, 3, 1];
 
-/// JetStream's answer to a request that has no other result.
+/// JetStream's response to a request that has no other result.
 #[derive(Deserialize)]
 struct Success {
     success: bool,
@@ -74,7 +73,8 @@ impl NatsConnection {
         Err(last.expect("at least one number of replicas was tried"))
     }
 
-    /// Gives a stream as many copies as its cluster allows now. It may have been created while brokers were missing.
+    /// Raises a stream's replica count as far as its cluster allows now, because it may have been created while servers
+    /// were down.
     pub(super) async fn with_all_copies(&self, info: Info) -> Info {
         let cluster = info.cluster.as_ref().and_then(|cluster| cluster.name.as_deref());
         if cluster.is_none_or(str::is_empty) {
@@ -190,7 +190,7 @@ fn config(settings: &StreamSettings, replicas: usize) -> Config {
     }
 }
 
-/// Returns the settings of an existing stream that would lose, refuse or reorder events.
+/// Returns the settings of an existing stream that would lose, reject or reorder events.
 fn unfit(settings: &StreamSettings, config: &Config) -> Option<String> {
     let unlimited = |name: &str, value: i64| (value > 0).then(|| format!("{name} is {value}, and must be unlimited"));
     if let Some(what) = unlimited("max_bytes", config.max_bytes)

@@ -1,17 +1,18 @@
-//! The relay: publishes the rows of the outbox to the stream, each exactly once and under its own number.
+//! The relay: publishes the outbox to the stream, each event exactly once and under its own sequence number.
 //!
-//! The stream's sequence number *is* the event's number. Event n is published on the condition that the stream ends
-//! with n - 1, so the broker's compare-and-set is the fence. It keeps gaps and second copies out, also if there are two
-//! relays, or if a publish arrives after its sender gave up. The same holds if the broker has lost its last messages.
-//! The relay runs on the leader to save traffic, and not for safety.
+//! The stream's sequence number *is* the event's number. Event n is published on the condition that the stream ends at
+//! n - 1, so the broker's compare-and-set acts as the fence. It prevents gaps and duplicates even if two relays run, if
+//! a publish arrives after its sender timed out, or if the broker has lost its last messages. Running only on the
+//! leader saves traffic; safety does not depend on it.
 //!
-//! A session starts on a new connection. It reads the stream's last number L, and checks the messages up to L against
-//! their rows. Then it publishes from L + 1 with a bounded window in flight. After any error the window is dropped, and a new
-//! session reads L again. So a broker that was wiped or restored gets its events from the outbox again, under the same
-//! numbers. The ledger gets a report first, so that it keeps these rows until the stream has them. The relay never
-//! guesses: if a stream is ahead of the ledger, or has other events, it stops until an operator has looked.
+//! Each session opens a new connection, reads the stream's last sequence number L, and verifies the messages up to L
+//! against the outbox. It then publishes from L + 1 with a bounded window in flight. Any error discards the window, and
+//! a new session reads L again. So a broker that was wiped or restored is repopulated from the outbox, under the same
+//! numbers. The relay first reports such a loss to the ledger, which then retains these rows until the stream has them.
+//! The relay never guesses: if the stream is ahead of the ledger or has different events, it stops until an operator
+//! intervenes.
 //!
-//! The relay never stops sales. While the broker is down the outbox grows, and the ledger's policy bounds it.
+//! The relay never blocks sales. While the broker is down the outbox grows, up to the limit in the ledger's policy.
 
 mod ownership;
 mod session;
@@ -31,29 +32,29 @@ use crate::broker::{BrokerError, SharedBroker};
 use crate::outbox::Outbox;
 use status::Board;
 
-/// The limits and pauses of a relay.
+/// The limits, timeouts and intervals of a relay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Settings {
-    /// The number of publishes that wait for their acknowledgement at the same time.
+    /// The maximum number of unacknowledged publishes in flight.
     pub window_max: usize,
     /// A publish that is not acknowledged within this time ends the session.
     pub ack_timeout: Duration,
-    /// The relay reports its progress to the ledger after this many events …
+    /// The relay checkpoints its progress in the ledger after this many events.
     pub mirror_events: u64,
-    /// … or after this time.
+    /// The interval after which it checkpoints any progress, however small.
     pub mirror_interval: Duration,
-    /// The first pause after an error. Pauses grow, are spread by half …
+    /// The initial backoff after an error. It doubles with each failure, and has a jitter of up to half.
     pub backoff_min: Duration,
-    /// … and have this maximum.
+    /// The maximum backoff.
     pub backoff_max: Duration,
-    /// The pause before it looks again at a stream that only an operator can repair.
+    /// The delay before it rechecks a stream that only an operator can repair.
     pub stopped_pause: Duration,
-    /// The pause before a node checks again whether it leads.
+    /// The interval at which a node checks whether it is the leader.
     pub leader_look: Duration,
-    /// The pause before it looks again at the stream's end while there is nothing to publish. So events that the stream
-    /// loses then are replaced, too.
+    /// The interval at which an idle relay polls the stream's last sequence number, so that it also notices and
+    /// republishes events that the stream loses meanwhile.
     pub stream_look: Duration,
-    /// Interval between two attempts to give the stream more copies, while there is nothing to send.
+    /// The interval at which an idle relay tries to raise the stream's replica count.
     pub spread_interval: Duration,
 }
 
@@ -77,25 +78,25 @@ impl Default for Settings {
 /// The reason why a session ended.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 enum RelayError {
-    /// Another node leads now.
+    /// Another node is the leader now.
     #[error("this node is no longer the leader")]
     NotLeading,
-    /// The stream has lost events that it had acknowledged, and the ledger now knows this.
+    /// The stream has lost events that it had acknowledged, and the ledger has recorded the loss.
     #[error("the stream has lost its events after {0}; republishing them")]
     Lost(u64),
-    /// The outbox has changed: a lineage has begun, or rows were dropped.
+    /// The outbox has changed under the session: a new lineage has begun, rows were dropped, or a loss was recorded.
     #[error("the outbox changed during the session")]
     MovedOn,
     #[error(transparent)]
     Broker(#[from] BrokerError),
     #[error("the ledger: {0}")]
     Ledger(#[from] Unavailable),
-    /// An operator has to look.
+    /// The stream needs an operator's intervention.
     #[error("{0}")]
     Stopped(String),
 }
 
-/// The relay of one node. Clones show the same status.
+/// The relay of one node. Clones share its status.
 pub struct Relay<O> {
     outbox: Arc<O>,
     broker: SharedBroker,
@@ -128,7 +129,7 @@ impl<O: Outbox> Relay<O> {
         StatusWatch(self.board.clone())
     }
 
-    /// Relays while it is polled and this node leads.
+    /// Relays events whenever this node is the leader. Never returns.
     pub async fn run(&self) {
         let backoff = Backoff::new(self.settings.backoff_min, self.settings.backoff_max);
         let mut delay = None;
@@ -158,7 +159,7 @@ impl<O: Outbox> Relay<O> {
     }
 }
 
-/// The status of a relay, for views.
+/// A read-only handle to a relay's status.
 #[derive(Clone)]
 pub struct StatusWatch(Board);
 

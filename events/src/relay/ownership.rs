@@ -1,7 +1,7 @@
-//! Who acknowledges the outbox: a relay, or, in a cluster without a broker, the leader by itself.
+//! Decides who acknowledges the outbox: a relay or, in a cluster without a broker, the leader itself.
 //!
-//! That is one decision for the whole cluster, stored in the ledger. Otherwise one node without a broker would, while it
-//! leads, let the ledger drop events that no consumer has seen.
+//! This is a cluster-wide setting, stored in the ledger. Otherwise a single node without a broker would, as the leader,
+//! let the ledger drop events that no consumer has seen.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use tokio::time::sleep;
 use super::{Phase, StatusWatch};
 use crate::outbox::{NodeOutbox, Outbox};
 
-/// Records in the ledger that the cluster has a broker, whenever this node's relay works. Never ends.
+/// Records in the ledger that the cluster has a broker, whenever this node's relay is publishing. Never returns.
 pub async fn claim_outbox(outbox: NodeOutbox, relay: StatusWatch, interval: Duration) {
     loop {
         if relay.status().phase == Phase::Relaying {
@@ -21,8 +21,8 @@ pub async fn claim_outbox(outbox: NodeOutbox, relay: StatusWatch, interval: Dura
     }
 }
 
-/// Acknowledges events from time to time, at the leader of a cluster without a broker. Otherwise the outbox would grow
-/// until it stops new locks. Never ends.
+/// Periodically acknowledges events on the leader of a cluster without a broker. Otherwise the outbox would grow until
+/// new locks are rejected. Never returns.
 pub async fn acknowledge_alone(outbox: NodeOutbox, interval: Duration) {
     let missing = || metrics::gauge!("holdfast_relay_failing", "phase" => "missing");
     missing().set(0);
@@ -46,7 +46,7 @@ pub async fn acknowledge_alone(outbox: NodeOutbox, interval: Duration) {
         }
         let Ok(rows) = outbox.rows(0, 0).await else { continue };
         if rows.figures.last > rows.figures.acked {
-            // A failed acknowledgement is repeated after the next interval.
+            // A failed acknowledgement is retried after the next interval.
             let _ = outbox.acknowledge(rows.figures.last, rows.figures.losses).await;
         }
     }

@@ -1,4 +1,4 @@
-//! One session of the relay: looks at the stream's end on a new connection, then publishes from there until an error.
+//! One relay session: verifies the stream's tail on a new connection, then publishes from there until an error occurs.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -20,46 +20,46 @@ use crate::broker::{
 use crate::outbox::{Figures, Outbox};
 use crate::wire;
 
-/// The number of rows read at once.
+/// The number of outbox rows per read.
 const PAGE_ROWS: usize = 100;
-/// The number of messages that are compared with their rows at once.
+/// The number of messages that are verified against their rows concurrently.
 const COMPARED_AT_ONCE: u64 = 64;
 
-/// A stream whose end was checked.
+/// A stream whose tail has been verified.
 struct Opened {
     connection: Arc<dyn Connection>,
     stream: String,
     lineage: u16,
     cluster: String,
     last: u64,
-    /// The ledger's count of the stream's losses at that time.
+    /// The ledger's count of stream losses when the session began.
     losses: u32,
 }
 
-/// The messages in flight.
+/// The publishes in flight.
 struct Window {
     acks: FuturesOrdered<Acknowledged>,
-    /// The last event that was sent …
+    /// The last event that was sent.
     sent: u64,
-    /// … and the last that the stream has.
+    /// The last event that the stream has acknowledged.
     confirmed: u64,
-    /// The time at which the oldest acknowledgement is overdue.
+    /// The deadline for the oldest outstanding acknowledgement.
     due: Instant,
-    /// The time of the last news about the stream's end.
+    /// When the stream's last sequence number was last confirmed.
     seen: Instant,
 }
 
-/// The ledger's knowledge of the stream's progress.
+/// The stream's progress as it is checkpointed in the ledger.
 struct Mirror {
-    /// The last number that the ledger has, or is about to get.
+    /// The last sequence number that the ledger has recorded, or is about to record.
     told: u64,
     told_at: Instant,
-    /// The last report failed, so the next one waits for the timer.
+    /// The last checkpoint failed, so the next one waits for the timer.
     failed: bool,
     telling: Option<BoxFuture<'static, Result<(), Unavailable>>>,
 }
 
-/// The result of one look at all sources.
+/// The reason why the publish loop woke up.
 enum Step {
     Acknowledged(u64),
     Applied,
@@ -68,8 +68,8 @@ enum Step {
 }
 
 impl<O: Outbox> Relay<O> {
-    /// Runs a session until it fails, and returns the reason. The backoff, whose last delay is `delay`, starts again once an event was published, or
-    /// the session has lasted.
+    /// Runs a session until it fails, and returns the reason. `delay` is the last backoff; it is reset when an event is
+    /// acknowledged, or when the session is idle without errors.
     pub(super) async fn session(&self, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
         self.board.opens();
         let opening = tokio::time::timeout(self.settings.ack_timeout * 2, self.open()).await;
@@ -79,12 +79,12 @@ impl<O: Outbox> Relay<O> {
         self.pump(opened, delay).await
     }
 
-    /// Connects, creates the stream if necessary, and checks that it ends with the right row.
+    /// Connects, creates the stream if necessary, and checks that its tail matches the outbox.
     async fn open(&self) -> Result<Opened, RelayError> {
-        // Events pile up while the broker is down, too.
+        // Update the backlog first, because it also grows while the broker is down.
         self.board.read(&self.outbox.rows(0, 0).await?.figures);
         let connection = self.broker.connect().await?;
-        // Events in the stream beyond these figures do not come from this ledger.
+        // Any event in the stream beyond this range does not come from this ledger.
         let figures = self.outbox.figures().await?;
         self.board.read(&figures);
         let Figures { lineage, last: emitted, first: kept, .. } = figures;
@@ -98,7 +98,8 @@ impl<O: Outbox> Relay<O> {
         }
         let first = self.first_of_lineage(&figures).await?;
         let (stream, cluster) = (ledger_stream(lineage), self.outbox.cluster());
-        // The ledger learns of a loss before the stream is created, so that it keeps the rows that the stream needs.
+        // Record a loss in the ledger before creating the stream, so that the ledger retains the rows that the stream
+        // needs.
         let has = connection.state(&stream).await?.map_or(0, |state| state.last).max(first - 1);
         if has < figures.acked {
             self.outbox.acknowledge(has, figures.losses + 1).await?;
@@ -132,7 +133,7 @@ impl<O: Outbox> Relay<O> {
         Ok(opened)
     }
 
-    /// Returns the number of the first stored event of the present lineage, or one past the last event if there is
+    /// Returns the number of the first stored event of the current lineage, or one past the last event if there is
     /// none.
     async fn first_of_lineage(&self, figures: &Figures) -> Result<u64, RelayError> {
         let (mut low, mut high) = (figures.first, figures.last + 1);
@@ -155,9 +156,9 @@ impl<O: Outbox> Relay<O> {
 
     /// Checks that the stream's last messages, from `first` on, are this ledger's events.
     ///
-    /// The last message alone proves too little. A stray message takes the place of one event, and the later events of
-    /// the same window then fit behind it. So up to a window of messages is compared, as far as the ledger has no
-    /// acknowledgement of them. A message that the stream has dropped by age cannot be compared.
+    /// Checking only the last message is not enough: a stray message can take one event's sequence number, and the
+    /// later events of the same window are then accepted after it. So up to a window of messages is compared, back to
+    /// the ledger's last checkpoint. A message that has aged out of the stream cannot be compared.
     async fn check_end(&self, opened: &Opened, first: u64, acked: u64) -> Result<(), RelayError> {
         let unchecked = opened.last.saturating_sub(self.settings.window_max as u64).max(acked);
         let mut after = unchecked.min(opened.last - 1).max(first - 1);
@@ -181,7 +182,7 @@ impl<O: Outbox> Relay<O> {
         Ok(())
     }
 
-    /// Checks that the stream still ends with `confirmed`. The next session examines any other end.
+    /// Checks that the stream still ends at `confirmed`. Otherwise the session fails, and the next one investigates.
     async fn look_at_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
         let state = tokio::time::timeout(self.settings.ack_timeout, opened.connection.state(&opened.stream)).await;
         match state.map_err(|_| BrokerError::Away("timed out".into()))?? {
@@ -248,7 +249,7 @@ impl<O: Outbox> Relay<O> {
         }
     }
 
-    /// Sends events while the window has room, each on the condition that the stream ends right before it.
+    /// Publishes events until the window is full, each on the condition that the stream ends at its predecessor.
     async fn send(&self, opened: &Opened, window: &mut Window, queue: &mut VecDeque<Event>) -> Result<(), RelayError> {
         while window.acks.len() < self.settings.window_max {
             let Some(event) = queue.pop_front() else { break };
@@ -258,8 +259,8 @@ impl<O: Outbox> Relay<O> {
             if window.acks.is_empty() {
                 window.due = Instant::now() + self.settings.ack_timeout;
             }
-            // No `Nats-Msg-Id`: the expected number already rejects repeats. Clusters of NATS 2.10 and 2.11 record the id
-            // of a publish that they reject, and would drop its retry as a duplicate.
+            // No `Nats-Msg-Id`: the expected sequence number already prevents duplicates. Clusters of NATS 2.10 and
+            // 2.11 record the id of a publish that they reject, and would drop its retry as a duplicate.
             let message: Message = wire::publish(&event, &opened.cluster).into();
             let unfenced = at_work(Bug::RelayWithoutFence) || at_work(Bug::SkipOutboxOnLeaderChange);
             let expected_last = Some(window.sent).filter(|_| !unfenced);
@@ -269,7 +270,7 @@ impl<O: Outbox> Relay<O> {
         Ok(())
     }
 
-    /// Starts a report of the stream's progress to the ledger, if there is enough to report.
+    /// Starts a checkpoint of the stream's progress in the ledger, if one is due.
     fn tell(&self, mirror: &mut Mirror, confirmed: u64, losses: u32) {
         let news = confirmed.saturating_sub(mirror.told);
         let is_much = news >= self.settings.mirror_events && !mirror.failed;
@@ -314,7 +315,7 @@ impl<O: Outbox> Relay<O> {
     }
 }
 
-/// Returns the error about a stream with messages that are not this ledger's.
+/// Returns the error for a stream that contains messages from elsewhere than this ledger.
 fn foreign(stream: &str, finding: String) -> RelayError {
     RelayError::Stopped(format!(
         "{finding}. If another cluster uses this broker, give each its own broker or account. If the message is a stray \

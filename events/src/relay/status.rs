@@ -11,19 +11,19 @@ use crate::outbox::Figures;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
-    /// Another node leads and relays.
+    /// Another node is the leader, and runs the relay.
     #[default]
     Following,
-    /// The relay looks at the stream's end.
+    /// The relay is connecting and verifying the stream's tail.
     Opening,
     Relaying,
-    /// An attempt has failed, and the relay tries again by itself.
+    /// A session has failed, and the relay retries automatically.
     Retrying,
-    /// The stream is not as it must be, and an operator has to look.
+    /// The stream is inconsistent with the ledger, and needs an operator's intervention.
     Stopped,
 }
 
-/// The status of the relay at a moment.
+/// A snapshot of the relay's status.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
     pub phase: Phase,
@@ -35,9 +35,9 @@ pub struct Status {
     pub emitted: u64,
     /// The number of events that are not published yet.
     pub waiting: u64,
-    /// More events are waiting than the policy's soft limit.
+    /// The backlog exceeds the policy's soft limit.
     pub waiting_too_many: bool,
-    /// The reason why it does not relay, in one line.
+    /// The error that keeps it from relaying, on one line.
     pub trouble: Option<String>,
     /// The number of sessions that ended with an error since this node started.
     pub errors: u64,
@@ -71,7 +71,7 @@ impl Status {
     }
 }
 
-/// The place where the relay writes its status.
+/// The relay's shared, mutable status.
 #[derive(Clone, Default)]
 pub(super) struct Board(Arc<Mutex<Status>>);
 
@@ -101,7 +101,7 @@ impl Board {
 
     pub fn opens(&self) {
         self.change(|status| {
-            // The reason stays visible until the problem is solved.
+            // The error stays visible until the problem is resolved.
             if status.trouble.is_none() {
                 status.phase = Phase::Opening;
             }
@@ -165,7 +165,7 @@ pub(super) fn show_phase(current: Phase) {
     }
 }
 
-/// Joins the lines of a library's error, because a log line must be one.
+/// Collapses a multi-line error message into a single log line.
 fn one_line(error: &dyn std::fmt::Display) -> String {
     error.to_string().split_whitespace().collect::<Vec<_>>().join(" ")
 }

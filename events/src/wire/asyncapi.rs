@@ -70,8 +70,8 @@ fn partition() -> Value {
     json!({ "enum": names, "description": "Part of the entities: all events of one entity are in one part." })
 }
 
-/// Returns the headers: CloudEvents in binary mode, and the event's position in the ledger. Headers are texts, with
-/// 64-bit numbers as decimal digits.
+/// Returns the headers: CloudEvents in binary mode, and the event's position in the ledger. Header values are strings,
+/// with 64-bit numbers as decimal digits.
 fn headers() -> Value {
     let text = |description: &str| json!({ "type": "string", "description": description });
     let number = |description: &str| json!({ "type": "string", "pattern": "^[0-9]+$", "description": description });

@@ -1,5 +1,5 @@
-//! Converts the ledger's values to those of the wire, which events and the HTTP interface share. Every value is spelled
-//! out, so that the compiler points here when the ledger gets a new one.
+//! Converts the ledger's types to the wire types, which events and the HTTP API share. Every match is exhaustive, so
+//! that the compiler points here when the ledger gets a new variant.
 
 use holdfast_ledger::entities::{self, Holding};
 use holdfast_ledger::event::{Event, EventBody, More};
@@ -139,7 +139,7 @@ impl Body {
         }
     }
 
-    /// Adds the fields of later versions of the cluster. Each is absent if it has nothing to report.
+    /// Adds the fields of later cluster versions. Each is absent if it has nothing to report.
     fn add(&mut self, more: &More) {
         match (self, more) {
             (

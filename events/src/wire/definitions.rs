@@ -38,7 +38,7 @@ pub fn schema(event_type: EventType) -> Value {
     }
     let mut schema = Value::Object(schema);
     tidy(&mut schema);
-    // The files have one order, whatever order the build's maps have.
+    // Sorted, so that the files do not depend on the build's map ordering.
     schema.sort_all_objects();
     schema
 }
@@ -152,7 +152,8 @@ fn of<T: JsonSchema>() -> Schema {
     settings.into_generator().into_root_schema_for::<T>()
 }
 
-/// Adapts a schema to the written form: absent fields are left out and never null, and Rust's own formats are dropped.
+/// Adapts a schema to the serialised form: absent fields are left out and never null, and Rust's own formats are
+/// dropped.
 fn tidy(schema: &mut Value) {
     match schema {
         Value::Object(members) => {

@@ -1,6 +1,6 @@
 //! Reads messages: the consumer's side of [`super::publish`].
 //!
-//! Every delivery becomes a message or a named error, never a panic. An unknown type differs from a broken message,
+//! Every delivery becomes a message or a typed error, never a panic. An unknown type differs from a malformed message,
 //! because a newer ledger may have more types than an older consumer.
 
 use std::str::FromStr;
@@ -59,7 +59,7 @@ pub struct Message {
     pub body: Body,
 }
 
-/// The reason why a message is no event of the ledger.
+/// The reason why a message is not a valid ledger event.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Malformed {
     #[error("the header {0} is missing or not readable")]
@@ -93,7 +93,7 @@ impl Envelope {
     }
 
     /// Returns whether the event is a change of its entity, so that the entity's versions count it.
-    /// `expiration:complete` is not: it repeats the version of the `order:cancelled` beside it.
+    /// `expiration:complete` is not: it repeats the version of the `order:cancelled` that it accompanies.
     pub fn is_change(&self) -> bool {
         self.event_type != EventType::ExpirationComplete
     }

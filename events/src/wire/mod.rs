@@ -1,4 +1,4 @@
-//! The wire format: each event of the ledger as a message for every language.
+//! The wire format: each ledger event as a language-neutral message.
 //!
 //! The outbox stores events in the ledger's encoding. The message is a pure function of that row, so every node would
 //! publish the same bytes. An event is a CloudEvent in binary mode: its context is in the headers, and its body is
@@ -6,7 +6,7 @@
 //! [`types`] are the definition, from which the JSON Schemas, the AsyncAPI document and the TypeScript types in
 //! `events/schemas/` are generated.
 //!
-//! Bodies contain only the ids of people.
+//! Bodies identify people by id only.
 
 mod asyncapi;
 pub mod convert;
@@ -35,7 +35,7 @@ pub(crate) use message::rewritten;
 pub use message::{Body, Envelope, Malformed, Message};
 pub use values::{Price, Time, name};
 
-/// The first parts of every subject.
+/// The prefix of every subject.
 pub const SUBJECT_PREFIX: &str = "ledger.v1";
 
 /// All subjects of the stream.

@@ -37,7 +37,7 @@ macro_rules! mirrored {
 }
 
 mirrored! {
-    /// `owed` waits for its turn, `requested` for the payments service, and `pending` for the payer's bank.
+    /// `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer.
     RefundState of RefundStatus { Owed, Requested, Pending, Done, Failed }
 }
 

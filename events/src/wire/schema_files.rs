@@ -1,5 +1,5 @@
 //! The files in `events/schemas/`, which define the events for other languages. They are a JSON Schema for each type,
-//! one AsyncAPI document, and TypeScript types. A test compares them with the folder.
+//! one AsyncAPI document, and TypeScript types. A test compares them with the directory.
 
 use serde_json::Value;
 

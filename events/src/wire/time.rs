@@ -43,7 +43,7 @@ pub fn rfc3339(time_ms: u64) -> Rfc3339 {
 }
 
 /// Parses an RFC 3339 time with any offset to milliseconds since the Unix epoch. Returns `None` for anything else, and
-/// for times before 1970 or past [`TIME_MS_MAX`]. Fractions below a millisecond are cut off.
+/// for times before 1970 or past [`TIME_MS_MAX`]. Fractions below a millisecond are truncated.
 pub fn parse_rfc3339(text: &str) -> Option<u64> {
     let bytes = text.as_bytes();
     if !text.is_ascii() || bytes.len() < 20 {

@@ -107,7 +107,7 @@ pub struct OrderTicket {
     pub price: Price,
 }
 
-/// The answer to a buyer's request for a refund.
+/// The decision on a buyer's refund request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RefundAnswer {
@@ -137,7 +137,7 @@ pub struct Order {
     /// The buyer.
     #[schemars(with = "IdText")]
     pub user_id: UserId,
-    /// The end of the lock, in ledger time.
+    /// The expiry time of the lock, in ledger time.
     pub expires_at: Time,
     /// The ticket, if the order has exactly one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -151,12 +151,12 @@ pub struct Order {
     /// The money returned so far. In a complete order it is a part of the price.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refunded: Option<Price>,
-    /// Present if this event is the buyer's request for a refund, or the answer to it.
+    /// Present if this event is the buyer's request for a refund, or the decision on it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund_request: Option<RefundRequest>,
 }
 
-/// `expiration:complete`: a lock has expired. Sent beside `order:cancelled`, with its version.
+/// `expiration:complete`: a lock has expired. Sent together with `order:cancelled`, with its version.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Expiration {
@@ -195,7 +195,7 @@ pub enum RefundStatus {
     Failed,
 }
 
-/// The status of a buyer's complaint at their bank. If it is lost, the bank has returned the money to the buyer.
+/// The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DisputeStatus {
@@ -241,7 +241,7 @@ pub struct Payment {
     pub refund_failure: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dispute: Option<DisputeStatus>,
-    /// The reason why the provider cannot be asked, if an operator has to correct it.
+    /// Why the provider rejects the request, if an operator has to fix the cause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fault: Option<String>,
 }
@@ -263,7 +263,8 @@ pub struct User {
     pub epoch: u32,
 }
 
-/// `user:reset_requested`, `user:verification_requested`: a mail with a link was requested. No event contains the link.
+/// `user:reset_requested`, `user:verification_requested`: an email with a link was requested. No event contains the
+/// link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct UserRequest {
@@ -274,7 +275,7 @@ pub struct UserRequest {
     pub version: u64,
     #[schemars(with = "IdText")]
     pub request_id: RequestId,
-    /// The end of the request, in ledger time.
+    /// The expiry time of the request, in ledger time.
     pub expires_at: Time,
 }
 
@@ -314,7 +315,7 @@ pub struct Place {
     #[schemars(with = "IdText")]
     pub user_id: UserId,
     pub status: PlaceStatus,
-    /// The end of the offer, in ledger time, if there is one.
+    /// The expiry time of the offer, in ledger time, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offered_until: Option<Time>,
     /// The order that locked the ticket, if the place was taken.

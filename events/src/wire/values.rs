@@ -13,7 +13,7 @@ use super::time::{parse_rfc3339, rfc3339};
 /// Returns the name of a status, a step or a reason on the wire.
 ///
 /// # Panics
-/// Panics if `value` is not written as a text.
+/// Panics if `value` does not serialise as a string.
 pub fn name(value: impl Serialize) -> String {
     let value = serde_json::to_value(value).ok();
     value.and_then(|value| value.as_str().map(str::to_string)).expect("a name is written as a text")

@@ -211,7 +211,7 @@ async fn the_remaining_work_of_consumers_is_counted(broker: &SharedBroker, first
     assert_eq!(connection.consumers(&stream).await.unwrap(), [state(2, 1, 0, first)]);
     delivery.nak(Duration::ZERO).await.expect("sent");
     let mut last = 0;
-    // The repeated message may come before or after those that were not sent yet.
+    // The redelivered message may come before or after those that were not sent yet.
     while last != first {
         let delivery = consumer.fetch(1, SOON).await.expect("a fetch").pop().expect("it again");
         last = delivery.seq;

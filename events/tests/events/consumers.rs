@@ -151,7 +151,7 @@ async fn balances_are_right_after_late_repeated_and_reordered_events() {
 #[derive(Clone, Default)]
 struct Moody {
     handled: Arc<Mutex<Vec<(String, bool)>>>,
-    /// Titles that are refused from now on.
+    /// Titles that are rejected from now on.
     refuses: Arc<Mutex<BTreeMap<String, HandlerError>>>,
 }
 

@@ -226,8 +226,8 @@ async fn a_restored_ledger_publishes_to_its_own_stream() {
     assert!(reason.contains("an older ledger must not publish to the same broker"), "{reason}");
 }
 
-/// A broker without the conditions that fence publishes. Two relays look at the stream's end at the same time, which is
-/// the case for the fence.
+/// A broker without the conditions that fence publishes. Two relays read the stream's last sequence number at the same
+/// time, which is the race that the fence prevents.
 struct Unfenced(SharedBroker, Arc<Barrier>);
 
 impl Broker for Unfenced {

@@ -12,7 +12,7 @@ use holdfast_events::nats::Nats;
 /// The versions that must work: a recent one, and Debian's.
 pub const VERSIONS: [&str; 2] = ["nats-server", "nats-server-2.9.10"];
 
-/// One server with its own folder. Ended and removed when dropped.
+/// One server with its own directory. Ended and removed when dropped.
 pub struct Server {
     program: PathBuf,
     folder: tempfile::TempDir,
@@ -22,13 +22,13 @@ pub struct Server {
     flags: Vec<String>,
 }
 
-/// Returns the folder in which setup has installed the programs for tests.
+/// Returns the directory in which setup has installed the programs for tests.
 fn tools() -> PathBuf {
     let beside = || Some(std::env::current_exe().ok()?.ancestors().nth(3)?.join("tools"));
     std::env::var_os("HOLDFAST_TOOLS").map(PathBuf::from).or_else(beside).expect("a place for tools")
 }
 
-/// Returns the program of this version, or `None` if setup has not installed it; `make test` has.
+/// Returns the binary of this version, or `None` if setup has not installed it; `make test` has.
 fn installed(version: &str) -> Option<PathBuf> {
     let program = tools().join(version);
     if !program.exists() {
@@ -38,7 +38,7 @@ fn installed(version: &str) -> Option<PathBuf> {
     Some(program)
 }
 
-/// Returns free ports below those that the system gives to connections, any of which might take one first.
+/// Returns free ports below the ephemeral range, so that no outgoing connection takes one first.
 fn free_ports() -> [u16; 3] {
     let free = || loop {
         if let Ok(listener) = TcpListener::bind(("127.0.0.1", rand::random_range(10_000..32_000_u16))) {
@@ -75,7 +75,7 @@ pub async fn cluster() -> Option<Vec<Server>> {
 }
 
 impl Server {
-    /// Starts a server and waits until it is ready. Returns `None` if its program is not installed.
+    /// Starts a server and waits until it is ready. Returns `None` if its binary is not installed.
     pub async fn start(version: &str) -> Option<Server> {
         let mut server = Server::launched(installed(version)?, Vec::new());
         server.port = server.chosen_port().await;
@@ -143,7 +143,7 @@ impl Server {
         }
     }
 
-    /// Asks the server to end, which it tells the others of its cluster, and waits for it.
+    /// Stops the server gracefully, so that it notifies its cluster, and waits for it to exit.
     pub fn stop(&mut self) {
         if let Some(mut child) = self.child.take() {
             let asked = Command::new("sh").args(["-c", "kill $0", &child.id().to_string()]).status();
@@ -152,7 +152,7 @@ impl Server {
         }
     }
 
-    /// Starts the server again at the same port, with the content of its folder.
+    /// Starts the server again at the same port, with the content of its directory.
     pub async fn start_again(&mut self) {
         self.launch();
         self.answers().await;

@@ -259,7 +259,7 @@ impl Running {
     }
 }
 
-/// Compares stream and outbox, on a broker that may be away for a moment.
+/// Compares stream and outbox, on a broker that may be briefly unavailable.
 pub async fn compared(ledger: &Ledger, broker: &SharedBroker) -> Report {
     let mut last = String::new();
     for _ in 0..20 {

@@ -52,7 +52,7 @@ fn the_document_lists_all_types() {
     }
 }
 
-/// Every message fits its schema, and the schema refuses one that lacks a field or has one of another kind.
+/// Every message matches its schema, and the schema rejects one that lacks a field or has one of another type.
 #[test]
 fn messages_fit_their_schemas() {
     for event in samples() {

@@ -1,5 +1,5 @@
-//! An inbox in one file. It consists of records of a fixed length with checksums, which are appended. The file is
-//! rewritten when most records are outdated.
+//! A file-backed inbox: an append-only log of fixed-length, checksummed records. It is compacted when most records are
+//! outdated.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
@@ -17,11 +17,11 @@ const CHECKED_BYTES: usize = 24;
 const CHANGE: u8 = 1;
 const EXPIRATION: u8 = 2;
 const LINEAGE: u8 = 3;
-/// A file is not rewritten below this many records.
+/// A file with fewer records than this is not compacted.
 const RECORDS_MIN: usize = 4_096;
 
-/// An inbox that survives the process. Appends are not synced: events whose records a power failure has destroyed
-/// are handled again.
+/// An inbox that survives restarts. Appends are not synced: if a power failure loses records, their events are handled
+/// again.
 #[derive(Debug)]
 pub struct FileInbox {
     memory: MemoryInbox,
@@ -31,7 +31,7 @@ pub struct FileInbox {
 }
 
 impl FileInbox {
-    /// Opens the file at `path`, or creates it. A torn or damaged end is truncated.
+    /// Opens the file at `path`, or creates it. A torn or corrupt tail is truncated.
     pub fn open(path: impl Into<PathBuf>, entities_max: usize) -> Result<FileInbox, InboxError> {
         let path = path.into();
         let mut memory = MemoryInbox::new(entities_max);
@@ -53,11 +53,11 @@ impl FileInbox {
         Ok(())
     }
 
-    /// Writes the present versions to a new file, and replaces the old one with it.
+    /// Compacts the file: writes the current versions to a new one, which replaces the old.
     fn rewrite(&mut self) -> Result<(), InboxError> {
         let new = self.path.with_extension("new");
         let mut bytes = encoded(LINEAGE, Id::default(), self.memory.lineage.into()).to_vec();
-        // Oldest first, so that a reader forgets the same ones.
+        // Oldest first, so that a reload evicts the same entries.
         for key in self.memory.by_age.values() {
             let kind = if key.is_change { CHANGE } else { EXPIRATION };
             bytes.extend(encoded(kind, key.entity, self.memory.versions[key].0));

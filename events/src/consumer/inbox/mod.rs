@@ -1,8 +1,8 @@
-//! The memory of a consumer: the last handled version of each entity.
+//! A consumer's deduplication state: the last handled version of each entity.
 //!
-//! The memory is bounded, and the entities that were unused for the longest time are forgotten first. A forgotten
-//! entity looks like a gap, which the handler resolves with the ledger. The same holds for records that a power failure
-//! has destroyed: at worst an event is handled again.
+//! The inbox is bounded, and evicts the least recently used entities first. An evicted entity looks like a gap, which
+//! the handler resolves by reading the ledger. The same holds for records lost in a power failure: at worst an event is
+//! handled again.
 
 #[cfg(not(madsim))]
 mod file;
@@ -19,7 +19,7 @@ use crate::wire::Envelope;
 #[error("the inbox cannot be written: {0}")]
 pub struct InboxError(#[from] std::io::Error);
 
-/// The position of an event after those that were handled.
+/// The position of an event relative to those already handled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Place {
     /// This event or a newer one of the entity was handled.
@@ -44,7 +44,7 @@ pub trait Inbox: Send {
     fn record(&mut self, key: Key, version: u64) -> Result<(), InboxError>;
 }
 
-/// The owner of a row of versions: an entity, or the expiry of an order's lock, which repeats the version of the
+/// Identifies a sequence of versions: an entity, or the expiry of an order's lock, which repeats the version of the
 /// cancellation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Key {
@@ -74,7 +74,7 @@ pub fn shared(inbox: impl Inbox + 'static) -> SharedInbox {
     SharedInbox(Arc::new(Mutex::new(Desk { inbox: Box::new(inbox), taken: BTreeSet::new() })))
 }
 
-/// The right to handle an entity's events, until it is dropped.
+/// Exclusive access to an entity's events, until it is dropped.
 pub(super) struct Claim {
     inbox: SharedInbox,
     key: Key,
@@ -91,7 +91,7 @@ impl SharedInbox {
         self.0.lock().expect("no holder of the inbox panics")
     }
 
-    /// Returns the right to handle an entity, or `None` while another worker has it.
+    /// Claims an entity. Returns `None` while another worker holds it.
     pub(super) fn claim(&self, key: Key) -> Option<Claim> {
         self.lock().taken.insert(key).then(|| Claim { inbox: self.clone(), key })
     }
@@ -123,13 +123,13 @@ fn place(inbox: &dyn Inbox, envelope: &Envelope) -> Place {
         Some(seen) if envelope.version <= seen => Place::Seen,
         Some(seen) if envelope.version == seen + 1 => Place::Next,
         None if envelope.version == 0 => Place::Next,
-        // An event that is no separate change has no row of versions.
+        // An event that is not a change of its own has no version sequence.
         _ if !key.is_change => Place::Next,
         seen => Place::Gap(seen),
     }
 }
 
-/// An inbox in memory, which ends with the process.
+/// An in-memory inbox, which is lost when the process exits.
 #[derive(Debug, Clone)]
 pub struct MemoryInbox {
     entities_max: usize,
