@@ -1,4 +1,4 @@
-//! The state of a service: `/livez`, `/readyz`, and its metrics as Prometheus text at `/metrics`.
+//! The health endpoints of a service: `/livez`, `/readyz`, and Prometheus metrics at `/metrics`.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -21,12 +21,12 @@ const BUCKETS_S: &[f64] = &[
     10.0, 30.0, 60.0,
 ];
 
-/// The needs of a service, and whether each is met at the moment. Clones share one state.
+/// The dependencies of a service, and whether each is currently available. Clones share the state.
 #[derive(Clone, Default)]
 pub struct Readiness(Arc<Mutex<BTreeMap<&'static str, bool>>>);
 
 impl Readiness {
-    /// Returns the state of a service that needs all of these and has none yet.
+    /// Creates the state with these dependencies, all initially unavailable.
     pub fn new(needs: &[&'static str]) -> Readiness {
         Readiness(Arc::new(Mutex::new(needs.iter().map(|need| (*need, false)).collect())))
     }
@@ -35,20 +35,20 @@ impl Readiness {
         self.0.lock().expect("no panic while needs are noted").insert(need, has);
     }
 
-    /// Returns the needs that are not met.
+    /// Returns the dependencies that are unavailable.
     pub fn missing(&self) -> Vec<&'static str> {
         let needs = self.0.lock().expect("no panic while needs are noted");
         needs.iter().filter(|(_, has)| !**has).map(|(need, _)| *need).collect()
     }
 }
 
-/// Collects the metrics of this process from now on. Once a process; a second time they stay with the first. Must be
-/// called inside the runtime.
+/// Installs the process's metrics recorder. After a second call, metrics still go to the first recorder. Must be called
+/// inside the runtime.
 pub fn install_metrics() -> PrometheusHandle {
     let builder = PrometheusBuilder::new().set_buckets(BUCKETS_S).expect("the buckets are not empty");
     let recorder = builder.build_recorder();
     let handle = recorder.handle();
-    // A second recorder would be a second call: the first one keeps collecting.
+    // This fails only on a second call, and then the first recorder keeps collecting.
     let _ = metrics::set_global_recorder(recorder);
     let upkeep = handle.clone();
     tokio::spawn(async move {

@@ -1,8 +1,7 @@
 //! The identity of a service: its Ed25519 key, and the short-lived tokens that it signs with the key.
 //!
-//! The public half is in the ledger, so that every node can check a token without asking anybody; the secret half never
-//! leaves the service. A token is explicitly typed (RFC 8725, section 3.11), so that it can never be taken for a
-//! session's.
+//! The public key is in the ledger, so every node can verify a token locally; the private key never leaves the service.
+//! A token is explicitly typed (RFC 8725, section 3.11), so that it cannot be mistaken for a session token.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -15,7 +14,7 @@ use serde::Serialize;
 pub const TOKEN_TYPE: &str = "holdfast-service+jwt";
 /// The `iss` of a service's token.
 pub const TOKEN_ISSUER: &str = "holdfast:service";
-/// How long a token is valid, in seconds. The nodes refuse more than five minutes.
+/// How long a token is valid, in seconds. The nodes reject more than five minutes.
 pub const TOKEN_TTL_S: u64 = 120;
 /// The length of a key's secret seed (RFC 8032), in bytes.
 pub const SEED_BYTES: usize = 32;
@@ -69,7 +68,7 @@ impl ServiceKey {
         &self.key_id
     }
 
-    /// Returns the public half, which the ledger stores.
+    /// Returns the public key, which the ledger stores.
     pub fn public_key(&self) -> &[u8] {
         &self.public_key
     }

@@ -1,11 +1,11 @@
-//! The programs beside the ledger: payments and notifications.
+//! The services that run alongside the ledger: payments and notifications.
 //!
-//! They are consumers of its events and clients of its HTTP routes, and know nothing else of it. Each signs its
-//! requests with its own key ([`key`]), and reaches the routes through [`client::Api`], over HTTP or inside one
-//! process. It records its steps by commands that are idempotent by state. So any number of copies may run at once, and
-//! none keeps anything that matters.
+//! They consume its events and call its HTTP routes, and depend on nothing else of it. Each signs its requests with its
+//! own key ([`key`]), and reaches the routes through [`client::Api`], over HTTP or in-process. It records its steps
+//! with idempotent commands. So any number of instances may run at once, and none holds essential state.
 //!
-//! Services deliberately decide nothing about tickets or orders. The ledger decides, and a service carries it out.
+//! Services deliberately decide nothing about tickets or orders. The ledger decides, and a service executes the
+//! decision.
 
 pub mod client;
 #[cfg(not(madsim))]

@@ -11,7 +11,7 @@ use tower::{Service, ServiceExt};
 
 use super::{Api, Unreachable};
 
-/// Calls a router as the service it is, without a socket. `B` is the body that the router takes.
+/// Calls a router directly as a service, without a socket. `B` is the router's request body type.
 pub struct InProcess<S, B> {
     router: S,
     body: PhantomData<fn(B)>,

@@ -19,7 +19,7 @@ pub(crate) use over_http::innermost;
 pub use over_http::{OverHttp, Patience, UrlError};
 pub use signed::{RequestError, Signed};
 
-/// No node answered. The request may or may not have been carried out.
+/// No node responded. The request may or may not have been executed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Unreachable(pub String);

@@ -1,8 +1,8 @@
-//! Several nodes of one cluster, by their URLs.
+//! An HTTP client that fails over between the nodes of one cluster.
 //!
-//! A request goes to the node that answered last. If that node cannot be reached, or answers 429, 502, 503 or 504, the
-//! same request goes to the next one. This repeats until there is an answer or the time limit is reached. This is safe,
-//! because all requests of services are idempotent by state.
+//! A request goes to the node that responded last. If that node is unreachable, or returns 429, 502, 503 or 504, the
+//! request is retried on the next one, until there is a response or the deadline passes. This is safe, because all
+//! requests of services are idempotent.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -16,19 +16,20 @@ use tokio::time::{Instant, sleep};
 
 use super::{Api, Unreachable};
 
-/// Nodes that a client knows.
+/// The maximum number of node URLs.
 const URLS_MAX: usize = 32;
 
-/// How long is waited for what.
+/// The client's timeouts and backoff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Patience {
-    /// For a connection.
+    /// The connect timeout.
     pub connect: Duration,
-    /// For one answer of one node.
+    /// The timeout of one attempt on one node.
     pub answer: Duration,
-    /// For any answer of any node.
+    /// The deadline for the whole request, across all nodes.
     pub whole: Duration,
-    /// Between two tries, at first; it doubles up to `back_off_max`, and is drawn at random below that.
+    /// The initial backoff between attempts. It doubles up to `back_off_max`, and the actual delay is drawn at random
+    /// below it.
     pub back_off_min: Duration,
     pub back_off_max: Duration,
 }
@@ -45,7 +46,7 @@ impl Default for Patience {
     }
 }
 
-/// An address that cannot be one of a node.
+/// An invalid node URL.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{url}: {why}")]
 pub struct UrlError {
@@ -53,11 +54,11 @@ pub struct UrlError {
     pub why: String,
 }
 
-/// The nodes at some URLs.
+/// A client of the nodes at a list of URLs.
 pub struct OverHttp {
     http: reqwest::Client,
     urls: Vec<String>,
-    /// The index of the node that answered last.
+    /// The index of the node that responded last.
     answered: AtomicUsize,
     patience: Patience,
 }
@@ -66,7 +67,7 @@ impl OverHttp {
     /// Makes a client of the nodes at `urls`.
     ///
     /// # Errors
-    /// No URL, too many, or one that is not `http://` or `https://` with a host.
+    /// Fails if there is no URL, if there are too many, or if one is not `http://` or `https://` with a host.
     pub fn new(urls: &[String], patience: Patience) -> Result<OverHttp, UrlError> {
         let error = |url: &str, why: &str| UrlError { url: url.into(), why: why.into() };
         if urls.is_empty() || urls.len() > URLS_MAX {
@@ -133,7 +134,7 @@ impl Api for OverHttp {
                     Ok(response) => Unreachable(format!("{}: {}", self.urls[index], response.status())),
                     Err(why) => why,
                 };
-                // Another node may answer at once; only a whole round without an answer is a reason to wait.
+                // Another node may respond immediately, so back off only after a whole round has failed.
                 if (tried + 1).is_multiple_of(self.urls.len()) {
                     let delay = backoff.delay((tried / self.urls.len()) as u64);
                     if Instant::now() + delay > give_up {
@@ -148,7 +149,7 @@ impl Api for OverHttp {
     }
 }
 
-/// Returns whether the node cannot answer now, but another one might.
+/// Returns whether the status is a transient failure, so that another node might succeed.
 fn is_passing(status: StatusCode) -> bool {
     matches!(
         status,

@@ -12,25 +12,25 @@ use super::{Api, Unreachable};
 use crate::WallClock;
 use crate::key::ServiceKey;
 
-/// Time for which a signed token is reused, in seconds. Most of its validity remains after it.
+/// How long a signed token is cached, in seconds. This is well below its lifetime.
 const TOKEN_KEPT_S: u64 = 30;
 /// The number of rows in one page.
 const PAGE_ROWS: usize = 100;
 
-/// Why a request of a service to the cluster was not carried out.
+/// A failed request from a service to the cluster.
 ///
-/// This is the one error of the client. It is made from [`Unreachable`] and from refusals of the routes. The payments
-/// saga turns it into `StepError`, and the notifications turn it into `HandlerError`. Both determine whether the work is
-/// tried again.
+/// This is the client's only error type. It is built from [`Unreachable`] and from the routes' error responses. The
+/// payments saga converts it to `StepError`, and the notifications service to `HandlerError`. Both determine whether
+/// the work is retried.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
-    /// No answer, or none for now. It may or may not have been done; it may be asked again.
+    /// No response, or a transient failure. The request may or may not have been executed, and can be retried.
     #[error("{0}")]
     Unreachable(String),
-    /// The cluster has refused the request. `code` is stable.
+    /// The cluster has rejected the request. `code` is stable.
     #[error("{message} ({code}, status {status})")]
     Refused { status: u16, code: String, message: String },
-    /// The answer does not have the form that the route promises.
+    /// The response does not match the route's format.
     #[error("{0}")]
     Malformed(String),
 }
@@ -51,7 +51,7 @@ impl From<Unreachable> for RequestError {
     }
 }
 
-/// The routes, as one service calls them. Clones are handles to the same one.
+/// The API client of one service. Clones share its state.
 #[derive(Clone)]
 pub struct Signed(Arc<Caller>);
 
@@ -64,7 +64,7 @@ struct Caller {
     kept: Mutex<Option<CachedToken>>,
 }
 
-/// A token, for requests that follow soon.
+/// A cached token.
 struct CachedToken {
     token: String,
     issued_s: u64,
@@ -74,7 +74,7 @@ impl Caller {
     fn token(&self) -> String {
         let now_s = (self.clock)() / 1_000;
         let mut kept = self.kept.lock().expect("nothing panics while it holds a token");
-        // A clock that was set back makes a new one, too.
+        // A new token is also signed if the clock has gone backwards.
         if let Some(kept) = kept.as_ref().filter(|kept| (kept.issued_s..kept.issued_s + TOKEN_KEPT_S).contains(&now_s))
         {
             return kept.token.clone();
@@ -110,7 +110,7 @@ impl Signed {
         read(path, &self.call(Method::POST, path, body.into()).await?)
     }
 
-    /// Sends a DELETE, whose answer has no body.
+    /// Sends a DELETE, whose response has no body.
     pub async fn delete(&self, path: &str) -> Result<(), RequestError> {
         self.call(Method::DELETE, path, Bytes::new()).await.map(drop)
     }

@@ -1,4 +1,4 @@
-//! The files of an email that carries tickets: a picture of each code, the PDF and the calendar file.
+//! The attachments of an email that carries tickets: an image of each QR code, the PDF and the calendar file.
 
 use holdfast_events::order_number::order_number;
 use holdfast_ledger::id::TicketId;
@@ -18,8 +18,8 @@ pub(super) struct Attachments {
 }
 
 impl Attachments {
-    /// Makes the files of a letter's passes, which takes milliseconds of CPU. A file that cannot be made is logged and
-    /// left out: the letter still leads to the tickets.
+    /// Renders the attachments for a letter's passes, which takes milliseconds of CPU time. A file that fails to render
+    /// is logged and omitted: the letter still links to the tickets.
     pub(super) fn of(letter: &Letter, brand: &Brand) -> Attachments {
         let (mut files, mut pages, mut entries) = (Attachments::default(), Vec::new(), Vec::new());
         for pass in letter.passes.iter().flatten() {

@@ -8,10 +8,10 @@ use serde::Deserialize;
 use super::lookup::found;
 use crate::client::Signed;
 
-/// Time for which a response is reused, in seconds.
+/// How long a response is cached, in seconds.
 const CACHED_S: u64 = 60;
 const NAME: &str = "Holdfast";
-/// The accent of the pages.
+/// The pages' accent colour.
 const COLOUR: &str = "#4430c4";
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,14 +1,14 @@
 //! The daily limit of emails to an address that nobody has confirmed.
 //!
-//! Anybody can sign up with a stranger's address, and cause emails with words of their choice at no cost. Emails about
-//! money are never limited. The others count by address, whichever account has it, as names in the [`SentLog`].
+//! Anybody can sign up with a stranger's address, and trigger emails with text of their choice at no cost. Emails about
+//! money are never limited. The others are counted per address, across accounts, as entries in the [`SentLog`].
 
 use super::letter::{Letter, Limit};
 use super::sent_log::{SendState, Sending, SentLog};
 
 const DAY_S: u64 = 86_400;
 
-/// Emails of one group a day. 0: no limit.
+/// The maximum number of emails per group and day. 0: no limit.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DailyLimit(pub(super) u32);
 

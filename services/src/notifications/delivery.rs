@@ -1,4 +1,4 @@
-//! Delivers a letter to its reader: once, and within the daily limit of an unconfirmed address.
+//! Delivers a letter to its recipient: once, and within the daily limit of an unconfirmed address.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,9 +17,9 @@ use super::sent_log::{SendState, Sending, SentLog};
 use super::transport::{DeliveryError, Post};
 use crate::client::Signed;
 
-/// The shortest time between two tries of a mail that waits for an operator.
+/// The minimum backoff of an email that waits for an operator to fix the configuration.
 const REFUSED_PAUSE_MIN: Duration = Duration::from_secs(10);
-/// The longest backoff of an email.
+/// The maximum backoff of an email.
 pub(super) const RETRY_MAX: Duration = Duration::from_secs(300);
 
 #[derive(Deserialize)]
@@ -47,7 +47,7 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    /// Posts the letter to its reader, once. Banned and erased users get no email.
+    /// Sends the letter to its recipient, once. Banned and erased users get no email.
     pub(super) async fn send(&self, reader: UserId, letter: &Letter) -> Result<(), HandlerError> {
         let Some(sending) = self.begin(letter)? else { return Ok(()) };
         let contact = self.api.get::<ContactView>(&format!("/api/services/users/{reader}/contact")).await;
@@ -65,7 +65,7 @@ impl Delivery {
         self.post(sending, &letter, &contact.email.unwrap_or_default(), contact.verified).await
     }
 
-    /// Posts the letter to an address that may have no account, once and within the daily limit.
+    /// Sends the letter to an address that may have no account, once and within the daily limit.
     pub(super) async fn send_to_address(&self, address: &str, letter: &Letter) -> Result<(), HandlerError> {
         let Some(sending) = self.begin(letter)? else { return Ok(()) };
         let mut letter = letter.clone();
@@ -75,7 +75,7 @@ impl Delivery {
         self.post(sending, &letter, address, false).await
     }
 
-    /// Returns the right to send the letter; `None` if it was sent.
+    /// Claims the letter for sending. Returns `None` if it has already been sent.
     fn begin(&self, letter: &Letter) -> Result<Option<Sending>, HandlerError> {
         match self.sent.begin(&letter.name) {
             SendState::Sent => Ok(None),
@@ -110,7 +110,7 @@ impl Delivery {
         };
         match self.post.deliver(&mail).await {
             Ok(()) => count(letter, "sent"),
-            // Another try would get the same answer.
+            // The failure is permanent, so a retry would not help.
             Err(DeliveryError::Never(why)) => {
                 tracing::warn!("email {}: rejected: {why}", letter.name);
                 count(letter, "refused");
@@ -129,13 +129,13 @@ impl Delivery {
     }
 }
 
-/// Returns the time until a refused mail is tried again, which grows while it waits. The refusal may be about this
-/// reader alone, and a server that is asked too often refuses other mails as well.
+/// Returns the backoff of a rejected email, which grows with its age. The rejection may concern only this recipient,
+/// and a server that sees too many retries starts to reject other emails too.
 fn refused_pause(waited_ms: u64) -> Duration {
     Duration::from_millis(waited_ms / 10).clamp(REFUSED_PAUSE_MIN, RETRY_MAX)
 }
 
-/// Lets the counters of mails begin at 0, so that the first refused one is an increase.
+/// Initialises the email counters to 0, so that alerts see the first rejection as an increase.
 pub(super) fn begin_counters(templates: Vec<Template>) {
     for template in templates {
         for outcome in ["sent", "no_reader", "limited", "refused", "waits", "later"] {

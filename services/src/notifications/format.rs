@@ -1,4 +1,4 @@
-//! Times, amounts and tickets, as emails name them.
+//! Formats times, amounts and tickets for emails.
 
 use holdfast_events::wire::{Price, Time};
 use holdfast_intake::moment::{Shown, Zone};
@@ -92,7 +92,7 @@ impl Details {
         parts.into_iter().flatten().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
     }
 
-    /// Returns the start by the clocks of the venue; in UTC if its time zone is not known.
+    /// Returns the start in the venue's time zone, or in UTC if that is unknown.
     fn starts(&self) -> Option<Shown> {
         self.zone().unwrap_or_else(Zone::utc).show(self.starts_at?.ms)
     }

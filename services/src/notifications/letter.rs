@@ -1,7 +1,7 @@
 //! The content of an email: subject, paragraphs, a list of tickets and a link.
 //!
-//! A letter has the same content in its plain and in its HTML part. Its name follows from its event, so a letter that
-//! is written again is the same one.
+//! A letter has the same content in its plain and in its HTML part. Its name is derived from its event, so a redelivery
+//! produces the same letter.
 
 use holdfast_events::order_number::order_number;
 use holdfast_ledger::id::{Id, OrderId, TicketId, UserId};
@@ -64,7 +64,7 @@ pub(super) struct Group {
 /// Tickets as a letter lists them: those of an order, of one of its sellers, or of a holder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Purchase {
-    /// `None` for a reader who has not paid. They see neither prices nor the order's number.
+    /// `None` for a recipient who has not paid. They see neither prices nor the order's number.
     pub(super) order: Option<OrderId>,
     /// The show and its day, for the subject.
     pub(super) event: String,
@@ -81,20 +81,20 @@ pub(super) struct Paragraph {
     pub(super) is_quoted: bool,
 }
 
-/// The page to which the letter leads.
+/// The page to which the letter links.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Link {
     pub(super) label: &'static str,
     pub(super) url: String,
-    /// The path, if the page needs the reader's session.
+    /// The path, if the page needs the recipient's session.
     private_path: Option<String>,
 }
 
-/// One letter, without its reader.
+/// One letter, without its recipient.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Letter {
     pub(super) template: Template,
-    /// Template, entity and version. The reader's id follows if one event has several readers.
+    /// Template, entity and version. The recipient's id follows if one event has several recipients.
     pub(super) name: String,
     /// Ledger time of the event.
     pub(super) time_ms: u64,
@@ -110,9 +110,9 @@ pub(super) struct Letter {
     /// The valid codes of the listed tickets. `None` for a letter that carries no codes.
     pub(super) passes: Option<Vec<Pass>>,
     pub(super) link: Option<Link>,
-    /// The reason why the reader gets the letter.
+    /// The reason why the recipient gets the letter.
     pub(super) reason: &'static str,
-    /// The page on which the reader stops letters of this kind.
+    /// The page on which the recipient unsubscribes from letters of this kind.
     pub(super) unsubscribe: Option<String>,
     /// It is about an order that costs nothing.
     pub(super) is_free: bool,
@@ -120,13 +120,13 @@ pub(super) struct Letter {
     pub(super) is_in_summary: bool,
 }
 
-/// The event that a letter is about, and the address of the pages.
+/// The event that a letter is about, and the URL of the pages.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct About<'a> {
     pub(super) entity: Id,
     pub(super) version: u64,
     pub(super) time_ms: u64,
-    /// Without a slash at its end.
+    /// Without a trailing slash.
     pub(super) site: &'a str,
 }
 
@@ -156,7 +156,7 @@ impl Letter {
         self
     }
 
-    /// Adds a user's words.
+    /// Adds a quotation of a user's text.
     pub(super) fn quotes(mut self, text: impl Into<String>) -> Letter {
         self.paragraphs.push(Paragraph { text: text.into(), is_quoted: true });
         self
@@ -180,18 +180,18 @@ impl Letter {
         }
     }
 
-    /// Leads to a page that opens without a session, or that only accounts have.
+    /// Links to a page that opens without a session, or that only accounts have.
     pub(super) fn leads(self, label: &'static str, url: String) -> Letter {
         Letter { link: Some(Link { label, url, private_path: None }), ..self }
     }
 
-    /// Leads to a page of the reader's own, which a guest opens through their link. `path` has no query.
+    /// Links to a private page of the recipient, which a guest opens through their link. `path` has no query.
     pub(super) fn leads_in(self, about: About<'_>, label: &'static str, path: &str) -> Letter {
         let link = Link { label, url: format!("{}{path}", about.site), private_path: Some(path.into()) };
         Letter { link: Some(link), ..self }
     }
 
-    /// Ends with the tickets, and leads the buyer to the order.
+    /// Ends with the tickets, and links the buyer to the order.
     pub(super) fn about_order(self, about: About<'_>, label: &'static str, purchase: Purchase) -> Letter {
         let path = purchase.order.map_or("/my/tickets".into(), |order| format!("/orders/{order}"));
         self.lists(purchase).leads_in(about, label, &path)
@@ -204,7 +204,7 @@ impl Letter {
             .leads(label, format!("{guest_link}&next={}", path.replace('/', "%2F")))
     }
 
-    /// Adds the reader to the letter's name, because its event has several.
+    /// Adds the recipient to the letter's name, for an event with several recipients.
     pub(super) fn with_reader(mut self, reader: UserId) -> Letter {
         self.name = format!("{}.{reader}", self.name);
         self

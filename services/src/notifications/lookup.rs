@@ -1,4 +1,4 @@
-//! What a failed request to the cluster means for the event that needed it.
+//! Maps a failed cluster request to the handler error of the event that needed it.
 
 use holdfast_events::consumer::HandlerError;
 

@@ -1,4 +1,4 @@
-//! What the [emails](super::emails) of all features use: reads orders and tickets, and sends letters.
+//! The shared helper of all [emails](super::emails): reads orders and tickets, and sends letters.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::orders::{self, Order};
 use super::passes;
 use crate::client::Signed;
 
-/// The email about a change waits this long, and is left out if another change has followed.
+/// The debounce delay: the email about a change waits this long, and is skipped if another change has followed.
 const DEBOUNCE: Duration = Duration::from_secs(2);
 
 /// Postpones the first delivery of an event about a change.
@@ -73,7 +73,7 @@ impl Mailer {
         self.delivery.send_to_address(address, letter).await
     }
 
-    /// Sends a letter with the codes, the PDF and the calendar file of those `tickets` that the reader holds. With
+    /// Sends a letter with the codes, the PDF and the calendar file of those `tickets` that the recipient holds. With
     /// `order`, a seat that they have bought again since is left out.
     pub(super) async fn send_with_tickets(
         &self,
@@ -118,8 +118,8 @@ impl Mailer {
         self.tell_sellers_of(&order, letter).await
     }
 
-    /// Writes to each seller of the order. If one letter fails for now, the event is redelivered, and those who have
-    /// theirs are skipped.
+    /// Writes to each seller of the order. If one letter fails temporarily, the event is redelivered, and those who
+    /// have theirs are skipped.
     pub(super) async fn tell_sellers_of(
         &self,
         order: &Order,

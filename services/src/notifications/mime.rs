@@ -1,7 +1,7 @@
-//! The bytes of an email: headers, a plain part, an HTML part with the pictures of its codes, and attachments.
+//! MIME encoding of an email: headers, a plain part, an HTML part with the images of its codes, and attachments.
 //!
-//! The `Message-ID`, the date and the boundary follow from the letter's name and its event. So a mail that is sent
-//! again is the same mail for its reader's server. A mail loads nothing from elsewhere when it is read.
+//! The `Message-ID`, the date and the boundary are derived from the letter's name and its event. So the recipient's
+//! server sees a resent email as a duplicate. An email loads no remote content.
 
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -22,16 +22,17 @@ use super::letter::{Letter, Line};
 /// The bytes of text in one encoded word, so that its line stays within 76 characters (RFC 2047, section 2).
 const ENCODED_WORD_BYTES: usize = 39;
 
-/// Emails whose attachments are made at the same time. Each takes a core, and the service may share a node's process.
+/// The maximum number of emails whose attachments are rendered concurrently. Each occupies a core, and the service may
+/// share a node's process.
 static PRINTING: Semaphore = Semaphore::const_new(2);
 
-/// The sender of all mails.
+/// The sender of all emails.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sender {
     mailbox: Mailbox,
 }
 
-/// The text is no address of a sender.
+/// An invalid sender address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{text}: not an address such as tickets@example.org or Tickets <tickets@example.org>: {why}")]
 pub struct SenderError {
@@ -48,7 +49,7 @@ impl std::str::FromStr for Sender {
     }
 }
 
-/// One mail, ready to be posted.
+/// An encoded email, ready to be sent.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Mail {
     name: String,
@@ -56,7 +57,7 @@ pub struct Mail {
     bytes: Vec<u8>,
 }
 
-/// The reader's address is not valid.
+/// The recipient's address is not valid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the reader's address is not valid")]
 pub(super) struct NoAddress;
@@ -82,7 +83,7 @@ struct Html<'a> {
 }
 
 impl Content<'_> {
-    /// Returns the `Content-ID` of the picture of a ticket's code, which is unique in the world (RFC 2392).
+    /// Returns the `Content-ID` of the picture of a ticket's code, which is globally unique (RFC 2392).
     fn picture_id(&self, ticket: TicketId) -> String {
         format!("{ticket}.{:08x}@{}", xxh3_128(self.letter.name.as_bytes()) as u32, self.domain)
     }
@@ -93,7 +94,7 @@ impl Content<'_> {
         Some(self.picture_id(ticket))
     }
 
-    /// Returns whether the email carries codes, and the reader has none for this line.
+    /// Returns whether the email carries codes, and the recipient has none for this line.
     fn is_void(&self, line: &Line) -> bool {
         let passes = self.letter.passes.as_ref();
         passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.ticket))
@@ -140,7 +141,7 @@ fn file(attachment: Attachment, bytes: &[u8], content_type: &str) -> SinglePart 
 }
 
 impl Mail {
-    /// Writes `letter` to the reader at `address`. Attachments are made on a blocking thread.
+    /// Encodes `letter` for the recipient at `address`. Attachments are rendered on a blocking thread.
     pub(super) async fn write(
         letter: &Letter,
         brand: Brand,
@@ -152,17 +153,17 @@ impl Mail {
         if letter.passes.as_ref().is_some_and(|passes| !passes.is_empty()) {
             let _permit = PRINTING.acquire().await.expect("the semaphore is never closed");
             let (own_letter, own_brand) = (letter.clone(), brand.clone());
-            // After a panic of the PDF library, which is logged, the email still leads to the tickets.
+            // After a panic of the PDF library, which is logged, the email still links to the tickets.
             let made = tokio::task::spawn_blocking(move || Attachments::of(&own_letter, &own_brand)).await;
             files = made.unwrap_or_default();
         }
         let domain = sender.mailbox.email.domain();
         let body = Content { letter, brand: &brand, files: &files, domain }.body();
-        // RFC 3834: automatic repliers do not answer this.
+        // RFC 3834: suppresses automatic replies.
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
         let mut builder = Message::builder();
         if let Some(url) = &letter.unsubscribe {
-            // RFC 2369: mail programs show a button that leads there.
+            // RFC 2369: email clients show an unsubscribe button for it.
             let unsubscribe = HeaderName::new_from_ascii_str("List-Unsubscribe");
             builder = builder.raw_header(HeaderValue::new(unsubscribe, format!("<{url}>")));
         }
@@ -178,7 +179,7 @@ impl Mail {
         Ok(Mail { name: letter.name.clone(), envelope: message.envelope().clone(), bytes: message.formatted() })
     }
 
-    /// Returns the name of the mail, of letters, digits, `.` and `-`.
+    /// Returns the email's name, which consists of letters, digits, `.` and `-`.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -192,8 +193,7 @@ impl Mail {
     }
 }
 
-/// Returns an address whose domain every server takes: letters beyond ASCII are written as Punycode
-/// (`xn--mller-kva.de`).
+/// Returns the address with its domain in Punycode (`xn--mller-kva.de`), which every server accepts.
 fn in_ascii(address: &str) -> String {
     let Some((reader, domain)) = address.rsplit_once('@').filter(|(_, domain)| !domain.is_ascii()) else {
         return address.to_string();

@@ -1,13 +1,13 @@
-//! A mail as the simulator posts it: the letter's name, its reader and its words, without the bytes of a mail.
+//! An email in the simulator: the letter's name, its recipient and its text, without MIME encoding.
 
 use super::brand::Brand;
 use super::letter::Letter;
 
-/// The sender of all mails.
+/// The sender of all emails.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sender(String);
 
-/// The text is no address of a sender.
+/// An invalid sender address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}: not an address")]
 pub struct SenderError(String);
@@ -20,7 +20,7 @@ impl std::str::FromStr for Sender {
     }
 }
 
-/// One mail, ready to be posted.
+/// An email, ready to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mail {
     name: String,
@@ -28,13 +28,13 @@ pub struct Mail {
     text: String,
 }
 
-/// The reader's address is not valid.
+/// The recipient's address is not valid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the reader's address is not valid")]
 pub(super) struct NoAddress;
 
 impl Mail {
-    /// Writes `letter` to the reader at `address`. The brand and the codes are left out: they may change between two
+    /// Writes `letter` to the recipient at `address`. The brand and the codes are left out: they may change between two
     /// attempts, and the simulator compares those.
     pub(super) async fn write(letter: &Letter, _: Brand, sender: &Sender, address: &str) -> Result<Mail, NoAddress> {
         if !address.contains('@') {
@@ -51,12 +51,12 @@ impl Mail {
         Ok(Mail { name: letter.name.clone(), reader: address.into(), text })
     }
 
-    /// Returns the name of the mail.
+    /// Returns the name of the email.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Returns the reader's address.
+    /// Returns the recipient's address.
     pub fn reader(&self) -> &str {
         &self.reader
     }

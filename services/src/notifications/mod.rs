@@ -1,12 +1,12 @@
-//! Mails to people and signed posts to webhooks, from the ledger's events.
+//! Sends emails and signed webhooks for the ledger's events.
 //!
-//! Any number of copies share the consumers, and one of them takes each event. The order of events does not matter
-//! here, so no event waits for another. Each mail and each post has a name that follows from its event: a mail's
-//! `Message-ID`, a post's `webhook-id`. If nobody knows whether it arrived, it is sent again under the same name.
-//! [`SentLog`] remembers names, so that an event that the broker delivers twice is sent once.
+//! Any number of instances share the consumers, and one of them handles each event. Ordering does not matter here, so
+//! no event waits for another. Each email and each webhook request has a name that is derived from its event: the
+//! `Message-ID` or the `webhook-id`. If the outcome of a delivery is unknown, it is retried under the same name.
+//! [`SentLog`] remembers names, so that a redelivered event is sent once.
 //!
-//! A copy keeps nothing that matters. It reads addresses and tickets when it writes a mail. A node signs the links of
-//! resets and verifications at that moment. The broker keeps the events that are still to be sent.
+//! An instance holds no essential state. It reads addresses and tickets when it writes an email, and a node signs reset
+//! and verification links at that moment. The broker keeps the events that are still to be sent.
 
 #[cfg(not(madsim))]
 mod attachments;
@@ -54,7 +54,7 @@ use webhooks::Webhooks;
 pub use mime::{Mail, Sender, SenderError};
 pub use sent_log::{SentLog, SentLogError};
 
-/// The name of the consumer that the copies of this service share.
+/// The name of the consumer that the instances of this service share.
 const DURABLE: &str = "notifications";
 /// The name of the consumer in which emails about locks wait.
 const LOCKS_DURABLE: &str = "notifications-locks";
@@ -62,18 +62,18 @@ const LOCKS_DURABLE: &str = "notifications-locks";
 const NOTICES_DURABLE: &str = "notifications-notices";
 /// The time after which the buyer of an unpaid order gets an email, by default.
 const LOCK_EMAIL_DELAY: Duration = Duration::from_secs(3 * 60);
-/// Workers of one copy, so that a slow mail does not delay the others.
+/// The number of workers per instance, so that a slow email does not delay the others.
 const WORKERS: usize = 2;
-/// The time for one event. It is longer than a whole conversation with a slow mail server, so that no mail is sent
-/// twice meanwhile.
+/// The timeout for one event. It exceeds a whole SMTP session with a slow server, so that no email is sent twice
+/// meanwhile.
 const HANDLE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
-/// How long mails and posts may take to finish when the service stops. A mail server may be silent for minutes.
+/// How long emails and webhooks in flight may take to finish at shutdown. A mail server may be silent for minutes.
 const DRAIN: Duration = Duration::from_secs(20);
-/// The first backoff of an email.
+/// The initial backoff of an email.
 const RETRY_MIN: Duration = Duration::from_millis(500);
-/// Events whose mails wait for their next try. Beyond that no new mails are written.
+/// The maximum number of events that await a retry. At this limit no new emails are written.
 const PUT_OFF_MAX: usize = 5_000;
-/// Events in one fetch of a consumer whose handler waits: as many as a worker handles at the same time.
+/// The fetch size of a consumer whose handler sleeps: as many events as a worker handles concurrently.
 const WAITING_BATCH_MAX: usize = 16;
 
 /// Emails of one kind that an unconfirmed address gets in a day, by default.
@@ -82,21 +82,21 @@ pub const UNCONFIRMED_PER_DAY: u32 = 5;
 /// The settings of the service.
 #[derive(Debug, Clone)]
 pub struct Settings {
-    /// The URL of the pages, without a slash at its end. Links in mails begin with it.
+    /// The base URL of links in emails, without a trailing slash.
     pub public_url: String,
     pub sender: Sender,
     /// Events may be posted to loopback and private addresses.
     pub allow_private: bool,
 }
 
-/// The times after which mails come again.
+/// The redelivery timeout and the backoff of emails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Patience {
-    /// An event that a copy has not acknowledged within this time goes to another.
+    /// An event that an instance has not acknowledged within this time is redelivered to another.
     pub ack_wait: Duration,
-    /// Pauses before a mail is tried again grow from here …
+    /// The initial backoff before an email is retried.
     pub retry_min: Duration,
-    /// … up to this.
+    /// The maximum backoff.
     pub retry_max: Duration,
 }
 
@@ -106,7 +106,7 @@ impl Default for Patience {
     }
 }
 
-/// The service for mails and webhooks.
+/// The service for emails and webhooks.
 pub struct Notifications {
     api: Signed,
     broker: SharedBroker,
@@ -138,7 +138,7 @@ impl Notifications {
         }
     }
 
-    /// Sets the times after which mails come again.
+    /// Sets the redelivery timeout and the backoff of emails.
     pub fn patience(self, patience: Patience) -> Notifications {
         Notifications { patience, ..self }
     }
@@ -153,8 +153,7 @@ impl Notifications {
         Notifications { lock_email_delay, ..self }
     }
 
-    /// Runs until `stop` becomes true. Then it finishes the mails and posts that are on their way, as far as they get
-    /// an answer soon.
+    /// Runs until `stop` becomes true. Then it gives the emails and webhooks in flight a short time to finish.
     pub async fn run(&self, stop: watch::Receiver<bool>) {
         delivery::begin_counters(emails::templates());
         let delivery = Delivery {
@@ -189,7 +188,7 @@ impl Notifications {
         settings.put_off_max = PUT_OFF_MAX;
         settings.ack_wait = self.patience.ack_wait;
         (settings.retry_min, settings.retry_max) = (self.patience.retry_min, self.patience.retry_max);
-        // The broker hears only of the events that are being handled, so none may wait in a batch.
+        // Only events that are being handled get in-progress acknowledgements, so none may wait in a batch.
         settings.batch_max = if only.is_some() { WAITING_BATCH_MAX } else { settings.batch_max };
         Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), handler)
     }
@@ -206,14 +205,14 @@ impl Notifications {
     async fn post_to_webhooks(&self, _stop: watch::Receiver<bool>) {}
 }
 
-/// Resolves when the time to finish is over.
+/// Resolves when the shutdown grace period is over.
 async fn is_overdue(mut stop: watch::Receiver<bool>) {
     // A dropped sender also means stop.
     let _ = stop.wait_for(|raised| *raised).await;
     tokio::time::sleep(DRAIN).await;
 }
 
-/// The handler of the consumer for mails.
+/// The handler of the consumer for emails.
 struct Mails(Arc<Mailer>);
 
 impl Handler for Mails {
@@ -226,7 +225,7 @@ impl Handler for Mails {
     }
 }
 
-/// An inbox that remembers no versions, because the order of events does not matter here. Only the lineage counts.
+/// An inbox that remembers no versions, because the order of events does not matter here. It tracks only the lineage.
 #[derive(Debug, Default)]
 struct Unordered {
     lineage: u16,

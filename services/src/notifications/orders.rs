@@ -31,7 +31,7 @@ struct OrderView {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct RefundRequestView {
-    /// The operator's words to the buyer. `None` if they gave no reason.
+    /// The operator's message to the buyer. `None` if they gave no reason.
     answer_reason: Option<String>,
 }
 
@@ -197,7 +197,7 @@ impl Order {
 }
 
 impl TicketView {
-    /// Returns the ticket with its price, for a reader who has not ordered it.
+    /// Returns the ticket with its price, for a recipient who has not ordered it.
     pub(super) fn on_sale(&self, id: TicketId) -> Purchase {
         listed([(id, &self.details, price(self.price, self.currency))].into_iter())
     }

@@ -1,7 +1,7 @@
 //! The codes that an email carries.
 //!
-//! A node signs them when the email is written, for the tickets that the reader holds at that moment. So no code is in
-//! an event, a webhook or a dead letter, and a code that is void by then is not sent.
+//! A node signs them when the email is written, for the tickets that the recipient holds at that moment. So no code is
+//! in an event, a webhook or a dead letter, and a code that is void by then is not sent.
 
 use holdfast_events::consumer::HandlerError;
 use holdfast_events::wire::Price;
@@ -25,7 +25,7 @@ pub(super) struct Pass {
     /// `None` if the holder has received the ticket from somebody else.
     pub(super) price: Option<Price>,
     pub(super) currency: Currency,
-    /// The text in the QR code's address.
+    /// The text in the QR code's URL.
     pub(super) code: String,
     pub(super) calendar: CalendarKey,
 }
@@ -37,7 +37,7 @@ pub(super) struct CalendarKey {
     pub(super) sequence: u64,
 }
 
-/// Returns those of `tickets` that `holder` has a valid code for. `None` if the node is of a build without the route.
+/// Returns those of `tickets` that `holder` has a valid code for. `None` if the node runs a build without the route.
 pub(super) async fn read(
     api: &Signed,
     holder: UserId,

@@ -1,8 +1,8 @@
-//! The names of sent mails and posts, so that an event that comes twice is sent once.
+//! The names of sent emails and webhooks, so that a redelivered event is sent once.
 //!
-//! The file is a ring of records of a fixed size: the newest name overwrites the oldest. A record that a crash has
-//! damaged fails its checksum and counts as never written. So at worst something is sent again, under the same name.
-//! For the same reason, writes are not synced.
+//! The file is a ring buffer of fixed-size records: the newest name overwrites the oldest. A record torn by a crash
+//! fails its checksum and is treated as never written. So at worst something is resent under the same name. For the
+//! same reason, writes are not synced.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, OpenOptions};
@@ -46,14 +46,14 @@ pub(super) enum SendState {
     New(Sending),
 }
 
-/// The right to send something. Given up when it is dropped.
+/// An exclusive claim to send something, released on drop.
 pub(super) struct Sending {
     log: SentLog,
     name: u128,
 }
 
 impl SentLog {
-    /// Returns a log of at most `names_max` names, which ends with the process.
+    /// Returns an in-memory log of at most `names_max` names.
     pub fn memory(names_max: u64) -> SentLog {
         assert!(names_max > 0, "a log remembers something");
         SentLog(Arc::new(Mutex::new(Log {
@@ -66,7 +66,7 @@ impl SentLog {
         })))
     }
 
-    /// Opens the file at `path`, and makes it if it does not exist. It has at most `names_max` records of 32 bytes.
+    /// Opens the file at `path`, and creates it if it does not exist. It has at most `names_max` records of 32 bytes.
     pub fn open(path: &Path, names_max: u64) -> Result<SentLog, SentLogError> {
         let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path)?;
         let log = SentLog::memory(names_max);
@@ -116,7 +116,7 @@ impl Log {
 }
 
 impl Sending {
-    /// Notes that it was sent.
+    /// Records that it was sent.
     pub(super) fn done(self) -> Result<(), SentLogError> {
         let mut log = self.log.lock();
         let number = log.next;

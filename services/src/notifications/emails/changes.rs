@@ -22,7 +22,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 }
 
 /// Its name follows from the tickets' current state, so the events of all tickets of an order lead to one email. The
-/// revision tells a return to earlier details from a repeat.
+/// revision distinguishes a return to earlier details from a redelivery.
 fn corrected(about: About<'_>, order: &Order) -> Letter {
     let state = xxh3_64(order.description().as_bytes()).wrapping_add(order.revision());
     let purchase = order.purchase();

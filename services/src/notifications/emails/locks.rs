@@ -1,6 +1,7 @@
-//! Emails about a live lock. Most buyers pay at once, so theirs waits a few minutes, and is left out if they have paid.
+//! Emails about a live lock. Most buyers pay at once, so this email is delayed by a few minutes, and skipped if they
+//! have paid.
 //!
-//! The wait has a consumer of its own, which reads only `order:created`. It sleeps until its oldest event is due, so
+//! The delay uses a consumer of its own, which reads only `order:created`. It sleeps until its oldest event is due, so
 //! the backlog stays in the broker: it takes no memory here, and delays no other email.
 
 use std::sync::Arc;
@@ -25,14 +26,15 @@ struct OriginView {
     from_waiting_list: bool,
 }
 
-/// Returns the end of the lock that an event creates, unless that has passed. The service may start long after the
-/// nodes.
+/// Returns the expiry time of the lock that an event creates, unless that has passed. The service may start long after
+/// the nodes.
 fn lock_end_ms(mailer: &Mailer, received: &Received) -> Option<u64> {
     let (EventType::OrderCreated, Body::Order(order)) = received.kind() else { return None };
     Some(order.expires_at.ms).filter(|end_ms| *end_ms > mailer.api.now_s() * 1_000)
 }
 
-/// Tells a party from a waiting list at once: the ledger has placed their order, and they may not be at the page.
+/// Notifies a party from a waiting list immediately: the ledger has placed their order, and they may not be at the
+/// page.
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let Some(end_ms) = lock_end_ms(mailer, received) else { return Ok(()) };
     let id = OrderId(about.entity);
@@ -51,10 +53,10 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     mailer.send(order.buyer, &letter).await
 }
 
-/// The handler of the consumer that waits.
+/// The handler of the delaying consumer.
 pub struct Unpaid {
     pub(in crate::notifications) mailer: Arc<Mailer>,
-    /// The wait for a long lock. It is never more than a third of the lock.
+    /// The delay for a long lock. It is never more than a third of the lock.
     pub(in crate::notifications) delay: Duration,
     pub(in crate::notifications) stop: watch::Receiver<bool>,
 }

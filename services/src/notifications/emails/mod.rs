@@ -22,7 +22,7 @@ macro_rules! features {
             [$($feature::TEMPLATES),+].concat()
         }
 
-        /// Writes an event's emails. If one fails for now, the event is redelivered, and sent ones are skipped.
+        /// Writes an event's emails. If one fails temporarily, the event is redelivered, and sent ones are skipped.
         pub(super) async fn handle(mailer: &Mailer, received: &Received) -> Result<(), HandlerError> {
             let about = mailer.about(received);
             [$($feature::handle(mailer, received, about).await),+].into_iter().collect()

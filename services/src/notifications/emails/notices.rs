@@ -1,8 +1,8 @@
-//! The emails to all payers and holders of a show: it is cancelled, it has moved, its organiser writes, it is tomorrow.
+//! The emails to all payers and holders of a show: cancellation, move, organiser's message and reminder.
 //!
 //! One such change causes thousands. So they have a consumer of their own, which reads only `notice:created` and sends
 //! at a fixed rate: the backlog stays in the broker, and delays no other email. Each email is written from the show as
-//! it is then, and is left out if a later change has made it untrue. That change has its own notice.
+//! it is then, and is skipped if a later change has made it untrue. That change has its own notice.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,9 +28,9 @@ pub(super) const MESSAGE: Template = Template::limited_if_free("show-message", "
 pub(super) const REMINDER: Template = Template::limited_if_free("show-reminder", "free-show-reminders");
 
 const HOLDER: &str = "You receive this because you have tickets for this event.";
-/// The shortest time between two notices of one instance.
+/// The minimum interval between two notices from one instance.
 const INTERVAL: Duration = Duration::from_millis(50);
-/// The number of locks that the readers share.
+/// The number of mutexes over which recipients are striped.
 const READER_LOCKS: usize = 16;
 
 /// A job's message, and its show as it is now.
@@ -58,7 +58,7 @@ impl Announcement {
         }
     }
 
-    /// Formats a time by the clocks of the venue.
+    /// Formats a time in the venue's time zone.
     fn time(&self, time: Time) -> String {
         self.at(time).starts_in_full().unwrap_or_default()
     }
@@ -77,7 +77,7 @@ pub struct Notices {
     mailer: Arc<Mailer>,
     /// The earliest time for the next notice.
     next: Mutex<Instant>,
-    /// One reader's emails are written and sent one at a time, so that an earlier one cannot overtake a later one.
+    /// One recipient's emails are written and sent one at a time, so that an earlier one cannot overtake a later one.
     readers: [Mutex<()>; READER_LOCKS],
 }
 
@@ -116,7 +116,7 @@ impl Notices {
         mailer.send_with_tickets(user, letter, &held, None).await
     }
 
-    /// Waits for this notice's turn.
+    /// Waits until the rate limit allows this notice.
     async fn pace(&self) {
         let mut next = self.next.lock().await;
         tokio::time::sleep_until(*next).await;
@@ -144,7 +144,7 @@ fn with_message(letter: Letter, show: &Announcement) -> Letter {
     if show.message.is_empty() { letter } else { letter.quotes(&show.message) }
 }
 
-/// Adds the list, and leads a holder to their tickets and anybody else to their order.
+/// Adds the list, and links a holder to their tickets and anybody else to their order.
 fn finish(letter: Letter, about: About<'_>, notice: &Notice, listed: Purchase) -> Letter {
     let shown = listed.groups.iter().map(|group| group.lines.len()).sum::<usize>() as u32;
     let letter = letter.lists(listed);

@@ -1,7 +1,7 @@
-//! Emails about money that goes back: refunds, requests for them, and lost disputes.
+//! Emails about returned money: refunds, refund requests and lost disputes.
 //!
-//! A refund of version 6 has its own events, and its emails name its tickets and amount. The events of its order and
-//! payment then cause emails only for money that went back at the provider.
+//! From cluster version 6, a refund has its own events, and its emails name its tickets and amount. The events of its
+//! order and payment then cause emails only for money that was returned directly at the provider.
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::{Refund, RefundReason, RefundState};
@@ -57,7 +57,7 @@ impl MoneyBack {
     }
 }
 
-/// A refund that ends without money is news only if it never had any: its tickets were free.
+/// A refund that ends without moving money is reported only if its tickets were free.
 fn is_news(amount_minor: u64, version: u64) -> bool {
     amount_minor > 0 || version == 0
 }
@@ -69,7 +69,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             of_refund(mailer, about, refund).await
         }
         (EventType::OrderRefunded, Body::Order(body)) => of_order(mailer, about, body).await,
-        // Only the events of the request and of its answers have it.
+        // Only the events of the request and of its decisions have this field.
         (EventType::OrderUpdated, Body::Order(body)) => match body.refund_request.as_ref().map(|it| it.answer) {
             Some(None) => tell_of_request(mailer, about, id).await,
             Some(Some(RefundAnswer::Refused)) => {
@@ -90,7 +90,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     }
 }
 
-/// The notice of a cancellation has named the sum, so only a failure of its refund is news.
+/// The cancellation notice has already named the sum, so its refund is reported only if it fails.
 async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result<(), HandlerError> {
     let is_news = match refund.status {
         RefundState::Done if refund.reason == RefundReason::Cancellation => false,
@@ -134,7 +134,7 @@ async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Res
     }
 }
 
-/// Writes to the sellers whose answer a request still waits for.
+/// Writes to the sellers who have not decided on a request yet.
 async fn tell_of_request(mailer: &Mailer, about: About<'_>, id: OrderId) -> Result<(), HandlerError> {
     let request = MoneyBack::read(mailer, id).await?.refund_request;
     let Some(request) = request.filter(|request| !request.open_ticket_ids.is_empty()) else { return Ok(()) };
@@ -195,7 +195,7 @@ fn refund_asked(about: About<'_>, purchase: Purchase, reason: Option<&str>) -> L
 }
 
 /// A dispute changes the payment again after its refund, and the buyer already has an email about that. Once the seller
-/// has won the dispute, a refund is news.
+/// has won the dispute, a refund is reported.
 fn of_payment(payment: &types::Payment) -> Option<fn(About<'_>, Purchase) -> Letter> {
     match (payment.status, payment.refund, payment.dispute) {
         (PaymentStatus::Refunded, _, None | Some(DisputeStatus::Won)) => Some(refunded),
@@ -231,7 +231,7 @@ fn refund_failed(about: About<'_>, purchase: Purchase) -> Letter {
 }
 
 /// Returns the email about a dispute that the buyer has won. Its name has no version, because later changes of the
-/// payment are no news.
+/// payment need no further email.
 fn charged_back(about: About<'_>, purchase: Purchase) -> Letter {
     Letter::new(CHARGED_BACK, about, format!("Money back from your bank: {}", purchase.event), BUYER)
         .says("You disputed this payment, and your bank has given you the money back.")
@@ -240,7 +240,7 @@ fn charged_back(about: About<'_>, purchase: Purchase) -> Letter {
         .named(format!("{}.{}", CHARGED_BACK.name, about.entity))
 }
 
-/// Without `tickets`, the whole order was refused.
+/// Without `tickets`, the refund of the whole order was rejected.
 fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> Letter {
     let purchase = if tickets.is_empty() { order.purchase() } else { order.purchase_of(tickets) };
     let refused = if tickets.is_empty() { "this order" } else { "these tickets" };

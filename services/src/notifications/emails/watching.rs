@@ -22,7 +22,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     }
 }
 
-/// Writes to each watcher of the ticket. If one letter fails for now, the event is redelivered, and those who have
+/// Writes to each watcher of the ticket. If one letter fails temporarily, the event is redelivered, and those who have
 /// theirs are skipped.
 async fn tell_watchers(
     mailer: &Mailer,
@@ -64,7 +64,7 @@ fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> Lette
 }
 
 async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Result<(), HandlerError> {
-    // After its end, the next in line has the offer.
+    // Once the offer has expired, the next in line has it.
     let until = place.offered_until.filter(|until| until.ms > mailer.api.now_s() * 1_000);
     let Some(until) = until.filter(|_| place.status == PlaceStatus::Offered) else { return Ok(()) };
     let Some(view) = TicketView::read(&mailer.api, place.ticket_id).await? else { return Ok(()) };
@@ -76,7 +76,7 @@ async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Resul
     mailer.send(place.user_id, &about_ticket(letter, "Buy it", place.ticket_id, &view)).await
 }
 
-/// Ends the letter with a ticket and a link to its page, where the reader can also stop such emails.
+/// Ends the letter with a ticket and a link to its page, where the recipient can also stop such emails.
 fn about_ticket(letter: Letter, label: &'static str, ticket: TicketId, view: &TicketView) -> Letter {
     let url = format!("{}/tickets/{ticket}", letter.site);
     Letter { unsubscribe: Some(url.clone()), ..letter }.lists(view.on_sale(ticket)).leads(label, url)

@@ -1,6 +1,6 @@
-//! Mails as `.eml` files in a folder, for development and tests.
+//! Writes emails as `.eml` files to a directory, for development and tests.
 //!
-//! A mail's file is written whole or not at all. It has the mail's name, so a mail that comes again replaces itself.
+//! Each file is written atomically. It is named after its email, so a resent email overwrites itself.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -14,19 +14,19 @@ use futures_util::future::BoxFuture;
 use super::{DeliveryError, Post};
 use crate::notifications::mime::Mail;
 
-/// A folder for mails.
+/// A directory for emails.
 pub struct Folder {
     place: Arc<Place>,
 }
 
 struct Place {
     folder: PathBuf,
-    /// So that two writers of one process never write the same unfinished file.
+    /// A counter, so that two writers in one process never share a temporary file.
     writes: AtomicU64,
 }
 
 impl Folder {
-    /// Opens the folder at `folder`, and makes it if it does not exist.
+    /// Opens the directory `folder`, and creates it if it does not exist.
     pub fn new(folder: impl Into<PathBuf>) -> io::Result<Folder> {
         let folder = folder.into();
         fs::create_dir_all(&folder)?;
@@ -42,7 +42,7 @@ impl Place {
             .and_then(|()| fs::rename(&unfinished, self.folder.join(format!("{name}.eml"))))
             .and_then(|()| File::open(&self.folder)?.sync_all());
         if written.is_err() {
-            // An unfinished file may stay, because its name shows that it is no mail.
+            // A leftover temporary file is harmless, because its name shows that it is not an email.
             let _ = fs::remove_file(&unfinished);
         }
         written

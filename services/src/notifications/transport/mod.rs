@@ -1,4 +1,4 @@
-//! The ways out for mails: a folder, or an SMTP server.
+//! Email transports: a directory, or an SMTP server.
 
 #[cfg(not(madsim))]
 mod folder;
@@ -14,21 +14,21 @@ pub use folder::Folder;
 #[cfg(not(madsim))]
 pub use smtp::{Smtp, SmtpUrlError};
 
-/// The reason why a mail was not taken.
+/// The reason why an email was not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DeliveryError {
-    /// It was not taken now, or nobody knows whether it was. The same mail may be posted again.
+    /// A transient failure, or an unknown outcome. The same email may be retried.
     #[error("{0}")]
     Later(String),
-    /// The server refuses the sender, not the reader. The mail waits until an operator has corrected the cause.
+    /// The server rejects the sender, not the recipient. The email waits until an operator has fixed the cause.
     #[error("{0}")]
     Refused(String),
-    /// It was refused for good.
+    /// The email was rejected permanently.
     #[error("{0}")]
     Never(String),
 }
 
-/// Takes mails.
+/// Delivers emails.
 pub trait Post: Send + Sync + 'static {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>>;
 }

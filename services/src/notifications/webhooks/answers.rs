@@ -1,9 +1,9 @@
-//! The last answer of each receiver, kept where every node can read it.
+//! The last response of each webhook receiver, stored where every node can read it.
 //!
-//! Each copy of this service has one message in a separate stream of the broker: an object with an answer for each
-//! webhook's id. The operators' page shows the newest of them, and the other copies learn from them which receivers are
-//! [gone](super::gone). If the broker loses the stream, the page has less to show, and the copies learn it from the
-//! list of webhooks.
+//! Each instance of this service keeps one message in a separate stream of the broker: an object with the last response
+//! for each webhook id. The operators' page shows the newest, and the other instances learn from them which receivers
+//! are [gone](super::gone). If the broker loses the stream, the page shows less, and the instances learn of gone
+//! receivers from the list of webhooks.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -14,23 +14,23 @@ use holdfast_events::wire::Time;
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
-/// The status of an address that is gone for good (RFC 9110, section 15.5.11).
+/// The status of a URL that is permanently gone (RFC 9110, section 15.5.11).
 pub(super) const GONE: u16 = 410;
 const STREAM: &str = "WEBHOOK_ANSWERS";
 const SUBJECT: &str = "webhooks.v1.answers";
-/// How long the message of a copy that has ended is kept.
+/// How long the message of a stopped instance is retained.
 const KEPT_FOR: Duration = Duration::from_secs(30 * 24 * 3_600);
-/// How long the broker may take to store a message.
+/// The timeout for storing a message.
 const STORE_WAIT: Duration = Duration::from_secs(5);
 
-/// The last answers that this copy got. Clones are handles to the same ones.
+/// The last responses that this instance received. Clones share them.
 #[derive(Clone, Default)]
 pub(super) struct Answers(Arc<Shared>);
 
 #[derive(Default)]
 struct Shared {
     state: Mutex<State>,
-    /// Held while the answers are stored, because each message replaces the former one.
+    /// Held while the responses are stored, because each message replaces the previous one.
     storing: tokio::sync::Mutex<()>,
 }
 
@@ -38,9 +38,9 @@ struct Shared {
 struct State {
     /// By the webhook's id.
     last: BTreeMap<String, Answer>,
-    /// The broker does not have the present answers yet.
+    /// The broker does not have the current responses yet.
     is_new: bool,
-    /// The number of this copy's message in the stream.
+    /// The sequence number of this instance's message in the stream.
     stored: Option<u64>,
 }
 
@@ -49,7 +49,7 @@ struct Answer {
     at: Time,
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<u16>,
-    /// Why there was no answer.
+    /// Why there was no response.
     #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<String>,
 }
@@ -70,8 +70,8 @@ impl Answers {
         self.0.state.lock().expect("no panic while answers are noted")
     }
 
-    /// Notes a status, or the reason why there was none. The log has a line when a receiver begins to refuse, and when
-    /// it takes events again.
+    /// Records a status, or the reason why there was none. Logs when a receiver starts to reject events, and when it
+    /// recovers.
     pub(super) fn note(&self, webhook: &str, at_ms: u64, answer: Result<u16, &str>) {
         let (status, error) = (answer.ok(), answer.err().map(str::to_string));
         let answer = Answer { at: Time { ms: at_ms }, status, error };
@@ -88,12 +88,12 @@ impl Answers {
         }
     }
 
-    /// Forgets the answers of webhooks that do not exist any more.
+    /// Forgets the responses of deleted webhooks.
     pub(super) fn keep(&self, exists: impl Fn(&str) -> bool) {
         self.lock().last.retain(|webhook, _| exists(webhook));
     }
 
-    /// Stores the answers at the broker, if there are new ones.
+    /// Stores the responses at the broker, if there are new ones.
     pub(super) async fn store(&self, broker: &SharedBroker) -> Result<(), BrokerError> {
         let _turn = self.0.storing.lock().await;
         let (body, former) = {
@@ -113,7 +113,7 @@ impl Answers {
     }
 }
 
-/// Returns the settings of the stream with the answers of all copies.
+/// Returns the settings of the stream with the responses of all instances.
 pub(super) fn stream() -> StreamSettings {
     StreamSettings {
         name: STREAM.into(),
@@ -125,15 +125,15 @@ pub(super) fn stream() -> StreamSettings {
     }
 }
 
-/// Returns the webhooks whose receivers have answered 410 according to a copy's message, and the times of these answers
-/// in milliseconds since the Unix epoch.
+/// Returns the webhooks whose receivers have returned 410 according to an instance's message, with the times of these
+/// responses in milliseconds since the Unix epoch.
 pub(super) fn gone(body: &[u8]) -> Vec<(String, u64)> {
     let of_copy: BTreeMap<String, Answer> = serde_json::from_slice(body).unwrap_or_default();
     let gone = of_copy.into_iter().filter(|(_, answer)| answer.status == Some(GONE));
     gone.map(|(webhook, answer)| (webhook, answer.at.ms)).collect()
 }
 
-/// Stores a message and deletes the former one. Returns the number of the new one.
+/// Stores a message and deletes the previous one. Returns the number of the new one.
 async fn replace(broker: &SharedBroker, body: Vec<u8>, former: Option<u64>) -> Result<u64, BrokerError> {
     let connection = broker.connect().await?;
     connection.ensure(&stream()).await?;

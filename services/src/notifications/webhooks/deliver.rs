@@ -19,12 +19,12 @@ use super::{Endpoint, LIST_PAUSE, TELL_FOR, now_ms, sign, target};
 use crate::client::{Signed, innermost};
 use crate::notifications::sent_log::{SendState, SentLog};
 
-/// The recorded reason for disabling a webhook whose receiver answered 410.
+/// The recorded reason for disabling a webhook whose receiver returned 410.
 const GONE_REASON: &str = "The receiver answered 410 Gone";
-/// How long the broker keeps an event of a webhook that was just disabled. By then, all copies have read the list.
+/// The redelivery delay for an event of a webhook that was just disabled. By then, all instances have read the list.
 const DISABLED_PAUSE: Duration = Duration::from_secs(2 * LIST_PAUSE.as_secs());
-/// Maximum number of dead letters that one copy makes for a webhook. Further events are dropped, so that a dead
-/// receiver fills no disk.
+/// Maximum number of dead letters that one instance creates for a webhook. Further events are dropped, so that a dead
+/// receiver cannot fill the disk.
 const LETTERS_MAX: u64 = 10_000;
 
 /// Posts events to one webhook.
@@ -42,13 +42,14 @@ pub(super) struct Deliverer {
     pub(super) letters: AtomicU64,
 }
 
-/// A receiver's answer.
+/// A receiver's response.
 struct Answer {
     status: u16,
     retry_after: Option<Duration>,
 }
 
-/// The body of a post: type, timestamp and data as Standard Webhooks has them, and the event's place in the ledger.
+/// The body of a request: type, timestamp and data as Standard Webhooks defines them, and the event's position in the
+/// ledger.
 #[derive(Serialize)]
 struct Posted<'a> {
     #[serde(rename = "type")]
@@ -89,7 +90,7 @@ impl Deliverer {
             None => self.post(message).await.map_err(|error| ("later", innermost(&error))),
         };
         let at_ms = now_ms();
-        // Other copies read the answer as soon as it is noted, so the webhook is disabled before.
+        // Other instances see the response as soon as it is recorded, so disable the webhook first.
         let has_disabled = matches!(answer, Ok(Answer { status: GONE, .. })) && self.disable(at_ms).await;
         let noted = answer.as_ref().map(|answer| answer.status).map_err(|(_, why)| why.as_str());
         self.answers.note(&endpoint.id, at_ms, noted);
@@ -115,7 +116,7 @@ impl Deliverer {
         }
     }
 
-    /// Posts the event, signed for this moment with each secret that counts. The body of the answer is not read.
+    /// Posts the event, signed with the current time and each valid secret. The response body is not read.
     async fn post(&self, message: &Message) -> Result<Answer, reqwest::Error> {
         let envelope = &message.envelope;
         let posted = Posted {
@@ -144,13 +145,13 @@ impl Deliverer {
         Ok(Answer { status: response.status().as_u16(), retry_after: asked.and_then(retry_after) })
     }
 
-    /// Disables the webhook, whose receiver answered 410 at `at_ms`, until an operator enables it again. Returns
-    /// whether that was possible. A cluster at version 1 cannot do this. There the events are posted again like any
-    /// others that were refused.
+    /// Disables the webhook, whose receiver returned 410 at `at_ms`, until an operator enables it again. Returns
+    /// whether that was possible. A cluster at version 1 cannot do this. There the events are retried like any other
+    /// rejected ones.
     async fn disable(&self, at_ms: u64) -> bool {
         let Endpoint { id, url, .. } = &self.endpoint;
         if !self.gone.begin(id) {
-            // Another event had the same answer, and is disabling the webhook.
+            // Another event got the same response, and is disabling the webhook.
             return true;
         }
         let path = format!("/api/services/webhooks/{id}/disable");
@@ -166,7 +167,7 @@ impl Deliverer {
         true
     }
 
-    /// Stores the receiver's answer now rather than at the next look at the list, in a separate task.
+    /// Stores the receiver's response in a separate task now, rather than at the next poll of the list.
     fn tell_other_copies(&self) {
         let (answers, broker) = (self.answers.clone(), self.broker.clone());
         tokio::spawn(async move {
@@ -176,8 +177,8 @@ impl Deliverer {
         });
     }
 
-    /// Returns when an event that was not taken comes again. One that is too old becomes a dead letter, which operators
-    /// can send again.
+    /// Returns when an event that was not accepted is redelivered. One that is too old is dead-lettered, and operators
+    /// can replay it.
     fn later(&self, message: &Message, asked: Option<Duration>, why: String) -> HandlerError {
         let (seq, time_ms) = (message.envelope.seq, message.envelope.time_ms);
         let pause = self.retries.refused(seq, asked);
@@ -220,7 +221,7 @@ fn retry_after(text: &str) -> Option<Duration> {
     httpdate::parse_http_date(text).ok()?.duration_since(SystemTime::now()).ok()
 }
 
-/// Lets the counters of posts begin at 0, so that the first refused one is an increase.
+/// Initialises the webhook counters to 0, so that alerts see the first rejection as an increase.
 pub(super) fn begin_counters() {
     for outcome in ["sent", "later", "refused", "let_go"] {
         metrics::counter!("holdfast_webhooks_total", "outcome" => outcome).increment(0);

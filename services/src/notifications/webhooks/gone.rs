@@ -1,9 +1,9 @@
-//! Receivers that have answered 410, as all copies of this service know them.
+//! Shares among all instances of this service which receivers have returned 410 Gone.
 //!
-//! The ledger disables their webhooks, and each copy reads the list of webhooks every few seconds. In between, a copy
-//! would still post to a receiver that has answered 410 to another copy. So a copy stores its last answers at once
-//! after a 410, and all copies follow these answers. A copy then holds back the events of the webhook until it has read
-//! the list.
+//! The ledger disables their webhooks, and each instance polls the list of webhooks every few seconds. Between polls,
+//! an instance would still post to a receiver that has returned 410 to another. So an instance stores its last
+//! responses immediately after a 410, and all instances subscribe to them. Each then suspends the webhook until it has
+//! read the list again.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -14,25 +14,25 @@ use tokio::time::{Instant, sleep};
 
 use super::answers;
 
-/// How long a webhook is held back while the ledger is asked to disable it. The list decides if that takes longer.
+/// How long a webhook is suspended while the request to disable it is in flight. After that, the list decides.
 const RECORD_MAX: Duration = Duration::from_secs(30);
-/// How long a webhook is held back at least after it was disabled. By then, it is disabled in every node's list.
+/// The minimum suspension after a webhook was disabled. By then, it is disabled in every node's list.
 const HOLD_MIN: Duration = Duration::from_secs(2);
-/// How long a fetch waits for the next answers.
+/// How long a fetch waits for the next responses.
 const FETCH_WAIT: Duration = Duration::from_secs(20);
-/// Messages of one fetch. Each copy stores one every few seconds.
+/// The maximum number of messages per fetch. Each instance stores one every few seconds.
 const FETCH_MAX: usize = 100;
 const ACK_WAIT: Duration = Duration::from_secs(30);
-/// The pause before the answers are followed again, after the broker was away.
+/// The delay before resubscribing after a broker failure.
 const FOLLOW_AGAIN: Duration = Duration::from_secs(5);
 
-/// The webhooks that are held back. Clones are handles to the same ones.
+/// The suspended webhooks. Clones share the state.
 #[derive(Clone, Default)]
 pub(super) struct GoneReceivers(Arc<Mutex<State>>);
 
 #[derive(Default)]
 struct State {
-    /// The webhooks that are held back, and the times from which the list decides about them.
+    /// The suspended webhooks, each with the time from which the list is authoritative again.
     held: BTreeMap<String, Instant>,
     /// The time of the last known 410 of each webhook, in milliseconds since the Unix epoch.
     last_ms: BTreeMap<String, u64>,
@@ -43,12 +43,12 @@ impl GoneReceivers {
         self.0.lock().expect("no panic while webhooks are held back")
     }
 
-    /// Returns whether nothing is posted to the webhook for now.
+    /// Returns whether the webhook is suspended.
     pub(super) fn holds(&self, webhook: &str) -> bool {
         self.lock().held.contains_key(webhook)
     }
 
-    /// Holds a webhook back while the ledger is asked to disable it. Returns `false` if it is held back already.
+    /// Suspends a webhook while the request to disable it is in flight. Returns `false` if it is already suspended.
     pub(super) fn begin(&self, webhook: &str) -> bool {
         let until = Instant::now() + RECORD_MAX;
         let mut state = self.lock();
@@ -57,8 +57,8 @@ impl GoneReceivers {
         is_new
     }
 
-    /// Notes whether the ledger has disabled the webhook, whose receiver answered 410 at `at_ms`. If it has not, events
-    /// are posted again.
+    /// Records whether the ledger has disabled the webhook, whose receiver returned 410 at `at_ms`. If it has not,
+    /// delivery resumes.
     pub(super) fn end(&self, webhook: &str, at_ms: u64, is_disabled: bool) {
         let mut state = self.lock();
         if is_disabled {
@@ -69,8 +69,8 @@ impl GoneReceivers {
         }
     }
 
-    /// Holds a webhook back whose receiver answered another copy with 410 at `at_ms`. Copies repeat their last answers,
-    /// so a known one changes nothing.
+    /// Suspends a webhook whose receiver returned 410 to another instance at `at_ms`. Instances republish their last
+    /// responses, so a known one is ignored.
     fn hear(&self, webhook: &str, at_ms: u64) {
         let mut state = self.lock();
         if state.last_ms.get(webhook).is_some_and(|last_ms| at_ms <= *last_ms) {
@@ -80,7 +80,7 @@ impl GoneReceivers {
         state.held.entry(webhook.to_string()).or_insert(Instant::now() + HOLD_MIN);
     }
 
-    /// Releases the webhooks about which a list has decided that was requested at `asked_at`.
+    /// Ends the suspensions for which a list requested at `asked_at` is authoritative.
     pub(super) fn release(&self, asked_at: Instant) {
         self.lock().held.retain(|_, until| *until > asked_at);
     }
@@ -92,7 +92,7 @@ impl GoneReceivers {
         state.last_ms.retain(|webhook, _| exists(webhook));
     }
 
-    /// Follows the answers that all copies get, until the returned future is dropped.
+    /// Subscribes to the responses of all instances, until the returned future is dropped.
     pub(super) async fn follow(&self, broker: &SharedBroker) {
         loop {
             if let Err(error) = self.read_answers(broker).await {
@@ -102,7 +102,7 @@ impl GoneReceivers {
         }
     }
 
-    /// Reads new answers until the broker fails.
+    /// Reads new responses until the broker fails.
     async fn read_answers(&self, broker: &SharedBroker) -> Result<(), BrokerError> {
         let connection = broker.connect().await?;
         let stream = answers::stream();
@@ -165,7 +165,7 @@ mod tests {
         let broker: SharedBroker = Arc::new(Memory::new(1, 100));
         let (other, gone) = (answers::Answers::default(), GoneReceivers::default());
         let tell = async {
-            // Only answers after the beginning of the reader are read, so they are stored until it has begun.
+            // The reader sees only responses stored after it has started, so keep storing them until then.
             for at_ms in 1_000.. {
                 other.note("w1", at_ms, Ok(410));
                 other.note("w2", at_ms, Ok(503));

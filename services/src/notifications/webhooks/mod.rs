@@ -1,15 +1,15 @@
-//! Webhooks: posts events, signed, to the addresses that operators have registered.
+//! Webhooks: posts signed events to the URLs that operators have registered.
 //!
-//! Each address has a separate durable consumer at the broker, so a slow receiver delays no other. Events that it has
-//! not taken stay in the stream. A refused event is posted again after a [pause](retries), for [`TELL_FOR`]. Then it is
-//! a dead letter, which an operator can send again.
+//! Each URL has its own durable consumer at the broker, so a slow receiver delays no other. Events that it has not
+//! accepted stay in the stream. A rejected event is retried with [backoff](retries) for [`TELL_FOR`]. Then it is
+//! dead-lettered, and an operator can replay it.
 //!
-//! A receiver that answers 410 disables its webhook. The address, its secret and its place in the stream stay, and an
-//! operator can enable it again. All copies of the service learn of it [at once](gone).
+//! A 410 response disables the webhook. Its URL, secret and stream position are kept, and an operator can enable it
+//! again. All instances of the service learn of it [immediately](gone).
 //!
-//! After a secret was replaced, posts have both signatures for a while, as in Standard Webhooks.
+//! After a secret is rotated, requests carry both signatures for a while, as in Standard Webhooks.
 //!
-//! This module keeps no order. Each body has the version of its entity.
+//! Deliveries are not ordered. Each body carries the version of its entity.
 
 mod answers;
 mod deliver;
@@ -43,17 +43,17 @@ use retries::Retries;
 pub use sign::{Signature, sign};
 pub use target::is_public;
 
-/// How long an event is posted again to a receiver that does not take it.
+/// How long an event is retried if its receiver does not accept it.
 pub const TELL_FOR: Duration = Duration::from_secs(3 * 24 * 3_600);
-/// Events that wait for their next try at one receiver. Beyond that no new ones are posted.
+/// The maximum number of events that await a retry for one receiver. At this limit no new ones are posted.
 const PUT_OFF_MAX: usize = 50_000;
-/// The time between two looks at the list of webhooks.
+/// The interval between two polls of the list of webhooks.
 const LIST_PAUSE: Duration = Duration::from_secs(5);
-/// The time for one event: longer than a receiver has for its answer.
+/// The timeout for one event. It exceeds the request timeout.
 const HANDLE_TIMEOUT: Duration = Duration::from_secs(25);
 /// How far the ledger's clock may be ahead of this machine's without a receiver missing its first events.
 const CLOCKS_APART_MAX: Duration = Duration::from_secs(600);
-/// Events on their way to one receiver.
+/// The maximum number of events in flight to one receiver.
 const BATCH_MAX: usize = 8;
 
 /// A webhook as the API lists it.
@@ -63,7 +63,7 @@ pub(super) struct Endpoint {
     id: String,
     url: String,
     secret: String,
-    /// All secrets that sign a post, the present one first. Nodes of older builds do not list them.
+    /// All secrets that sign a request, the current one first. Nodes of older builds do not list them.
     #[serde(default)]
     secrets: Vec<String>,
     /// Nothing is posted.
@@ -80,7 +80,7 @@ impl Endpoint {
     }
 
     /// Returns how far back its consumer begins to read. A receiver gets the events since its webhook was registered,
-    /// by the ledger's clock. The broker knows only its own, so earlier events are read, too, and left out.
+    /// by the ledger's clock. The broker knows only its own, so earlier events are read, too, and skipped.
     fn reads_back(&self, now_ms: u64) -> Duration {
         Duration::from_millis(now_ms.saturating_sub(self.created_at.ms)) + CLOCKS_APART_MAX
     }
@@ -100,7 +100,7 @@ pub(super) struct Webhooks {
 /// A webhook that this service follows, and its consumer.
 struct Running {
     endpoint: Endpoint,
-    /// `None` while the webhook is disabled. The broker keeps its place in the stream.
+    /// `None` while the webhook is disabled. The broker keeps its position in the stream.
     consumer: Option<(watch::Sender<bool>, JoinHandle<()>)>,
 }
 
@@ -110,7 +110,7 @@ impl Webhooks {
         Webhooks { api, broker, sent, answers, gone, http, allow_private }
     }
 
-    /// Posts events until `stop` becomes true, then ends the consumers of the webhooks.
+    /// Posts events until `stop` becomes true, then stops the consumers of the webhooks.
     pub(super) async fn run(&self, stop: watch::Receiver<bool>) {
         deliver::begin_counters();
         let mut running: BTreeMap<String, Running> = BTreeMap::new();
@@ -124,7 +124,7 @@ impl Webhooks {
         }
     }
 
-    /// Follows the list of webhooks until `stop` becomes true.
+    /// Polls the list of webhooks until `stop` becomes true.
     async fn follow_list(&self, running: &mut BTreeMap<String, Running>, mut stop: watch::Receiver<bool>) {
         loop {
             let asked_at = Instant::now();
@@ -146,7 +146,7 @@ impl Webhooks {
         }
     }
 
-    /// Starts the consumers of new webhooks, and ends those of webhooks that were removed, disabled or changed.
+    /// Starts the consumers of new webhooks, and stops those of webhooks that were removed, disabled or changed.
     async fn follow(&self, running: &mut BTreeMap<String, Running>, listed: Vec<Endpoint>) {
         let listed: BTreeMap<String, Endpoint> =
             listed.into_iter().map(|endpoint| (endpoint.id.clone(), endpoint)).collect();

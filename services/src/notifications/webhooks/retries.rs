@@ -1,10 +1,9 @@
-//! The pauses of events that a receiver did not take.
+//! Backoff for events that a receiver did not accept.
 //!
-//! Each event has its own pause, which doubles. When a receiver accepts an event again after a failure, all waiting
-//! events are posted at once. If an event is refused even then, the reason is the event itself, and it keeps its pause
-//! from then on.
+//! Each event has its own exponential backoff. When a receiver recovers, all waiting events are retried immediately. If
+//! an event is rejected even then, the event itself is the cause, and from then on it always waits out its backoff.
 //!
-//! The broker keeps the events. The pauses are lost with the process: then each event is posted once more.
+//! The broker keeps the events. The backoff state is lost at a restart, and each event then gets one extra attempt.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -15,21 +14,21 @@ use tokio::time::Instant;
 
 const PAUSE_MIN: Duration = Duration::from_secs(2);
 const PAUSE_MAX: Duration = Duration::from_secs(3_600);
-/// The part of a pause that is random, so that events do not come together.
+/// The jitter, as a fraction of the backoff, so that retries are not synchronised.
 const SPREAD: f64 = 0.25;
-/// The time between two looks at a waiting event, so that it is posted soon after its receiver is back …
+/// The minimum interval between two redeliveries of a waiting event. It is short, so that a recovery is noticed soon.
 const LOOK_MIN: Duration = Duration::from_secs(5);
-/// … and the most looks at all waiting events together, a second.
+/// The maximum number of redeliveries per second, across all waiting events.
 const LOOKS_A_SECOND: u32 = 50;
 
-/// The events that one receiver has not taken.
+/// The events that one receiver has not accepted.
 #[derive(Default)]
 pub(super) struct Retries(Mutex<State>);
 
 #[derive(Default)]
 struct State {
     is_down: bool,
-    /// How often the receiver has come back.
+    /// How often the receiver has recovered.
     returns: u64,
     waiting: BTreeMap<u64, Waiting>,
 }
@@ -37,14 +36,14 @@ struct State {
 struct Waiting {
     due: Instant,
     pause: Duration,
-    /// `returns` when it was refused last.
+    /// The value of `returns` at its last rejection.
     returns: u64,
-    /// It was refused while the receiver took others.
+    /// It was rejected while the receiver accepted others.
     is_refused: bool,
 }
 
 impl State {
-    /// Returns how long the broker keeps the event until it is looked at again.
+    /// Returns the delay until the broker redelivers the event for another check.
     fn look_after(&self, waiting: &Waiting) -> Duration {
         let left = waiting.due.saturating_duration_since(Instant::now());
         if waiting.is_refused {
@@ -69,7 +68,7 @@ impl Retries {
             return None;
         }
         if waiting.returns != returns && !waiting.is_refused {
-            // Its one try before its time.
+            // Its one early retry.
             waiting.is_refused = true;
             return None;
         }
@@ -77,7 +76,7 @@ impl Retries {
         Some(state.look_after(waiting))
     }
 
-    /// Notes that the receiver has taken the event.
+    /// Records that the receiver has accepted the event.
     pub(super) fn taken(&self, seq: u64) {
         let mut state = self.lock();
         state.waiting.remove(&seq);
@@ -85,8 +84,8 @@ impl Retries {
         state.is_down = false;
     }
 
-    /// Records that the receiver has not accepted the event, and the pause that it requested. Returns the time after
-    /// which the broker delivers the event again.
+    /// Records that the receiver has not accepted the event, and the delay that it requested. Returns the time after
+    /// which the broker redelivers the event.
     pub(super) fn refused(&self, seq: u64, asked: Option<Duration>) -> Duration {
         let mut state = self.lock();
         state.is_down = true;
@@ -101,7 +100,7 @@ impl Retries {
         look_after
     }
 
-    /// Returns whether the event has reached the longest pause between two attempts.
+    /// Returns whether the event has reached the maximum backoff.
     pub(super) fn has_waited_long(&self, seq: u64) -> bool {
         self.lock().waiting.get(&seq).is_some_and(|waiting| waiting.pause >= PAUSE_MAX)
     }
@@ -140,7 +139,7 @@ mod tests {
         assert!(retries.wait(7).is_some_and(|left| left <= LOOK_MIN));
         retries.taken(201);
         assert!((1..=200).all(|seq| retries.wait(seq).is_none()));
-        // An event that is refused all the same keeps to its pause, also when the receiver comes back again.
+        // An event that is still rejected keeps its backoff, even when the receiver recovers again.
         retries.refused(7, None);
         retries.taken(8);
         assert!(retries.wait(7).is_some_and(|left| left > LOOK_MIN));

@@ -4,7 +4,7 @@ use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 
-/// The beginning of a secret whose rest is base64. Any other secret is used as it is.
+/// The prefix of a secret whose rest is base64. Any other secret is used as it is.
 const SECRET_PREFIX: &str = "whsec_";
 
 /// A value of the header `webhook-signature`.

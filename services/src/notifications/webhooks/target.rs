@@ -1,8 +1,8 @@
 //! The addresses to which events may be posted: public ones, over HTTP or HTTPS.
 //!
-//! A webhook must not become a way into the network of this service (SSRF). A name is resolved and checked once for
-//! each connection, so a second answer of the DNS cannot differ from the first. An address in the URL is checked there.
-//! Redirects are not followed.
+//! A webhook must not give access to this service's network (SSRF). A name is resolved and checked once per connection,
+//! so DNS rebinding cannot swap the address afterwards. An IP address in the URL is checked directly. Redirects are not
+//! followed.
 
 use std::error::Error;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -12,7 +12,7 @@ use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::redirect::Policy;
 use reqwest::{Client, ClientBuilder, Url};
 
-/// The time for a whole request, its answer included.
+/// The timeout of a whole request, including its response.
 const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Returns a client that connects to public addresses only, unless `allow_private`.
@@ -58,7 +58,7 @@ fn is_public_v4(address: Ipv4Addr) -> bool {
         (0 | 10 | 127 | 224..=255, _) => true,
         // Carrier-grade NAT (RFC 6598), link-local, private, benchmarking.
         (100, 64..=127) | (169, 254) | (172, 16..=31) | (192, 168) | (198, 18 | 19) => true,
-        // Protocol assignments, and the three nets of examples (RFC 5737).
+        // Protocol assignments, and the three documentation networks (RFC 5737).
         (192, 0) => c == 0 || c == 2,
         (198, 51) => c == 100,
         (203, 0) => c == 113,
@@ -69,7 +69,7 @@ fn is_public_v4(address: Ipv4Addr) -> bool {
 
 fn is_public_v6(address: Ipv6Addr) -> bool {
     let segments = address.segments();
-    // Global unicast is 2000::/3; what in it wraps an IPv4 address (6to4, Teredo) or serves examples is none of ours.
+    // Global unicast is 2000::/3, minus the ranges that embed an IPv4 address (6to4, Teredo) or serve documentation.
     let global = segments[0] & 0xe000 == 0x2000;
     global && !matches!(segments[..2], [0x2001, 0 | 0xdb8] | [0x2002, _] | [0x3fff, 0..=0xfff])
 }

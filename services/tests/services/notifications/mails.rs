@@ -1,4 +1,4 @@
-//! The words of mails, and that each mail is sent once.
+//! The wording of emails, and that each is sent once.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ fn link(purpose: &str) -> Value {
     json!({ "purpose": purpose, "url": url, "expiresAt": "2023-11-14T23:13:20.000Z" })
 }
 
-/// Compares every mail with the one in the repository. `UPDATE_GOLDENFILES=1` writes them again.
+/// Compares every email with the one in the repository. `UPDATE_GOLDENFILES=1` writes them again.
 #[tokio::test]
 async fn every_mail_reads_as_agreed() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
@@ -197,7 +197,7 @@ async fn a_title_is_no_markup_and_no_header() {
     running.end().await;
 }
 
-/// The buyer knows that they have asked, and a granted refund has its own mail.
+/// The buyer knows that they have asked, and a granted refund has its own email.
 #[tokio::test]
 async fn only_the_refusal_of_a_refund_is_mailed() {
     let routes = Routes::with_buyer("Floor");
@@ -226,7 +226,7 @@ async fn changes_that_keep_the_price_are_not_mailed() {
     running.end().await;
 }
 
-/// The service may start long after the nodes, and the mail server may have been away for hours.
+/// The service may start long after the nodes, and the mail server may have been down for hours.
 #[tokio::test]
 async fn mails_about_locks_and_offers_that_are_over_are_not_sent() {
     let routes = Routes::with_buyer("Floor");
@@ -318,7 +318,7 @@ async fn banned_and_erased_users_get_no_mail() {
     }
 }
 
-/// Takes all mails but those about expired locks, which it refuses for now.
+/// Accepts all emails but those about expired locks, which it rejects temporarily.
 struct Choosy(SentMails);
 
 impl Post for Choosy {
@@ -330,7 +330,7 @@ impl Post for Choosy {
     }
 }
 
-/// One of the big mail services may refuse its readers for hours.
+/// A large email provider may reject its recipients for hours.
 #[tokio::test]
 async fn mails_that_wait_hold_up_no_others() {
     let routes = Routes::with_buyer("Floor");
@@ -338,7 +338,7 @@ async fn mails_that_wait_hold_up_no_others() {
     let choosy = Arc::new(Choosy(post.clone()));
     let mut running = Running::start(&routes, choosy, SentLog::memory(100), false).await;
     for version in 0..520 {
-        // After hours, the next try is minutes away, and so after the end of this test.
+        // After hours, the next retry is minutes away, and so after the end of this test.
         running.publish(&Event { version, time_ms: TIME_MS - 4 * 3_600_000, ..expired() }).await;
     }
     running.publish(&confirmed()).await;
@@ -347,7 +347,7 @@ async fn mails_that_wait_hold_up_no_others() {
     assert_eq!(post.names(), [format!("confirmed.{}.2", order())]);
 }
 
-/// A cluster that cannot answer costs no mail.
+/// No email is lost while the cluster is unavailable.
 #[tokio::test]
 async fn a_mail_waits_for_a_cluster_that_is_away() {
     let routes = Routes::with_buyer("Floor");

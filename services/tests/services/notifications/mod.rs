@@ -1,4 +1,4 @@
-//! Notifications, from an event on a broker to the mails and posts that follow.
+//! Notifications, from an event on a broker to the emails and webhooks that follow.
 
 mod mails;
 mod notices;
@@ -115,7 +115,7 @@ impl Api for Routes {
     }
 }
 
-/// Keeps all mails.
+/// Keeps all emails.
 #[derive(Clone, Default)]
 struct SentMails(Arc<Mutex<Vec<Mail>>>);
 
@@ -306,7 +306,7 @@ fn charged_back(version: u64) -> Event {
     Event { version, more, ..refund_failed() }
 }
 
-/// Returns the event of a buyer's request for a refund, or of the answer to it.
+/// Returns the event of a buyer's request for a refund, or of the decision on it.
 fn refund_asked(version: u64, answer: Option<RefundAnswer>) -> Event {
     let event = order_event(EventType::OrderUpdated, version, OrderStatus::Complete);
     Event { more: More::RefundRequest { refunded_minor: 0, asked_ms: TIME_MS, answer }, ..event }

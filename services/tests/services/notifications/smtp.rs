@@ -1,4 +1,4 @@
-//! Mails by SMTP, to a server that answers as a test wants.
+//! Email delivery over SMTP, to a server with scripted replies.
 
 use std::sync::Arc;
 
@@ -10,22 +10,22 @@ use tokio::net::{TcpListener, TcpStream};
 
 use super::*;
 
-/// The server's answer to a mail.
+/// The server's reply to an email.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Says {
     Taken,
     /// 451.
     Later,
-    /// 550, already to the reader's address.
+    /// 550, in reply to `RCPT TO`.
     Never,
-    /// 550 without an enhanced code after the data, as SendGrid answers to an unverified sender.
+    /// 550 without an enhanced code after the data, as SendGrid replies to an unverified sender.
     SenderUnverified,
-    /// Nothing: the connection ends, and nobody knows whether the mail was taken.
+    /// No reply: the connection closes, and it is unknown whether the email was accepted.
     Nothing,
 }
 
-/// Answers according to its script, then takes everything. Keeps every whole mail, whether it was taken or not. It
-/// shares the test's one thread with the service, so a service that blocks its thread for an answer waits for ever.
+/// Replies according to its script, then accepts everything. Keeps every complete email, accepted or not. It shares the
+/// test's single thread with the service, so a service that blocks its thread on a reply deadlocks.
 #[derive(Clone, Default)]
 struct Server {
     script: Arc<Mutex<Vec<Says>>>,
@@ -43,14 +43,14 @@ impl Server {
         tokio::spawn(async move {
             while let Ok((connection, _)) = listener.accept().await {
                 let server = accepting.clone();
-                // A client that goes away ends its conversation.
+                // A client that disconnects ends its conversation.
                 tokio::spawn(async move { server.talk(connection).await.unwrap_or_default() });
             }
         });
         (server, url)
     }
 
-    /// `Message-ID` of each mail that came, and whether it was taken.
+    /// The `Message-ID` of each email received, and whether it was accepted.
     fn tries(&self) -> Vec<(String, bool)> {
         self.tries.lock().unwrap().clone()
     }
@@ -161,7 +161,7 @@ async fn a_misconfigured_server_loses_no_email() {
     }
 }
 
-/// An older account may have such an address. This server does not know SMTPUTF8, so it takes no mail for it.
+/// An older account may have such an address. This server does not support SMTPUTF8, so it accepts no email for it.
 #[tokio::test]
 async fn a_mail_to_an_address_that_the_server_cannot_take_is_given_up() {
     let counters = PrometheusBuilder::new().build_recorder();
@@ -186,8 +186,8 @@ async fn a_mail_to_an_address_that_the_server_cannot_take_is_given_up() {
     running.end().await;
 }
 
-/// Nobody knows whether such a mail was taken. It has the same name when it comes again, so the reader's server can
-/// drop it.
+/// It is unknown whether such an email was accepted. Its retry has the same name, so the recipient's server can drop
+/// the duplicate.
 #[tokio::test]
 async fn a_mail_without_an_answer_comes_again_under_its_name() {
     let (server, mut running) = started(&[Says::Nothing]).await;
@@ -198,7 +198,7 @@ async fn a_mail_without_an_answer_comes_again_under_its_name() {
     running.end().await;
 }
 
-/// A server that never speaks costs neither a mail nor an open connection.
+/// A server that never replies loses no email and leaks no connection.
 #[tokio::test]
 async fn a_silent_server_is_left_in_time() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
@@ -216,7 +216,7 @@ async fn a_silent_server_is_left_in_time() {
     running.end().await;
 }
 
-/// A conversation may take minutes. The service ends before, and the event comes again.
+/// A conversation may take minutes. The service stops first, and the event is redelivered.
 #[tokio::test]
 async fn a_silent_server_does_not_hold_up_the_end() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");

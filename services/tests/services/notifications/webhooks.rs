@@ -1,4 +1,4 @@
-//! Webhooks: signatures, repeated posts, disabled addresses, and no way into our own network.
+//! Webhooks: signatures, retries, disabled URLs, and SSRF protection.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -37,7 +37,7 @@ impl Got {
     }
 }
 
-/// A receiver whose answers are a script, then 204.
+/// A receiver with scripted responses, and 204 after them.
 #[derive(Clone)]
 struct Receiver {
     script: Arc<Vec<u16>>,
@@ -75,7 +75,7 @@ async fn serve(listener: tokio::net::TcpListener, router: Router) {
         let service = hyper_util::service::TowerToHyperService::new(router.clone());
         let connection = hyper_util::rt::TokioIo::new(connection);
         tokio::spawn(async move {
-            // A client that goes away ends its connection.
+            // A client that disconnects ends its connection.
             let _ = hyper::server::conn::http1::Builder::new().serve_connection(connection, service).await;
         });
     }
@@ -92,7 +92,7 @@ fn listed(url: &str, event_types: &[&str], more: Value) -> Value {
     json!([webhook])
 }
 
-/// Starts a service with one webhook and no readers of mails.
+/// Starts a service with one webhook and no email recipients.
 async fn started(url: &str, event_types: &[&str], allow_private: bool) -> (Routes, Running) {
     let routes = Routes::with_buyer("Floor");
     routes.set("GET /api/services/webhooks", 200, listed(url, event_types, json!({})));
@@ -101,7 +101,7 @@ async fn started(url: &str, event_types: &[&str], allow_private: bool) -> (Route
     (routes, running)
 }
 
-/// Returns the event with the present time.
+/// Returns the event with the current time.
 fn now(mut event: Event) -> Event {
     event.time_ms = system_clock()();
     event
@@ -143,7 +143,7 @@ async fn refused_events_come_again_under_their_id_and_delay_no_others() {
     assert_eq!(ids, ["c1:0:1", "c1:0:2", "c1:0:1"]);
 }
 
-/// One wrong answer, as during a deployment, costs neither the address nor an event.
+/// One wrong response, as during a deployment, loses neither the webhook nor an event.
 #[tokio::test]
 async fn a_410_disables_the_webhook_and_its_events_wait() {
     const LIST: &str = "GET /api/services/webhooks";
@@ -169,7 +169,7 @@ async fn a_410_disables_the_webhook_and_its_events_wait() {
     assert_eq!(ids, ["c1:0:1", "c1:0:2"]);
 }
 
-/// The broker spreads the events over both copies of the service, and only one of them gets the 410.
+/// The broker spreads the events over both instances of the service, and only one of them gets the 410.
 #[tokio::test]
 async fn a_410_to_one_copy_stops_the_posts_of_all_copies() {
     let (receiver, url) = Receiver::start(&[410]).await;
@@ -178,7 +178,7 @@ async fn a_410_to_one_copy_stops_the_posts_of_all_copies() {
     routes.set(disable.clone(), 200, json!({}));
     let (post, sent) = (Arc::new(SentMails::default()), SentLog::memory(100));
     let other = Running::beside(running.broker.clone(), &routes, post, sent, true);
-    // Both copies have read the list and wait for events.
+    // Both instances have read the list and wait for events.
     until("both have begun", || routes.asked().iter().filter(|asked| asked.ends_with("/webhooks")).count() >= 2).await;
     tokio::time::sleep(Duration::from_millis(500)).await;
     running.publish(&now(locked())).await;

@@ -35,7 +35,7 @@ async fn a_failed_capture_is_tried_again_under_a_new_key() {
     let api = world.signed(Service::Payments);
     let troubled: Vec<Value> = api.get("/api/services/payments?state=troubled").await.unwrap();
     assert_eq!(troubled.iter().map(|row| &row["id"]).collect::<Vec<_>>(), [&json!(payment)]);
-    // The bank takes the same key for the same request, and refuses it again.
+    // The provider treats the same key as the same request, and rejects it again.
     tokio::spawn(FailedCaptures { api, provider: bank.clone(), saga }.run());
     buyer.settled(&payment, "captured").await;
     assert_eq!((world.payment(&payment).await["tries"].as_u64(), bank.charges()[0].captures), (Some(1), 1));
@@ -144,7 +144,7 @@ async fn a_part_stays_refunded_when_the_rest_is_refused() {
     world.payment_until(&payment, is_kept).await;
 }
 
-/// No webhook comes, and this bank has no events: the service was away for more than a day.
+/// No webhook comes, and this provider has no events: the service was down for more than a day.
 #[tokio::test]
 async fn open_disputes_are_looked_at_when_the_service_starts() {
     let world = World::new(usual()).await;
@@ -164,7 +164,7 @@ async fn open_disputes_are_looked_at_when_the_service_starts() {
     assert_eq!(buyer.order_status(&order).await, "refunded");
 }
 
-/// The routes of a node in a cluster at version 1: it takes no reports of refunds that fail.
+/// The routes of a node in a cluster at version 1: it accepts no reports of refunds that fail.
 struct First(InProcess<Router, Body>);
 
 impl Api for First {

@@ -73,7 +73,7 @@ async fn the_page_leads_to_the_bank_as_soon_as_it_asks() {
     assert_eq!((page.status, page.location), (303, format!("/orders/{order}?to=bank")));
     let to_bank = format!("content=\"0; url={BANK}/sandbox/bank/");
     patient.open(&format!("/orders/{order}?to=bank")).await.has(&to_bank);
-    // The buyer comes back, and the bank's answer is on its way.
+    // The buyer returns from 3-D Secure while the provider's result is still pending.
     let path = format!("/orders/{order}?payment_intent=pi_1&redirect_status=succeeded");
     patient.open(&path).await.has("Waiting for your bank</h2>").has_not(BANK);
 }

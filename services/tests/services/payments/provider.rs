@@ -1,4 +1,4 @@
-//! Providers that keep their promises badly.
+//! Providers that violate their guarantees.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -11,7 +11,7 @@ use holdfast_services::payments::provider::{
 };
 use holdfast_services::payments::sandbox::Sandbox;
 
-/// Takes each step, drops the answer the first time, and has forgotten the key when it comes again.
+/// Executes each step, drops the first response, and has forgotten the idempotency key by the retry.
 pub struct Forgetful {
     pub bank: Arc<Sandbox>,
     asked: Mutex<BTreeSet<String>>,
@@ -22,7 +22,7 @@ impl Forgetful {
         Forgetful { bank, asked: Mutex::default() }
     }
 
-    /// Takes the first step under a key but loses its answer, and refuses the step after that.
+    /// Executes the first step under a key but loses its response, and rejects the step after that.
     async fn once<T>(
         &self,
         key: &str,
@@ -94,7 +94,7 @@ impl PaymentProvider for Forgetful {
     }
 }
 
-/// Answers as the test has set, and otherwise like the sandbox.
+/// Responds as the test has set, and otherwise like the sandbox.
 #[derive(Default)]
 pub struct Scripted {
     bank: Sandbox,
@@ -115,7 +115,7 @@ impl Scripted {
         self.confirmations.load(Ordering::Relaxed)
     }
 
-    /// Sets the answer to all later refunds.
+    /// Sets the response to all later refunds.
     pub fn refunds(&self, answer: Result<Refund, ProviderError>) {
         *self.refund.lock().unwrap() = Some(answer);
     }

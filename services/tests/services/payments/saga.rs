@@ -66,7 +66,7 @@ async fn a_buyer_is_declined_after_failing_at_the_bank() {
     assert_eq!(charge(&bank, &order).standing, Standing::Declined);
 }
 
-/// An employee cancels the charge in the provider's dashboard, or its time is over.
+/// An employee cancels the charge in the provider's dashboard, or it expires.
 #[tokio::test]
 async fn a_charge_that_ends_at_the_bank_leaves_the_ticket_for_another_card() {
     let world = World::new(usual()).await;
@@ -106,7 +106,7 @@ async fn an_operators_refund_gives_the_money_back() {
     assert_eq!(buyer.order_status(&order).await, "refunded");
 }
 
-/// A restored ledger may remember less of a charge than the bank.
+/// A restored ledger may remember less of a charge than the provider.
 #[tokio::test]
 async fn a_refund_unknown_to_the_ledger_ends_the_payment() {
     let world = World::new(hasty(300)).await;
@@ -155,7 +155,7 @@ async fn two_services_at_once_charge_once() {
     }
 }
 
-/// The second service looks at the payment after its order has ended, while the first one still waits for the bank.
+/// The second service polls the payment after its order has ended, while the first one still waits for the provider.
 #[tokio::test]
 async fn a_late_answer_after_a_void_holds_no_money() {
     let world = World::new(hasty(300)).await;
@@ -205,7 +205,7 @@ async fn a_stopped_service_finishes_its_step_and_begins_none() {
     }
     drop(stop);
     running.await.unwrap();
-    // The authorisation under way was recorded, so the ledger has decided. The next service makes the capture.
+    // The authorisation in flight was recorded, so the ledger has decided. The next service makes the capture.
     assert_eq!(slow.order_status(&slow_order).await, "complete");
     assert_eq!(charge(&bank, &slow_order).captures, 0);
     assert_eq!(saga.take_up(slow_payment.parse().unwrap()).await, PaymentProgress::Busy);

@@ -1,4 +1,5 @@
-//! The client of Stripe's API against the sandbox as a separate server, over real sockets, and the two books compared.
+//! The client of Stripe's API against the sandbox as a separate server, over real sockets, and the reconciliation of
+//! ledger and provider.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -71,7 +72,7 @@ async fn payments_over_http_leave_two_equal_books() {
     assert_eq!((report.payments, report.charges, report.captured, report.under_way), (8, 7, 2, 0));
     assert_eq!(report.captured_minor["USD"], 4_000);
 
-    // A charge behind the ledger's back is named.
+    // A charge that the ledger does not know is reported.
     let stray = Charge {
         payment: holdfast_ledger::id::PaymentId(Id::mint(7, 7, 7)),
         order: holdfast_ledger::id::OrderId(Id::mint(7, 7, 8)),
@@ -87,8 +88,8 @@ async fn payments_over_http_leave_two_equal_books() {
     assert_eq!(kinds, [Kind::UnknownToLedger]);
 }
 
-/// The ledger was restored to a time at which the payment had no charge yet, and its order ran out before the service
-/// looked.
+/// The ledger was restored to a time at which the payment had no charge yet, and its order expired before the service
+/// polled it.
 #[tokio::test]
 async fn money_of_a_payment_that_was_given_up_is_named() {
     let world = World::new(hasty(300)).await;
@@ -139,7 +140,7 @@ async fn the_answer_at_the_bank_ends_the_payment() {
     }
 }
 
-/// Answers as Stripe does to an account of 2018, unless the request names a later version of the API.
+/// Responds as Stripe does to an account of 2018, unless the request names a later version of the API.
 fn of_an_old_account(routes: axum::Router) -> axum::Router {
     routes.layer(from_fn(|request: Request, next: Next| async move {
         let names_version = request.headers().contains_key("stripe-version");
@@ -162,7 +163,7 @@ async fn buyers_of_an_old_account_are_sent_to_their_bank() {
     world.payment_until(&payment, |payment| payment["actionUrl"].is_string()).await;
 }
 
-/// Cuts the first answer to each request in half, after the request took effect.
+/// Truncates the first response to each request, after the request took effect.
 fn cutting(routes: axum::Router) -> axum::Router {
     let cut = Arc::new(Mutex::new(BTreeSet::new()));
     routes.layer(from_fn(move |request: Request, next: Next| {
@@ -178,7 +179,8 @@ fn cutting(routes: axum::Router) -> axum::Router {
     }))
 }
 
-/// Sells a ticket and refunds it, at a bank whose answers `disturbed` changes. Checks that money moved once each way.
+/// Sells a ticket and refunds it, at a provider whose responses `disturbed` changes. Checks that money moved once each
+/// way.
 async fn pays_and_refunds_once(disturbed: fn(axum::Router) -> axum::Router) {
     let world = World::new(usual()).await;
     let bank = Arc::new(Sandbox::default());
@@ -197,7 +199,7 @@ async fn half_answers_move_no_money_twice() {
     pays_and_refunds_once(cutting).await;
 }
 
-/// Refuses all keys at first, as if they had come before with other parameters: from another release, for example.
+/// Rejects all keys at first, as if they had come before with other parameters: from another release, for example.
 fn knowing_all_keys(routes: axum::Router) -> axum::Router {
     routes.layer(from_fn(|request: Request, next: Next| async move {
         let key = request.headers().get("idempotency-key").and_then(|key| key.to_str().ok()).unwrap_or_default();
@@ -215,7 +217,7 @@ async fn keys_with_other_parameters_stop_no_payment() {
     pays_and_refunds_once(knowing_all_keys).await;
 }
 
-/// The service was away when the money went back, and its webhook was lost.
+/// The service was down when the money went back, and its webhook was lost.
 #[tokio::test]
 async fn refunds_are_found_among_the_accounts_events() {
     let world = World::new(usual()).await;
@@ -275,7 +277,7 @@ async fn a_provider_that_is_away_declines_nobody() {
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     let taken = away.take_up(payment.parse().unwrap()).await;
     assert!(matches!(taken, holdfast_services::payments::PaymentProgress::Away(_)), "{taken:?}");
-    // An answer that does not come from Stripe is no decision either.
+    // A response that does not come from Stripe is not a decision either.
     let stranger = serve(axum::Router::new()).await;
     let stranger = world.saga(Arc::new(Stripe::new(&stranger, "sk_test_1").unwrap()));
     let taken = stranger.take_up(payment.parse().unwrap()).await;

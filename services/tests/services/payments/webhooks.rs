@@ -1,4 +1,4 @@
-//! Webhooks: hints that are checked, taken once, and never believed.
+//! Webhooks are hints: they are verified and deduplicated, and their content is never trusted.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,7 +27,7 @@ impl Endpoint {
         (answer.status().as_u16(), said["result"].as_str().unwrap_or_default().to_string())
     }
 
-    /// Posts an event with a good signature of now.
+    /// Posts an event with a valid, current signature.
     async fn tell(&self, id: &str, event_type: &str, payment: &str) -> (u16, String) {
         let body = event(id, event_type, payment);
         self.post(&body, &sign(SECRET, body.as_bytes(), now_s())).await
@@ -72,7 +72,7 @@ async fn a_webhook_that_says_more_than_is_true_changes_nothing() {
     let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, system_clock()).routes()));
     let (mut buyer, order, payment) = world.paid_with("tok_3dsNever").await;
     assert_eq!(endpoint.tell("evt_1", "payment_intent.succeeded", &payment).await, (200, "taken".into()));
-    // The webhook is answered before anybody looks at the charge.
+    // The webhook is acknowledged before the charge is fetched.
     let is_asked = async {
         while bank.charges().first().is_none_or(|charge| charge.standing != Standing::Waits) {
             tokio::time::sleep(Duration::from_millis(5)).await;
@@ -86,7 +86,7 @@ async fn a_webhook_that_says_more_than_is_true_changes_nothing() {
     assert_eq!(endpoint.tell("evt_3", "charge.updated", none).await, (200, "not about a payment of ours".into()));
 }
 
-/// Nobody asks for the capture again here, so only the webhook tells that the bank has let the money go.
+/// Nobody retries the capture here, so only the webhook reveals that the provider has released the authorisation.
 #[tokio::test]
 async fn an_authorisation_that_ends_after_a_failed_capture_cancels_the_order() {
     let world = World::new(usual()).await;

@@ -27,7 +27,7 @@ use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 const SEED: [u8; 32] = [7; 32];
-/// Between two looks at a payment.
+/// The interval between two polls of a payment.
 const REST: Duration = Duration::from_millis(50);
 /// How long a test waits for what must come.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -66,7 +66,7 @@ impl World {
         };
         let node = Node::start(options).await.expect("a new folder starts");
         let register = SigningKey::from_seed(&SEED).register();
-        // The tests ask about payments again and again rather than wait inside one request.
+        // The tests poll for payments rather than wait inside one request.
         let router = router(&node, Settings { payment_wait: Duration::from_millis(50), ..Settings::default() });
         let world = World { node, router, folder };
         // A new cluster raises its version by itself, and with it the rules that nobody has set.
@@ -174,7 +174,7 @@ impl World {
     }
 }
 
-/// Returns the routes before a node.
+/// Returns the routes in front of a node.
 fn router(node: &Node, settings: Settings) -> Router {
     let settings = Settings { password_cost: PasswordCost::LOWEST, ..settings };
     holdfast_api::router(App::new(node.clone(), SigningKey::from_seed(&SEED), settings))
@@ -185,7 +185,7 @@ pub fn key(service: Service) -> ServiceKey {
     ServiceKey::from_seed(service, &SEED)
 }
 
-/// Locks of two seconds, and `grace_ms` for the bank.
+/// Locks of two seconds, and `grace_ms` for the provider.
 pub fn hasty(grace_ms: u64) -> Policy {
     Policy { lock_ttl_ms: 2_000, lock_extension_ms: 1_000, payment_grace_ms: grace_ms, ..usual() }
 }
@@ -227,7 +227,7 @@ impl Page {
     }
 }
 
-/// An answer, read whole.
+/// A fully read response.
 #[derive(Debug)]
 pub struct Answer {
     pub status: StatusCode,
@@ -261,12 +261,12 @@ impl Person {
         Answer { status: response.status(), body }
     }
 
-    /// Returns a client of the same user for a server with the usual waiting time for banks.
+    /// Returns a client of the same user for a server with the usual waiting time for the provider.
     pub fn patient(&self, world: &World) -> Person {
         self.before(world, Settings::default())
     }
 
-    /// Returns the same person before a server whose order pages have Stripe's card form.
+    /// Returns the same person at a server whose order pages have Stripe's card form.
     pub fn with_card_form(&self, world: &World) -> Person {
         let card_form = CardForm::new("pk_test_1", STRIPE_SCRIPT).expect("a publishable key");
         self.before(world, Settings { card_form: Some(card_form), ..Settings::default() })

@@ -16,7 +16,7 @@ use percent_encoding::percent_decode_str;
 use super::rejection;
 use crate::notifications::transport::DeliveryError;
 
-/// A connection is not used again after this time: a firewall may have forgotten it.
+/// An idle connection is not reused after this time, because a firewall may have dropped it.
 const IDLE_MAX: Duration = Duration::from_secs(60);
 
 /// How a connection is encrypted.

@@ -1,11 +1,11 @@
-//! Mails to an SMTP server.
+//! The SMTP transport.
 //!
-//! After no reply, a 4xx reply or a broken connection, the email is sent again later. A rejection of its recipient is
+//! After no reply, a 4xx reply or a broken connection, the email is retried later. A rejection of its recipient is
 //! final. After any other failure the email waits for an operator.
 //!
-//! Once the server has the final dot, it may deliver the mail although its answer takes minutes. So each step may take
-//! as long as RFC 5321, section 4.5.3.2, allows. The conversation continues in a thread to its end even if nobody waits
-//! for it.
+//! Once the server has the final dot, it may deliver the email even if its reply takes minutes. So each step gets the
+//! timeout that RFC 5321, section 4.5.3.2, allows. The conversation runs to completion in its own thread, even if the
+//! caller stops waiting.
 
 mod conversation;
 mod rejection;
@@ -22,20 +22,20 @@ use self::conversation::Server;
 use super::{DeliveryError, Post};
 use crate::notifications::mime::Mail;
 
-/// The longest that the RFC allows any step: the answer to the final dot.
+/// The longest timeout that the RFC gives any step: the reply to the final dot.
 const STEP_TIMEOUT: Duration = Duration::from_secs(600);
-/// Connections at once.
+/// The maximum number of concurrent connections.
 const CONNECTIONS_MAX: usize = 4;
 
 /// An SMTP server.
 pub struct Smtp {
     server: Arc<Server>,
     places: Semaphore,
-    /// The last answer, if it was about the sender.
+    /// The last reply, if it rejected the sender.
     refusal: Mutex<Option<String>>,
 }
 
-/// A URL that is not one of an SMTP server.
+/// An invalid SMTP URL.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("not an SMTP server's URL, such as smtp://localhost:25 or smtps://user:password@mail.example.org: {0}")]
 pub struct SmtpUrlError(String);
@@ -50,7 +50,7 @@ impl Smtp {
         Smtp::with_timeout(url, STEP_TIMEOUT)
     }
 
-    /// Does the same as [`Smtp::new`], with another time limit for each step of a conversation.
+    /// Like [`Smtp::new`], with a different timeout for each step of a conversation.
     ///
     /// # Errors
     /// The URL is not one of an SMTP server.
@@ -59,12 +59,12 @@ impl Smtp {
         Ok(Smtp { server, places: Semaphore::new(CONNECTIONS_MAX), refusal: Mutex::default() })
     }
 
-    /// Returns whether the server is on this machine. Such a server usually accepts mails from `localhost`.
+    /// Returns whether the server is on this machine. Such a server usually accepts emails from `localhost`.
     pub fn is_local(&self) -> bool {
         matches!(self.server.host.as_str(), "localhost" | "127.0.0.1" | "::1")
     }
 
-    /// Returns whether the server refuses the sender. An operator then has to correct the configuration.
+    /// Returns whether the server rejects the sender. An operator then has to correct the configuration.
     pub fn is_refused(&self) -> bool {
         self.refusal().is_some()
     }
@@ -73,7 +73,7 @@ impl Smtp {
         self.refusal.lock().expect("no panic while answers are noted")
     }
 
-    /// Notes an answer. The log has each refusal of the sender once, however many mails wait.
+    /// Records a reply. Each rejection of the sender is logged once, however many emails are waiting.
     fn note(&self, handed_over: &Result<(), DeliveryError>) {
         let refusal = match handed_over {
             Ok(()) | Err(DeliveryError::Never(_)) => None,
@@ -90,12 +90,12 @@ impl Smtp {
         *noted = refusal;
     }
 
-    /// Sends a mail in a separate thread. The process does not wait for the thread at its end.
+    /// Sends an email on a separate thread, which the process does not join at exit.
     async fn hand_over(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
         let (server, (answer, answered)) = (self.server.clone(), oneshot::channel());
         let conversation = move || {
-            // Nobody waits any more if the service has stopped.
+            // The receiver is gone if the service has stopped.
             let _ = answer.send(server.send(&envelope, &bytes));
         };
         std::thread::Builder::new().name("smtp".into()).spawn(conversation).map_err(|_| broken())?;

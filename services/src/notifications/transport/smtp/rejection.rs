@@ -1,4 +1,4 @@
-//! The meaning of a failed SMTP conversation.
+//! Classifies SMTP failures.
 //!
 //! Only a rejection of `RCPT TO` is final, and only if it is about the recipient. Servers report a wrong sender,
 //! account or relay there too. Every other permanent failure waits for an operator.
@@ -9,18 +9,18 @@ use lettre::transport::smtp::Error;
 
 use crate::notifications::transport::DeliveryError;
 
-/// Codes about a mailbox of the reader, if the server sends no enhanced code. 554 is not among them: Amazon SES answers
-/// so to a sender that is not verified.
+/// Reply codes that concern the recipient's mailbox, if the server sends no enhanced code. 554 is excluded: Amazon SES
+/// returns it for an unverified sender.
 const ABOUT_THE_READER: [u16; 4] = [550, 551, 552, 553];
-/// Enhanced codes (RFC 3463) about the sender among those of addresses and mailboxes, which otherwise are about the
-/// reader. The last three are those of Microsoft 365 for an account that has sent too much, or may not use its sender.
+/// Enhanced address and mailbox codes (RFC 3463) that concern the sender; all others concern the recipient. The last
+/// three are Microsoft 365's, for an account that has exceeded its quota or may not use its sender address.
 const ABOUT_THE_SENDER: [&str; 5] = ["5.1.7", "5.1.8", "5.1.90", "5.2.0", "5.2.252"];
-/// Words that show a rejection without an enhanced code to be about us, as Exim's "relay not permitted" and "Sender
-/// verify failed".
+/// Phrases that attribute a rejection without an enhanced code to the sender, such as Exim's "relay not permitted" and
+/// "Sender verify failed".
 const WORDS_ABOUT_THE_SENDER: [&str; 3] = ["relay", "sender", "authenticat"];
 
-/// Returns the meaning of a failure at any step but `RCPT TO`. The server's own words are left out, because they often
-/// repeat the recipient's address.
+/// Classifies a failure at any step but `RCPT TO`. The server's text is omitted, because it often repeats the
+/// recipient's address.
 pub(super) fn of_server(error: &Error) -> DeliveryError {
     let said = match (error.status(), enhanced_code(&reply_text(error))) {
         (Some(code), Some(enhanced)) => format!("the SMTP server answered {code} {enhanced}"),
@@ -37,7 +37,7 @@ pub(super) fn of_server(error: &Error) -> DeliveryError {
     }
 }
 
-/// Returns the meaning of a failure of `RCPT TO`.
+/// Classifies a failure of `RCPT TO`.
 pub(super) fn of_recipient(error: &Error) -> DeliveryError {
     match (of_server(error), error.status()) {
         (DeliveryError::Refused(said), Some(code)) if is_about_the_reader(code.into(), &reply_text(error)) => {
@@ -64,7 +64,7 @@ fn is_about_the_reader(code: u16, reply: &str) -> bool {
     }
 }
 
-/// Returns the enhanced code (`5.7.1`) at the beginning of an answer.
+/// Returns the enhanced code (`5.7.1`) at the beginning of a reply.
 fn enhanced_code(answer: &str) -> Option<String> {
     let is_code = |word: &&str| {
         let parts: Vec<&str> = word.split('.').collect();
@@ -73,7 +73,7 @@ fn enhanced_code(answer: &str) -> Option<String> {
     answer.split_whitespace().find(is_code).map(str::to_string)
 }
 
-/// Returns whether an error is a time-out. A read that takes too long ends with the error of one that would block.
+/// Returns whether an error is a timeout. A socket read timeout surfaces as `WouldBlock`.
 fn is_timeout(error: &Error) -> bool {
     let mut cause = error.source();
     while let Some(below) = cause {
