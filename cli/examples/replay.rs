@@ -52,7 +52,7 @@ mod replay {
         tickets_per_game: usize,
         #[arg(long, default_value_t = 200)]
         buyers: usize,
-        /// Folder of the nodes' data
+        /// Directory for the nodes' data
         #[arg(long)]
         data: Option<PathBuf>,
     }
@@ -76,7 +76,7 @@ mod replay {
         sold: AtomicBool,
     }
 
-    /// The state that buyers, seller and onlooker share.
+    /// The state that buyers, seller and observer share.
     struct Stage {
         client: Client,
         tally: Tally,
@@ -87,7 +87,7 @@ mod replay {
     }
 
     pub fn main() -> ExitCode {
-        // The nodes are this same program, started again.
+        // The nodes run this same binary.
         if std::env::args().nth(1).as_deref() == Some("serve") {
             return holdfast_cli::run();
         }
@@ -303,7 +303,8 @@ mod replay {
         }
     }
 
-    /// Kills the leader at the planned moments and starts it again once another leads. How long nobody led, in ms.
+    /// Kills the leader at the planned moments, and restarts it once another node leads. Returns the times without a
+    /// leader, in ms.
     async fn kill_leaders(cluster: &mut Cluster, stage: &Stage) -> Result<Vec<u128>, Failure> {
         let mut outages = Vec::new();
         for part in KILLS {

@@ -73,8 +73,7 @@ impl fmt::Display for ListenAddress {
 }
 
 impl ListenAddress {
-    /// Looks the host's name up. Of several addresses it takes the first IPv4 one, because clients without IPv6 use
-    /// that.
+    /// Resolves the host name. Prefers the first IPv4 address, which clients without IPv6 can reach too.
     pub fn resolve(&self, flag: &str) -> Result<SocketAddr, Failure> {
         let name = match &self.host {
             Host::Address(address) => return Ok((*address, self.port).into()),
@@ -97,7 +96,7 @@ impl ListenAddress {
 }
 
 /// Returns the address to listen on from [`ASK`], if that is one address of this machine. A list, or another machine's
-/// address, names the nodes to ask.
+/// address, names the nodes to query.
 pub fn listen_by_old_variable() -> Option<ListenAddress> {
     let typed: ListenAddress = std::env::var(ASK).ok()?.parse().ok()?;
     let address = typed.resolve(ASK).ok()?;

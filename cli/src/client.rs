@@ -1,13 +1,11 @@
-//! A client of the HTTP API that knows several nodes of one cluster.
+//! An HTTP API client that fails over between the nodes of one cluster.
 //!
-//! A request goes to one node. If that node cannot be reached, or returns 503 or 429, the same request goes to the next
-//! one, with the same idempotency key. This repeats until there is a response or the time is over. That is all that a
-//! client needs to survive a failover: the key makes the ledger return its first decision to a retry. A
-//! node that lets a request run into its timeout is skipped for a while. So a halted node costs one timeout, and not
-//! one for each request.
+//! If a node is unreachable, or returns 503 or 429, the request is retried on the next one with the same idempotency
+//! key, until there is a response or the deadline passes. That is all a client needs to survive a failover: the key
+//! makes the ledger return its first decision to a retry. A node that times out is skipped for a while, so a hung node
+//! costs one timeout and not one per request.
 //!
-//! The client does not repeat requests that have no key and are not repeatable by nature. Callers mark repeatable
-//! requests.
+//! The client does not retry requests that have no key and are not idempotent by nature. Callers mark those that are.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -17,14 +15,13 @@ use serde_json::{Value, json};
 
 use crate::failure::Failure;
 
-/// Time limit for one response of one node. Payments wait up to 10 s.
+/// The timeout of one attempt on one node. Payments wait up to 10 s.
 const TRY_TIMEOUT: Duration = Duration::from_secs(15);
-/// Shortest wait between tries. It grows …
+/// The initial backoff between attempts.
 const BACKOFF_MIN: Duration = Duration::from_millis(10);
-/// … up to this.
+/// The maximum backoff.
 const BACKOFF_MAX: Duration = Duration::from_millis(250);
-/// Time for which a node that gave no response in time is asked only after the others. If it hangs once, the next
-/// request would hang too.
+/// How long a node that timed out is tried last. If it hung once, the next request would probably hang too.
 const REST: Duration = Duration::from_secs(20);
 /// Longest `Retry-After` that is honoured.
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(5);
@@ -93,7 +90,7 @@ impl Reply {
         self.body["errors"][0]["code"].as_str().unwrap_or_default()
     }
 
-    /// Returns a line for people: the first error's message with its code, or the status.
+    /// Returns a human-readable line: the first error's message with its code, or the status.
     pub fn complaint(&self) -> String {
         let error = &self.body["errors"][0];
         match (error["message"].as_str(), error["field"].as_str()) {
@@ -130,7 +127,7 @@ impl<'a> Ask<'a> {
         Ask { body: Some(body), ..Ask::new(Method::PUT, path) }
     }
 
-    /// Sets the idempotency key, which every repeat carries.
+    /// Sets the idempotency key, which every retry carries.
     pub fn key(self, key: impl Into<String>) -> Ask<'a> {
         Ask { key: Some(key.into()), ..self }
     }
@@ -139,7 +136,7 @@ impl<'a> Ask<'a> {
         Ask { account: Some(account), ..self }
     }
 
-    /// Sets the node that is asked first, modulo the number of nodes.
+    /// Sets the node that is tried first, modulo the number of nodes.
     pub fn at(self, node: usize) -> Ask<'a> {
         Ask { first_node: node, ..self }
     }

@@ -1,4 +1,4 @@
-//! The end of a command: one line for a person, and one exit code for a script.
+//! Command failures: a one-line message for people, and an exit code for scripts.
 
 use std::fmt;
 use std::process::ExitCode;
@@ -13,7 +13,7 @@ pub enum Exit {
     Failed = 1,
     /// A flag, a variable or a setting is wrong. The same code as clap's own.
     Usage = 2,
-    /// The machine does not allow it: an address or a directory is in use, a directory cannot be written, a backup is
+    /// The environment prevents it: an address or a directory is in use, a directory is not writable, or a backup is
     /// missing.
     CannotStart = 3,
     /// No server responded, or there is no leader with a quorum.

@@ -1,4 +1,4 @@
-//! The command line of Holdfast: one program that runs nodes, operates them, and demonstrates them.
+//! The command line of Holdfast: one binary that runs nodes, operates them, and demonstrates them.
 //!
 //! `main` is this library's [`run`]. `commands/` has one file or directory for each command, `node/` is the server, and
 //! `data_dir/` and `backup/` are what both store.
@@ -48,7 +48,7 @@ use log_queue::LogQueue;
 use node::traces;
 use testbed::guard;
 
-/// Time limit for the last log lines when the process exits.
+/// Timeout for the last log lines when the process exits.
 const LOG_DRAIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// A distributed ledger for tickets: each is sold exactly once.
@@ -69,7 +69,7 @@ struct CommandLine {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum LogFormat {
-    /// For people
+    /// Human-readable
     Text,
     /// One JSON object in each line
     Json,
@@ -113,7 +113,7 @@ enum Command {
     Man(manuals::ManArgs),
 }
 
-/// Returns whether the program understands these arguments; `args` begins with the command. Tests check the commands in
+/// Returns whether the binary accepts these arguments; `args` begins with the command. Tests check the commands in
 /// `deploy/` with it.
 pub fn understands(args: &[String]) -> Result<(), String> {
     let line = std::iter::once("holdfast").chain(args.iter().map(String::as_str));
@@ -224,7 +224,7 @@ fn install(log_format: LogFormat, queue: LogQueue, spans: Option<traces::SpanLay
     let _ = tracing_subscriber::registry().with(log.with_filter(filter)).with(spans).try_init();
 }
 
-/// Prints the last line, with the reason of the end, in the format of the log.
+/// Prints the last line, with the reason for the exit, in the log's format.
 fn report(failure: Failure, log_format: LogFormat) -> ExitCode {
     match log_format {
         LogFormat::Text => say_aside!("holdfast: {failure}"),

@@ -1,4 +1,4 @@
-//! The queue of log lines for standard error. No caller waits for the reader of the log.
+//! A non-blocking queue of log lines for standard error.
 //!
 //! One thread writes the lines. If it falls behind by [`QUEUED_BYTES_MAX`], because nobody reads the pipe, further lines
 //! are dropped and counted.
@@ -7,7 +7,7 @@ use std::io::{self, Write};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-/// The bytes of log lines that may wait.
+/// The queue's capacity, in bytes.
 const QUEUED_BYTES_MAX: usize = 1 << 20;
 
 /// A queue of log lines. Clones share it. Each `write` is one whole line.

@@ -1,5 +1,4 @@
-//! The client of operator listeners. It asks one address after the other, with TLS if the command line names
-//! certificates.
+//! The client of operator listeners. It tries each address in turn, with TLS if the command line names certificates.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -19,14 +18,14 @@ use tokio::sync::OnceCell;
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::tls::{self, OperatorClient};
 
-/// Time limit for one response. A leader that is to leave hands leadership over first.
+/// The timeout for one response. A leader that is being removed transfers leadership first.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
 /// Time for which a command looks for a leader, and waits for the end of another change.
 const LOOK_WAIT: Duration = Duration::from_secs(15);
 const LOOK_INTERVAL: Duration = Duration::from_millis(200);
-/// Timeout for a node to name its cluster. One that is slower is left out of the comparison.
+/// Timeout for a node to report its cluster. One that is slower is left out of the comparison.
 const COMPARE_WAIT: Duration = Duration::from_secs(1);
-/// The start of the reason when something responds that is no operator listener.
+/// The prefix of the error message for a server that is not an operator listener.
 pub const NOT_AN_OPERATOR: &str = "not an operator listener of Holdfast";
 
 /// The operator addresses of a cluster.
@@ -43,7 +42,7 @@ pub struct Addresses {
     pub operator: Vec<String>,
 }
 
-/// The operator addresses of a cluster, which are asked one after the other, and the format of the response.
+/// The operator addresses of a cluster, which are tried in turn, and the output format.
 #[derive(Debug, Clone, Args)]
 pub struct Reach {
     #[command(flatten)]
@@ -209,7 +208,7 @@ impl Operators {
         Ok((status, serde_json::from_slice(&answer).map_err(strange)?))
     }
 
-    /// Asks each address once, until one responses. Returns that address and its response.
+    /// Tries each address once, until one responds. Returns that address and its response.
     pub async fn ask_first<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -238,8 +237,8 @@ impl Operators {
         response.bytes().await.map_err(unreachable)
     }
 
-    /// Asks one address after the other, again and again for a limited time. Returns the first response that is not
-    /// "not now".
+    /// Tries the addresses in turn, and retries until a deadline. Returns the first response that is not a transient
+    /// failure.
     pub async fn ask<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
         self.ask_while(path, body, true).await
     }
@@ -328,7 +327,8 @@ fn unread(error: &reqwest::Error) -> Option<String> {
     })
 }
 
-/// Returns why there is no response. A cluster whose certificates have ended looks like one without nodes otherwise.
+/// Returns why there is no response. A cluster whose certificates have expired would otherwise look like one that is
+/// down.
 fn reason(error: &reqwest::Error) -> String {
     let innermost = causes(error).last().map(|cause| cause.to_string());
     unread(error).or(innermost).unwrap_or_else(|| error.to_string())

@@ -1,5 +1,4 @@
-//! Output for people. If its reader has ended (`holdfast verify | head`), that is no reason to panic, so the error is
-//! ignored.
+//! Printing that ignores a closed pipe (`holdfast verify | head`) instead of panicking.
 
 /// Prints like `println!`, and ignores a closed standard output.
 macro_rules! say {

@@ -1,4 +1,4 @@
-//! The reasons to stop: a signal, or the end of standard input for a node whose parent watches it.
+//! Shutdown triggers: a signal, or the end of standard input for a node that must not outlive its parent.
 
 use std::io::Read;
 
@@ -36,7 +36,7 @@ pub fn survive_hangups() {
     }
 }
 
-/// Raises a flag at the first signal, or at the end of standard input if `with_stdin`.
+/// Sets a flag at the first signal, or at the end of standard input if `with_stdin`.
 pub fn flag(with_stdin: bool) -> watch::Receiver<bool> {
     let (sender, receiver) = watch::channel(false);
     tokio::spawn(async move {
@@ -52,7 +52,7 @@ pub fn flag(with_stdin: bool) -> watch::Receiver<bool> {
     receiver
 }
 
-/// Resolves once the flag is raised.
+/// Resolves once the flag is set.
 pub async fn raised(mut flag: watch::Receiver<bool>) {
     // An error means that the sender was dropped, which is the end as well.
     let _ = flag.wait_for(|raised| *raised).await;

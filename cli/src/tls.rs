@@ -13,8 +13,7 @@ use holdfast_raft::transport::tls::{Tls, TlsFiles};
 use crate::data_dir::offline;
 use crate::failure::Failure;
 
-/// Time limit for a connection to a listener. A machine that is cut off does not respond, and the next address is
-/// tried.
+/// The connect timeout. A partitioned machine does not respond, so the next address is tried after it.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The files that were named.
@@ -26,7 +25,7 @@ pub struct TlsArgs {
     /// The certificate's key
     #[arg(long, global = true, env = "HOLDFAST_TLS_KEY", value_name = "FILE", help_heading = "TLS")]
     pub tls_key: Option<PathBuf>,
-    /// Certificates of the authorities that may have signed the others' certificates
+    /// CA certificates for verifying peers
     #[arg(long, global = true, env = "HOLDFAST_TLS_CA", value_name = "FILE", help_heading = "TLS")]
     pub tls_ca: Option<PathBuf>,
 }
@@ -60,7 +59,7 @@ pub fn load(files: TlsFiles) -> Result<Tls, Failure> {
     Tls::load(files).map_err(|error| Failure::cannot_start(format!("--tls-*: {error}")))
 }
 
-/// A client of operator listeners, and the beginning of URLs for it.
+/// A client of operator listeners, and its URL prefix.
 pub struct OperatorClient {
     pub http: reqwest::Client,
     pub scheme: &'static str,

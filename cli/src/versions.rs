@@ -1,4 +1,4 @@
-//! The versions that this program knows.
+//! The cluster versions that this build supports.
 //!
 //! A build for tests can act as the next version, if it is started with `HOLDFAST_NEXT_VERSION`. A shipped build has no
 //! next version, and does not read the variable.
@@ -8,7 +8,7 @@ use holdfast_ledger::version::Versions;
 use holdfast_raft::state::StateSettings;
 use holdfast_raft::storage::StorageSettings;
 
-/// Returns the versions that this program knows.
+/// Returns the versions that this build supports.
 pub fn known() -> Versions {
     match NEXT {
         Some(next) if std::env::var_os("HOLDFAST_NEXT_VERSION").is_some() => next.versions,

@@ -1,7 +1,7 @@
 //! The store's record of restores: which lineages are taken, and which cluster continues which.
 //!
 //! A backup cannot know whether it was restored before. So a restore claims its lineage in the store before it uses it.
-//! Not every store has conditional writes. A claim is therefore written first and looked for afterwards: of two
+//! Not every store has conditional writes. A claim is therefore written first and read back afterwards: of two
 //! concurrent claims of one lineage, at least one sees the other and moves on. Claims are never pruned.
 
 use holdfast_raft::new_cluster::next_lineage;
@@ -96,7 +96,7 @@ pub async fn claim(store: &Store, parent: Parent, wanted: Option<u16>) -> Result
             return Ok(claim);
         }
         claim.release().await;
-        // A random backoff, so that the restores do not meet again.
+        // A random backoff, so that the restores do not collide again.
         tokio::time::sleep(std::time::Duration::from_millis(rand::random_range(0..200))).await;
     }
     Err(Failure::cannot_start(format!("{}: other restores keep claiming the same lineage", store.name())))

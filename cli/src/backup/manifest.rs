@@ -11,7 +11,7 @@ use crate::hex::hex;
 
 /// The format of the manifest that this build writes and reads.
 pub const FORMAT: u32 = 1;
-/// The most files of a backup. The storage engine makes files of 64 MiB.
+/// The maximum number of files in a backup. The storage engine writes files of 64 MiB.
 const FILES_MAX: usize = 65_536;
 
 /// One file of a backup. It is stored under its checksum, so that backups share equal files.
@@ -27,12 +27,12 @@ pub struct FileView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
     pub format: u32,
-    /// The version of the program that made the backup.
+    /// The version of the binary that created the backup.
     pub version: String,
     /// 32 hex digits.
     pub cluster_id: String,
     pub lineage: u16,
-    /// The cluster's version, which determines the form of the rows. Missing in old backups, which have the first
+    /// The cluster's version, which determines the format of the rows. Missing in old backups, which have the first
     /// version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_version: Option<Version>,

@@ -1,4 +1,4 @@
-//! Marks in a store, which keep `create` and `prune` out of each other's way without a lock.
+//! Marker objects in a store, which coordinate `create` and `prune` without a lock.
 //!
 //! A new backup relies on files of older backups, and its manifest, which names them, is written last. So it first
 //! writes a mark with their names. A prune writes a mark too, before it looks for names. The second mark is written
@@ -23,8 +23,8 @@ const CREATING_MAX: Duration = Duration::from_secs(24 * 3_600);
 pub const RENEWAL_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Time limit of a prune. It leaves the rest to the next one.
 pub const PRUNING_MAX: Duration = Duration::from_secs(600);
-/// The mark of a prune counts for longer than the prune removes files, because the clocks of a store and its users
-/// differ.
+/// A prune's mark stays valid for longer than the prune removes files, to allow for clock skew between the store and
+/// its clients.
 const PRUNING_MARK_MAX: Duration = Duration::from_secs(1_200);
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -38,7 +38,7 @@ pub struct Mark<'a> {
 }
 
 impl Mark<'_> {
-    /// Writes the mark again if it is older than `age`: an operation may take longer than a mark counts.
+    /// Renews the mark if it is older than `age`, because an operation may outlast a mark's validity.
     pub async fn renew(&mut self, age: Duration) -> Result<(), Failure> {
         if self.written.elapsed() >= age {
             self.store.put(&self.path, self.content.clone()).await?;

@@ -2,8 +2,8 @@
 //!
 //! A backup is the files of a snapshot, stored under their checksums, and a manifest with the state's hash. Files that
 //! an earlier backup has are not copied again. A restore makes a new cluster with another id and a higher lineage. So
-//! ids and event numbers that the old cluster gave after the backup are not given again. Followers of the events see
-//! the new lineage, and read everything again.
+//! ids and event numbers that the old cluster issued after the backup are not reused. Event consumers see the new
+//! lineage, and read everything again.
 //!
 //! Keys are deliberately not backed up. The signing keys of a node stay in its directory, and a restored node makes new
 //! ones.

@@ -4,7 +4,7 @@
 //! their lengths, and removes its older ones. Corrupt backups that are newer stay, to be examined. A file is kept while
 //! a remaining manifest of any cluster names it, while a backup in progress needs it, and while it is young.
 //!
-//! The backups of an ancestor count as older ones of the cluster, but only after [`ANCESTOR_GRACE`]. A rehearsed
+//! The backups of an ancestor are treated as older ones of the cluster, but only after [`ANCESTOR_GRACE`]. A rehearsed
 //! restore looks like a real one until the real cluster makes its next backup.
 //!
 //! It deliberately does not read the files: `backup verify` and `backup drill` do.

@@ -1,7 +1,7 @@
 //! Tells apart two clusters with one id.
 //!
 //! Certificates name the cluster. One that is initialised again with the old certificates, after all its disks were
-//! lost, has the old id and an empty ledger. It must not take the old backups for its own. Within one ledger, time
+//! lost, has the old id and an empty ledger. It must not mistake the old backups for its own. Within one ledger, time
 //! never goes back as the log grows. So a backup of an earlier entry at a later time is from another ledger, and the
 //! store records that time. Older backups then belong to the cluster `<id>-before-<time>`.
 

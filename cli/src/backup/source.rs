@@ -15,7 +15,7 @@ use crate::failure::{Exit, Failure};
 use crate::hex::hex;
 use crate::operator_client::{Operators, Reach};
 
-/// How long a node may take to make a snapshot and to compute the checksums of its files.
+/// The timeout for a node to take a snapshot and checksum its files.
 const HOLD_WAIT: Duration = Duration::from_secs(1_800);
 
 /// The node to copy from.
@@ -39,7 +39,7 @@ impl Source {
         let patient = Operators::patient(reach, HOLD_WAIT)?;
         let mut last = Failure::usage("--operator: an address is needed");
         for address in operators.addresses.clone() {
-            // A halted node would use up the long wait.
+            // A hung node would use up the whole long timeout.
             if let Err(problem) = operators.ask_at::<Value>(&address, "/cluster/status", None::<&Value>).await {
                 last = problem;
                 continue;
@@ -60,7 +60,7 @@ impl Source {
         }
     }
 
-    /// Copies the file with this number into `store`, piece by piece.
+    /// Copies the file with this number into `store`, in chunks.
     pub async fn copy(&self, number: usize, file: &FileView, store: &Store) -> Result<(), Failure> {
         if file.bytes > FILE_BYTES_MAX {
             let message = format!("{}: longer than {FILE_BYTES_MAX} bytes", file.name);

@@ -18,7 +18,7 @@ use crate::operator_client::{Operators, Reach};
 /// The log of the actions of operators
 #[derive(Debug, Subcommand)]
 pub enum AuditCommand {
-    /// Compute the chain of hashes again; exit code 1 if it is broken
+    /// Verify the hash chain; exit code 1 if it is broken
     Verify(VerifyArgs),
 }
 
@@ -67,7 +67,7 @@ async fn verify(args: &VerifyArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A place in the chain: the number of a row and its hash.
+/// A position in the hash chain: the number of a row and its hash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Chain {
     seq: u64,

@@ -1,9 +1,9 @@
-//! `holdfast certs`: makes certificates where there is no other authority.
+//! `holdfast certs`: issues certificates for deployments without their own certificate authority (CA).
 //!
-//! An authority is a directory with its certificate, its key, and the id of its cluster. The id is chosen here, before
-//! there is a cluster, and the node that begins the cluster takes it from its certificate. A cluster that exists
-//! already keeps its id: one that was restored or recovered, or whose authority is replaced. No node needs the
-//! directory, and its key must not be on one.
+//! A CA is a directory with its certificate, its key, and the id of its cluster. The id is chosen here, before the
+//! cluster exists, and the node that bootstraps the cluster takes it from its certificate. An existing cluster keeps
+//! its id: one that was restored or recovered, or whose CA is replaced. No node needs the directory, and its key must
+//! not be stored on one.
 
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -27,22 +27,22 @@ use crate::hex::parse_hex;
 const CA: &str = "ca.pem";
 const CA_KEY: &str = "ca-key.pem";
 const CLUSTER_ID: &str = "cluster-id";
-/// A certificate is valid from this long before now, in seconds, because clocks differ.
+/// Certificates are backdated by this many seconds, to allow for clock skew.
 const BEFORE_S: u64 = 5 * 60;
 const DAY_S: u64 = 24 * 60 * 60;
-/// How long an authority's own certificate is valid, unless a flag says otherwise.
+/// The default validity of a CA certificate.
 const AUTHORITY_DAYS: u32 = 3_650;
 
-/// Make and renew the certificates of a cluster
+/// Issue and renew the certificates of a cluster
 #[derive(Debug, Subcommand)]
 pub enum CertsCommand {
-    /// Make an authority; for a new cluster it also chooses the id
+    /// Create a certificate authority (CA); for a new cluster it also chooses the id
     Init(InitArgs),
-    /// Make a certificate for a node or an operator
+    /// Issue a certificate for a node or an operator
     Issue(IssueArgs),
-    /// Renew a certificate in place; nodes read the new one by themselves
+    /// Renew a certificate in place; nodes reload it automatically
     Rotate(RotateArgs),
-    /// Make an authority and certificates for nodes on one machine, where they are missing
+    /// Create a CA and certificates for nodes on one machine, if they are missing
     Prepare(PrepareArgs),
 }
 
@@ -51,13 +51,13 @@ pub struct InitArgs {
     /// Directory of the certificate authority, created if missing. Keep it off the nodes
     #[arg(long, value_name = "DIR")]
     authority: PathBuf,
-    /// Id of the existing cluster that the authority is for. The old authority has it in its file cluster-id
+    /// Id of the existing cluster that the CA is for. The old CA has it in its file cluster-id
     #[arg(long, value_name = "ID", conflicts_with = "data")]
     cluster_id: Option<String>,
-    /// Data directory of a node of the existing cluster that the authority is for
+    /// Data directory of a node of the existing cluster that the CA is for
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Days until the authority's own certificate expires
+    /// Days until the CA certificate expires
     #[arg(long, default_value_t = AUTHORITY_DAYS, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=36_500))]
     days: u32,
 }
@@ -77,14 +77,14 @@ pub struct IssueArgs {
     days: u32,
 }
 
-/// The holder of a certificate. Exactly one is named.
+/// The subject of a certificate. Exactly one is given.
 #[derive(Debug, Args)]
 #[group(required = true, multiple = false)]
 pub struct HolderArgs {
-    /// For the node with this id; the one that begins a cluster has 1
+    /// For the node with this id; the one that bootstraps a cluster has 1
     #[arg(long, value_name = "ID")]
     node: Option<u64>,
-    /// For the node with this data directory, which is made if it is missing
+    /// For the node with this data directory, which is created if it is missing
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// For nodes that share one certificate
@@ -116,7 +116,7 @@ pub struct PrepareArgs {
     /// Directory for node.pem, operator.pem, their keys, and ca.pem
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Data directory of a node. If it belongs to a cluster already, a new authority is for that cluster
+    /// Data directory of a node. If it belongs to a cluster already, a new CA is for that cluster
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// Days until new certificates expire
@@ -159,7 +159,7 @@ fn make_authority(dir: &Path, cluster_id: u128, days: u32) -> Result<(), Failure
     let certificate = params.self_signed(&key).map_err(unusable)?;
     put(&dir.join(CLUSTER_ID), &format!("{cluster_id:032x}\n"))?;
     put(&dir.join(CA), &certificate.pem())?;
-    // The key comes last, because an authority exists once it has one.
+    // The key is written last, because its presence marks the CA as complete.
     put(&dir.join(CA_KEY), &key.serialize_pem())?;
     say!("cluster {cluster_id:032x}; nodes need {}, and certificates by: holdfast certs issue", dir.join(CA).display());
     Ok(())
@@ -191,7 +191,7 @@ fn rotate(args: &RotateArgs) -> Result<(), Failure> {
     authority.certify(old.who, &args.cert, args.days)
 }
 
-/// Makes everything that is missing. It may be repeated, so it can run before every start of the nodes.
+/// Creates whatever is missing. It is idempotent, so it can run before every start of the nodes.
 fn prepare(args: &PrepareArgs) -> Result<(), Failure> {
     let dir = &args.authority;
     if !dir.join(CA_KEY).exists() {
@@ -241,7 +241,7 @@ fn instance(data: &Path) -> Result<u128, Failure> {
     Ok(Identity::open(&disk).map_err(complain)?.instance)
 }
 
-/// An authority that signs certificates.
+/// A certificate authority.
 struct Authority {
     cluster_id: u128,
     issuer: Issuer<'static, KeyPair>,
@@ -273,7 +273,7 @@ impl Authority {
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         params.use_authority_key_identifier_extension = true;
         let certificate = params.signed_by(&key, &self.issuer).map_err(unusable)?;
-        // A node that reads the files in between finds a pair that does not match, keeps the old one, and looks again.
+        // A node that reads the files in between finds a pair that does not match, keeps the old one, and retries.
         put(&key_path, &key.serialize_pem())?;
         put(out, &certificate.pem())?;
         say!("{principal}: {}, {} (good for {days} days)", out.display(), key_path.display());
@@ -289,7 +289,7 @@ fn params(name: &str, days: u32) -> Result<CertificateParams, Failure> {
     params.distinguished_name = DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, name);
     params.not_before = at(now_s - BEFORE_S);
-    // One second less, so that a certificate for zero days has ended already.
+    // One second less, so that a certificate for zero days has already expired.
     params.not_after = at(now_s + u64::from(days) * DAY_S - 1);
     Ok(params)
 }

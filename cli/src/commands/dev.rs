@@ -32,7 +32,7 @@ pub struct DevArgs {
     pub sample_shows: bool,
 }
 
-/// Runs a node that is a whole cluster. It begins the cluster in a new directory, and continues it in an old one.
+/// Runs a single-node cluster: bootstraps it in a new directory, or resumes it in an existing one.
 pub async fn run(args: DevArgs) -> Result<(), Failure> {
     let any_port = ListenAddress::from(SocketAddr::from((Ipv4Addr::LOCALHOST, 0)));
     let http = args.http.resolve("--http")?;

@@ -1,4 +1,4 @@
-//! `holdfast health`: the health check of containers, which have no other program.
+//! `holdfast health`: the health check for containers, whose image has no other binary.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
@@ -12,9 +12,9 @@ const ANSWER_WAIT: Duration = Duration::from_secs(5);
 /// Where a node listens if nothing else is set.
 const USUAL: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 3000);
 
-/// Ask the node or service on this machine whether it can take requests
+/// Check whether the node or service on this machine is ready for requests
 ///
-/// The exit code is 0 if it can, 1 if it cannot, and 4 if nothing responds.
+/// The exit code is 0 if it is ready, 1 if it is not, and 4 if nothing responds.
 #[derive(Debug, Args)]
 pub struct HealthArgs {
     /// Address for clients of the node, as in `holdfast serve` [default: 127.0.0.1:3000]
@@ -26,7 +26,7 @@ pub struct HealthArgs {
     /// The node speaks HTTPS there
     #[arg(long)]
     https: bool,
-    /// Only ask whether the process is alive; a node that waits for others is
+    /// Check liveness only; succeeds while the node waits to join a cluster
     #[arg(long)]
     live: bool,
 }

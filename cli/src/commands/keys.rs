@@ -1,4 +1,4 @@
-//! `holdfast keys`: shows and changes the signing keys of nodes through an operator listener.
+//! `holdfast keys`: lists and rotates the signing keys of nodes through an operator listener.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use crate::failure::{Exit, Failure};
 use crate::node::keys::views::KeysView;
 use crate::operator_client::{Operators, Reach};
 
-/// Time limit for a response of the operator listener, which waits for a change with --now.
+/// Timeout for a response of the operator listener, which waits for a change with --now.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
 
 /// The keys that nodes sign sessions and tickets with
@@ -25,12 +25,12 @@ pub enum KeysCommand {
     /// The next key is published first and signs a little later. The old key stays published until none of its sessions
     /// can be refreshed any more, and then is retired. Tickets that it has signed stay valid.
     Rotate(RotateArgs),
-    /// Accept no session of a key any more; its users must sign in again
+    /// Reject all sessions signed with a key; their users must sign in again
     ///
     /// Use this for a key that may have leaked. If its node still signs with it, rotate that node with --now
     /// instead.
     Retire(RetireArgs),
-    /// Make the key of a service and register its public half, or register that of an existing key
+    /// Create a service's key and register its public key, or register that of an existing one
     Service(ServiceArgs),
 }
 
@@ -63,7 +63,7 @@ pub struct ServiceArgs {
     /// payments or notifications
     #[arg(value_parser = ["payments", "notifications"], value_name = "SERVICE")]
     service: String,
-    /// File of the secret half; if missing, it is created, readable only by its owner
+    /// Private key file; if missing, it is created, readable only by its owner
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
     #[command(flatten)]

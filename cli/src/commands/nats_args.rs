@@ -16,8 +16,7 @@ pub struct NatsArgs {
     /// Credentials file for NATS
     #[arg(long, env = "HOLDFAST_NATS_CREDENTIALS", value_name = "FILE")]
     nats_credentials: Option<PathBuf>,
-    /// Certificates (PEM) of the authorities that may have signed NATS's certificate, instead of the system's; the
-    /// connection must then be encrypted
+    /// CA certificates (PEM) for verifying NATS, instead of the system's; TLS is then required
     #[arg(long, env = "HOLDFAST_NATS_CA", value_name = "FILE")]
     nats_ca: Option<PathBuf>,
 }

@@ -13,7 +13,7 @@ use crate::tls::{self, TlsArgs};
 /// Run one node of a cluster
 ///
 /// Every flag can also be set by a variable HOLDFAST_* or in the TOML file of --config, under the flag's name without
-/// the leading dashes. A flag wins over a variable, and a variable over the file.
+/// the leading dashes. A flag overrides a variable, and a variable overrides the file.
 #[derive(Debug, Args)]
 pub struct ServeArgs {
     /// TOML file with the same settings

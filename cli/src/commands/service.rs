@@ -72,7 +72,7 @@ impl ApiArgs {
     }
 }
 
-/// Registers the key in the file through an operator listener, and makes the file if it does not exist. Returns the
+/// Registers the key in the file through an operator listener, and creates the file if it does not exist. Returns the
 /// key's id.
 pub async fn register(service: &str, path: &Path, operators: &Operators) -> Result<String, Failure> {
     let named = crate::node::operator::service_named(service);
@@ -85,7 +85,7 @@ pub async fn register(service: &str, path: &Path, operators: &Operators) -> Resu
     Ok(key.key_id().to_string())
 }
 
-/// Serves routes until the flag is raised, and prints the address.
+/// Serves routes until the stop flag is set, and prints the address.
 pub async fn listen(
     address: SocketAddr,
     routes: Router,
@@ -98,7 +98,7 @@ pub async fn listen(
     Ok(tokio::spawn(server::serve(listener, routes, stop::raised(stopping))))
 }
 
-/// Records whether the broker is reachable, over a separate connection. Never ends.
+/// Records whether the broker is reachable, over a separate connection. Never returns.
 pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
     let mut connection = None;
     loop {
@@ -117,7 +117,7 @@ pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
     }
 }
 
-/// Makes the cluster accept the service's tokens, and tries again while there is no quorum.
+/// Makes the cluster accept the service's tokens, and retries while there is no quorum.
 pub async fn publish(node: &Node, key: &ServiceKey) {
     loop {
         let known = node.read(Consistency::Stale, |state| query::service_key(state, key.key_id())).await;

@@ -1,9 +1,9 @@
-//! `holdfast verify`: checks that a node's data is sound.
+//! `holdfast verify`: checks the integrity of a node's data.
 //!
 //! The data is opened read-only. That checks the log: every entry's checksum, the chain over them, and the watermark.
 //! Then the snapshot's files are read, and the whole state is scanned: its hash is computed again from all rows, and
-//! every invariant of the ledger is checked. A running node scans its state itself, up to a certain size, because apply
-//! waits meanwhile.
+//! every invariant of the ledger is checked. A running node scans its state itself, up to a certain size, because no
+//! log entry is applied meanwhile.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

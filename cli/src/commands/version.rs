@@ -1,4 +1,4 @@
-//! `holdfast version`: the build, and the cluster versions that it knows.
+//! `holdfast version`: the build, and the cluster versions that it supports.
 
 use clap::Args;
 use holdfast_ledger::next::NEXT;
@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::versions::known;
 
-/// Show the build of this program, and the versions of a cluster that it knows
+/// Show the build, and the cluster versions that it supports
 #[derive(Debug, Args)]
 pub struct VersionArgs {
     /// Print one JSON object

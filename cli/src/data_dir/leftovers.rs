@@ -18,7 +18,8 @@ pub struct Leftovers {
     keeps: bool,
 }
 
-/// Returns the names of all files in a directory. A part of them is an error, because the others would look new.
+/// Returns the names of all files in a directory. A partial listing is an error, because the missing files would look
+/// new.
 fn names(folder: &Path) -> io::Result<BTreeSet<OsString>> {
     fs::read_dir(folder)?.map(|entry| Ok(entry?.file_name())).collect()
 }
@@ -50,7 +51,7 @@ impl Drop for Leftovers {
         let Ok(present) = names(&self.data) else { return };
         for name in present.difference(&self.before) {
             let path = self.data.join(name);
-            // The command's own error counts. This one would only hide it.
+            // Ignored, so that it does not hide the command's own error.
             let _ = if path.is_dir() { fs::remove_dir_all(&path) } else { fs::remove_file(&path) };
         }
         if self.is_new {

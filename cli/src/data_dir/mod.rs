@@ -1,4 +1,4 @@
-//! The node's directory. One process holds it at a time, and it contains the node's signing key.
+//! The node's data directory. One process at a time holds its lock, and it contains the node's signing key.
 
 pub mod leftovers;
 pub mod offline;
@@ -37,7 +37,7 @@ pub struct Replaced {
     pub replaced_ms: u64,
 }
 
-/// A data directory that this process holds. The process releases it when it ends, however it ends.
+/// A data directory that this process has locked. The lock is released when the process exits, however it exits.
 #[derive(Debug)]
 pub struct Folder {
     path: PathBuf,
@@ -45,14 +45,14 @@ pub struct Folder {
 }
 
 impl Folder {
-    /// Takes the directory for this process, and makes it if it does not exist.
+    /// Locks the directory for this process, and creates it if it does not exist.
     pub fn take(path: &Path) -> Result<Folder, Failure> {
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
         make_private(path).map_err(complain)?;
         Folder::hold(path, complain)
     }
 
-    /// Takes a directory that a node has left.
+    /// Locks the existing directory of a stopped node.
     pub fn take_existing(path: &Path) -> Result<Folder, Failure> {
         check_exists(path)?;
         Folder::hold(path, |error| Failure::cannot_start(format!("--data {}: {error}", path.display())))
@@ -102,8 +102,8 @@ impl Folder {
         &self.path
     }
 
-    /// Returns the seed of the node's signing key. It is made at the first use, readable only by its owner, and never
-    /// leaves the directory: the log gets the public half.
+    /// Returns the seed of the node's signing key. It is generated at the first use, readable only by its owner, and
+    /// never leaves the directory: the log gets the public key.
     pub fn signing_seed(&self) -> Result<[u8; SEED_BYTES], Failure> {
         self.seed_or_new(KEY)
     }
@@ -118,7 +118,7 @@ impl Folder {
         seed_in(&self.path.join("notifications-key"))
     }
 
-    /// Returns the seed that signs next, if a change of the key is in progress.
+    /// Returns the seed that signs next, if a key rotation is in progress.
     pub fn next_seed(&self) -> Result<Option<[u8; SEED_BYTES]>, Failure> {
         self.seed(KEY_NEXT)
     }
@@ -180,7 +180,8 @@ fn check_exists(path: &Path) -> Result<(), Failure> {
     }
 }
 
-/// Makes a directory that only its owner can read, if it does not exist. The ledger has addresses and password hashes.
+/// Creates a directory that only its owner can read, if it does not exist. The ledger contains email addresses and
+/// password hashes.
 pub fn make_private(path: &Path) -> std::io::Result<()> {
     // The directories above may belong to everybody.
     fs::create_dir_all(path.parent().unwrap_or(Path::new("")))?;
@@ -218,13 +219,13 @@ pub fn existing_seed(path: &Path) -> Result<Option<[u8; SEED_BYTES]>, Failure> {
     }
 }
 
-/// Writes a small file so that a crash leaves all of it or none. A file that it replaces hands on its owner and its mode,
-/// so a node that could read the old file can read the new one.
+/// Writes a small file atomically. It inherits the owner and mode of the file that it replaces, so a node that could
+/// read the old file can read the new one.
 pub fn write_once(path: &Path, content: &[u8]) -> std::io::Result<()> {
     let mut fresh = path.as_os_str().to_owned();
     fresh.push(".new");
-    // A crash may have left this file. It may also be a link, by which the directory's owner leads root to another
-    // file.
+    // A crash may have left this file behind. It may also be a symlink, with which the directory's owner could redirect
+    // root's write.
     let _ = fs::remove_file(&fresh);
     let mut file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&fresh)?;
     file.write_all(content)?;

@@ -45,8 +45,8 @@ pub fn check_identity(data: &Path) -> Result<(), Failure> {
     identity.map(drop).ok_or_else(|| failure(data, &Damage::IdentityMissing.into()))
 }
 
-/// Converts an error of a data directory's own files into the end of a command. Corrupt and newer ones have their exit
-/// codes, because a restart does not fix them.
+/// Converts an error in a data directory's own files into a command failure. Corrupt and too new files have their own
+/// exit codes, because a restart does not fix them.
 pub fn unreadable(data: &Path, error: &io::Error) -> Failure {
     let inner = error.get_ref();
     if let Some(fault) = inner.and_then(|inner| inner.downcast_ref::<StorageFault>()) {
@@ -70,7 +70,7 @@ pub fn exit(fault: &StorageFault) -> Exit {
     }
 }
 
-/// Converts a fault of a node's data into the end of a command.
+/// Converts a fault in a node's data into a command failure.
 pub fn failure(data: &Path, fault: &StorageFault) -> Failure {
     let data = data.display();
     let advice = match fault {

@@ -15,7 +15,7 @@ use rustix::fs::{AtFlags, CWD, Dir, FileType, Gid, Mode, OFlags, Uid, chownat, o
 use rustix::io;
 use rustix::process::geteuid;
 
-/// Maximum number of directories within each other that are searched. Data directories and stores have fewer.
+/// The maximum directory depth that is searched. Data directories and backup stores are shallower.
 const DEPTH_MAX: usize = 6;
 
 /// A directory of another user, to which this process writes as root.
@@ -75,7 +75,8 @@ fn search(folder: &Path, each: &mut impl FnMut(&OwnedFd, &CStr, PathBuf)) -> io:
     search_in(&opened, Path::new(""), DEPTH_MAX, each)
 }
 
-/// Searches an open directory. It follows no link: the directory's owner could lead root to other files by one.
+/// Searches an open directory. It follows no symlinks, with which the directory's owner could redirect root to other
+/// files.
 fn search_in(
     folder: &OwnedFd,
     path: &Path,

@@ -1,4 +1,4 @@
-//! The first operator's token: made when a cluster begins, printed once, and stored nowhere.
+//! The first operator's token: created when a cluster is bootstrapped, printed once, and stored nowhere.
 //!
 //! The ledger gets the hash. A node that is restarted before anybody has used the token prints a new one, because
 //! nothing can show the old one again. `holdfast cluster claim-token` makes a new one as well.

@@ -1,9 +1,8 @@
-//! The addresses of the people behind a site, as an operator types them: where buyers get help, and the terms of the
-//! sale.
+//! Parses a site's contact settings: where buyers get help, and the terms of sale.
 
 use holdfast_intake::email;
 
-/// Length limit of a page's address, in bytes. All browsers take as much.
+/// The maximum length of a URL, in bytes. All browsers accept this much.
 const URL_BYTES_MAX: usize = 2_000;
 
 /// Reads an email address, also one with `mailto:` before it, or the address of a page.
@@ -16,7 +15,7 @@ pub fn help_address(text: &str) -> Result<String, String> {
     email::read(address).map_err(|unread| unread.to_string())
 }
 
-/// Reads the address of a page. It must be encrypted, so that nobody on the way can change the page.
+/// Parses the URL of a page. It must use HTTPS, so that the page cannot be altered in transit.
 pub fn page(text: &str) -> Result<String, String> {
     let text = text.trim();
     let rest = after(text, "https://").unwrap_or_default();

@@ -27,13 +27,12 @@ pub enum EventBroker {
     /// There are no consumers. Only retention empties the outbox.
     #[default]
     Nowhere,
-    /// A broker that ends with the process. After a restart it is filled again from the outbox.
+    /// An in-process broker. After a restart it is repopulated from the outbox.
     Inside,
     Nats {
         urls: Vec<String>,
         credentials: Option<PathBuf>,
-        /// Certificates of the authorities that may have signed the servers' certificates. `None`: the system's
-        /// authorities.
+        /// CA certificates for verifying the servers. `None`: the system's.
         ca: Option<PathBuf>,
     },
 }
@@ -52,7 +51,7 @@ impl EventBroker {
     }
 }
 
-/// Carries a node's events to the broker while the node leads.
+/// Relays a node's events to the broker while the node leads.
 pub struct Carrier {
     outbox: NodeOutbox,
     relay: Option<Relay<NodeOutbox>>,

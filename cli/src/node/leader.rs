@@ -1,5 +1,5 @@
-//! Logs each new leader, and when no leader is heard of. Operators who look later learn from it when nothing could be
-//! changed.
+//! Logs leader changes and periods without a leader, so that operators can later tell when the cluster accepted no
+//! writes.
 
 use std::time::{Duration, Instant};
 
@@ -9,7 +9,7 @@ const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// Time without a leader after which the log has a line about it. An election takes less.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 
-/// Watches the leader. Never ends.
+/// Watches the leader. Never returns.
 pub async fn watch(node: Node) {
     let mut logged = None;
     let mut heard = Instant::now();

@@ -1,9 +1,9 @@
-//! One node in this process: its directory, its listeners, its start and its end.
+//! One node in this process: its data directory, its listeners, startup and shutdown.
 //!
-//! `serve` and `dev` differ only in their settings. The node takes the directory, binds its listeners and reads the
-//! certificates before it stores anything, so that a wrong flag leaves nothing half-made. A node that stops on request
-//! transfers leadership first, while it still serves, and then finishes the requests in flight. A node whose storage
-//! failed stops at once, with one line and a separate exit code.
+//! `serve` and `dev` differ only in their settings. The node locks the directory, binds its listeners and reads the
+//! certificates before it stores anything, so that an invalid flag leaves no partial state. A node that stops on
+//! request transfers leadership first, while it still serves, and then finishes the requests in flight. A node whose
+//! storage failed stops at once, with one line and a separate exit code.
 
 pub mod backups;
 pub(crate) mod bootstrap;
@@ -46,7 +46,8 @@ use crate::stop;
 use crate::tls;
 use running::{End, Running, Secrets};
 
-/// Time limit for handing over and flushing at the end. A node that exceeds it replays its log instead.
+/// The timeout for the leadership transfer and the flush at shutdown. A node that exceeds it replays its log at the
+/// next start.
 const SHUTDOWN_WAIT: Duration = Duration::from_secs(3);
 
 /// The addresses of a running node.
@@ -62,7 +63,7 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
     let files = OpenFiles::claim();
     let broker = settings.bus.broker()?;
     let (folder, leftovers) = Leftovers::take(&settings.data)?;
-    // The certificates report when they end as soon as they are read.
+    // Loading the certificates already reports their expiry time.
     let recorder = observe::install();
     let Listeners { public, operator, metrics, http_addr, addresses } = Listeners::bind(&settings, files).await?;
     let tls = settings.tls.clone().map(tls::load).transpose()?;
@@ -106,8 +107,8 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
     [renewing, renewing_http, Some(watching)].into_iter().flatten().for_each(|task| task.abort());
     collectors.inspect(JoinHandle::abort);
     starting.abort();
-    // This is needed after a fault too. The storage's threads must end before the process does, because its end would
-    // crash them.
+    // This is needed after a fault too. The storage threads must stop before the process exits, or the exit would crash
+    // them.
     let _ = tokio::time::timeout(SHUTDOWN_WAIT, running.node.shutdown()).await;
     match end {
         End::Fault(fault) => Err(offline::failure(&running.settings.data, &fault)),

@@ -32,7 +32,7 @@ pub struct Inside {
 
 impl Inside {
     /// Starts the service, with its emails under `data`. It works once the cluster knows its key, until `stopping` is
-    /// raised.
+    /// set.
     pub fn start(
         self,
         data: &Path,

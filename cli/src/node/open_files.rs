@@ -1,4 +1,4 @@
-//! The number of files that this process may open, and how they are shared. A connection is an open file too.
+//! The process's file descriptor limit, and how it is divided between storage and connections.
 //!
 //! Storage comes first, because a node that cannot open a file of its log stops. Connections get the rest.
 

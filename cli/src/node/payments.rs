@@ -1,7 +1,8 @@
 //! The payments service in a node's process, for `holdfast dev` and for a cluster without a broker.
 //!
-//! Every node runs one and works on what is open while it leads, over its own routes, without a socket. The book of its
-//! bank is the process's own. It takes no payments in a cluster whose provider is Stripe.
+//! Every node runs one, which processes the open payments while the node leads, through its own routes and without a
+//! socket. Its sandbox provider keeps its charges in this process. It accepts no payments in a cluster whose provider
+//! is Stripe.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,11 +20,11 @@ use holdfast_services::system_clock;
 use crate::commands::service::publish;
 use crate::data_dir::SEED_BYTES;
 
-/// The longest pause between two looks at a payment.
+/// The maximum interval between two polls of a payment.
 const REST: Duration = Duration::from_millis(500);
 
-/// Payments in progress at a time. Each waits for the node a few times, and for longer when the node is busy. With
-/// fewer payments at a time, the buyers of a busy sale would wait for each other.
+/// The maximum number of payments in flight. Each waits for the node a few times, and for longer under load. With a
+/// lower limit, the buyers of a busy sale would queue behind each other.
 const IN_HAND_MAX: usize = 2_048;
 
 /// Works until dropped.
@@ -32,7 +33,7 @@ pub async fn run(app: App, router: Router, seed: [u8; SEED_BYTES], sandbox: Arc<
     publish(&app.node, &key).await;
     let api = Arc::new(InProcess::<Router, Body>::new(router));
     let api = Signed::new(api, key, &app.settings.issuer, system_clock());
-    // Asking the sandbox costs nothing, and it sends no webhooks.
+    // Polling the sandbox is cheap, and it sends no webhooks.
     let pauses = Pauses {
         longest: REST,
         waiting: REST,

@@ -1,5 +1,4 @@
-//! A profile in the format that profilers' tools read: `profile.proto` of google/pprof, as far as a CPU profile needs
-//! it.
+//! The pprof format: the parts of google/pprof's `profile.proto` that a CPU profile needs.
 
 use std::collections::HashMap;
 use std::time::UNIX_EPOCH;
@@ -158,7 +157,7 @@ fn is_samplers(symbol: &Symbol) -> bool {
     name.contains("pprof::") || name.starts_with("backtrace::")
 }
 
-/// A profile that is being built, with the positions of its present content.
+/// A profile that is being built, with the positions of its current content.
 #[derive(Default)]
 struct Shaping {
     profile: Profile,

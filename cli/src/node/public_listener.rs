@@ -12,7 +12,7 @@ pub struct PublicListener {
     pub listener: TcpListener,
     pub certificate: Option<Certificate>,
     pub limits: Limits,
-    /// Their connections have no limit for one address.
+    /// Trusted proxies, which are exempt from the per-address connection limit.
     pub proxies: TrustedProxies,
 }
 

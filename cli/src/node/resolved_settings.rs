@@ -51,7 +51,7 @@ pub struct Resolved {
     pub rate_limits: RateLimits,
     /// Time that a client's connection may be idle.
     pub idle_timeout: Duration,
-    /// Time for which the node is not ready and still serves, before it stops or is removed.
+    /// How long the node keeps serving after it fails readiness, before it stops or is removed.
     pub drain: Duration,
     pub cors_origins: Vec<String>,
     /// Where buyers reach a person: an email address or a page.
@@ -130,7 +130,7 @@ fn within(flag: &str, value: u32, range: RangeInclusive<u32>) -> Result<(), Fail
     }
 }
 
-/// Rejects a text that no browser sends as `Origin`. An origin has a scheme and a host in lower case, and a port if
+/// Rejects a string that no browser sends as `Origin`. An origin has a scheme and a host in lower case, and a port if
 /// that is not the scheme's own.
 fn is_origin(flag: &str, text: &str) -> Result<(), Failure> {
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
@@ -141,7 +141,7 @@ fn is_origin(flag: &str, text: &str) -> Result<(), Failure> {
     }
 }
 
-/// Rejects a text that is not `host:port`.
+/// Rejects a string that is not `host:port`.
 pub fn host_and_port(flag: &str, text: &str) -> Result<(), Failure> {
     let port = text.rsplit_once(':').filter(|(host, _)| !host.is_empty()).map(|(_, port)| port.parse::<u16>());
     match port {

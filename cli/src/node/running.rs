@@ -45,7 +45,7 @@ use crate::stop::{self, raised};
 /// Interval between two attempts to publish the node's key while there is no quorum.
 const KEY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Why a node ends.
+/// Why a node stops.
 pub enum End {
     Asked,
     Fault(StorageFault),
@@ -74,12 +74,12 @@ pub struct Running {
     addresses: Addresses,
     files: OpenFiles,
     broker: Option<SharedBroker>,
-    /// The change of the signing key.
+    /// The rotation of the signing key.
     rotation: Arc<Rotation>,
     /// The sandbox provider, if it runs in the node's process.
     sandbox: Option<Arc<Sandbox>>,
     serving: Serving,
-    /// Raised when the listeners are to end.
+    /// Set when the listeners must stop.
     stop: watch::Sender<bool>,
 }
 
@@ -153,7 +153,7 @@ impl Running {
         let Secrets { signing, payments, notifications } = secrets;
         let app = self.app(signing, carrier.overview());
         let routes = router(app.clone());
-        // The built-in sandbox bank serves its own 3-D Secure page.
+        // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
         let tasks = self.start_tasks(&app, &routes, payments, notifications, carrier)?;
         let public = tokio::spawn(public.serve(pages, raised(self.stop.subscribe())));
@@ -234,8 +234,8 @@ impl Running {
         App::new(self.node.clone(), key, settings)
     }
 
-    /// Resolves when the node has to end. A broken invariant does not end it. Such a node applies no more entries, but
-    /// still serves its state. A restart would only bring it to the same entry again.
+    /// Resolves when the node must stop. A violated invariant does not stop it: such a node applies no more entries,
+    /// but still serves its state. A restart would only bring it to the same entry again.
     async fn ended(&self, stopped: Pin<&mut impl Future<Output = ()>>) -> End {
         let fatal = async {
             match self.node.fatal().await {
@@ -251,8 +251,8 @@ impl Running {
     }
 }
 
-/// Makes the cluster accept this node's tokens, and tries again while there is no quorum. A key that is already
-/// registered stays registered.
+/// Makes the cluster accept this node's tokens, and retries while there is no quorum. A key that is already registered
+/// stays registered.
 async fn publish(node: &Node, key: &SigningKey) {
     let known = |keys: Vec<(String, NodeKey)>| keys.iter().any(|(key_id, _)| key_id == key.key_id());
     loop {
@@ -267,7 +267,7 @@ async fn publish(node: &Node, key: &SigningKey) {
     }
 }
 
-/// Prints the token for the first operator, if this node begins a cluster that has none yet.
+/// Prints the token for the first operator, if this node bootstraps a cluster that has none yet.
 async fn offer_operator(begins: bool, node: Node, url: String) {
     if begins && let Some(token) = bootstrap::token(&node).await {
         say!("first operator: sign in and enter {token} at {url}/operator/claim (it works once)");

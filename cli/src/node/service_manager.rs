@@ -8,7 +8,7 @@ use sd_notify::NotifyState;
 const STARTING_INTERVAL: Duration = Duration::from_secs(10);
 const STARTING_WAIT: Duration = Duration::from_secs(60);
 
-/// Asks for more time as long as this runs, because a node may have to replay a long log first.
+/// Keeps extending the start timeout while this runs, because a node may have to replay a long log first.
 pub async fn starting() {
     loop {
         tell(&[NotifyState::ExtendTimeoutUsec(STARTING_WAIT.as_micros() as u32)]);
@@ -16,7 +16,7 @@ pub async fn starting() {
     }
 }
 
-/// Reports that the node has started, and its present activity.
+/// Reports that the node has started, and its current activity.
 pub fn ready(status: &str) {
     tell(&[NotifyState::Ready, NotifyState::Status(status)]);
 }

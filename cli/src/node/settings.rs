@@ -1,7 +1,7 @@
 //! The settings of a node: flags, `HOLDFAST_*` variables, or a TOML file, all with the same names.
 //!
-//! One struct serves all three, so they cannot diverge. A flag wins over a variable, a variable over the file, and the
-//! file over the default. An unknown key in the file is an error that names it.
+//! One struct serves all three, so they cannot diverge. Precedence is flag, variable, file, default. An unknown key in
+//! the file is an error that names it.
 //!
 //! These settings contain no rules of the sale (lock time, limits). Those are policy in the replicated state, so that
 //! every node applies the same ones.
@@ -63,7 +63,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     pub public_url: Option<String>,
 
-    /// Certificate chain (PEM) for clients: --http then speaks HTTPS and HTTP/2. It is read again when it changes
+    /// Certificate chain (PEM) for clients: --http then speaks HTTPS and HTTP/2. It is reloaded when it changes
     #[arg(long, env = "HOLDFAST_HTTP_TLS_CERT", value_name = "FILE")]
     pub http_tls_cert: Option<PathBuf>,
 
@@ -71,29 +71,28 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_HTTP_TLS_KEY", value_name = "FILE")]
     pub http_tls_key: Option<PathBuf>,
 
-    /// Proxies that may name the visitor of a request, by Forwarded or X-Forwarded-For: addresses or networks such as
-    /// 10.0.0.0/8
+    /// Proxies that are trusted to report the client address in Forwarded or X-Forwarded-For: addresses or networks
+    /// such as 10.0.0.0/8
     #[arg(long, env = "HOLDFAST_TRUSTED_PROXIES", value_delimiter = ',', value_name = "NETWORK")]
     pub trusted_proxies: Option<Vec<String>>,
 
-    /// Requests that the address of one visitor may send in a minute [default: 6000]
+    /// Requests per minute allowed from one client address [default: 6000]
     #[arg(long, env = "HOLDFAST_REQUESTS_PER_VISITOR", value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub requests_per_visitor: Option<u32>,
 
-    /// Sign-ins, sign-ups and emails that the address of one visitor may request in a minute [default: 60]
+    /// Sign-ins, sign-ups and emails per minute allowed from one client address [default: 60]
     #[arg(long, env = "HOLDFAST_SIGN_INS_PER_VISITOR", value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub sign_ins_per_visitor: Option<u32>,
 
-    /// Writes that one account may send in a minute [default: 1200]
+    /// Writes per minute allowed for one account [default: 1200]
     #[arg(long, env = "HOLDFAST_WRITES_PER_ACCOUNT", value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub writes_per_account: Option<u32>,
 
-    /// Passwords that may be tried for one account in five minutes [default: 30]
+    /// Password attempts allowed for one account in five minutes [default: 30]
     #[arg(long, env = "HOLDFAST_GUESSES_PER_ACCOUNT", value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub guesses_per_account: Option<u32>,
 
-    /// Time that a client's connection may be idle, in seconds; it must be longer than that of the load balancer
-    /// [default: 90]
+    /// Idle timeout of client connections, in seconds; it must be longer than the load balancer's [default: 90]
     #[arg(long, env = "HOLDFAST_IDLE_TIMEOUT_S", value_name = "SECONDS", value_parser = clap::value_parser!(u32).range(1..=86_400))]
     pub idle_timeout_s: Option<u32>,
 
@@ -114,7 +113,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_TERMS_URL", value_name = "URL")]
     pub terms_url: Option<String>,
 
-    /// Begin a new cluster with this node alone; ignored if the directory belongs to a cluster. Without this and
+    /// Bootstrap a new cluster with this node alone; ignored if the directory belongs to a cluster. Without this and
     /// --join, a new node waits for `holdfast cluster init` or `add`
     #[arg(long, env = "HOLDFAST_BOOTSTRAP", num_args = 0..=1, default_missing_value = "true", value_name = "BOOL")]
     pub bootstrap: Option<bool>,
@@ -128,7 +127,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_JOIN_TOKEN", hide_env_values = true, value_name = "TOKEN")]
     pub join_token: Option<String>,
 
-    /// Let no node join through this one without a token that works once; `holdfast cluster add` and `init` bring their
+    /// Require a single-use token from nodes that join through this one; `holdfast cluster add` and `init` supply their
     /// own
     #[arg(long, env = "HOLDFAST_REQUIRE_JOIN_TOKEN", num_args = 0..=1, default_missing_value = "true", value_name = "BOOL")]
     pub require_join_token: Option<bool>,
@@ -166,7 +165,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_NATS", hide_env_values = true, value_delimiter = ',', value_name = "URL")]
     pub nats: Option<Vec<String>>,
 
-    /// The certificate of the node, its key and the authorities; flags of all commands
+    /// The node's certificate, its key and the CA certificates; flags of all commands
     #[arg(skip)]
     pub tls_cert: Option<PathBuf>,
     #[arg(skip)]
@@ -178,8 +177,7 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_NATS_CREDENTIALS", value_name = "FILE")]
     pub nats_credentials: Option<PathBuf>,
 
-    /// Certificates (PEM) of the authorities that may have signed NATS's certificate, instead of the system's; the
-    /// connection must then be encrypted
+    /// CA certificates (PEM) for verifying NATS, instead of the system's; TLS is then required
     #[arg(long, env = "HOLDFAST_NATS_CA", value_name = "FILE")]
     pub nats_ca: Option<PathBuf>,
 
@@ -210,7 +208,7 @@ pub struct Settings {
     pub stripe_script: Option<String>,
 }
 
-/// Returns a reader that names the flag in its refusal.
+/// Returns a parser that names the flag in its error.
 fn contact(flag: &'static str, read: fn(&str) -> Result<String, String>) -> impl Fn(String) -> Result<String, Failure> {
     move |typed| read(&typed).map_err(|error| Failure::usage(format!("{flag} {typed}: {error}")))
 }

@@ -1,5 +1,5 @@
-//! Starts a node: it continues on its directory, begins a cluster or joins one. A new node may have to wait for an
-//! operator's order first.
+//! Starts a node: it resumes from its data directory, bootstraps a cluster, or joins one. A new node may have to wait
+//! for an operator's instruction first.
 
 use std::sync::Arc;
 
@@ -21,8 +21,8 @@ use crate::node::service_manager;
 use crate::node::settings::Resolved;
 use crate::versions;
 
-/// Completes the settings with an operator's order. If they do not tell how a new directory begins, the node waits for
-/// `holdfast cluster init` or `add`. `listeners`: the public one and the operators'.
+/// Completes the settings with an operator's instruction. If they do not tell whether a new node bootstraps or joins,
+/// the node waits for `holdfast cluster init` or `add`. `listeners`: the public one and the operators'.
 pub async fn told(
     mut settings: Resolved,
     folder: &Folder,

@@ -1,4 +1,4 @@
-//! The heartbeat interval and the election timeout of a node. Either follows from the other.
+//! The heartbeat interval and the election timeout of a node. Either can be derived from the other.
 
 use holdfast_raft::settings::Settings;
 

@@ -1,6 +1,6 @@
 //! A cluster of real processes on loopback, for `demo`, the replay driver and the crash tests.
 //!
-//! Each node is this same program, started as `serve` with a pipe on its standard input. When the parent ends, however
+//! Each node is this same binary, started as `serve` with a pipe on its standard input. When the parent ends, however
 //! it ends, the pipe closes and the node stops. So children never outlive it.
 
 use std::fs::File;
@@ -18,12 +18,12 @@ use crate::node::operator::StatusView;
 use crate::testbed::faulty_network::Net;
 use crate::tls::{self, OperatorClient};
 
-/// Time limit for all nodes of a fresh cluster to become voters.
+/// Timeout for all nodes of a fresh cluster to become voters.
 const FORM_TIMEOUT: Duration = Duration::from_secs(60);
-/// Time limit for a status request, so that a dying node does not delay the others' status.
+/// Timeout for a status request, so that a dying node does not delay the others' status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 const BOOK_TIMEOUT: Duration = Duration::from_secs(10);
-/// Time limit for a node to stop on request.
+/// Timeout for a node to stop on request.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two checks of the nodes.
 const LOOK_INTERVAL: Duration = Duration::from_millis(10);
@@ -35,9 +35,9 @@ const PORT_TRIES_MAX: usize = 100;
 /// The options of the nodes.
 #[derive(Debug, Clone)]
 pub struct Plan {
-    /// The `holdfast` program, or one that understands `serve` in the same way.
+    /// The `holdfast` binary, or one that understands `serve` in the same way.
     pub program: PathBuf,
-    /// Each node gets a folder and a log file below this one.
+    /// Each node gets a directory and a log file below this one.
     pub dir: PathBuf,
     pub nodes: usize,
     /// Further flags for every node.
@@ -54,7 +54,7 @@ pub struct Member {
     /// Variables of the node's environment.
     pub env: Vec<(&'static str, String)>,
     peer: SocketAddr,
-    /// The flags for its start on a new folder.
+    /// The flags for its start on a new directory.
     start: Vec<String>,
     child: Option<Child>,
 }
@@ -102,8 +102,8 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// Starts one more node, which begins as these flags say. Without any, it waits for an operator's order. Returns
-    /// its index.
+    /// Starts one more node, which begins as these flags say. Without any, it waits for an operator's instruction.
+    /// Returns its index.
     pub fn grow(&mut self, start: Vec<String>) -> Result<usize, Failure> {
         let index = self.members.len();
         let complain = |error: io::Error| Failure::cannot_start(format!("{}: {error}", self.plan.dir.display()));
@@ -117,7 +117,7 @@ impl Cluster {
         Ok(index)
     }
 
-    /// Restarts a stopped node on its old folder.
+    /// Restarts a stopped node on its old directory.
     pub fn restart(&mut self, index: usize) -> Result<(), Failure> {
         let member = &mut self.members[index];
         assert!(member.child.is_none(), "only a stopped node is started");
@@ -186,7 +186,7 @@ impl Cluster {
         self.members.iter().map(|member| format!("http://{}", member.http)).collect()
     }
 
-    /// Returns each node's status; `None` for a node that does not answer.
+    /// Returns each node's status; `None` for a node that does not respond.
     pub async fn status(&self) -> Vec<Option<StatusView>> {
         let mut all = Vec::with_capacity(self.members.len());
         for member in &self.members {
@@ -195,7 +195,7 @@ impl Cluster {
         all
     }
 
-    /// Returns the charges of the running nodes' built-in banks since their start. Those of a killed node are lost.
+    /// Returns the charges of the running nodes' sandbox providers since their start. Those of a killed node are lost.
     pub async fn charges(&self) -> Result<Vec<ChargeView>, Failure> {
         let mut all = Vec::new();
         for member in self.members.iter().filter(|member| member.is_running()) {
@@ -335,7 +335,7 @@ fn leader_of(all: &[Option<StatusView>]) -> Option<usize> {
         .map(|(index, _)| index)
 }
 
-/// Returns three free loopback addresses. Another program may take one before the node does, and the node then reports
+/// Returns three free loopback addresses. Another process may take one before the node does, and the node then reports
 /// that.
 fn free_addresses() -> io::Result<[SocketAddr; 3]> {
     // All are held until all are found, so that they differ.
@@ -347,7 +347,7 @@ fn free_addresses() -> io::Result<[SocketAddr; 3]> {
     Ok(addresses)
 }
 
-/// Returns a port below those that the system gives to connections, any of which might take it before the node does.
+/// Returns a port below the ephemeral range, so that no outgoing connection takes it before the node does.
 pub fn free_port() -> io::Result<TcpListener> {
     for _ in 0..PORT_TRIES_MAX {
         match TcpListener::bind(("127.0.0.1", rand::random_range(PORTS))) {

@@ -1,6 +1,6 @@
-//! All parts that sell tickets, as processes on loopback: nodes, a broker, and the services beside them.
+//! All parts that sell tickets, as processes on loopback: nodes, a broker, and the services.
 //!
-//! `demo` shows them, and the fault tests kill one after the other. Every part is the real program.
+//! `demo` shows them, and the fault tests kill one after the other. Every part is the real binary.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -13,7 +13,7 @@ use crate::testbed::cluster::{Cluster, Plan};
 use crate::testbed::guard::Guarded;
 use crate::testbed::nats_server::NatsServer;
 
-/// Time limit for a service to become ready.
+/// Timeout for a service to become ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The programs to start.
@@ -67,8 +67,8 @@ impl Deployment {
         Ok(deployment)
     }
 
-    /// Starts `copies` more of `payments` or `notifications`, with the broker at `nats`, and waits until they are
-    /// ready.
+    /// Starts `copies` more instances of `payments` or `notifications`, with the broker at `nats`, and waits until they
+    /// are ready.
     pub async fn add_service(
         &mut self,
         service: &str,

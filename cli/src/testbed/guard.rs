@@ -19,7 +19,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use crate::failure::Failure;
 use crate::stop;
 
-/// Time limit for the program to end after SIGTERM, before SIGKILL.
+/// Timeout for the program to end after SIGTERM, before SIGKILL.
 const STOP_TIMEOUT: Duration = Duration::from_secs(20);
 /// Interval between two checks of a log, or of a process that is to end.
 const LOOK_INTERVAL: Duration = Duration::from_millis(10);
@@ -47,7 +47,7 @@ pub async fn run(args: GuardArgs) -> Result<(), Failure> {
     let pid = child.id().and_then(|id| Pid::from_raw(id as i32)).expect("a child that was not waited for has an id");
     say!("{}", pid.as_raw_nonzero());
     let mut closed = std::pin::pin!(stop::stdin_closed());
-    // Ctrl-C reaches the whole group of processes. The program answers it itself, and its guard waits for that.
+    // Ctrl-C reaches the whole process group. The child handles it itself, and its guard waits for it to exit.
     let mut asked = std::pin::pin!(stop::requested());
     let mut was_asked = false;
     let status = loop {

@@ -1,4 +1,4 @@
-//! A nats-server on loopback, which `demo` and the fault tests start, kill, pause, wipe and set back.
+//! A nats-server on loopback, which `demo` and the fault tests start, kill, pause, wipe and roll back.
 //!
 //! There are no clusters of brokers. The stream is a cache of the outbox, so one broker shows everything that can
 //! happen to it.
@@ -14,7 +14,7 @@ use crate::failure::Failure;
 use crate::testbed::cluster::free_port;
 use crate::testbed::guard::Guarded;
 
-/// Time limit for a broker to become ready. It reads its store first.
+/// Timeout for a broker to become ready. It reads its store first.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two attempts to reach it.
 const LOOK_INTERVAL: Duration = Duration::from_millis(10);
@@ -93,7 +93,7 @@ impl NatsServer {
         }
     }
 
-    /// Halts the broker: connections stay open, and nothing answers.
+    /// Suspends the broker: connections stay open, but it does not respond.
     pub fn pause(&self) -> io::Result<()> {
         self.running.as_ref().map_or(Ok(()), |running| running.signal(Signal::STOP))
     }

@@ -22,7 +22,7 @@ use crate::failure::Failure;
 const ROWS_PAGE: usize = 100;
 /// Number of messages that are fetched at once.
 const BATCH: usize = 500;
-/// Time limit for the broker to deliver the next messages.
+/// Timeout for the broker to deliver the next messages.
 const FETCH_WAIT: Duration = Duration::from_secs(5);
 const ACK_WAIT: Duration = Duration::from_secs(60);
 
@@ -36,7 +36,7 @@ pub struct Scan {
     pub gaps: u64,
     /// The last version of each entity.
     pub versions: BTreeMap<String, u64>,
-    /// The names of the mails that must have been sent for these events, and of those that may have been.
+    /// The names of the emails that must have been sent for these events, and of those that may have been.
     pub mails_must: BTreeSet<String>,
     pub mails_may: BTreeSet<String>,
 }
@@ -50,7 +50,7 @@ pub fn broker(url: &str) -> Result<SharedBroker, Failure> {
 /// Returns the number of the stream's last message; `None` if there is no stream of the ledger.
 ///
 /// # Errors
-/// Fails if the broker does not answer.
+/// Fails if the broker does not respond.
 pub async fn last(url: &str) -> Result<Option<u64>, Failure> {
     let complain = |error: BrokerError| Failure::unreachable(format!("{url}: {error}"));
     let connection = broker(url)?.connect().await.map_err(complain)?;
@@ -66,7 +66,7 @@ pub async fn last(url: &str) -> Result<Option<u64>, Failure> {
 /// Reads the whole stream of the newest lineage, and returns every message by its number.
 ///
 /// # Errors
-/// Fails if the broker does not answer, has no such stream, or ends it before its own last number.
+/// Fails if the broker does not respond, has no such stream, or ends it before its own last number.
 pub async fn read(url: &str) -> Result<BTreeMap<u64, Message>, Failure> {
     let complain = |error: BrokerError| Failure::unreachable(format!("{url}: {error}"));
     let connection = broker(url)?.connect().await.map_err(complain)?;
@@ -158,7 +158,7 @@ impl Scan {
         }
         let (entity, version) = (envelope.entity.to_string(), envelope.version);
         match envelope.event_type {
-            // Buyers who pay at once get no mail about their remaining time.
+            // Buyers who pay at once get no email about their remaining time.
             EventType::OrderCreated => {
                 self.mails_may.extend(["locked", "turn"].map(|template| format!("{template}.{entity}.{version}")));
             }

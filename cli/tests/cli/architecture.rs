@@ -1,5 +1,5 @@
 //! Checks the structure of the repository: imports between files, and the paths and dependencies that documents name.
-//! `docs/ARCHITECTURE.md` also lists words that a folder must not contain.
+//! `docs/ARCHITECTURE.md` also lists words that a directory must not contain.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -100,15 +100,15 @@ const ABSENCES: &[Absence] = &[
     },
 ];
 
-/// Crates in which no more than [`CIRCLE_FILES_MAX`] files import each other in a circle, all of one room.
+/// Crates in which an import cycle has at most [`CIRCLE_FILES_MAX`] files, all in one top-level module.
 const LAYERED: &[&str] = &["api", "bench", "cli", "events", "intake", "ledger", "raft", "services", "sim"];
 const CIRCLE_FILES_MAX: usize = 7;
 
-/// The folders and files of `api/src` from the bottom up. Each imports only from those before it.
+/// The directories and files of `api/src` from the bottom up. Each imports only from those before it.
 const API_FLOORS: &[&str] =
     &["wire", "app", "extract", "routes", "services", "operator", "openapi", "cors", "middleware", "pages", "router"];
 
-/// Returns the room of a module: the folder or file at the top of its crate.
+/// Returns the top-level directory or file of its crate that a module belongs to.
 fn room(module: &str) -> &str {
     module.split("::").next().unwrap_or_default()
 }
@@ -211,7 +211,7 @@ fn paths_in_documents_exist() {
             continue;
         }
         let text = fs::read_to_string(&page).expect("a readable page");
-        // Texts in backticks, outside blocks of code.
+        // Strings in backticks, outside code blocks.
         let prose = text.split("\n```").step_by(2).flat_map(str::lines);
         for path in prose.flat_map(|line| line.split('`').skip(1).step_by(2)) {
             let folder = path.split_once('/').map(|(folder, _)| folder);
@@ -233,7 +233,7 @@ fn every_rule_is_in_the_architecture_document() {
 }
 
 /// Planted bugs, and the version for tests of upgrades, are features that only the simulator and the tests turn on.
-/// Cargo reports the features of an ordinary build of the program.
+/// Cargo reports the features of an ordinary build of the binary.
 #[test]
 fn the_shipped_program_has_no_test_features() {
     let tree = |features: &str| {

@@ -13,7 +13,7 @@ impl Imports {
     pub fn of(src: &Path) -> Imports {
         let mut sources = BTreeMap::new();
         read(src, "", &mut sources);
-        // A crate with a program alone has no `lib.rs`.
+        // A binary-only crate has no `lib.rs`.
         sources.entry(String::new()).or_default();
         assert!(sources.len() > 1, "no sources in {}", src.display());
         let imports = sources.iter().map(|(module, text)| {
@@ -28,7 +28,7 @@ impl Imports {
         self.0.iter().flat_map(|(from, named)| named.iter().map(|to| (from.as_str(), to.as_str())))
     }
 
-    /// Returns the groups of modules that each reach all others of their group.
+    /// Returns the import cycles, as strongly connected components.
     pub fn circles(&self) -> Vec<Vec<&str>> {
         let reached: BTreeMap<&str, BTreeSet<&str>> =
             self.0.keys().map(|from| (from.as_str(), self.reach(from))).collect();
@@ -74,7 +74,7 @@ fn file_of(sources: &BTreeMap<String, String>, mut path: Vec<String>) -> String 
     path.join("::")
 }
 
-/// Collects the paths into its own crate that a file names, outside comments, texts and unit tests.
+/// Collects the paths into its own crate that a file names, outside comments, strings and unit tests.
 struct Names<'a> {
     tokens: Vec<&'a str>,
     found: Vec<Vec<String>>,

@@ -1,4 +1,5 @@
-//! The files of backups, each under its checksum. They travel in pieces, so that long ones need little memory.
+//! The files of backups, each stored under its checksum. They are streamed in chunks, so that large ones need little
+//! memory.
 
 use std::time::Duration;
 
@@ -14,9 +15,9 @@ use crate::failure::{Exit, Failure};
 use crate::hex::hex;
 
 const BLOBS: &str = "blobs";
-/// The longest file of a backup, in bytes.
+/// The maximum size of a backup file, in bytes.
 pub const FILE_BYTES_MAX: u64 = 64 << 30;
-/// Longer files are sent in parts of this length, in bytes. S3 takes at most 10,000 parts.
+/// Larger files use a multipart upload with parts of this size, in bytes. S3 accepts at most 10,000 parts.
 pub(super) const PART_BYTES: usize = 8 << 20;
 /// How many parts of a file are sent at once.
 const PARTS_MAX: usize = 2;
@@ -52,8 +53,8 @@ impl Store {
         Ok(Upload { store: self, path, parts, whole: Vec::new() })
     }
 
-    /// Reads a file piece by piece, and compares its checksum at the end. If this fails, the pieces that `take` got are
-    /// worthless.
+    /// Streams a file in chunks, and verifies its checksum at the end. If that fails, the chunks that `take` got must
+    /// be discarded.
     pub async fn read_file(
         &self,
         file: &FileView,
@@ -119,7 +120,7 @@ pub struct Upload<'a> {
 }
 
 impl Upload<'_> {
-    /// Adds a piece. Waits while too many parts are being sent.
+    /// Adds a chunk. Waits while too many parts are in flight.
     pub async fn write(&mut self, piece: Bytes) -> Result<(), Failure> {
         match &mut self.parts {
             Some(parts) => {

@@ -1,8 +1,8 @@
 //! The store for backups: a directory, or a bucket with the S3 protocol.
 //!
 //! `blobs/<sha256>` are the files of all backups, and `backups/<name>.json` are the manifests. A manifest is written
-//! last, so that its files are there. An object is written as a whole or not at all. Every request has a timeout,
-//! because a network file system may hang without an error.
+//! last, so that its files are there. Objects are written atomically. Every request has a timeout, because a network
+//! file system may hang without an error.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -27,13 +27,13 @@ pub const MANIFESTS: &str = "backups";
 pub const TIMEOUT: Duration = Duration::from_secs(120);
 /// A request that carries megabytes may take this many times as long.
 const TRANSFER_FACTOR: u32 = 5;
-/// The longest object that is read in one piece, in bytes.
+/// The maximum size of an object that is read in one request, in bytes.
 const SMALL_BYTES_MAX: u64 = 64 << 20;
 
-/// A place for backups.
+/// A backup store.
 pub struct Store {
     objects: Arc<dyn ObjectStore>,
-    /// The place, as typed.
+    /// The location, as typed.
     name: String,
     timeout: Duration,
 }
@@ -88,7 +88,7 @@ impl Store {
         Ok(Store { objects, name: place.into(), timeout })
     }
 
-    /// Returns the place, as typed.
+    /// Returns the location, as typed.
     pub fn name(&self) -> &str {
         &self.name
     }

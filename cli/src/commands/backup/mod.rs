@@ -21,7 +21,7 @@ use crate::node::backups::serve_steps;
 use crate::operator_client::Reach;
 use crate::versions;
 
-/// The most corrupt files that a message lists.
+/// The maximum number of corrupt files that a message lists.
 const DAMAGED_SHOWN_MAX: usize = 16;
 
 /// Back a cluster up, and restore one from a backup

@@ -16,7 +16,7 @@ const IN_PROGRESS_WAIT: Duration = Duration::from_secs(5);
 /// The progress of a joining node. It is drawn on a terminal only.
 pub struct Bar {
     bar: ProgressBar,
-    /// The most entries that the joining node was behind.
+    /// The joining node's largest lag so far, in entries.
     most: u64,
 }
 
@@ -40,7 +40,7 @@ impl Bar {
     }
 }
 
-/// Plans the change again until nothing is in its way, and returns the last plan.
+/// Replans the change until nothing blocks it, and returns the last plan.
 ///
 /// It waits a moment for another change to end, and at most `wait_s` seconds for a joining node that is unavailable or
 /// behind.

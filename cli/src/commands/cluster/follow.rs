@@ -1,4 +1,4 @@
-//! `holdfast cluster status --follow`: a line whenever the cluster can bear more or fewer failures than before.
+//! `holdfast cluster status --follow`: prints a line whenever the cluster's fault tolerance changes.
 //!
 //! The operators' pod runs it, and its log is the history of the cluster's health.
 
@@ -15,7 +15,7 @@ const LOOK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Prints the outlook at once and after each change, until a signal ends it.
 pub async fn run(reach: &Reach) -> Result<(), Failure> {
-    // Wrong flags end it here. Later problems are printed like everything else.
+    // Invalid flags end the command here. Later problems are printed as status lines.
     Operators::new(reach)?;
     let mut stopped = std::pin::pin!(stop::requested());
     let mut printed = String::new();

@@ -1,4 +1,4 @@
-//! `holdfast cluster init` and `add`: orders for nodes that wait.
+//! `holdfast cluster init` and `add`: tell waiting nodes to bootstrap or join a cluster.
 
 use std::time::{Duration, Instant};
 
@@ -20,7 +20,7 @@ const NOTHING: Option<&Value> = None;
 /// A learner that is at most this many entries behind has caught up, as the leader sees it by default.
 const CAUGHT_UP_ENTRIES: u64 = 1_000;
 
-/// Options of both orders.
+/// Options of both commands.
 #[derive(Debug, Args)]
 struct Welcoming {
     /// Time to wait until the nodes have started, are members and have caught up, in seconds
@@ -41,13 +41,13 @@ pub struct InitArgs {
 
 #[derive(Debug, Args)]
 pub struct AddArgs {
-    /// Operator address of the node that waits
+    /// Operator address of the waiting node
     #[arg(value_name = "ADDR")]
     node: String,
     /// The node stays a learner, which serves stale reads and never votes
     #[arg(long, conflicts_with = "in_place_of")]
     learner: bool,
-    /// The node takes this member's place once it has caught up and that member is unavailable
+    /// Replace this member once the node has caught up and that member is unavailable
     #[arg(long, value_name = "NODE")]
     in_place_of: Option<NodeName>,
     #[command(flatten)]
@@ -56,7 +56,7 @@ pub struct AddArgs {
     pub reach: Reach,
 }
 
-/// Begins a cluster on the first of the addresses; the others join it. All nodes must be waiting for this.
+/// Bootstraps a cluster on the first address, and joins the others to it. All nodes must be waiting.
 pub async fn init(args: &InitArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
     let deadline = Instant::now() + Duration::from_secs(args.how.wait);
@@ -85,7 +85,7 @@ pub async fn init(args: &InitArgs) -> Result<(), Failure> {
     report(args.reach.json, Some(&plan), sentence)
 }
 
-/// Adds a node that waits, and returns once it has caught up.
+/// Adds a waiting node, and returns once it has caught up.
 pub async fn add(args: &AddArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
     let newcomer = started(&operators, &args.node, Instant::now() + Duration::from_secs(args.how.wait)).await?;
@@ -144,7 +144,7 @@ async fn caught_up(operators: &Operators, newcomer: &WaitingView, wait_s: u64) -
     plan
 }
 
-/// Waits until a node has started, and checks that it waits for an order.
+/// Waits until a node has started, and checks that it is waiting to be assigned to a cluster.
 async fn started(operators: &Operators, address: &str, deadline: Instant) -> Result<WaitingView, Failure> {
     let mut is_told = false;
     loop {
@@ -161,7 +161,8 @@ async fn started(operators: &Operators, address: &str, deadline: Instant) -> Res
     }
 }
 
-/// Checks that a node waits for an order. Only an address where nothing responds stays `Unreachable`, and is retried.
+/// Checks that a node is waiting to be assigned to a cluster. Only an address where nothing responds stays
+/// `Unreachable`, and is retried.
 async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Failure> {
     match operators.ask_at(address, "/cluster/waiting", NOTHING).await {
         Err(failure) if failure.code == ErrorCode::Unreachable && !failure.message.contains("no response") => {
@@ -179,7 +180,7 @@ async fn order(operators: &Operators, address: &str, order: &Order) -> Result<()
     operators.ask_at::<Value>(address, "/cluster/order", Some(order)).await.map(|_| ())
 }
 
-/// Looks at the members until `reached` is true. A node that has just got its order is unavailable for a moment.
+/// Polls the members until `reached` is true. A node that has just been assigned is briefly unavailable.
 async fn until(
     operators: &Operators,
     deadline: Instant,

@@ -19,8 +19,8 @@ pub async fn answering(operators: &Operators) -> Vec<(String, StatusView)> {
     join_all(asked).await.into_iter().flatten().collect()
 }
 
-/// Returns why there is no leader, as far as the nodes at the operators' addresses know; otherwise `problem`, a node's
-/// respond.
+/// Returns why there is no leader, as far as the nodes at the operator addresses know. Falls back to `problem`, the
+/// error that a node returned.
 pub async fn look(operators: &Operators, problem: Failure) -> Failure {
     let answering = answering(operators).await;
     let Some((_, known)) = answering.iter().max_by_key(|(_, status)| status.applied_index) else { return problem };

@@ -1,4 +1,4 @@
-//! `holdfast cluster`: looks at the members and changes them, through an operator's listener.
+//! `holdfast cluster`: shows and changes the membership, through an operator listener.
 //!
 //! The leader plans every change first, and the plan is shown: the voters before and after, and how many may fail. A
 //! rejected plan names the reason and what to do instead. The exit code is 7 then, and nothing was done. A change names
@@ -33,16 +33,16 @@ use crate::operator_client::{Operators, Reach};
 use leader::planned;
 use node_name::NodeName;
 
-/// Look at the cluster's members and change them
+/// Show and change the cluster's membership
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
-    /// Begin a cluster with nodes that wait; done once in its life
+    /// Bootstrap a cluster from waiting nodes; run once per cluster
     Init(init::InitArgs),
     /// Show the members, and what one more failure would do
     Status(StatusArgs),
-    /// Show how many may fail, and a change that was left unfinished; --resume or --undo ends it
+    /// Show the fault tolerance and any unfinished membership change; --resume completes it, --undo reverts it
     Plan(PlanArgs),
-    /// Add a node that waits
+    /// Add a waiting node
     Add(init::AddArgs),
     /// Turn a learner that has caught up into a voter
     Promote(OneArgs),
@@ -50,29 +50,29 @@ pub enum ClusterCommand {
     Demote(OneArgs),
     /// Replace a member by a learner that has caught up, in one step
     Replace(ReplaceArgs),
-    /// Drain a member and remove it from the cluster; a leader hands leadership over first
+    /// Drain a member and remove it from the cluster; a leader transfers leadership first
     Remove(OneArgs),
-    /// Hand leadership to a voter
+    /// Transfer leadership to a voter
     Transfer(OneArgs),
-    /// Show the cluster's version, and which versions the members know
+    /// Show the cluster version, and the versions that each member supports
     Version(raise::VersionArgs),
-    /// Raise the cluster's version, once every member runs a build that knows it; there is no way back
+    /// Raise the cluster version, once every member runs a build that supports it; this cannot be undone
     Raise(raise::RaiseArgs),
     /// Show a new token for the first operator, while nobody has claimed that role
     ClaimToken(claim_token::ClaimTokenArgs),
     /// Tell nodes the new addresses of the others, after all have moved; nothing is lost
     Meet(meet::MeetArgs),
-    /// Make a token with which one node can join by --join, within an hour
+    /// Create a token that lets one node join with --join, valid for an hour
     Token(token::TokenArgs),
-    /// Give a node whose data is corrupt or lost a new id, which takes the place of the old one
+    /// Give a node whose data is corrupt or lost a new id, which replaces the old one
     Rejoin(rejoin::RejoinArgs),
-    /// Begin a new cluster with one member's data, after the quorum is lost for good
+    /// Start a new cluster from one member's data, after a permanent loss of quorum
     Recover(recover::RecoverArgs),
 }
 
 #[derive(Debug, Args)]
 pub struct StatusArgs {
-    /// Keep running, and print a line whenever the cluster can bear more or fewer failures than before
+    /// Keep running, and print a line whenever the cluster's fault tolerance changes
     #[arg(long)]
     follow: bool,
     #[command(flatten)]
@@ -81,10 +81,10 @@ pub struct StatusArgs {
 
 #[derive(Debug, Args)]
 pub struct PlanArgs {
-    /// Complete the change that was left unfinished
+    /// Complete the unfinished membership change
     #[arg(long, conflicts_with = "undo")]
     resume: bool,
-    /// Take back the change that was left unfinished
+    /// Revert the unfinished membership change
     #[arg(long)]
     undo: bool,
     #[command(flatten)]
@@ -118,7 +118,7 @@ pub struct ReplaceArgs {
     /// The member that leaves, by its id or one of its addresses
     #[arg(value_name = "NODE")]
     node: NodeName,
-    /// The learner that takes its place
+    /// The learner that replaces it
     #[arg(long, value_name = "NODE")]
     by: NodeName,
     #[command(flatten)]
@@ -168,7 +168,7 @@ pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
     })
 }
 
-/// Ends a change that was left unfinished, or shows whether there is one.
+/// Completes or reverts an unfinished membership change, or shows whether there is one.
 async fn plan(args: &PlanArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.make.reach)?;
     if let Some(change) = args.resume.then_some(Change::Resume).or(args.undo.then_some(Change::Undo)) {
@@ -187,7 +187,7 @@ async fn plan(args: &PlanArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Plans a change, shows the plan, and makes it.
+/// Plans a change, shows the plan, and applies it.
 async fn make(operators: &Operators, how: &Make, change: Change) -> Result<(), Failure> {
     let plan = planned(operators, Some(change.clone())).await?;
     let plan = catch_up::wait(operators, plan, how.wait).await?;

@@ -1,4 +1,4 @@
-//! `holdfast cluster version` and `raise`: shows the versions that the members know, and raises that of the cluster.
+//! `holdfast cluster version` and `raise`: shows the versions that the members support, and raises the cluster version.
 
 use clap::Args;
 use comfy_table::{Table, presets};
@@ -19,7 +19,7 @@ pub struct VersionArgs {
 
 #[derive(Debug, Args)]
 pub struct RaiseArgs {
-    /// The new version [default: the highest that the leader's build knows]
+    /// The new version [default: the highest that the leader's build supports]
     #[arg(long, value_name = "VERSION")]
     to: Option<Version>,
     /// Only check whether it can be done
@@ -29,7 +29,7 @@ pub struct RaiseArgs {
     pub reach: Reach,
 }
 
-/// Shows the cluster's version and the versions that the members know.
+/// Shows the cluster's version and the versions that the members support.
 pub async fn version(args: &VersionArgs) -> Result<(), Failure> {
     let asked = Raise { to: None, dry_run: true };
     let plan: RaisePlan = Operators::new(&args.reach)?.look("/cluster/raise", &asked).await?;
@@ -46,7 +46,7 @@ pub async fn version(args: &VersionArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Raises the version, unless a member cannot follow.
+/// Raises the version, unless a member does not support it.
 pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
     let plan: RaisePlan = operators.look("/cluster/raise", &Raise { to: args.to, dry_run: true }).await?;

@@ -1,9 +1,9 @@
-//! `holdfast cluster recover`: begins a new cluster with one member's data, after the quorum is lost for good.
+//! `holdfast cluster recover`: starts a new cluster from one member's data, after a permanent loss of quorum.
 //!
 //! This is the last resort. Everything that a majority acknowledged and this directory does not have is lost, and
 //! nothing here can tell how much that is. The directory whose last entry has the highest term loses least, and within
-//! that term the one with the highest index. This is the order by which Raft elects. Other directories that can still
-//! be read are compared first.
+//! that term the one with the highest index. This is Raft's up-to-date rule for elections. Other directories that can
+//! still be read are compared first.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -30,7 +30,7 @@ pub struct RecoverArgs {
     /// Data directory of another stopped member that can still be read; repeat it for each
     #[arg(long, value_name = "DIR")]
     other: Vec<PathBuf>,
-    /// Confirm that everything is lost that a majority acknowledged and this directory does not have
+    /// Confirm the loss of all committed entries that this directory does not have
     #[arg(long)]
     yes_lose_what_is_missing: bool,
     /// The cluster's backup store, which knows the lineages of earlier restores and records this one
@@ -39,7 +39,7 @@ pub struct RecoverArgs {
     /// Lineage of the new cluster, above that of every earlier restore or recovery [default: the next one]
     #[arg(long, value_name = "N")]
     lineage: Option<u16>,
-    /// One JSON object, for errors as well
+    /// Print one JSON object, for errors as well
     #[arg(long)]
     pub json: bool,
 }

@@ -1,9 +1,9 @@
 //! `holdfast cluster rejoin`: brings a node back under a new id after its data was corrupt or lost.
 //!
-//! It runs on the stopped node's machine. It asks the cluster first, and touches nothing of the old data until the
+//! It runs on the stopped node's machine. It queries the cluster first, and touches nothing of the old data until the
 //! cluster has admitted the new node. Then it moves the old data aside without removing it, and leaves the keys in
-//! place. The new id is a learner's. The leader puts it in the old member's place once the node runs and has caught up.
-//! The old id never votes again, because its promises to other nodes are lost with its data.
+//! place. The new id joins as a learner, and replaces the old member once the node runs and has caught up. The old id
+//! never votes again, because its durable Raft state (term, vote and log) is lost with its data.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
@@ -32,7 +32,7 @@ pub struct RejoinArgs {
     /// The node's data directory
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: PathBuf,
-    /// The member whose place the node takes [default: the one that the directory belongs to]
+    /// The member that the node replaces [default: the one that the directory belongs to]
     #[arg(long, value_name = "NODE")]
     in_place_of: Option<u64>,
     /// Only check whether it can be done
@@ -86,7 +86,7 @@ fn place(data: &Path) -> Result<Option<u64>, Failure> {
     Ok(Identity::read(&disk).ok().flatten().and_then(|identity| identity.place).map(|place| place.node_id))
 }
 
-/// Checks that the old id is a member and away, and that the others are a quorum. Returns the request to join.
+/// Checks that the old id is a member and is down, and that the others form a quorum. Returns the request to join.
 fn allowed(plan: &Plan, old: u64) -> Result<Join, Failure> {
     let Some(member) = plan.members.iter().find(|member| member.node_id == old) else {
         return Err(refused(&ChangeRefusal::NotAMember { node_id: old }));

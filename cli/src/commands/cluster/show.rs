@@ -1,4 +1,4 @@
-//! The members and a plan, for people.
+//! Human-readable output of the membership and of a plan.
 
 use std::collections::BTreeSet;
 

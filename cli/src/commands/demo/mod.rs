@@ -1,7 +1,7 @@
 //! `holdfast demo`: three nodes, a broker and both services, a sale, and the leader killed in the middle of it.
 //!
-//! Every number in the table was observed by a client, or read afterwards from the API, the broker, the bank and the
-//! emails. None comes from inside a node.
+//! Every number in the table was observed by a client, or read afterwards from the API, the broker, the sandbox
+//! provider and the emails. None comes from inside a node.
 
 mod report;
 mod setup;
@@ -32,11 +32,11 @@ use setup::Demo;
 
 /// Number of the demonstration's nodes.
 const NODES: usize = 3;
-/// Time for which a client repeats a request before it gives up.
+/// How long a client retries a request before it gives up.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// Maximum number of sign-ups in progress at once.
 const SIGN_UPS_MAX: usize = 8;
-/// Time limit for the whole sale.
+/// Timeout for the whole sale.
 const SALE_TIMEOUT: Duration = Duration::from_secs(300);
 /// Number of tickets in the list that buyers look at. A shorter list leads to more races.
 const SHELF: usize = 12;
@@ -45,7 +45,7 @@ const THINK_MS: std::ops::Range<u64> = 20..150;
 /// Interval between two price raises, in milliseconds.
 const RAISE_MS: std::ops::Range<u64> = 30..120;
 
-/// Time limit for charges, events and emails to arrive after the sale.
+/// Timeout for charges, events and emails to arrive after the sale.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(120);
 const PASSWORD: &str = "demo-password";
 const SELLER: &str = "seller@demo.example";
@@ -248,7 +248,7 @@ async fn raise_prices(sale: Arc<Sale>, seller: Seller) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The kill of the leader, as clients see it.
+/// The failover, as clients observe it.
 #[derive(Debug, Clone, Copy)]
 pub struct FailOver {
     /// Time from the kill until another node reported that it leads.

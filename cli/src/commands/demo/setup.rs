@@ -14,11 +14,11 @@ use crate::testbed::guard::Guarded;
 use crate::testbed::stream_audit::{self, Scan};
 use crate::testbed::tools;
 
-/// Time limit for the start of the bank.
+/// The timeout for the sandbox provider to start.
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two checks whether everything has arrived.
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
-/// The bank requires a key, and accepts any.
+/// The sandbox provider requires a key, and accepts any.
 const BANK_KEY: &str = "sk_test_demo";
 
 /// All parts of the demonstration. Dropping it ends all of them.
@@ -73,8 +73,8 @@ impl Demo {
         Ok(Demo { deployment, bank, bank_url, mail, http })
     }
 
-    /// Waits until all held money is charged or released, the stream has every event, and the emails are sent. After
-    /// `patience` it returns the state so far.
+    /// Waits until every authorisation is captured or voided, the stream has every event, and the emails are sent.
+    /// After `patience` it returns the state so far.
     pub async fn wait_until_idle(&self, patience: Duration) -> Result<Settled, Failure> {
         let started = Instant::now();
         let mut last = None;
@@ -118,7 +118,7 @@ impl Demo {
     pub fn stop(self) {
         let Demo { mut deployment, bank, .. } = self;
         deployment.stop();
-        // The bank has no data to lose.
+        // The sandbox provider has no data to lose.
         bank.kill();
     }
 }

@@ -10,7 +10,7 @@ use crate::node::settings::Resolved;
 use crate::tls;
 
 const DAY_S: u64 = 86_400;
-/// Certificates are usually renewed weeks before they end. One with fewer days was probably forgotten.
+/// Certificates are usually renewed weeks before they expire. One with fewer days was probably forgotten.
 const DAYS_FEW: u64 = 14;
 
 pub fn look(settings: &Resolved) -> Vec<Finding> {

@@ -10,10 +10,9 @@ use crate::tls;
 const JOIN: &str = "--join";
 const CLOCK: &str = "clock";
 const ANSWER_WAIT: Duration = Duration::from_secs(5);
-/// The clock cannot be earlier than this program: 1 January 2026, in seconds since the Unix epoch.
+/// The clock cannot be earlier than this build: 1 January 2026, in seconds since the Unix epoch.
 const BUILT_AFTER_S: u64 = 1_767_225_600;
-/// The largest difference between two clocks, in seconds. The header `Date` has whole seconds, and the response takes
-/// time.
+/// The maximum clock skew, in seconds. The header `Date` has whole seconds, and the response takes time.
 const DIFFERENCE_MAX_S: u64 = 2;
 const SET_CLOCK: &str = "synchronise the clock with NTP: timedatectl set-ntp true, or run chrony";
 

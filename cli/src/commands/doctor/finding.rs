@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::failure::{Exit, Failure};
 
-/// How bad a finding is.
+/// The severity of a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
@@ -40,7 +40,7 @@ impl Finding {
         Finding { state: State::Bad, mend: mend.into(), exit: Some(exit), ..Finding::good(check, found) }
     }
 
-    /// Reports a failure that would end the node.
+    /// Reports a failure that would stop the node.
     pub fn failed(check: &'static str, failure: &Failure, mend: impl Into<String>) -> Finding {
         Finding::bad(check, failure.exit, &failure.message, mend)
     }

@@ -39,7 +39,7 @@ pub fn is_used(data: &Path) -> bool {
 }
 
 pub fn look(data: &Path, runs: bool) -> Vec<Finding> {
-    // A missing directory will have the disk and the rights of the one above it.
+    // A missing directory will inherit its parent's file system and permissions.
     let Some(there) = data
         .ancestors()
         .map(|path| if path.as_os_str().is_empty() { Path::new(".") } else { path })

@@ -1,4 +1,4 @@
-//! Checks whether addresses are free to listen at, and whether advertised names can be looked up.
+//! Checks whether the listen addresses are free, and whether advertised names resolve.
 
 use std::io::ErrorKind;
 use std::net::{SocketAddr, TcpListener, ToSocketAddrs};
@@ -42,7 +42,7 @@ fn listener(flag: &'static str, address: SocketAddr, runs: bool) -> Finding {
     Finding::bad(flag, Exit::CannotStart, format!("{address}: {error}"), mend)
 }
 
-/// Looks up an advertised name. If this machine cannot, the other nodes most likely cannot either.
+/// Resolves an advertised name. If this machine cannot, the other nodes most likely cannot either.
 fn advertised(flag: &'static str, name: &str) -> Finding {
     match name.to_socket_addrs().map(|mut found| found.next()) {
         Ok(Some(_)) => Finding::good(flag, name),

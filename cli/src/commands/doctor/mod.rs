@@ -1,6 +1,6 @@
 //! `holdfast doctor`: lists everything that would stop a node from starting or serving, and how to fix it.
 //!
-//! It changes nothing: it makes no directory and no key. It also works while the node is running.
+//! It is read-only: it creates no directory and no key. It also works while the node is running.
 //!
 //! It deliberately does not read the stored ledger: `holdfast verify` does.
 
@@ -30,7 +30,7 @@ const PIPED_WIDTH: u16 = 120;
 /// List everything that would stop a node from starting or serving, and how to fix it
 ///
 /// Takes the settings of `holdfast serve`: flags, variables, or the file of --config. The exit code is the one that the
-/// node would end with.
+/// node would exit with.
 #[derive(Debug, Args)]
 pub struct DoctorArgs {
     #[command(flatten)]

@@ -1,7 +1,7 @@
 //! Measures the round trip to the other nodes, and compares it with the heartbeat, which is also its timeout.
 //!
 //! A running node measures over its own connections to the members, and reports their problems too. For one that is
-//! still to join, the way to the `--join` addresses is measured.
+//! still to join, the round trip to the `--join` addresses is measured.
 
 use std::time::{Duration, Instant};
 
@@ -17,7 +17,7 @@ use crate::tls;
 
 const CHECK: &str = "round trip";
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// The shortest of this many round trips counts. The first includes connecting, and any may meet a busy node.
+/// The minimum of this many round trips is used. The first includes connection setup, and any may hit a busy node.
 const SAMPLES: usize = 3;
 
 pub async fn look(settings: &Resolved, runs: bool) -> Vec<Finding> {
@@ -49,7 +49,7 @@ async fn of_running_node(operators: &Operators, address: &str) -> (Vec<(String, 
     (health.round_trip_ms.iter().map(|(id, ms)| (format!("node {id}"), *ms)).collect(), problems.collect())
 }
 
-/// Times a request that any node responds to at once. Whether it lets this certificate in does not matter.
+/// Times a request that any node responds to at once. Whether it accepts this certificate does not matter.
 async fn to_join_addresses(operators: &Operators) -> Vec<(String, u64)> {
     let mut round_trips = Vec::new();
     for address in &operators.addresses {

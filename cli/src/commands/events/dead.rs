@@ -12,11 +12,11 @@ const LETTERS_MAX: usize = 1_000;
 
 #[derive(Debug, Subcommand)]
 pub enum DeadCommand {
-    /// The letters, oldest first, at most 1000
+    /// List dead letters, oldest first, at most 1000
     List(ListArgs),
-    /// One letter with its event
+    /// Show one dead letter with its event
     Show(LetterArgs),
-    /// Send a letter to its consumer again
+    /// Redeliver a dead letter to its consumer
     Replay(LetterArgs),
 }
 

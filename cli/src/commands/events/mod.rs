@@ -1,5 +1,4 @@
-//! `holdfast events`: the stream for people, the events that no consumer could handle, and a comparison with the
-//! ledger.
+//! `holdfast events`: reads the stream, manages dead letters, and compares the stream with the ledger.
 
 mod check;
 mod dead;
@@ -15,7 +14,7 @@ use holdfast_events::broker::{Broker, BrokerError, Connection};
 use crate::commands::nats_args::NatsArgs;
 use crate::failure::{Exit, Failure};
 
-/// Time limit for a response of an operator listener.
+/// Timeout for a response of an operator listener.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
 
 /// Read the events that were relayed to NATS
@@ -50,7 +49,7 @@ impl BrokerArgs {
     }
 }
 
-/// Converts an error of the broker into the end of a command.
+/// Converts a broker error into a command failure.
 fn failed(error: BrokerError) -> Failure {
     let exit = match error {
         BrokerError::Away(_) => Exit::Unreachable,

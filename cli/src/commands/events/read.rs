@@ -130,7 +130,7 @@ async fn print(fetched: Vec<Delivery>, as_json: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Formats a message for people: number, time, type, entity, version, body.
+/// Formats a message for display: number, time, type, entity, version, body.
 pub fn line(seq: u64, message: &Message) -> String {
     let header = |name| message.header(name).unwrap_or("?");
     let body = String::from_utf8_lossy(&message.body);
@@ -138,7 +138,7 @@ pub fn line(seq: u64, message: &Message) -> String {
     format!("{seq}  {time}  {name}  {} v{}  {body}", header(header::CE_SUBJECT), header(header::VERSION))
 }
 
-/// Formats a message for programs: its number, its headers, and its body under `data`.
+/// Formats a message as JSON: its number, its headers, and its body under `data`.
 pub fn object(seq: u64, message: &Message) -> Value {
     let mut object = Map::from_iter([("streamSeq".to_string(), json!(seq.to_string()))]);
     object.insert("subject".into(), json!(message.subject));

@@ -162,7 +162,7 @@ fn node_url(typed: &str) -> Result<String, String> {
     }
     let address = typed.parse::<ListenAddress>();
     let address = address.map_err(|error| format!("{error}, and not a URL with http:// or https://"))?.to_string();
-    // A password must not travel openly to a port that expects encryption.
+    // A password must not be sent in cleartext to a port that expects TLS.
     let scheme = if address.ends_with(":443") { "https" } else { "http" };
     Ok(format!("{scheme}://{address}"))
 }

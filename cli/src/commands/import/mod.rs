@@ -38,7 +38,8 @@ pub async fn run(args: ImportArgs) -> Result<(), Failure> {
     signed_in(&args, &client, async |client, account| tickets::import(&args, &listing, client, account).await).await
 }
 
-/// Runs an import in a session of its own. One that left its session behind would in time end the seller's others.
+/// Runs an import in its own session, and signs out afterwards. Leaked sessions would eventually evict the seller's
+/// others.
 async fn signed_in(
     args: &ImportArgs,
     client: &Client,

@@ -1,4 +1,5 @@
-//! What an import prints. Texts from a file pass through [`printable`], so that none of them controls the terminal.
+//! What an import prints. Strings from a file pass through [`printable`], so that none of them can inject terminal
+//! control codes.
 
 use comfy_table::{Table, presets};
 use holdfast_intake::file::report::{Wrong, shared};
@@ -9,7 +10,7 @@ pub fn note(text: &str) {
     say_aside!("{}", printable(text));
 }
 
-/// Prints faults by line. One that many lines share is printed once.
+/// Prints errors by line. One that many lines share is printed once.
 pub fn print_faults(faults: &[Wrong]) {
     let mut faults = faults.to_vec();
     faults.sort_by_key(|fault| fault.line);

@@ -84,7 +84,7 @@ pub async fn import(
     Ok(())
 }
 
-/// Reads the plan, and fails if it has a fault or an open question.
+/// Reads the plan, and fails if it has an error or an unresolved ambiguity.
 fn read(args: &ImportArgs, bytes: &[u8], currency: Currency) -> Result<Plan, Failure> {
     let options = Options {
         columns: args.names.columns(),

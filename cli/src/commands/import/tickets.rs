@@ -99,7 +99,7 @@ impl ImportArgs {
     }
 }
 
-/// Sends the good lines in pages, and gathers what became of all.
+/// Sends the valid lines in batches, and collects the results of all lines.
 async fn send(client: &Client, account: &Account, listing: &Listing, query: &str) -> Result<Report, Failure> {
     let mut report = Report { wrong: listing.wrong().collect(), ..Report::default() };
     let bar = progress_bar(listing.tickets().count());

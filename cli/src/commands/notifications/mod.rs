@@ -19,17 +19,17 @@ use crate::commands::service::{self, ApiArgs};
 use crate::failure::Failure;
 use crate::stop;
 
-/// Names of sent emails and posts that are remembered.
+/// How many names of sent emails and webhooks are remembered.
 const SENT_NAMES_MAX: u64 = 100_000;
 /// The sender of emails that go into a directory, or to a mail server on this machine.
 const LOCAL_SENDER: &str = "Tickets <tickets@localhost>";
-/// The time between two checks of what the service needs.
+/// The interval between two readiness checks of the service's dependencies.
 const READY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Send emails to buyers and sellers, and post signed events to webhooks
 ///
-/// Any number of copies may run, because they share the events. The broker keeps the events that are still to be sent.
-/// --data only prevents that emails are sent twice after a restart.
+/// Any number of instances may run, because they share the events. The broker keeps the events that are still to be
+/// sent. --data only prevents that emails are sent twice after a restart.
 #[derive(Debug, Args)]
 pub struct NotificationsArgs {
     #[command(flatten)]
@@ -63,10 +63,10 @@ pub struct NotificationsArgs {
     /// Address of /livez, /readyz and /metrics; port 0: any free one
     #[arg(long, env = "HOLDFAST_LISTEN", value_name = "ADDR")]
     listen: Option<ListenAddress>,
-    /// Seconds after which the event of a silent instance goes to another
+    /// Seconds after which an unresponsive instance's event is redelivered to another
     #[arg(long, hide = true, value_parser = clap::value_parser!(u64).range(1..=3_600))]
     ack_wait: Option<u64>,
-    /// Stop when standard input is closed: a parent's children do not outlive it
+    /// Stop when standard input is closed, so that the process does not outlive its parent
     #[arg(long, hide = true)]
     stop_with_stdin: bool,
 }
@@ -79,7 +79,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     let sender = sender(args.from, smtp.as_deref())?;
     let broker: SharedBroker = Arc::new(args.nats.servers()?);
     let api = args.api.signed(Service::Notifications)?;
-    // Directories are made last, so that a rejected command leaves none behind.
+    // Directories are created last, so that a rejected command leaves none behind.
     let post: Arc<dyn Post> = match &smtp {
         Some(smtp) => smtp.clone(),
         None => Arc::new(folder(&args.outbox)?),
@@ -154,7 +154,7 @@ pub fn sent_log(data: Option<&Path>) -> Result<SentLog, Failure> {
     SentLog::open(&data.join("sent"), SENT_NAMES_MAX).map_err(|error| complain(&error))
 }
 
-/// Notes whether the mail server accepts the sender.
+/// Tracks whether the mail server accepts the sender.
 async fn watch_mail(smtp: Arc<Smtp>, readiness: Readiness) {
     loop {
         readiness.set("mail", !smtp.is_refused());

@@ -1,4 +1,4 @@
-//! `holdfast payments`: the service that asks the bank.
+//! `holdfast payments`: the service that calls the payment provider.
 
 mod provider;
 mod reconcile;
@@ -12,7 +12,7 @@ use crate::failure::Failure;
 /// Process payments: authorise them at the provider, and capture them once the ledger has completed the order, or void
 /// them
 ///
-/// Any number of copies may run. The open work is in the ledger, so no copy stores anything.
+/// Any number of instances may run. Open payments are in the ledger, so the instances are stateless.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub struct PaymentsArgs {
@@ -24,9 +24,9 @@ pub struct PaymentsArgs {
 
 #[derive(Debug, Subcommand)]
 enum PaymentsCommand {
-    /// Compare the provider's book with the ledger and name every difference; exit code 1 if there is one
+    /// Compare the provider's charges with the ledger and list every difference; exit code 1 if there is one
     Reconcile(reconcile::ReconcileArgs),
-    /// Run the sandbox bank as a separate program, which several copies share: no money moves
+    /// Run the sandbox provider as a separate process, which several instances share; no money moves
     Sandbox(sandbox::SandboxArgs),
 }
 

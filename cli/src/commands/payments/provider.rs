@@ -1,4 +1,4 @@
-//! Which provider, and with which secret.
+//! The flags that select the payment provider and its credentials.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -12,14 +12,14 @@ use tokio::time::timeout;
 
 use crate::failure::Failure;
 
-/// The time limit for Stripe's answer whether it accepts the key.
+/// The timeout for verifying the key with Stripe.
 const CHECK_WAIT: Duration = Duration::from_secs(5);
-/// The longest file of a secret that is read, in bytes.
+/// The maximum size of a secret's file, in bytes.
 const SECRET_BYTES_MAX: u64 = 1_024;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum ProviderName {
-    /// The built-in bank, in this process: no money moves
+    /// The built-in sandbox provider, in this process: no money moves
     Sandbox,
     /// Stripe, or a server with its API at --stripe-url
     Stripe,
@@ -40,30 +40,30 @@ pub struct ProviderArgs {
     /// live
     #[arg(long, env = "HOLDFAST_STRIPE_PUBLISHABLE_KEY", value_name = "pk_…")]
     pub stripe_publishable_key: Option<String>,
-    /// URL at which buyers reach the pages, such as https://tickets.example. Their bank sends them back to it [default:
-    /// the first URL of --api; with a live key only if it is https://]
+    /// URL at which buyers reach the pages, such as https://tickets.example. They return there after a 3-D Secure
+    /// challenge [default: the first URL of --api; with a live key only if it is https://]
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     pub public_url: Option<String>,
-    /// Requests a second that this copy sends to one of Stripe's endpoints, at most; 0: no limit. Stripe takes 25 from
-    /// all copies together
+    /// Maximum requests per second from this instance to each Stripe endpoint; 0: no limit. Stripe accepts 25 across
+    /// all instances
     #[arg(long, env = "HOLDFAST_PROVIDER_RATE", default_value_t = RATE, value_name = "N")]
     pub provider_rate: usize,
 }
 
-/// A provider that is ready to be asked.
+/// A configured provider.
 pub struct Opened {
     pub provider: Arc<dyn PaymentProvider>,
-    /// The built-in bank, if it is that.
+    /// Set if the provider is the built-in sandbox.
     pub sandbox: Option<Arc<Sandbox>>,
-    /// Stripe, if it is that.
+    /// Set if the provider is Stripe.
     pub stripe: Option<Arc<Stripe>>,
 }
 
 impl ProviderArgs {
-    /// `node`: where buyers return from their bank if no public URL is given.
+    /// Opens the provider. `node` is the 3-D Secure return URL if no public URL is given.
     ///
     /// # Errors
-    /// Settings that cannot be used.
+    /// Fails if the settings are invalid.
     pub fn open(&self, node: Option<&str>) -> Result<Opened, Failure> {
         if self.provider == ProviderName::Sandbox {
             let sandbox = Arc::new(Sandbox::default());
@@ -77,7 +77,7 @@ impl ProviderArgs {
             let checked = stripe.check_publishable(key);
             checked.map_err(|error| Failure::usage(format!("--stripe-publishable-key: {error}")))?;
         }
-        // Stripe refuses http:// for several addresses of live mode. If it did so here, nobody could pay.
+        // Stripe rejects http:// for several URLs in live mode. If it did so for this one, nobody could pay.
         let node = node.filter(|url| !stripe.is_live() || url.starts_with("https://"));
         let stripe = match self.public_url.as_deref().or(node) {
             Some(url) => stripe.returning_to(url).map_err(|error| Failure::usage(format!("--public-url: {error}")))?,
@@ -89,10 +89,11 @@ impl ProviderArgs {
 }
 
 impl Opened {
-    /// Asks Stripe whether it accepts the key and lets the account charge. Warns of settings that would stop buyers.
+    /// Checks that Stripe accepts the key and lets the account charge. Warns of settings that would keep buyers from
+    /// paying.
     ///
     /// # Errors
-    /// Stripe refuses the key. While Stripe is away, the service starts all the same.
+    /// Fails if Stripe rejects the key. If Stripe is unavailable, the service starts anyway.
     pub async fn check(&self, public_url: Option<&str>) -> Result<(), Failure> {
         let Some(stripe) = &self.stripe else { return Ok(()) };
         match public_url {

@@ -1,4 +1,4 @@
-//! `holdfast payments reconcile`: the provider's book against the ledger.
+//! `holdfast payments reconcile`: compares the provider's charges with the ledger.
 
 use clap::Args;
 use comfy_table::{Table, presets};

@@ -1,4 +1,4 @@
-//! The sandbox bank as a process: one book for several workers.
+//! The sandbox provider as a process, so that several workers share its charges.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ pub struct SandboxArgs {
     /// Address; port 0: any free one. Workers use it with --provider stripe --stripe-url http://ADDR
     #[arg(long, env = "HOLDFAST_LISTEN", default_value = "127.0.0.1:8420", value_name = "ADDR")]
     listen: ListenAddress,
-    /// Stop when standard input is closed: a parent's children do not outlive it
+    /// Stop when standard input is closed, so that the process does not outlive its parent
     #[arg(long, hide = true)]
     stop_with_stdin: bool,
 }

@@ -1,5 +1,5 @@
-//! The service as a process: follows events, sweeps, takes webhooks, and finishes the steps under way when it is
-//! stopped.
+//! The payments service as a process: consumes events, sweeps open payments, receives webhooks, and finishes the steps
+//! in flight at shutdown.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -27,30 +27,30 @@ use crate::commands::service::{self, ApiArgs, listen};
 use crate::failure::Failure;
 use crate::stop;
 
-/// Payments whose versions the inbox remembers.
+/// The number of payments whose versions the inbox remembers.
 const INBOX_ENTITIES_MAX: usize = 100_000;
-/// With events, the sweeper leaves younger payments to them. Milliseconds.
+/// With a broker, the sweeper leaves payments younger than this to the event consumer. In milliseconds.
 const SWEEP_AGE_MS: u64 = 3_000;
-/// Between two looks whether the cluster answers.
+/// The interval between two checks whether the cluster responds.
 const READY_INTERVAL: Duration = Duration::from_millis(250);
 
 #[derive(Debug, Args)]
 pub struct WorkerArgs {
     #[command(flatten)]
     api: ApiArgs,
-    /// Broker whose events are followed. Without one, the ledger's list of open payments is read once a second
+    /// Broker to consume events from. Without one, the ledger's list of open payments is polled once a second
     #[command(flatten)]
     nats: NatsArgs,
     #[command(flatten)]
     provider: ProviderArgs,
-    /// File with the secret that webhooks are signed with; or the variable HOLDFAST_WEBHOOK_SECRET. Without, none are
-    /// taken
+    /// File with the secret that webhooks are signed with; or the variable HOLDFAST_WEBHOOK_SECRET. Without it, no
+    /// webhooks are accepted
     #[arg(long, env = "HOLDFAST_WEBHOOK_SECRET_FILE", value_name = "FILE")]
     webhook_secret_file: Option<PathBuf>,
     /// Address of /livez, /readyz, /metrics and /webhooks/stripe; port 0: any free one
     #[arg(long, env = "HOLDFAST_LISTEN", value_name = "ADDR")]
     listen: Option<ListenAddress>,
-    /// Stop when standard input is closed: a parent's children do not outlive it
+    /// Stop when standard input is closed, so that the process does not outlive its parent
     #[arg(long, hide = true)]
     stop_with_stdin: bool,
 }

@@ -19,9 +19,9 @@ pub struct Picture {
 /// One node at one moment.
 pub struct NodePicture {
     pub operator: String,
-    /// `None`: it did not respond.
+    /// `None` if the node did not respond.
     pub figures: Option<Figures>,
-    /// The seconds since the previous figures, and these figures, if there are any.
+    /// The seconds since the previous scrape, and its samples, if there was one.
     before: Option<(f64, Figures)>,
 }
 
@@ -57,14 +57,14 @@ impl Figures {
 }
 
 impl NodePicture {
-    /// Returns the growth of a counter in one second; `None` without previous figures, or if the node was restarted.
+    /// Returns a counter's rate per second; `None` without a previous scrape, or if the node was restarted.
     pub fn rate(&self, name: &str) -> Option<f64> {
         let (seconds, before) = self.before.as_ref()?;
         let grown = self.figures.as_ref()?.get(name) - before.get(name);
         (grown >= 0.0 && *seconds > 0.0).then(|| grown / seconds)
     }
 
-    /// Returns the mean of a histogram's values since the previous figures, in milliseconds.
+    /// Returns the mean of a histogram's values since the previous scrape, in milliseconds.
     pub fn mean_ms(&self, name: &str) -> Option<f64> {
         let (sum, count) = (self.rate(&format!("{name}_sum"))?, self.rate(&format!("{name}_count"))?);
         (count > 0.0).then(|| sum / count * 1_000.0)
@@ -72,7 +72,7 @@ impl NodePicture {
 }
 
 impl Picture {
-    /// Returns the node whose figures represent the cluster: the leader, or else the one that has applied most.
+    /// Returns the node whose metrics represent the cluster: the leader, or else the one that has applied most.
     pub fn best(&self) -> Option<&NodePicture> {
         let answering = self.nodes.iter().filter(|node| node.figures.is_some());
         answering.max_by_key(|node| {
@@ -98,7 +98,7 @@ impl Looker {
         Ok(Looker { operators: Operators::at(operators, wait)?, looked: None })
     }
 
-    /// Fails for nodes of different clusters, whose figures must not be added up.
+    /// Fails for nodes of different clusters, whose metrics must not be added up.
     pub async fn check_one_cluster(&self) -> Result<(), Failure> {
         self.operators.check_one_cluster().await
     }

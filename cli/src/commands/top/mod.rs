@@ -24,7 +24,7 @@ use look::{Looker, Picture};
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval at which keys are read.
 const KEY_INTERVAL: Duration = Duration::from_millis(50);
-/// Time limit for a node's response. After it, the node is shown as away.
+/// The timeout for a node's response. After it, the node is shown as unavailable.
 const ANSWER_WAIT: Duration = Duration::from_secs(2);
 /// Maximum number of nodes that are shown.
 const NODES_MAX: usize = 16;
@@ -32,12 +32,12 @@ const NODES_MAX: usize = 16;
 const WIDTH: u16 = 110;
 const HEIGHT: u16 = 30;
 
-/// Watch a cluster on the terminal; q ends it
+/// Watch a cluster on the terminal; press q to quit
 #[derive(Debug, Args)]
 pub struct TopArgs {
     #[command(flatten)]
     at: Addresses,
-    /// Print one frame and end
+    /// Print one frame and exit
     #[arg(long)]
     once: bool,
 }

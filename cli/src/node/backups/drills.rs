@@ -32,7 +32,7 @@ pub fn remove_scratch(data: &Path) {
     }
 }
 
-/// Ends when this node leads and another voter drills.
+/// Resolves when this node becomes the leader and another voter can drill.
 async fn begins_to_lead(node: &Node) {
     loop {
         let status = node.status();
@@ -51,8 +51,8 @@ pub async fn run(node: &Node, from: &str, backup: &str, data: &Path) -> Result<b
     result
 }
 
-/// Runs `holdfast backup drill` as a process of the lowest priority. Returns whether it came to its end: a node that
-/// begins to lead stops it, so that all its CPUs are there for the buyers.
+/// Runs `holdfast backup drill` as a process of the lowest priority. Returns whether it ran to completion: a node that
+/// becomes the leader stops it, to keep all its CPUs for requests.
 async fn drill_apart(node: &Node, from: &str, backup: &str, scratch: &Path) -> Result<bool, Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("the drill: {error}"));
     std::fs::create_dir(scratch).map_err(complain)?;
@@ -67,16 +67,16 @@ async fn drill_apart(node: &Node, from: &str, backup: &str, scratch: &Path) -> R
         .spawn()
         .map_err(complain)?;
     if let Some(id) = child.id() {
-        // Without the right to do this, the drill runs with the usual priority.
+        // Without permission to do this, the drill runs with the usual priority.
         let _ = setpriority_process(Pid::from_raw(id as i32), LAST);
-        // If memory runs out, the system ends the drill first.
+        // Under memory pressure, the OOM killer picks the drill first.
         let _ = std::fs::write(format!("/proc/{id}/oom_score_adj"), "1000");
     }
     ended(child, DRILL_MAX, begins_to_lead(node)).await
 }
 
-/// Waits for the end of a drill's process. Kills it after `limit`, and when `leads` resolves. Returns whether it came
-/// to its end.
+/// Waits for a drill's process to exit. Kills it after `limit`, or when `leads` resolves. Returns whether it ran to
+/// completion.
 ///
 /// Fails with [`Exit::Failed`] if the backup did not restore. After [`Exit::CannotStart`], nothing is known about the
 /// backup.

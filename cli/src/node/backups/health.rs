@@ -1,5 +1,5 @@
-//! What is wrong with this node's scheduled backups: in the log when it changes, and among the node's problems for as
-//! long as it lasts. `cluster status` and the metrics show those.
+//! The health of this node's scheduled backups. A problem is logged when it changes, and listed among the node's
+//! problems while it lasts. `cluster status` and the metrics show that list.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,7 +14,7 @@ const UPDATE_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest interval between two warnings about one slow backup.
 const REMINDER_INTERVAL: Duration = Duration::from_secs(60);
 
-/// The reasons why no backups are made, the most telling first.
+/// The reasons why no backups are made, the most informative first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
     Store,

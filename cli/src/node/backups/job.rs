@@ -1,6 +1,6 @@
 //! The schedule of backups: the leader makes them, and another voter drills them.
 //!
-//! Every node surveys the store regularly, and counts only its own cluster's backups. Backups may come faster than
+//! Every node surveys the store regularly, and considers only its own cluster's backups. Backups may come faster than
 //! drills end, so each drill takes the newest backup. Its result is recorded in the store, where all nodes read it.
 
 use std::path::PathBuf;
@@ -25,7 +25,7 @@ const FIRST_WAIT: Duration = Duration::from_secs(600);
 const SURVEY_INTERVAL: Duration = Duration::from_secs(60);
 /// The shortest timeout of a request to the store. It is the interval between backups, up to the store's default.
 const TIMEOUT_MIN: Duration = Duration::from_secs(10);
-/// Another cluster counts as running for this long after its last backup, or for two intervals.
+/// Another cluster is treated as running for this long after its last backup, or for two intervals.
 const OTHER_RUNS: Duration = Duration::from_secs(86_400);
 /// The file in the data directory that names the store, once this node has seen a backup there.
 const ESTABLISHED: &str = "backup-store";
@@ -228,7 +228,7 @@ fn since(time_ms: u64) -> Duration {
     Duration::from_millis(now_ms().saturating_sub(time_ms))
 }
 
-/// Returns the result of the last drill. A good result that is older than `recent` counts only for the newest backup,
+/// Returns the result of the last drill. A good result that is older than `recent` is valid only for the newest backup,
 /// because it proves nothing about later ones.
 fn current_drill(survey: &Survey, recent: Duration) -> Option<bool> {
     let drill = survey.drill.as_ref()?;

@@ -13,5 +13,5 @@ mod worker;
 pub use job::{Schedule, run};
 pub use worker::serve_steps;
 
-/// This program. An upgrade may have replaced its file since it started.
+/// This process's binary. An upgrade may have replaced its file since it started.
 const PROGRAM: &str = "/proc/self/exe";

@@ -47,8 +47,8 @@ pub enum Step {
 pub struct Survey {
     /// The cluster's newest backup.
     pub newest: Option<String>,
-    /// When its last backup was written, in milliseconds since the Unix epoch. A time in the future does not count,
-    /// because it would delay the next backup until then.
+    /// When its last backup was written, in milliseconds since the Unix epoch. A time in the future is ignored, because
+    /// it would delay the next backup until then.
     pub written_ms: Option<u64>,
     /// The result for the cluster's newest backup that was drilled.
     pub drill: Option<DrillResult>,

@@ -1,9 +1,8 @@
 //! The process that talks to the backup store for a node, and both ends of the protocol with it.
 //!
 //! A thread that waits for a hung file system cannot be interrupted, and its process cannot exit. So the node sends
-//! each step to a child process as a line of JSON. The child reports every second that it is working, and then the
-//! result. It is killed after a failure or when it falls silent. No other is started until it is gone, so they do not
-//! pile up.
+//! each step to a child process as a line of JSON. The child sends a heartbeat every second, and then the result. It is
+//! killed after a failure or when its heartbeats stop. No other is started until it is gone, so they do not pile up.
 
 use std::io::Write as _;
 use std::process::Stdio;
@@ -22,7 +21,7 @@ use crate::backup::catalog::Catalog;
 use crate::failure::Failure;
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
-/// How long a killed worker may take to exit before it counts as stuck.
+/// How long a killed worker may take to exit before it is treated as stuck.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -1,8 +1,8 @@
-//! Replaces a node's signing key while it runs.
+//! Rotates a node's signing key without a restart.
 //!
 //! The next key is published before it signs, for longer than other services may cache the list of keys. The old key
-//! stays published as long as its sessions may be refreshed, and then is retired. The progress of the change is stored
-//! in the node's directory, so that a restart continues it:
+//! stays published as long as its sessions may be refreshed, and then is retired. The progress of the rotation is
+//! stored in the node's directory, so that a restart continues it:
 //!
 //! - `signing-key`: the seed that signs;
 //! - `signing-key.next`: the next seed;
@@ -27,16 +27,16 @@ use super::views::{KeyView, KeysView, NextView, ReplacedView};
 use crate::data_dir::{Folder, Replaced};
 use crate::failure::Failure;
 
-/// Time for which a key is published before it signs: half as long again as other services may cache the list of keys.
+/// How long a key is published before it signs: 1.5 times as long as other services may cache the list of keys.
 pub const PUBLISHED_WAIT: Duration = Duration::from_secs(90);
 /// Interval between two checks whether a step is due.
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
-/// Time limit for a change that must happen at once.
+/// The timeout of an immediate rotation.
 const AT_ONCE_WAIT: Duration = Duration::from_secs(10);
 /// Maximum number of this node's keys that wait to be retired. Beyond it the oldest is retired at once.
 const REPLACED_MAX: usize = 16;
 
-/// Why a key could not be changed.
+/// Why a key could not be rotated.
 #[derive(Debug, thiserror::Error)]
 pub enum RotationError {
     #[error("{0}")]
@@ -57,14 +57,14 @@ impl From<Failure> for RotationError {
     }
 }
 
-/// The change of this node's key.
+/// The rotation of this node's key.
 pub struct Rotation {
     node: Node,
     folder: Arc<Folder>,
     published_wait: Duration,
     /// The id of the key that signs.
     signing: watch::Sender<String>,
-    /// Whether the steps of the current change are made without waiting.
+    /// Whether the current rotation skips its waiting periods.
     at_once: AtomicBool,
     wake: Notify,
     /// Held during a change of the directory, so that there is only one at a time.
@@ -149,7 +149,7 @@ impl Rotation {
         })
     }
 
-    /// Makes all steps that are due, as long as the node runs. `sign_with` gets each new signing key.
+    /// Runs all steps that are due, as long as the node runs. `sign_with` gets each new signing key.
     pub async fn run(self: Arc<Self>, sign_with: impl Fn(SigningKey) + Send + Sync) {
         loop {
             if let Err(error) = self.step(&sign_with).await {
@@ -313,13 +313,13 @@ mod tests {
         let next = view.next.clone().expect("a change is under way");
         assert!(next.signs_in_s > 3_500 && view.signing == before, "{view:?}");
         assert_eq!(state_of(&view, &next.key_id), Some(false), "it is published");
-        // A repeated request starts no second change.
+        // A repeated request starts no second rotation.
         world.rotation.begin(false).await.unwrap();
         assert_eq!(world.rotation.view().await.unwrap().next.unwrap().key_id, next.key_id);
         world.rotation.step(&|_| panic!("nothing is due")).await.unwrap();
         assert_eq!(world.rotation.view().await.unwrap().signing, before);
 
-        // A node that is restarted later continues the change.
+        // A node that is restarted later continues the rotation.
         let later = Rotation::new(world.node.clone(), world.folder.clone(), &before, Duration::ZERO);
         let signs = std::sync::Mutex::new(None);
         later.step(&|key: SigningKey| *signs.lock().unwrap() = Some(key.key_id().to_string())).await.unwrap();

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The keys of all nodes, and the progress of this node's own change.
+/// The keys of all nodes, and the progress of this node's own rotation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeysView {
     /// The key that signs on this node.

@@ -22,7 +22,7 @@ impl Kind {
     }
 }
 
-/// The programs that have a metric.
+/// The processes that export a metric.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Of {
     Node,

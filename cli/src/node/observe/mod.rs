@@ -30,7 +30,7 @@ pub fn install() -> PrometheusHandle {
         let handle = health::install_metrics();
         CATALOGUE.iter().for_each(describe);
         zeros::begin();
-        // Its 0 would be the result of a drill.
+        // A value of 0 would mean that a drill has failed.
         metrics::gauge!("holdfast_backup_drill_holds").set(f64::NAN);
         metrics::gauge!("holdfast_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
         let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -40,8 +40,8 @@ pub fn install() -> PrometheusHandle {
     handle.clone()
 }
 
-/// Describes a metric, and sets one without labels to 0, because 0 is an answer too. [`zeros`] has counters with
-/// labels.
+/// Describes a metric, and initialises one without labels to 0, so that it is exported from the start. [`zeros`] does
+/// so for counters with labels.
 fn describe(metric: &Metric) {
     let Metric { name, kind, help, .. } = *metric;
     let unit = if metric.unit() == "seconds" { Unit::Seconds } else { Unit::Count };

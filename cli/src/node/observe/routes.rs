@@ -16,8 +16,8 @@ use metrics_exporter_prometheus::PrometheusHandle;
 use super::sample::sample;
 use super::serving::Serving;
 
-/// Returns the routes for one node with this data folder. `overview` reads the state of the events' consumers, if there
-/// are any.
+/// Returns the routes for one node with this data directory. `overview` reads the state of the events' consumers, if
+/// there are any.
 pub fn routes(
     node: Node,
     serving: Serving,

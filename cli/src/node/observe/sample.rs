@@ -1,4 +1,4 @@
-//! Reads the figures of a node for a request of its metrics.
+//! Samples a node's gauges for each scrape.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -13,14 +13,14 @@ use rustix::fs::statvfs;
 
 use crate::node::open_files;
 
-/// Time that the metrics wait for the broker. Without its answer, there are no new figures of the consumers.
+/// The timeout for querying the broker. After it, the consumers' gauges are not updated.
 const BROKER_WAIT: Duration = Duration::from_secs(1);
 
 /// The members and consumers that the process shows now, by metric.
 static SHOWN: Mutex<BTreeMap<&str, BTreeSet<String>>> = Mutex::new(BTreeMap::new());
 
-/// Sets all gauges of the node to their present values. `serves` is whether its public listener accepts requests, and
-/// `data` is its folder.
+/// Sets all gauges of the node to their current values. `serves` is whether its public listener accepts requests, and
+/// `data` is its data directory.
 pub async fn sample(node: &Node, serves: bool, overview: Option<&Overview>, data: &Path) {
     let figures = node.figures();
     let status = node.status();
@@ -63,7 +63,7 @@ pub async fn sample(node: &Node, serves: bool, overview: Option<&Overview>, data
     }
 }
 
-/// Sets how far the consumers of the events are behind. Only the leader asks the broker.
+/// Sets the consumer lag gauges. Only the leader queries the broker.
 async fn followers(overview: &Overview, leads: bool) {
     let mut waiting = BTreeMap::new();
     if leads {
@@ -76,7 +76,7 @@ async fn followers(overview: &Overview, leads: bool) {
     });
 }
 
-/// Sets one gauge for each name. The gauge of a name that no longer exists becomes NaN, which no alert counts.
+/// Sets one gauge for each name. The gauge of a name that no longer exists becomes NaN, which alerts ignore.
 fn each(metric: &'static str, values: BTreeMap<String, f64>, set: impl Fn(String, f64)) {
     let mut shown = SHOWN.lock().unwrap_or_else(PoisonError::into_inner);
     let names = values.keys().cloned().collect();

@@ -1,7 +1,7 @@
-//! Lets the counters of a node begin at 0 for each label that is known beforehand.
+//! Initialises a node's counters to 0 for every label value that is known in advance.
 //!
-//! The first event of such a counter is an increase, so alerts see it. The services do the same beside the places where
-//! they count.
+//! Alerts then see the first event of such a counter as an increase. The services initialise their own counters where
+//! they use them.
 
 use holdfast_ledger::version::FIRST;
 use holdfast_raft::node::Unavailable;
@@ -140,7 +140,7 @@ const REFUSALS: &[&str] = &[
     "guest_has_order",
 ];
 
-/// Makes the counters, without counting anything.
+/// Registers the counters without incrementing them.
 pub fn begin() {
     for outcome in ["done", "refused", "unavailable"] {
         metrics::counter!("holdfast_commands_total", "outcome" => outcome).increment(0);

@@ -1,4 +1,4 @@
-//! Takes the addresses of nodes that have all moved from an operator, as there is no leader to tell them.
+//! Accepts peer addresses from an operator after all nodes have moved, when there is no leader to distribute them.
 
 use axum::Json;
 use axum::extract::State;
@@ -12,7 +12,7 @@ use super::error_answer::ErrorAnswer;
 use crate::hex::parse_hex;
 use crate::node::settings::host_and_port;
 
-/// The most nodes in one request.
+/// The maximum number of nodes in one request.
 const NODES_MAX: usize = 64;
 
 /// The addresses of the nodes of a cluster.
@@ -32,7 +32,7 @@ pub struct Whereabout {
     pub peer_addr: String,
 }
 
-/// `POST /cluster/addresses`: notes the addresses of the other members. Each connection checks which node is there.
+/// `POST /cluster/addresses`: records the addresses of the other members. Each connection verifies the peer's identity.
 pub async fn learn(
     State(node): State<Node>,
     body: Result<Json<Whereabouts>, JsonRejection>,

@@ -1,7 +1,7 @@
 //! Permissions at the operator's listener, by certificate.
 //!
-//! An operator may do everything. A node may read what costs little, and ask to be admitted. So a stolen key of a node
-//! removes no member.
+//! An operator may do everything. A node may make cheap reads and request admission. So a stolen node key cannot remove
+//! a member.
 
 use axum::extract::Request;
 use axum::http::{Method, StatusCode};

@@ -20,7 +20,7 @@ use super::audit::AuditActor;
 use super::error_answer::ErrorAnswer;
 use crate::backup::{HeldView, described};
 
-/// The most snapshots that are kept at once. Each keeps its files from being removed.
+/// The maximum number of snapshots that are kept at once. Each keeps its files from being removed.
 const HELD_MAX: usize = 2;
 /// A snapshot that was not read for this time is released.
 const IDLE_MAX: Duration = Duration::from_secs(600);
@@ -72,7 +72,7 @@ struct PieceQuery {
     offset: u64,
 }
 
-/// `GET /backup/ID/NUMBER?offset=N`: returns a piece of a file, which is empty at its end.
+/// `GET /backup/ID/NUMBER?offset=N`: returns a chunk of a file, which is empty at its end.
 async fn piece(
     State(held): State<Held>,
     Path((id, file)): Path<(u64, usize)>,

@@ -8,8 +8,8 @@ use holdfast_raft::membership_plan::ChangeRefusal;
 use holdfast_raft::node::{ManageError, Unavailable};
 use serde_json::json;
 
-/// Returns `Retry-After` for the statuses with which a node takes a request later. The commands of `holdfast` look
-/// sooner, but other clients follow it.
+/// Returns `Retry-After` for the statuses that invite a retry. The `holdfast` commands retry sooner, but other clients
+/// honour it.
 pub fn retry_after(status: StatusCode) -> Option<[(HeaderName, &'static str); 1]> {
     let seconds = match status {
         StatusCode::TOO_MANY_REQUESTS => "60",
@@ -44,7 +44,7 @@ impl From<ManageError> for ErrorAnswer {
     fn from(error: ManageError) -> ErrorAnswer {
         let status = match &error {
             // Permanent: the joining node's build is too old. No other rejection of a join has this status, so that
-            // node stops asking.
+            // node stops retrying.
             ManageError::Refused(ChangeRefusal::NewcomerTooOld { .. }) => StatusCode::CONFLICT,
             // Temporary: a joining node retries.
             _ => StatusCode::SERVICE_UNAVAILABLE,
@@ -66,7 +66,7 @@ mod tests {
         assert!(named(ErrorAnswer(StatusCode::TOO_MANY_REQUESTS, String::new()).into_response()));
         assert!(named(Declined::from(Unavailable::NoLeader).into_response()));
         assert_eq!(after(ErrorAnswer(StatusCode::CONFLICT, String::new()).into_response()), None);
-        // This change may have been made, so the response must not suggest a repeat.
+        // This change may have been made, so the response must not suggest a retry.
         assert_eq!(after(Declined::from(Unavailable::Unknown).into_response()), None);
     }
 }

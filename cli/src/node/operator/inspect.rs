@@ -16,7 +16,7 @@ use super::error_answer::ErrorAnswer;
 const ROWS_PER_PAGE: usize = 100;
 /// The largest ledger, in rows, that is scanned while it serves: no log entry is applied meanwhile.
 const SCANNED_ROWS_MAX: u64 = 200_000;
-/// The most findings that are returned. There may be one for every row.
+/// The maximum number of findings that are returned. There may be one for every row.
 const FINDINGS_MAX: usize = 50;
 
 /// The start of a page, as returned with the previous one.

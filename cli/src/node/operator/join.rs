@@ -10,12 +10,12 @@ use crate::failure::{Exit, Failure};
 use crate::operator_client::Operators;
 use crate::tls;
 
-/// How long a joining node keeps asking before it gives up.
+/// How long a joining node retries before it gives up.
 const JOIN_PATIENCE: Duration = Duration::from_secs(60);
 const JOIN_TRY_TIMEOUT: Duration = Duration::from_secs(10);
 const JOIN_INTERVAL: Duration = Duration::from_millis(300);
 
-/// Asks each operator address in turn, for a limited time, because the cluster may still be forming.
+/// Tries each operator address in turn, for a limited time, because the cluster may still be forming.
 pub async fn ask_to_join(addresses: &[String], join: &Join, tls: Option<&Tls>) -> Result<Joined, Failure> {
     let operators = Operators::over(tls::client(tls, JOIN_TRY_TIMEOUT)?, addresses);
     let started = Instant::now();

@@ -44,12 +44,12 @@ pub struct Declined {
 }
 
 impl Declined {
-    /// Declines a request that will never be granted.
+    /// Returns a permanent rejection.
     pub fn for_good(message: &str) -> Declined {
         Declined { status: StatusCode::CONFLICT, code: "refused", message: message.into() }
     }
 
-    /// Declines a request whose body makes no sense.
+    /// Returns the rejection of a malformed request body.
     pub fn malformed(message: &str) -> Declined {
         Declined { status: StatusCode::BAD_REQUEST, code: "bad_request", message: message.into() }
     }

@@ -1,10 +1,10 @@
 //! The operators' listener: joining, the cluster's status and its policy; and the requests that a joining node sends
 //! there.
 //!
-//! It is separate from the public listener, because its callers may change the cluster. It has no accounts. So it asks
-//! for certificates, or listens on loopback or on a network that the operator trusts (`--insecure`).
+//! It is separate from the public listener, because its callers may change the cluster. It has no accounts. So it
+//! requires client certificates, or listens on loopback or on a network that the operator trusts (`--insecure`).
 //!
-//! It deliberately decides nothing. The leader makes the plans and the refusals, and turns joined nodes into voters.
+//! It deliberately decides nothing. The leader plans or rejects changes, and promotes joined nodes to voters.
 
 mod addresses;
 mod audit;
@@ -58,13 +58,13 @@ use crate::node::observe::Serving;
 use audit::AuditActor;
 use error_answer::ErrorAnswer;
 
-/// The longest body that the operators' listener reads, in bytes.
+/// The maximum request body size on the operator listener, in bytes.
 const BODY_BYTES_MAX: usize = 64 << 10;
 
 /// Returns the routes of the operators' listener.
 ///
-/// `serving` shows whether the public listener accepts requests. `sandbox` is the built-in bank, if it runs in this
-/// process.
+/// `serving` shows whether the public listener accepts requests. `sandbox` is the built-in payment provider, if it runs
+/// in this process.
 pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, tokens: Arc<JoinTokens>) -> Router {
     let book = sandbox.map(sandbox_server::book);
     Router::new()

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use super::error_answer::ErrorAnswer;
 use crate::node::pprof::{Profile, SECONDS_MAX};
 
-/// Samples a second. The number is not round, so that the samples do not coincide with timers.
+/// Samples per second. The number is not round, so that the samples do not coincide with timers.
 const SAMPLES_PER_S: i32 = 99;
 /// Stacks that begin in these libraries are not sampled, because the sampler itself uses them.
 const NOT_WALKED: [&str; 4] = ["libc.", "libgcc", "libpthread", "vdso"];
@@ -45,7 +45,7 @@ pub async fn profile(asked: Result<Query<ProfileQuery>, QueryRejection>) -> Resu
         error => ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, format!("no profile can be taken here: {error}")),
     })?;
     tokio::time::sleep(Duration::from_secs(asked.seconds)).await;
-    // Names are looked up in the binary, which takes a while the first time.
+    // Symbols are resolved from the binary, which takes a while the first time.
     let shaped = tokio::task::spawn_blocking(move || guard.report().build().map(|report| Profile::of(&report)));
     let failed =
         |error: &dyn std::fmt::Display| ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, format!("the profile: {error}"));

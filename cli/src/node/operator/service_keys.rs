@@ -1,4 +1,4 @@
-//! Registers the public half of a service's key with the cluster.
+//! Registers a service's public key with the cluster.
 
 use axum::Json;
 use axum::extract::State;

@@ -19,9 +19,9 @@ use sha2::{Digest, Sha256};
 use super::audit::AuditActor;
 use super::error_answer::ErrorAnswer;
 
-/// How long a token works.
+/// How long a token is valid.
 const TTL: Duration = Duration::from_secs(60 * 60);
-/// The most open tokens of one node.
+/// The maximum number of outstanding tokens per node.
 const TOKENS_MAX: usize = 256;
 
 type Hash = [u8; 32];

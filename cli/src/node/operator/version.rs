@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::audit::AuditActor;
 use super::members::Declined;
 
-/// The version to raise the cluster to, or to look at.
+/// The version to raise the cluster to, or to check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Raise {

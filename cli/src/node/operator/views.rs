@@ -31,7 +31,7 @@ pub struct StatusView {
     /// The address that this node advertises to its peers.
     #[serde(default)]
     pub peer_addr: Option<String>,
-    /// Whether it has begun a cluster at an address where another cluster has a member.
+    /// Whether it has bootstrapped a cluster at an address where another cluster has a member.
     #[serde(default)]
     pub second_cluster: bool,
 }
@@ -90,7 +90,7 @@ pub struct Join {
     pub versions: Versions,
 }
 
-/// The place that a joining node receives.
+/// The cluster id and node id assigned to a joining node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Joined {
     /// 32 hex digits.
@@ -98,7 +98,7 @@ pub struct Joined {
     pub node_id: u64,
 }
 
-/// The public half of a service's key.
+/// A service's public key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NewServiceKey {
@@ -109,7 +109,7 @@ pub struct NewServiceKey {
     pub public_key: String,
 }
 
-/// Reads the place of a joining node from the response.
+/// Reads the ids assigned to a joining node from the response.
 pub fn place(joined: Joined) -> Result<Place, Failure> {
     let cluster_id = parse_hex(&joined.cluster_id)
         .ok_or_else(|| Failure::unreachable("--join: the response's cluster_id is not 32 hex digits"))?;

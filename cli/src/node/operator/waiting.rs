@@ -1,8 +1,8 @@
-//! A node that belongs to no cluster yet waits for the order to begin one or to join one.
+//! A node that belongs to no cluster yet waits for an operator's instruction to bootstrap or join one.
 //!
-//! It stores nothing and admits no peer. The operators' listener takes one order. The public listener reports that the
-//! process is alive and not ready. So all nodes of a deployment start alike, `holdfast cluster init` makes a cluster of
-//! them once, and no restart can begin a second one.
+//! It stores nothing and admits no peer. The operator listener accepts one instruction. The public listener reports
+//! that the process is live but not ready. So all nodes of a deployment start with the same flags,
+//! `holdfast cluster init` forms a cluster from them once, and no restart can bootstrap a second one.
 
 use axum::extract::State;
 use axum::extract::rejection::JsonRejection;
@@ -34,11 +34,11 @@ pub struct WaitingView {
     pub http_addr: String,
 }
 
-/// An order to a waiting node.
+/// An operator's instruction to a waiting node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "snake_case")]
 pub enum Order {
-    /// Begin a cluster, as its only voter.
+    /// Bootstrap a cluster, as its only voter.
     Init,
     /// Join the cluster that responds at one of these operator addresses.
     Welcome { join: Vec<String>, intent: Intent, token: Option<String> },
@@ -47,11 +47,11 @@ pub enum Order {
 #[derive(Clone)]
 struct Waiting {
     view: WaitingView,
-    /// It has room for one order. A second one is rejected.
+    /// Holds one instruction. A second one is rejected.
     orders: mpsc::Sender<Order>,
 }
 
-/// Serves both listeners until an order comes. They stay open for the node that starts then.
+/// Serves both listeners until an instruction arrives. They stay open for the node that starts then.
 pub async fn wait(
     public: &PublicListener,
     operator: &TcpListener,
@@ -97,7 +97,7 @@ fn public_routes() -> Router {
     Router::new().route("/livez", get(|| async { "ok\n" })).fallback(not_ready)
 }
 
-/// `POST /cluster/order`: takes the order.
+/// `POST /cluster/order`: accepts the instruction.
 async fn order(
     State(waiting): State<Waiting>,
     body: Result<Json<Order>, JsonRejection>,

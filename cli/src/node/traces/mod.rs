@@ -11,7 +11,7 @@
 //! The SDK's tracer and its queue are not used. Our spans are known only once they have ended, in a trace whose id is
 //! computed. The SDK's queue reports dropped spans only to a log.
 //!
-//! There is no sampling, which collectors do better, and there are no metrics, which have a separate way.
+//! There is no sampling, which collectors do better, and metrics are exported separately.
 
 mod layer;
 mod spans;
@@ -35,7 +35,7 @@ const QUEUED_MAX: usize = 8_192;
 const BATCH_MAX: usize = 512;
 /// Time for which a span waits for others, so that they are sent together.
 const GATHER: Duration = Duration::from_millis(500);
-/// Time limit for the collector's response.
+/// Timeout for the collector's response.
 const ANSWER_WAIT: Duration = Duration::from_secs(5);
 
 /// The identity of this node, and the lineage of its entries.

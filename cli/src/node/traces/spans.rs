@@ -21,7 +21,7 @@ const STAGES: [(&str, &str); 5] = [
 ];
 
 /// Describes this process to a collector. `instance` distinguishes it from others of its kind. The variables
-/// `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` win.
+/// `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` take precedence.
 pub fn resource(instance: Option<String>) -> Resource {
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_string();
     let pid = std::process::id();

@@ -1,4 +1,4 @@
-//! Carries, delays or drops the bytes of one direction.
+//! Forwards, delays or drops the bytes of one direction.
 
 use std::io;
 use std::time::Duration;
@@ -20,10 +20,10 @@ const CHUNKS_MAX: usize = 64;
 pub enum Flow {
     #[default]
     Open,
-    /// Nothing arrives, and neither side learns of it, not even that the connection has ended: it is half open. Held
-    /// bytes arrive when the line is open again, because TCP would send them again.
+    /// Nothing arrives, and neither side is notified, not even of a close: the connection is half-open. Held bytes
+    /// arrive when the link heals, because TCP would retransmit them.
     Held,
-    /// At most this many bytes a second.
+    /// At most this many bytes per second.
     Slow { bytes_per_s: u32 },
     /// Bytes arrive this late.
     Delayed(Duration),
@@ -41,7 +41,7 @@ pub async fn passable(flows: &mut watch::Receiver<Flows>, ends: (End, End)) -> F
     }
 }
 
-/// Carries bytes until they end. An error closes the other direction too.
+/// Forwards bytes until end of stream. An error closes the other direction too.
 pub async fn pump(
     mut from: OwnedReadHalf,
     mut to: OwnedWriteHalf,

@@ -1,8 +1,8 @@
-//! A network between processes of this machine that can be made to fail: TCP proxies before the nodes.
+//! Network fault injection for local processes: a TCP proxy in front of each node.
 //!
-//! Each node announces a *door* of this network as its peer address, so the traffic of other nodes to it comes through
-//! there. The network finds the process that has connected in the kernel's table of sockets. So it knows which node
-//! sends to which, and can hold, slow or lose either direction separately. `bench failover` and the fault tests use it.
+//! Each node advertises its proxy (a *door*) as its peer address, so all traffic from other nodes passes through it.
+//! The proxy identifies the connecting process from the kernel's socket table. So it knows which node sends to which,
+//! and can block, throttle or drop each direction separately. `bench failover` and the fault tests use it.
 //!
 //! It does not lose, duplicate or reorder packets. TCP repairs that, and processes would never see it. The simulator
 //! loses and duplicates whole messages.
@@ -24,7 +24,7 @@ pub use flow::Flow;
 
 /// Maximum number of connections through one door at once. Further ones are closed at once.
 const CONNECTIONS_MAX: usize = 1_024;
-/// Pause after an error of a listener, which the machine causes (too many open files).
+/// The delay after an accept error, such as too many open files.
 const LISTENER_PAUSE: Duration = Duration::from_millis(100);
 
 /// One end of a connection.
@@ -84,7 +84,7 @@ impl Net {
         });
     }
 
-    /// Cuts a node off from all other nodes, both ways. Clients still reach it.
+    /// Partitions a node from all other nodes, in both directions. Clients still reach it.
     pub fn isolate(&self, node: usize) {
         let others: Vec<usize> = self.doors.iter().map(|(other, _)| *other).filter(|other| *other != node).collect();
         self.shared.flows.send_modify(|flows| {
@@ -120,7 +120,7 @@ impl Shared {
     }
 }
 
-/// One listener before one node.
+/// The proxy in front of one node.
 #[derive(Clone)]
 struct Door {
     address: SocketAddr,
@@ -144,11 +144,11 @@ impl Door {
         }
     }
 
-    /// Carries the traffic of both sides until either has ended.
+    /// Forwards traffic in both directions until either side closes.
     async fn carry(self, near: TcpStream, from: SocketAddr) -> io::Result<()> {
         let caller = self.shared.caller(from, self.address);
         let mut flows = self.shared.flows.subscribe();
-        // A node that is cut off gets no connection either.
+        // A partitioned node accepts no new connections either.
         flow::passable(&mut flows, (caller, self.node)).await;
         let far = TcpStream::connect(self.target).await?;
         near.set_nodelay(true)?;
@@ -168,7 +168,7 @@ mod tests {
 
     use super::*;
 
-    /// Starts a target that repeats everything, the door before it, and the network.
+    /// Starts an echo server, the proxy in front of it, and the network.
     async fn echo() -> (Net, SocketAddr) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let target = listener.local_addr().unwrap();

@@ -26,7 +26,7 @@ pub struct Audit {
     pub other_price: u64,
     /// The number of charges that the provider captured for orders that are not complete.
     pub charged_for_nothing: u64,
-    /// The number of amounts in the provider's book that were compared. This is not a finding.
+    /// The number of amounts in the provider's records that were compared. This is not a finding.
     pub charges_compared: u64,
     /// One line for each finding.
     pub findings: Vec<String>,
@@ -105,7 +105,7 @@ impl Audit {
         Ok(())
     }
 
-    /// Compares a line of the provider's book with the complete orders and their locked prices.
+    /// Compares one of the provider's charges with the complete orders and their locked prices.
     fn check_charge(&mut self, charge: &ChargeView, prices: &BTreeMap<String, u64>) {
         match charge.order.as_deref().and_then(|order| prices.get(order)) {
             Some(price_minor) if charge.amount_minor != 0 => {

@@ -27,7 +27,7 @@ pub struct Purchase {
     pub payment: String,
     /// The price that the buyer saw and insisted on.
     pub seen_minor: u64,
-    /// The price in the answer to the lock.
+    /// The price in the response to the lock.
     pub locked_minor: u64,
 }
 
@@ -113,7 +113,7 @@ impl Buyer {
         }
     }
 
-    /// Asks for the decision about a payment that took longer than its request.
+    /// Polls for the outcome of a payment that outlasted its request.
     async fn wait_for_payment(&mut self, payment: &str, node: usize) -> Result<crate::client::Reply, Failure> {
         const LOOKS_MAX: usize = 600;
         let mut last = serde_json::Value::Null;

@@ -2,7 +2,7 @@
 //! afterwards.
 //!
 //! `demo`, the replay driver and the crash tests share it. Nothing here looks inside a node: the counts come from
-//! answers to clients, and the audit reads the API again.
+//! responses to clients, and the audit reads the API again.
 
 mod audit;
 mod buyer;
@@ -21,17 +21,17 @@ use std::sync::atomic::{AtomicU64, Ordering};
 pub struct Tally {
     /// Purchases that were acknowledged with 201.
     pub bought: AtomicU64,
-    /// Orders refused because another buyer has the ticket.
+    /// Orders rejected because another buyer has the ticket.
     pub lost: AtomicU64,
-    /// Orders refused because the price has changed since the buyer saw it.
+    /// Orders rejected because the price has changed since the buyer saw it.
     pub price_changed: AtomicU64,
     /// Locks that ended without a purchase: declined, expired or cancelled.
     pub unpaid: AtomicU64,
-    /// Requests for a lock or a payment that had to be sent more than once, and were answered then.
+    /// Lock or payment requests that got a response only after a retry.
     pub resent: AtomicU64,
     /// Price edits that were made.
     pub edits: AtomicU64,
-    /// Price edits refused because the ticket was locked or sold.
+    /// Price edits rejected because the ticket was locked or sold.
     pub edits_refused: AtomicU64,
 }
 

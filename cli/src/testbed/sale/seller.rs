@@ -64,10 +64,10 @@ impl Seller {
     }
 }
 
-/// One line of a bulk creation: the ticket's id and whether it is new, or why it was refused.
+/// One line of a bulk creation: the ticket's id and whether it is new, or why it was rejected.
 pub type BulkResult = Result<(String, bool), String>;
 
-/// Reads the answer to a bulk request: each ticket's id and whether it is new, or why it was refused.
+/// Reads the response to a bulk request: each ticket's id and whether it is new, or why it was rejected.
 pub fn bulk_results(reply: &crate::client::Reply) -> Result<Vec<BulkResult>, Failure> {
     let results = match (&reply.body, reply.status) {
         (Value::Array(results), 200 | 201) => results,
