@@ -1,17 +1,17 @@
-//! Random changes of an input.
+//! Random mutations of an input.
 
 use std::ops::Range;
 
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
-/// The size of an input, in bytes.
+/// The maximum size of an input, in bytes.
 const INPUT_BYTES_MAX: usize = 256 << 10;
 /// Numbers at the edges of types and limits.
 const NUMBERS: [u64; 14] =
     [0, 1, 2, 60, 127, 129, 255, 257, 9_999, 65_536, 1_048_576, u32::MAX as u64, i64::MAX as u64, u64::MAX];
 
-/// Returns one of `parents` with a few changes. `tokens` are words of the target's format, with `¦` between them.
+/// Returns one of `parents` with a few mutations. `tokens` are words of the target's format, with `¦` between them.
 pub fn mutate(rng: &mut SmallRng, parents: &[Vec<u8>], tokens: &str) -> Vec<u8> {
     let tokens: Vec<&str> = tokens.split('¦').collect();
     let mut input = pick(rng, parents).clone();
@@ -43,7 +43,7 @@ fn change(rng: &mut SmallRng, input: &[u8], parents: &[Vec<u8>], tokens: &[&str]
             let other = pick(rng, parents);
             (range, other[part(rng, other)].to_vec())
         }
-        // Repetition shows what grows faster than the input. Many copies are slow, and so are rare.
+        // Repetition exposes superlinear cost. Large repeat counts are slow, so they are rare.
         _ => {
             let copies = if rng.random_ratio(1, 50) { *pick(rng, &[300, 5_000]) } else { rng.random_range(1..4) };
             let piece = if rng.random_bool(0.5) { &input[range] } else { pick(rng, tokens).as_bytes() };

@@ -19,9 +19,9 @@ use crate::mutate::mutate;
 use crate::targets::{Outcome, Target};
 
 pub const HEADER: &str = "target                inputs   accepted   outcomes    CPU s   slowest ms";
-/// Inputs of the corpus.
+/// The maximum number of inputs in the corpus.
 const CORPUS_MAX: usize = 2_000;
-/// The size of an input in the corpus, in bytes. Larger ones would slow down all their descendants.
+/// The maximum size of an input in the corpus, in bytes. Larger ones would slow down all their descendants.
 const KEPT_BYTES_MAX: usize = 8 << 10;
 
 pub fn run(target: &Target, args: &Args) -> io::Result<()> {

@@ -1,8 +1,8 @@
-//! Reads forms of a file, and tells of each whether it has the tickets of its original.
+//! Parses variants of a file, and reports whether each has the same tickets as its original.
 //!
-//! `cargo run -p holdfast-intake --example compare -- ORIGINAL FORM...` compares files. With one argument, that is a
-//! table with tabs between its columns: form, original, and `changed` where a form has other texts on purpose. Its
-//! paths begin at its own folder. The exit code is 1 if a form is misread.
+//! `cargo run -p holdfast-intake --example compare -- ORIGINAL FORM...` compares files. A single argument is a
+//! tab-separated table with the columns variant, original, and `changed` where a variant's text differs on purpose. Its
+//! paths are relative to its own directory. The exit code is 1 if a variant is misread.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;

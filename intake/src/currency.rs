@@ -1,11 +1,11 @@
-//! Currencies by their code, sign or name.
+//! Recognises currencies by their code, symbol or name.
 
 use holdfast_ledger::money::Currency;
 
 use crate::text::tidy;
 use crate::{ParseError, digits};
 
-/// Signs and names, in lower case, with the codes that each can mean. A code is read without this list.
+/// Symbols and names, in lower case, with the codes that each can mean. A code is read without this list.
 const NAMES: &[(&str, &str)] = &[
     ("$", "USD CAD AUD NZD HKD SGD MXN ARS CLP COP"),
     ("dollar", "USD CAD AUD NZD HKD SGD"),
@@ -60,10 +60,10 @@ const NAMES: &[(&str, &str)] = &[
     ("₱", "PHP"),
 ];
 
-/// Codes that are words beside a price, unless they are in capitals: `45 all`.
+/// Codes that are ordinary words next to a price, unless they are in upper case: `45 all`.
 const WORDS: [&str; 3] = ["all", "cup", "top"];
 
-/// Returns the currencies that a text can mean, the most usual one first. Empty if it names no currency.
+/// Returns the currencies that a string can mean, the most common one first. Empty if it names no currency.
 pub fn candidates(text: &str) -> Vec<Currency> {
     let text = digits::ascii(&tidy(text));
     let name = text.to_lowercase();
@@ -71,7 +71,7 @@ pub fn candidates(text: &str) -> Vec<Currency> {
         return Vec::new();
     }
     let found = named(&name);
-    // `USD $`, `US $` and `$US` are one sign beside a country or a code.
+    // `USD $`, `US $` and `$US` combine a symbol with a country or a code.
     let code = name.trim_matches(['$', ' ']);
     if !found.is_empty() || !name.contains('$') || code.is_empty() {
         return found;
@@ -81,7 +81,7 @@ pub fn candidates(text: &str) -> Vec<Currency> {
     codes.into_iter().filter(|currency| dollars.contains(currency)).collect()
 }
 
-/// Returns the currencies with this code, sign or name, in lower case.
+/// Returns the currencies with this code, symbol or name, in lower case.
 fn named(name: &str) -> Vec<Currency> {
     if let Ok(currency) = name.to_uppercase().parse() {
         return vec![currency];
@@ -93,7 +93,7 @@ fn named(name: &str) -> Vec<Currency> {
 /// Codes that a column can also have for people, cities and teams, such as Madrid or the Los Angeles Kings.
 const OTHER_NAMES: [&str; 4] = ["BOB", "LAK", "MAD", "RON"];
 
-/// Returns whether a text is the code or the sign of a currency, and can mean nothing else: `EUR`, `€`.
+/// Returns whether a string is the code or the symbol of a currency, and can mean nothing else: `EUR`, `€`.
 pub(crate) fn is_code_or_sign(text: &str) -> bool {
     let text = text.trim();
     let is_sign = !text.contains(char::is_alphanumeric);

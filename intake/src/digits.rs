@@ -1,6 +1,6 @@
-//! Digits of all scripts as the digits 0 to 9.
+//! Normalises the digits of all scripts to ASCII.
 
-/// The zeros of the scripts that write numbers by place. Nine digits follow each. Source: Unicode 16, general category
+/// The zero digits of all positional decimal scripts. Nine digits follow each. Source: Unicode 16, general category
 /// `Nd`.
 const ZEROS: [u32; 66] = [
     0x0030, 0x0660, 0x06F0, 0x07C0, 0x0966, 0x09E6, 0x0A66, 0x0AE6, 0x0B66, 0x0BE6, 0x0C66, 0x0CE6, 0x0D66, 0x0DE6,

@@ -1,4 +1,4 @@
-//! E-mail addresses that every mail server takes.
+//! Parses email addresses, and accepts only those that every mail server does.
 
 use holdfast_ledger::limits::EMAIL_BYTES_MAX;
 use idna::uts46::{AsciiDenyList, DnsLength, Hyphens, Uts46};
@@ -7,9 +7,9 @@ use crate::ParseError;
 use crate::digits;
 use crate::text::nfc;
 
-/// The longest part before the @, in bytes (RFC 5321, 4.5.3.1.1).
+/// The maximum length of the local part, in bytes (RFC 5321, 4.5.3.1.1).
 const LOCAL_BYTES_MAX: usize = 64;
-/// Characters beside letters and digits that the part before the @ may have without quotes (RFC 5322, 3.2.3).
+/// The characters besides letters and digits that an unquoted local part may contain (RFC 5322, 3.2.3).
 const ATOM_MARKS: &str = "!#$%&'*+-/=?^_`{|}~.";
 
 /// Reads an address for a new account. The domain is in its ASCII form: `anna@müller.example` is
@@ -29,7 +29,7 @@ pub fn read(text: &str) -> Result<String, ParseError> {
         return Err(ParseError::invalid("The part before the @ is no address"));
     }
     let ascii = ascii_domain(&domain).ok_or_else(|| ParseError::invalid("The part after the @ is no domain"))?;
-    // Case does not count, and stays as it was typed.
+    // Case is not significant, and is preserved.
     let domain = if domain.eq_ignore_ascii_case(&ascii) { domain } else { ascii };
     let address = format!("{local}@{domain}");
     if address.len() > EMAIL_BYTES_MAX {
@@ -38,8 +38,8 @@ pub fn read(text: &str) -> Result<String, ParseError> {
     Ok(address)
 }
 
-/// Returns the forms in which the account of an address may be stored, the present one first. Older accounts keep their
-/// address as it was typed, even one that [`read`] refuses.
+/// Returns the forms in which the account of an address may be stored, the current one first. Older accounts keep their
+/// address as it was typed, even one that [`read`] rejects.
 pub fn stored(text: &str) -> Vec<String> {
     let Some((local, domain)) = split(text) else { return Vec::new() };
     let mut forms: Vec<String> = ascii_domain(&domain).map(|ascii| format!("{local}@{ascii}")).into_iter().collect();
@@ -51,7 +51,7 @@ pub fn stored(text: &str) -> Vec<String> {
     forms
 }
 
-/// Formats an address for people: `anna@müller.example`.
+/// Formats an address for display: `anna@müller.example`.
 pub fn shown(address: &str) -> String {
     match address.rsplit_once('@') {
         Some((local, domain)) if domain.contains("xn--") => format!("{local}@{}", shown_domain(domain)),
@@ -59,7 +59,7 @@ pub fn shown(address: &str) -> String {
     }
 }
 
-/// Returns the parts before and after the @, without blanks and hidden characters around them.
+/// Returns the local part and the domain, without surrounding whitespace and invisible characters.
 fn split(text: &str) -> Option<(String, String)> {
     let is_around =
         |character: char| character.is_whitespace() || "\u{200b}\u{200e}\u{200f}\u{feff}".contains(character);
@@ -70,7 +70,7 @@ fn split(text: &str) -> Option<(String, String)> {
 fn ascii_domain(domain: &str) -> Option<String> {
     let ascii =
         Uts46::new().to_ascii(domain.as_bytes(), AsciiDenyList::STD3, Hyphens::CheckFirstLast, DnsLength::Verify);
-    // The last part of a domain is no number. `ann@192.0.2.1` names a machine, and mail servers refuse it.
+    // A top-level domain is not numeric. `ann@192.0.2.1` names an IP address, and mail servers reject it.
     let is_domain =
         |domain: &str| domain.rsplit_once('.').is_some_and(|(_, last)| !last.bytes().all(|byte| byte.is_ascii_digit()));
     ascii.ok().filter(|domain| is_domain(domain)).map(|domain| domain.into_owned())

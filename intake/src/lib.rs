@@ -1,9 +1,10 @@
-//! Reads what people write: prices, times, addresses, names, passwords, files of tickets and seating plans.
+//! Parses human input: prices, times, addresses, names, passwords, ticket files and seating plans.
 //!
-//! Forms, filters, the import page, `holdfast import` and the API share these readers, so one text means one thing
-//! everywhere. A text that can be read two ways is refused with both readings. Nothing is dropped until something fits.
+//! Forms, filters, the import page, `holdfast import` and the API share these parsers, so an input means the same
+//! everywhere. Ambiguous input is rejected, and the error gives both readings. No parser discards characters to make an
+//! input fit.
 //!
-//! The crate is pure: no clock, no network, no files, and the time zone database is part of the program.
+//! The crate is pure: no clock, no network, no files, and the time zone database is compiled in.
 
 pub mod currency;
 mod digits;
@@ -18,11 +19,11 @@ pub mod spelled;
 pub mod text;
 pub mod yes_no;
 
-/// Why a text was not read, in words for the person who wrote it.
+/// A parse error, worded for the person who wrote the input.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct ParseError {
-    /// `ambiguous` if the text has several readings, else one word for the error.
+    /// `ambiguous` if the input has several readings, else a one-word name of the error.
     pub code: &'static str,
     pub message: String,
 }

@@ -4,7 +4,7 @@ use icu_normalizer::DecomposingNormalizerBorrowed;
 
 use crate::text::nfc;
 
-/// Returns the form in which a password is stored: without blanks around it, in the normal form C (RFC 8265, 4.2).
+/// Returns the form in which a password is stored: trimmed, and in Unicode NFC (RFC 8265, 4.2).
 pub fn stored(typed: &str) -> String {
     nfc(typed.trim())
 }

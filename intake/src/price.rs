@@ -1,7 +1,8 @@
 //! Prices: `45,50`, `1.250,00`, `$62.00`, `62,00 €`, `1'200.50`.
 //!
-//! One or two digits after the last comma or point are decimals. A single mark before three digits can group thousands
-//! or begin decimals. It is refused with both readings, unless the currency or the other prices of a file decide.
+//! One or two digits after the last comma or point are decimals. A single separator before three digits can group
+//! thousands or begin decimals. It is rejected as ambiguous, with both readings, unless the currency or the other
+//! prices of a file decide.
 
 use holdfast_ledger::money::{Currency, Decimal, MoneyError};
 
@@ -22,7 +23,7 @@ impl Price {
     }
 }
 
-/// The mark before the decimals.
+/// The decimal separator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DecimalMark {
     Point,
@@ -33,10 +34,10 @@ pub enum DecimalMark {
 #[derive(Debug, Clone, Copy)]
 pub struct Expected {
     pub currency: Currency,
-    /// Whether the currency was chosen for this price. Then a price that names another one is refused. Otherwise the
-    /// named currency counts.
+    /// Whether the currency was chosen for this price. Then a price that names another one is rejected. Otherwise the
+    /// named currency is used.
     pub is_chosen: bool,
-    /// The decimal mark of the prices, if a person has chosen it.
+    /// The decimal separator of the prices, if the user has chosen it.
     pub mark: Option<DecimalMark>,
     /// How the other prices of the file are written. That three digits are decimals of a price in dollars cannot follow
     /// from it.
@@ -44,13 +45,13 @@ pub struct Expected {
 }
 
 impl Expected {
-    /// Returns the expectation of a form in which the currency was chosen beside the price.
+    /// Returns the expectation of a form in which the currency was chosen next to the price.
     pub fn chosen(currency: Currency) -> Expected {
         Expected { currency, is_chosen: true, mark: None, others: None }
     }
 }
 
-/// Why a price of 0 or less is refused.
+/// Why a price of 0 or less is rejected.
 pub const NOT_ABOVE_ZERO: &str = "Price must be greater than 0";
 
 /// Reads a price. It may be 0.
@@ -160,7 +161,7 @@ fn mark_before_dashes(text: &str) -> Option<DecimalMark> {
     }
 }
 
-/// Returns the currency of a price that is shown with this sign or code.
+/// Returns the currency of a price that is shown with this symbol or code.
 pub(crate) fn currency_beside(unit: &str, expected: Expected) -> Result<Currency, ParseError> {
     let unread = || ParseError::invalid(format!("“{unit}” is no currency"));
     currency_of("", unit, expected).map_err(|trouble| trouble.unwrap_or_else(unread))

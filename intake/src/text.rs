@@ -1,12 +1,11 @@
-//! Names, titles and other short texts, in any script.
+//! Names, titles and other short strings, in any script.
 
 use std::borrow::Cow;
 
 use icu_normalizer::ComposingNormalizerBorrowed;
 
-/// Returns the form in which a text is stored and compared. It is Unicode's normal form C, with one blank between
-/// words. Characters that only change how others are shown are left out. A text without visible characters becomes
-/// empty.
+/// Returns the form in which a string is stored and compared: Unicode NFC, with one space between words. Formatting
+/// characters are removed. A string without visible characters becomes empty.
 pub fn tidy(text: &str) -> String {
     if text.bytes().all(|byte| byte.is_ascii_graphic()) {
         return text.to_string();
@@ -35,13 +34,12 @@ fn without_idle_joiners(word: &str) -> String {
     kept
 }
 
-/// Returns the text in Unicode's normal form C, in which accents are part of their letter.
+/// Returns the string in Unicode NFC, in which accents are composed with their letter.
 pub fn nfc(text: &str) -> String {
     ComposingNormalizerBorrowed::new_nfc().normalize(text).into_owned()
 }
 
-/// Returns a text that is safe to print on a terminal: control characters and marks of direction are written as
-/// `\u{1b}`.
+/// Returns a string that is safe to print on a terminal: control and bidirectional characters are escaped as `\u{1b}`.
 pub fn printable(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for character in text.chars() {
@@ -54,7 +52,7 @@ pub fn printable(text: &str) -> String {
     shown
 }
 
-/// Returns at most `chars_max` characters of a text, and `…` if it has more.
+/// Returns at most `chars_max` characters of a string, and `…` if it has more.
 pub fn clipped(text: &str, chars_max: usize) -> String {
     text.char_indices().nth(chars_max).map_or_else(|| text.to_string(), |(end, _)| format!("{}…", &text[..end]))
 }
@@ -75,8 +73,8 @@ fn is_like_formula(text: &str) -> bool {
     text.trim_start_matches('\'').starts_with(['=', '+', '-', '@', '\t', '\r'])
 }
 
-/// Returns whether a character is invisible: a control character other than a blank, a mark of direction, or one
-/// without width that no script needs.
+/// Returns whether a character is invisible: a control character other than whitespace, a bidirectional mark, or a
+/// zero-width character that no script needs.
 fn is_hidden(character: char) -> bool {
     (character.is_control() && !character.is_whitespace())
         || matches!(character, '\u{ad}' | '\u{61c}' | '\u{180e}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}'
@@ -87,7 +85,7 @@ fn blank(character: char) -> char {
     if character.is_whitespace() { ' ' } else { character }
 }
 
-/// Joiners and selectors of variants: Persian, Indian scripts and emoji need them between characters, never alone.
+/// Joiners and variation selectors: Persian, Indian scripts and emoji need them between characters, never alone.
 fn is_joiner(character: char) -> bool {
     matches!(
         character,

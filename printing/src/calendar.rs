@@ -1,7 +1,7 @@
 //! Calendar files (RFC 5545) of shows and of tickets.
 //!
-//! Times are in UTC, which every calendar shows by its own clock. No end is given, because nobody has said when a show
-//! ends.
+//! Times are in UTC, which every calendar converts to its own time zone. No end is given, because nobody has said when
+//! a show ends.
 
 use jiff::Timestamp;
 use xxhash_rust::xxh3::xxh3_64;

@@ -46,7 +46,7 @@ impl Code {
         Ok(Code { side: width + 2 * QUIET_ZONE, bars })
     }
 
-    /// Encodes the address at which a ticket is checked. `site` is the URL of the pages, and `code` the ticket's code.
+    /// Encodes the URL at which a ticket is checked. `site` is the URL of the pages, and `code` the ticket's code.
     pub fn of_ticket(site: &str, code: &str) -> Result<Code, CodeTooLong> {
         Code::new(&format!("{}/verify?token={code}", site.trim_end_matches('/')))
     }

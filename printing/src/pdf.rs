@@ -1,6 +1,6 @@
 //! Tickets as a PDF: an A4 page for each, with a vector code.
 //!
-//! Everything stands in the upper 792 points, so the page also prints on US Letter. Lines are centred, which suits both
+//! All content is in the upper 792 points, so the page also prints on US Letter. Lines are centred, which suits both
 //! directions of writing.
 
 use krilla::color::rgb;
@@ -39,7 +39,7 @@ pub struct Shop<'a> {
 #[derive(Debug, Clone)]
 pub struct Ticket {
     pub show: String,
-    /// The start, by the clocks of the venue.
+    /// The start, in the venue's time zone.
     pub starts: String,
     pub venue: String,
     /// What the title adds to show and seat, such as `Reduced`.

@@ -48,7 +48,7 @@ pub fn check_snapshot(manifest: &Manifest) -> Outcome {
     Ok(format!("{} bytes", manifest.bytes()))
 }
 
-/// Seals the input first where it can: whoever can write a backup can compute its checksum.
+/// Adds a valid checksum first where it can: whoever can write a backup can compute its checksum.
 fn read_backup(input: &[u8]) -> Outcome {
     let sealed =
         serde_json::from_slice(input).and_then(|manifest: backup::Manifest| serde_json::to_vec(&manifest.sealed()));

@@ -35,7 +35,7 @@ fn zeroed<T: DeserializeOwned>(start: &[u8]) -> Option<T> {
     (start.len()..bytes.len()).find_map(|length| codec::decode(&bytes[..length]).ok())
 }
 
-/// Returns a command of every variant that can be all zeros, so that new ones are fuzzed too, and one with texts.
+/// Returns a command of every variant that can be all zeros, so that new ones are fuzzed too, and one with strings.
 fn commands() -> Vec<Submitted> {
     let variants = (0..150_u32).filter_map(|variant| zeroed(&codec::encode(&variant)));
     let sign_up =
@@ -110,7 +110,7 @@ fn frames() -> Vec<Vec<u8>> {
     frames.iter().map(|frame| frame[CHECKSUM_BYTES..].to_vec()).collect()
 }
 
-/// Seals the input first: a checksum stops corruption, but not a faulty peer.
+/// Adds a valid checksum first: a checksum detects corruption, but not a faulty peer.
 fn read_frame(input: &[u8]) -> Outcome {
     let frame = [&crc32c::crc32c(input).to_le_bytes(), input].concat();
     match wire::open(frame.into()).map_err(reason)? {

@@ -41,7 +41,7 @@ pub const WORKBOOK: Target = Target {
     tokens: "<¦>¦\"¦/>¦<row>¦</row>¦<c><v>1</v></c>¦<c t=\"s\"><v>0</v></c>¦<xf numFmtId=\"164\"/>¦<si><t>x</t></si>¦ hidden=\"1\"¦XFD1048576¦\
         IV9¦A0¦e¦b¦d¦str¦-1¦1e308¦NaN¦inf¦2958466¦&quot;¦&#0;¦&#91;¦[¦]¦[$$-80A]¦[h]¦\\¦;¦@¦#,##0¦0.¦%¦General¦é¦<![CDATA[¦<!--¦\
         <mergeCell ref=\"A1:F999\"/>¦<sheet name=\"b\" r:id=\"a\"/>",
-    // Changes of an archive fail its checksums, so most inputs are the parts, which are packed afterwards.
+    // Mutating an archive breaks its checksums, so most inputs are the parts, which are zipped afterwards.
     run: |input| if input.starts_with(b"PK") { read(input) } else { read(&packed(input, CompressionMethod::Stored)) },
 };
 

@@ -1,4 +1,4 @@
-//! Short texts that people type or scan: prices, dates and ticket codes.
+//! Short strings that people type or scan: prices, dates and ticket codes.
 
 use std::sync::LazyLock;
 
@@ -83,7 +83,7 @@ fn read_date(input: &[u8]) -> Outcome {
     usual
 }
 
-/// An input that is no text is the bytes of a code.
+/// An input that is not UTF-8 is treated as the bytes of a code.
 fn read_code(input: &[u8]) -> Outcome {
     let text = String::from_utf8(input.to_vec()).unwrap_or_else(|_| BASE32_NOPAD.encode(input));
     let code = TicketCode::read(&text).ok_or("no code")?;

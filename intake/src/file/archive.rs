@@ -10,9 +10,9 @@ use zip::ZipArchive;
 use super::budget::Budget;
 use crate::ParseError;
 
-/// Parts of an archive. A workbook has a few for each sheet.
+/// The maximum number of parts in an archive. A workbook has a few for each sheet.
 const PARTS_MAX: usize = 2_000;
-/// Characters of a number format, as in Excel.
+/// The maximum length of a number format in characters, as in Excel.
 const FORMAT_CHARS_MAX: usize = 255;
 /// Memory for one entry of a list that the library keeps. Lists grow by doubling.
 const ENTRY_BYTES: usize = 2 * size_of::<Style>();

@@ -1,16 +1,17 @@
-//! What one file may cost. The size of a file says little about that: a workbook is compressed and stores a text once
-//! for any number of cells, and one line can stand for many seats. So readers charge a [`Budget`] before they keep
-//! anything, and stop at the first line, cell or byte too many.
+//! The resource budget of one file. File size is a poor measure of cost: a workbook is compressed and stores a string
+//! once for any number of cells, and one line can expand to many seats. So parsers charge a [`Budget`] before they keep
+//! anything, and stop at the first line, cell or byte over the limit.
 
 use crate::ParseError;
 
-/// Columns of a line. Excel allows 16,384, and one cell in the last of them makes every line that wide.
+/// The maximum number of columns in a line. Excel allows 16,384, and one cell in the last of them makes every line that
+/// wide.
 pub const COLUMNS_MAX: usize = 256;
-/// Characters of a cell, as in Excel.
+/// The maximum length of a cell in characters, as in Excel.
 pub const CELL_CHARS_MAX: usize = 32_767;
 /// Memory for a cell without its text, including the allocator's overhead.
 const CELL_BYTES: usize = 48;
-/// Lines in which the header is searched. Titles and notes can be above it.
+/// The number of lines that are searched for the header. Titles and notes can be above it.
 pub(super) const HEADER_ROWS: usize = 30;
 
 /// The limits of one file.

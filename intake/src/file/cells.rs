@@ -1,4 +1,4 @@
-//! Single cells, with what spreadsheets and programs make of the texts in them.
+//! Parses single cells, allowing for the ways in which spreadsheets and exporters alter their content.
 
 use holdfast_ledger::money::{Currency, Decimal, MoneyError};
 
@@ -11,15 +11,15 @@ use crate::price::{self, DecimalMark, Expected, Price};
 use crate::text::{clipped, tidy, unguard_formula};
 use crate::{ParseError, currency, digits, moment};
 
-/// Texts that spreadsheets show instead of a value that they cannot compute or fit into its column, also in German,
+/// Strings that spreadsheets show instead of a value that they cannot compute or fit into its column, also in German,
 /// Spanish and French.
 const SHEET_ERRORS: &str = "#N/A #REF! #VALUE! #DIV/0! #NAME? #NULL! #NUM! ### #SPILL! #CALC! #FIELD! #BLOCKED! #CONNECT! #BUSY! \
     #WERT! #BEZUG! #ZAHL! #ÜBERLAUF! #¡VALOR! #¡REF! #¡DIV/0! #¡NUM! #¿NOMBRE? #VALEUR! #NOM? #NOMBRE!";
 
-/// Texts that programs and people write into a cell that has nothing.
+/// Placeholders that exporters and people write into an empty cell.
 const ABSENT: [&str; 8] = ["n/a", "nan", "null", "none", "nil", "-", "–", "—"];
 
-/// Characters of a cell that is no list of seats. The API has lower limits for each field.
+/// The maximum length in characters of a cell that is not a list of seats. The API has lower limits for each field.
 const TEXT_CHARS_MAX: usize = 1_000;
 
 /// Words of a number format that say nothing about a price's currency, in lower case and without punctuation.
@@ -56,7 +56,7 @@ pub(super) fn is_absent(cell: &Cell, column: Column) -> bool {
     !is_name && is_nothing(cell.text())
 }
 
-/// Returns whether a text is one that is written where there is no value: `n/a`.
+/// Returns whether a string is a placeholder for a missing value: `n/a`.
 pub(super) fn is_nothing(text: &str) -> bool {
     ABSENT.iter().any(|absent| absent.eq_ignore_ascii_case(text.trim()))
 }
@@ -102,7 +102,7 @@ fn unsupported_format(Formatted { number, unit, .. }: &Formatted) -> ParseError 
     ParseError::invalid(format!("The cell holds {number}, and its number format shows that {manner}. Type it as text"))
 }
 
-/// Returns the text in `="5-6"` or `'=5`. Programs write it like this so that a spreadsheet does not change it.
+/// Returns the text in `="5-6"` or `'=5`. Exporters write it like this so that a spreadsheet does not change it.
 pub(super) fn unguarded(text: &str) -> &str {
     let inner = text.trim().strip_prefix("=\"").and_then(|rest| rest.strip_suffix('"'));
     inner.filter(|inner| !inner.contains('"')).unwrap_or_else(|| unguard_formula(text.trim_start()))
@@ -114,8 +114,8 @@ pub(super) fn number(text: &str) -> &str {
     behind.filter(|behind| behind.starts_with(|character: char| character.is_ascii_digit())).unwrap_or(text)
 }
 
-/// Returns a section, row or seat with the digits 0 to 9, and without the decimals that programs add to whole numbers.
-/// Three zeros are none: `1.000` can be a thousand.
+/// Returns a section, row or seat with ASCII digits, and without the zero decimals that exporters add to integers.
+/// Three zeros are kept: `1.000` can be a thousand.
 pub(super) fn place(text: &str) -> String {
     let text = digits::ascii(&tidy(number(text)));
     let is_whole = |(whole, rest): &(&str, &str)| {
@@ -125,13 +125,13 @@ pub(super) fn place(text: &str) -> String {
     text.split_once('.').filter(is_whole).map(|(whole, _)| whole.to_string()).unwrap_or(text)
 }
 
-/// Returns the day in `2027-07-25 00:00:00`, as databases write a date. Other texts stay as they are.
+/// Returns the day in `2027-07-25 00:00:00`, as databases write a date. Other strings are unchanged.
 pub(super) fn day(text: &str) -> &str {
     let midnight = [" 00:00:00", "T00:00:00", " 00:00:00.000", "T00:00:00.000"];
     midnight.iter().find_map(|midnight| text.trim_end().strip_suffix(*midnight)).unwrap_or(text)
 }
 
-/// Returns whether a spreadsheet has shortened a number: `8.68533E+14` can mean many.
+/// Returns whether a spreadsheet has abbreviated a number to scientific notation, which loses digits: `8.68533E+14`.
 fn is_shortened(text: &str) -> bool {
     let Some((digits, power)) = text.split_once("E+").or_else(|| text.split_once("e+")) else { return false };
     let is_number = |text: &str| {
@@ -140,7 +140,7 @@ fn is_shortened(text: &str) -> bool {
     is_number(digits) && is_number(power)
 }
 
-/// Returns what a file as a whole says about its prices. `currency` and `mark` are the person's choices.
+/// Returns what a file as a whole says about its prices. `currency` and `mark` are the user's choices.
 pub(crate) fn expected_prices(
     columns: &[Named],
     rows: &[Row],
@@ -217,7 +217,7 @@ fn currency_named(text: &str, expected: Currency) -> Result<Currency, ParseError
     if currency::candidates(text).contains(&expected) { Ok(expected) } else { currency::read(text) }
 }
 
-/// Returns the refusal of a date in the place of a text or a price.
+/// Returns the error for a date where a string or a price is expected.
 fn changed(date: &str) -> ParseError {
     let message =
         format!("“{date}” is a date here: the spreadsheet has changed what was typed. Format the column as text");

@@ -40,7 +40,7 @@ pub enum Column {
     AisleAfter,
 }
 
-/// Characters of a column's name. Longer names are clipped, and none of them is a usual one.
+/// The maximum length of a column name, in characters. Longer names are truncated; no recognised name is that long.
 pub(super) const NAME_CHARS_MAX: usize = 200;
 
 /// Name, label, and the names by which a column is recognised, the most usual first: lower-case letters and digits

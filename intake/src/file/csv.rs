@@ -1,4 +1,4 @@
-//! Text with one row a line and a mark between columns.
+//! Parses delimited text (CSV), and detects its delimiter.
 
 use ::csv::{ReaderBuilder, StringRecord};
 
@@ -8,9 +8,9 @@ use super::sheet::{Cell, Row, Sheet};
 use crate::ParseError;
 use crate::text::clipped;
 
-/// Marks between columns. The comma is the last, because it is also in prices.
+/// The supported delimiters. The comma comes last, because it also occurs in prices.
 const MARKS: [u8; 4] = [b';', b'\t', b'|', b','];
-/// Lines that are looked at to find the mark between columns.
+/// The number of lines that are sampled to detect the delimiter.
 const SAMPLE_LINES: usize = 40;
 
 pub(super) fn read(text: &str, mut budget: Budget) -> Result<Sheet, ParseError> {
@@ -39,8 +39,8 @@ pub(super) fn read(text: &str, mut budget: Budget) -> Result<Sheet, ParseError> 
     Ok(Sheet { is_split_by_commas: mark == b',', ..Sheet::new(kept, budget) })
 }
 
-/// Returns the text without the quotation marks around whole lines. A spreadsheet that expects another mark between
-/// columns keeps a line in one cell, and saves `a1,"Pit, left",20` as `"a1,""Pit, left"",20"`.
+/// Returns the text without the quotation marks around whole lines. A spreadsheet that expects a different delimiter
+/// keeps a line in one cell, and saves `a1,"Pit, left",20` as `"a1,""Pit, left"",20"`.
 fn unwrapped(text: String) -> String {
     let inner = |line: &str| {
         let inner = line.strip_prefix('"')?.strip_suffix('"')?;
@@ -63,7 +63,7 @@ fn unwrapped(text: String) -> String {
     unwrapped
 }
 
-/// Returns the mark that a first line such as `sep=;` names, and that line's length. Excel writes and reads it.
+/// Returns the delimiter that a first line such as `sep=;` names, and that line's length. Excel writes and reads it.
 fn named_mark(text: &str) -> Option<(u8, usize)> {
     let first = text.lines().next()?;
     let named =
@@ -74,8 +74,8 @@ fn named_mark(text: &str) -> Option<(u8, usize)> {
     }
 }
 
-/// Returns the mark by which most columns are recognised. Of equal ones, that which gives all lines as many columns
-/// counts, and then that which leads to most columns.
+/// Returns the delimiter with which the most columns are recognised. Ties go to the one that gives all lines the same
+/// number of columns, and then to the one that gives the most columns.
 fn likely_mark(text: &str) -> u8 {
     let end = text.match_indices('\n').nth(SAMPLE_LINES).map_or(text.len(), |(at, _)| at);
     let score = |mark: u8| {
@@ -85,11 +85,11 @@ fn likely_mark(text: &str) -> u8 {
         let is_even = widths().max() > Some(1) && widths().max() == widths().min();
         (rows.iter().map(known).max(), is_even, widths().max())
     };
-    // Of equal ones, the first counts.
+    // The first wins a tie.
     MARKS.into_iter().rev().max_by_key(|mark| score(*mark)).unwrap_or(b',')
 }
 
-/// `text` without the blanks before a field in quotation marks: `a, "b, c"` has two fields.
+/// Returns `text` without the spaces before a quoted field: `a, "b, c"` has two fields.
 fn without_gaps(text: &str, mark: u8) -> String {
     let ends = ['\n', char::from(mark)];
     let (mut kept, mut rest) = (String::with_capacity(text.len()), text);
@@ -114,8 +114,7 @@ fn without_gaps(text: &str, mark: u8) -> String {
     }
 }
 
-/// Returns the length of a field that begins with a quotation mark, up to the closing one. Two marks in a row stand for
-/// one.
+/// Returns the length of a quoted field, up to its closing quote. A doubled quote is an escaped one.
 fn quoted_length(text: &str) -> Option<usize> {
     let mut at = usize::from(text.starts_with('"'));
     while at > 0 {
@@ -135,17 +134,17 @@ fn rows(text: &str, mark: u8) -> impl Iterator<Item = (Row, bool)> {
     let (mut record, mut line, mut counted) = (StringRecord::new(), 1, 0);
     std::iter::from_fn(move || {
         let start = byte(reader.position());
-        // The text is UTF-8 and in memory: there is nothing that reading it could fail at.
+        // The text is UTF-8 and in memory, so reading it cannot fail.
         if !reader.read_record(&mut record).unwrap_or(false) {
             return None;
         }
-        // The reader skips empty lines before a record, and counts them to it.
+        // The reader skips empty lines before a record, and includes them in its position.
         let skipped = text[start..].bytes().take_while(|byte| *byte == b'\n').count();
         line += lines(&text[counted..start + skipped]);
         counted = start + skipped;
         let end = byte(reader.position());
         let broken = unclosed(&record, mark, &text[counted..end], line);
-        // An open quotation mark makes one field of the rest of the file. The row names that cause, not the length.
+        // An unclosed quote turns the rest of the file into one field. The row reports that cause, not the length.
         let cell = |field: &str| if broken.is_some() { clipped(field, CELL_CHARS_MAX - 1) } else { field.to_string() };
         let cells = record.iter().take(COLUMNS_MAX).map(cell).map(Cell::Text).collect();
         let is_too_wide = record.iter().skip(COLUMNS_MAX).any(|field| !field.trim().is_empty());

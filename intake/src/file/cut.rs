@@ -1,9 +1,9 @@
-//! Prices that a comma without quotation marks has cut in two: `Gala,46,19` below `title,price,seat`.
+//! Detects prices that an unquoted comma has split in two: `Gala,46,19` below `title,price,seat`.
 //!
-//! Such a line has as many fields as the header, and looks right. It is refused if the second part can only be the end
-//! of a price. If the second part is `00`, or the seats of all lines look like cents, it is refused with both readings.
-//! So is a file without a header in which every line looks like that. If the other lines only make a cut price likely,
-//! a note has both readings.
+//! Such a line has as many fields as the header, and looks valid. It is rejected if the second part can only be the end
+//! of a price. If the second part is `00`, or the seats of all lines look like cents, it is rejected as ambiguous, with
+//! both readings. So is a file without a header in which every line looks like that. If the other lines only make a
+//! split price likely, a note gives both readings.
 
 use std::fmt;
 
@@ -13,7 +13,7 @@ use super::line::{Fault, Line};
 use super::report::Shared;
 use super::sheet::Row;
 
-/// Units that people write behind a price with a comma.
+/// Units that people write after a price with a comma.
 const UNITS: [&str; 6] = ["€", "EUR", "CHF", "kr", "zł", "Kč"];
 
 /// The usual ends of prices, which are rarely the seats of all lines.
@@ -52,7 +52,7 @@ impl<'r> Cut<'r> {
         Fault { column: Some(Column::Price), code: "fields", message }
     }
 
-    /// Returns the fault of a line with two readings. `next` is the name of the column after the price.
+    /// Returns the error for an ambiguous line. `next` is the name of the column after the price.
     fn doubt(&self, next: &str) -> Fault {
         let Cut { whole, rest, .. } = self;
         let message = format!(
@@ -62,7 +62,7 @@ impl<'r> Cut<'r> {
         Fault { column: Some(Column::Price), code: "ambiguous", message }
     }
 
-    /// Returns whether the second part is `00`, which is no seat.
+    /// Returns whether the second part is `00`, which is not a seat.
     fn is_round(&self) -> bool {
         self.rest.bytes().all(|byte| byte == b'0')
     }
@@ -74,7 +74,7 @@ impl fmt::Display for Cut<'_> {
     }
 }
 
-/// Returns whether a text is the end of a price, such as `.00`. No seat or row ends like this.
+/// Returns whether a string is the end of a price, such as `.00`. No seat or row ends like this.
 fn is_cents(text: &str) -> bool {
     text.strip_prefix('.').is_some_and(|cents| cents.len() == 2 && cents.bytes().all(|byte| byte.is_ascii_digit()))
 }
@@ -85,11 +85,11 @@ pub(super) struct Signs {
     pub has_header: bool,
     /// Two lines are for the same seat.
     pub has_doubles: bool,
-    /// A person has said that decimals follow a point, so that a comma begins a new column.
+    /// The user has chosen the decimal point, so a comma always begins a new column.
     pub has_points: bool,
 }
 
-/// Refuses the lines whose price was certainly cut, and those with two readings. Names the price where a line has too
+/// Rejects the lines whose price was certainly cut, and those with two readings. Names the price where a line has too
 /// many fields. Returns a note on the lines whose price was probably cut.
 pub(super) fn check(columns: &[Named], rows: &[Row], lines: &mut [Line], signs: &Signs) -> Option<String> {
     let price = columns.iter().position(|(_, column)| *column == Some(Column::Price))?;
@@ -151,7 +151,7 @@ fn have_cents(others: &[&Row], price: usize) -> bool {
     !others.is_empty() && others.iter().all(has_cents)
 }
 
-/// Returns whether a column is empty or has a word in every other line.
+/// Returns whether a column is empty or non-numeric in all other lines.
 fn are_no_numbers(others: &[&Row], column: usize) -> bool {
     let is_no_number =
         |row: &&Row| row.cell(column).is_empty() || row.cell(column).text().contains(char::is_alphabetic);

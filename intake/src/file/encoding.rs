@@ -1,4 +1,4 @@
-//! The characters of a text file.
+//! Detects and decodes the character encoding of a text file.
 
 use std::borrow::Cow;
 
@@ -85,7 +85,7 @@ fn stray_line(bytes: &[u8]) -> Option<usize> {
     (accents >= strays).then(|| 1 + bytes[..valid].iter().filter(|byte| **byte == b'\n').count())
 }
 
-/// Returns whether words contain signs where other encodings have accents. Björk is `Bjšrk` from an old Mac, and
+/// Returns whether words contain symbols where other encodings have accents. Björk is `Bjšrk` from an old Mac, and
 /// `Bj”rk` from DOS.
 fn has_foreign_accents(text: &str) -> bool {
     let (mut before, mut letters) = (' ', text.chars().peekable());
@@ -110,7 +110,7 @@ fn has_foreign_accents(text: &str) -> bool {
 }
 
 /// Returns whether a text has letters that only Icelandic shares with Turkish in windows-1254, and none of the accents
-/// that Icelandic has beside them. There, `ş` is `þ`, `ğ` is `ð` and `İ` is `Ý`.
+/// that Icelandic has besides them. There, `ş` is `þ`, `ğ` is `ð` and `İ` is `Ý`.
 fn has_turkish_letters(text: &str) -> bool {
     text.contains(['þ', 'Þ', 'ð', 'Ð', 'Ý']) && !text.to_lowercase().contains(['á', 'é', 'í', 'ó', 'ú', 'æ'])
 }
@@ -124,7 +124,7 @@ fn strict(encoding: &'static Encoding, bytes: &[u8]) -> Result<String, ParseErro
     without_nul(text.ok_or_else(broken)?.into_owned())
 }
 
-/// Refuses texts with the character 0, which are programs, pictures, or texts in a rare encoding.
+/// Rejects input with NUL characters, which is a binary, an image, or text in a rare encoding.
 fn without_nul(text: String) -> Result<String, ParseError> {
     match text.contains('\0') {
         true => {

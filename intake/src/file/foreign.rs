@@ -1,4 +1,4 @@
-//! Files in formats that are not read. Each is refused with what it is, and with the way to one that is.
+//! Recognises unsupported file formats. Each is rejected with its name and with advice on converting it.
 
 use std::io::Cursor;
 
@@ -8,7 +8,7 @@ use crate::ParseError;
 
 const SAVE: &str = "Open it in a spreadsheet, and save it as “.xlsx” or CSV";
 
-/// The first bytes of files, in any case, and their format. Web shops call a web page `.xls`, which Excel opens.
+/// Case-insensitive magic bytes, and their formats. Web shops call a web page `.xls`, which Excel opens.
 const BEGINNINGS: &[(&str, &str)] = &[
     ("%PDF-", "a PDF document"),
     ("<!doctype", "a web page, whatever its name says"),
@@ -27,10 +27,10 @@ const PARTS: &[(&str, &str)] = &[
     ("word/document.xml", "a Word document"),
 ];
 
-/// The first bytes of workbooks until Excel 2003, and of those with a password.
+/// The magic bytes of workbooks up to Excel 2003, and of password-protected ones.
 const COMPOUND: &[u8] = b"\xd0\xcf\x11\xe0";
 
-/// Refuses a file of a known format that is not read. All others pass.
+/// Rejects a file in a known but unsupported format. All others pass.
 pub(super) fn check(bytes: &[u8]) -> Result<(), ParseError> {
     if bytes.starts_with(COMPOUND) {
         return Err(ParseError::invalid(match has_password(bytes) {

@@ -1,16 +1,17 @@
-//! Texts that a program has read in a wrong encoding, and saved like that.
+//! Detects mojibake: text that was decoded with the wrong encoding and saved that way.
 //!
-//! Spreadsheets take a CSV file in UTF-8 for one in an older encoding, unless it begins with a byte order mark. So
-//! `Björk` becomes `BjÃ¶rk` on Windows, and `Bj√∂rk` on a Mac.
+//! Spreadsheets assume a legacy encoding for a UTF-8 CSV file, unless it begins with a byte order mark. So `Björk`
+//! becomes `BjÃ¶rk` on Windows, and `Bj√∂rk` on a Mac.
 
 use encoding_rs::{MACINTOSH, WINDOWS_1252};
 
 use crate::ParseError;
 
-/// Letters outside Western Europe that show a garbled text. Fewer can be a coincidence: `Spaß…` has the bytes of one.
+/// The number of non-Western-European letters that indicate garbled text. Fewer can be a coincidence: `Spaß…` has the
+/// bytes of one.
 const LETTERS_MIN: usize = 3;
 
-/// Refuses a garbled text, and one in which letters were lost.
+/// Rejects garbled text, and text that has lost characters.
 pub(super) fn check(text: &str) -> Result<(), ParseError> {
     let message = match original(text) {
         Some(original) => format!(
@@ -25,7 +26,7 @@ pub(super) fn check(text: &str) -> Result<(), ParseError> {
     Err(ParseError { code: "encoding", message })
 }
 
-/// Returns the text that was garbled, if this is one.
+/// Returns the original of a garbled string, if this is one.
 fn original(text: &str) -> Option<String> {
     if text.is_ascii() {
         return None;

@@ -1,4 +1,4 @@
-//! The row of a sheet that names its columns. In a sheet without such a row, each column is named by its number.
+//! Finds the header row of a sheet. Without one, each column is named by its number.
 
 use super::budget::HEADER_ROWS;
 use super::cells;
@@ -54,7 +54,7 @@ pub(super) fn numbers(first: &Row) -> Row {
     Row { line: 0, cells: cells.collect(), broken: None }
 }
 
-/// Returns whether a person has named all columns by their numbers.
+/// Returns whether the user has named all columns by their numbers.
 fn are_numbers(columns: &Columns) -> bool {
     let Columns::Named(chosen) = columns else { return false };
     !chosen.is_empty() && chosen.iter().all(|(_, name)| name.trim().parse::<u32>().is_ok())
@@ -148,9 +148,9 @@ pub(crate) fn keep_only(columns: &mut [Named], kept: &[Column]) {
     }
 }
 
-/// Returns the position of the column with a usual name. Of several, the most usual name counts: `external_id` before
-/// `id`, and `Reihe` before `Rang`, which is a tier beside it. Of two prices none counts, because a person must choose.
-/// A hidden column counts only where no visible one has such a name.
+/// Returns the position of the column with a recognised name. Among several, the most common name wins: `external_id`
+/// over `id`, and `Reihe` over `Rang`, which then means a tier. Of two price columns neither is used, because the user
+/// must choose. A hidden column is used only if no visible one has such a name.
 fn usual(found: &[Named], column: Column, hidden: &[usize]) -> Option<usize> {
     let free = found.iter().enumerate().filter(|(_, (name, taken))| taken.is_none() && means(name, column));
     let ranks = free.map(|(at, (name, _))| (column.rank(name), at));
@@ -194,8 +194,8 @@ pub(super) fn split_start(columns: &mut [Named], rows: &[Row], chosen: &Columns)
     columns[time].1 = Some(Column::StartsTime);
 }
 
-/// Leaves out an id that only counts the lines, such as “Nr.” with 1, 2 and 3. The next file has the same numbers for
-/// other tickets.
+/// Ignores an id column that only numbers the lines, such as “Nr.” with 1, 2 and 3. The next file has the same numbers
+/// for other tickets.
 pub(super) fn leave_out_count(columns: &mut [Named], rows: &[Row], chosen: &Columns) {
     let is_chosen = match chosen {
         Columns::Each { .. } => true,

@@ -1,5 +1,5 @@
-//! Rows and columns that a workbook hides. The reader of its cells does not tell them, so they are found in the sheet's
-//! XML.
+//! Rows and columns that a workbook hides. The reader of its cells does not report them, so they are found in the
+//! sheet's XML.
 
 use quick_xml::events::BytesStart;
 
@@ -15,7 +15,7 @@ const GROUPS_MAX: usize = 256;
 pub(super) struct Hidden {
     /// Their lines, in ascending order.
     rows: Vec<u64>,
-    /// The first and the last of neighbours, counted from 0.
+    /// The first and last column of each group, counted from 0.
     columns: Vec<(usize, usize)>,
 }
 
@@ -30,7 +30,8 @@ impl Hidden {
         hidden
     }
 
-    /// Notes a row or a group of columns if it is hidden. `line` is that of the latest row: a row need not name its own.
+    /// Records a row or a group of columns if it is hidden. `line` is that of the latest row: a row need not name its
+    /// own.
     fn add(&mut self, tag: &BytesStart<'_>, line: &mut u64) {
         let is_hidden = || matches!(attribute(tag, "hidden").as_deref(), Some("1" | "true"));
         let column = |name: &str| attribute(tag, name)?.parse::<usize>().ok()?.checked_sub(1);
@@ -46,7 +47,7 @@ impl Hidden {
         }
     }
 
-    /// Leaves hidden rows out, and notes it: people hide those that are not for sale. Hidden columns stay, and are
+    /// Skips hidden rows, and adds a note: people hide those that are not for sale. Hidden columns stay, and are
     /// marked. They often hold an id or a currency, without which the visible ones would be read wrongly.
     pub fn leave_out(&self, sheet: &mut Sheet) -> Result<(), ParseError> {
         let is_seen = |row: &Row| self.rows.binary_search(&row.line).is_err();

@@ -1,8 +1,7 @@
-//! Ids of tickets to which their seller gives none.
+//! Derives ids for tickets that the seller has not given one.
 //!
-//! The id follows from the event and the place that a ticket is for. So a file can be imported again, and a corrected
-//! price is one of the same ticket. Tickets for equal places, such as those without seats, are numbered in the order of
-//! their lines.
+//! The id is derived from the ticket's event and place. So a file can be imported again, and a corrected price applies
+//! to the same ticket. Tickets for identical places, such as those without seats, are numbered in line order.
 
 use std::collections::HashMap;
 
@@ -11,7 +10,7 @@ use serde_json::Value;
 use super::report::Report;
 use super::tickets::{Listing, Ticket};
 
-/// The start and the factor of the hash FNV-1a with 128 bits. Tickets of earlier imports are found by it.
+/// The offset basis and the prime of 128-bit FNV-1a. Tickets of earlier imports are looked up by this hash.
 const HASH_START: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;
 const HASH_FACTOR: u128 = 0x0000_0000_0100_0000_0000_0000_0000_013b;
 
@@ -50,7 +49,7 @@ fn place(ticket: &Ticket) -> u128 {
     let texts = [Some(title), event_name.as_ref(), venue.as_ref(), section.as_ref(), row.as_ref(), seat.as_ref()];
     let mut hash = HASH_START;
     for text in texts.into_iter().chain([starts.as_ref()]) {
-        // No text contains the byte 0, which ends each.
+        // NUL terminates each string, and occurs in none.
         let bytes = text.map_or("", String::as_str).bytes().chain([0]);
         hash = bytes.fold(hash, |hash, byte| (hash ^ u128::from(byte)).wrapping_mul(HASH_FACTOR));
     }

@@ -2,7 +2,7 @@
 //!
 //! A file is read in steps. First it becomes rows ([`sheet`]). Then its header is found ([`header`]), and the columns
 //! are recognised or chosen ([`columns`]). Each row below becomes a ticket, or a list of its faults ([`tickets`]). No
-//! row is cut or guessed at. Every step charges one [`Budget`].
+//! row is truncated or guessed at. Every step charges one [`Budget`].
 
 mod archive;
 mod budget;
@@ -40,7 +40,7 @@ pub fn read(bytes: &[u8], encoding: Option<&str>, limits: Limits) -> Result<Shee
     limits.check_file(bytes)?;
     foreign::check(bytes)?;
     let budget = Budget::new(limits);
-    // The first bytes of a ZIP archive, which a workbook is.
+    // The magic bytes of a ZIP archive, which a workbook is.
     if bytes.starts_with(b"PK\x03\x04") {
         return workbook::read(bytes, budget);
     }

@@ -6,7 +6,7 @@ use holdfast_ledger::money::Currency;
 use super::sheet::{Cell, Formatted};
 use crate::currency;
 
-/// Currencies of the countries that share a sign (`$`, `¥`, `kr`), with the country's code and its Windows language
+/// Currencies of the countries that share a symbol (`$`, `¥`, `kr`), with the country's code and its Windows language
 /// identifiers (MS-LCID).
 const LOCALES: &[(&str, &str, &[u32])] = &[
     ("USD", "US", &[0x409, 0x540a]),
@@ -39,7 +39,7 @@ struct Section {
     unit: String,
     /// The currency that a locale determines: `[$$-80A]`.
     currency: Option<Currency>,
-    /// A locale makes the sign that of a country which is not in [`LOCALES`].
+    /// The locale ties the symbol to a country that is not in [`LOCALES`].
     has_unknown_locale: bool,
     /// It has conditions, fractions, exponents, scaling, or literals among its digits.
     is_unsupported: bool,

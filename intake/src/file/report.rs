@@ -33,13 +33,13 @@ pub struct Report {
     pub replaced: u64,
     /// Of those that are known already, off sale. They stay so.
     pub off_sale: u64,
-    /// Of all that are not refused, those whose sale has ended: nobody can buy them.
+    /// Of all that are not rejected, those whose sale has ended: nobody can buy them.
     pub ended: u64,
     pub wrong: Vec<Wrong>,
 }
 
 impl Report {
-    /// Adds the answer of `POST /api/tickets/bulk` for one line.
+    /// Adds the response of `POST /api/tickets/bulk` for one line.
     pub fn add(&mut self, line: u64, answer: &Value) {
         let is = |name: &str| answer[name].as_bool() == Some(true);
         if let Some(errors) = answer["errors"].as_array() {
@@ -75,7 +75,7 @@ impl Report {
         (self.replaced > 0).then_some(message)
     }
 
-    /// Lines that were refused.
+    /// Lines that were rejected.
     pub fn refused(&self) -> u64 {
         let mut lines: Vec<u64> = self.wrong.iter().map(|wrong| wrong.line).collect();
         lines.sort_unstable();
@@ -93,7 +93,7 @@ pub struct Shared {
     pub message: String,
 }
 
-/// Puts faults of one kind together, in the order of their first lines.
+/// Groups faults by kind, in the order of their first lines.
 pub fn shared(wrong: &[Wrong]) -> Vec<Shared> {
     let mut kinds: Vec<Vec<&Wrong>> = Vec::new();
     let mut places = std::collections::HashMap::new();

@@ -6,12 +6,11 @@ use super::budget::Budget;
 #[derive(Debug, PartialEq, Eq)]
 pub struct Sheet {
     pub rows: Vec<Row>,
-    /// Decisions of the reader that a person should see.
+    /// Decisions of the parser that the user should see.
     pub notes: Vec<String>,
     /// Columns that a workbook hides, counted from 0.
     pub hidden_columns: Vec<usize>,
-    /// The file is a text with commas between its columns, so that one without quotation marks may have cut a price in
-    /// two.
+    /// The file is comma-separated, so an unquoted comma may have split a price in two.
     pub is_split_by_commas: bool,
     /// What the file has cost so far.
     pub budget: Budget,
@@ -54,7 +53,7 @@ pub struct Formatted {
     pub is_exact: bool,
     /// The text around the digits, or the code of the currency that the format's locale determines.
     pub unit: String,
-    /// The unit is the sign of several currencies, and the format means that of an unknown country.
+    /// The unit is a symbol of several currencies, and the format ties it to an unknown country.
     pub is_foreign: bool,
 }
 

@@ -8,7 +8,7 @@ use super::sheet::Row;
 use crate::text::clipped;
 use crate::yes_no;
 
-/// Characters of a state that are read.
+/// The maximum number of characters of a status that are read.
 const STATE_CHARS_MAX: usize = 200;
 /// Names of columns with the state of a ticket or of its order, written as [`key`] returns them.
 const STATES: &str =
@@ -21,7 +21,7 @@ const UNSOLD: &str = "unsold notsold notyet notyetsold available free open na un
     offen verfugbar novendido disponible libre invendu nonvendu disponivel satılmadı satilmadi";
 /// States of sold tickets.
 const SOLD: &str = "sold soldout resold verkauft ausverkauft vendido vendida vendu vendue satıldı satildi";
-/// Words shortly before one of those that turn it around: `not yet sold`, `to be sold`.
+/// Words shortly before one of those that negate it: `not yet sold`, `to be sold`.
 const NEGATIONS: &str = "not no never un be nicht wird non pas sin nao";
 
 /// A column that shows which tickets are sold.

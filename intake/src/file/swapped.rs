@@ -1,23 +1,24 @@
 //! Dates in which a spreadsheet has swapped day and month.
 //!
-//! An American Excel takes 05/07/2027 in a British list for 7 May. It keeps 25/07/2027 as a text, because there is no
-//! month 25. So a column with such texts has no date after the 12th of a month, and each of its dates looks right.
+//! A US Excel reads 05/07/2027 in a British list as 7 May. It keeps 25/07/2027 as a string, because there is no
+//! 25th month. So a column with such strings has no date after the 12th of a month, and each of its dates looks right.
 
 use super::sheet::{Cell, Row};
 use crate::text::clipped;
 use crate::{ParseError, moment};
 
-/// Characters of the kept text that the fault of each line repeats.
+/// The maximum number of characters of the kept string that each line's fault quotes.
 const KEPT_CHARS_MAX: usize = 40;
 
-/// Returns a text that a spreadsheet has kept in a column of dates, if it has probably swapped the dates beside it.
+/// Returns a string that a spreadsheet has left unconverted in a date column, if it has probably swapped the column's
+/// dates.
 pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
     let mut kept = None;
     for cell in rows.iter().map(|row| row.cell(column)) {
         match cell {
             Cell::Date(date) if month_and_day(date).is_none_or(|(_, day)| day > "12") => return None,
             Cell::Text(text) if is_plain(text) => {
-                // A text that can be read both ways was never taken for a date.
+                // An ambiguous string shows that the spreadsheet did not convert this column.
                 moment::order_of(text)?;
                 kept = kept.or(Some(text));
             }
@@ -27,7 +28,7 @@ pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
     kept.map(|text| clipped(text.trim(), KEPT_CHARS_MAX))
 }
 
-/// Returns the refusal of a date that may be swapped.
+/// Returns the error for a date that may be swapped.
 pub(super) fn refusal(cell: &Cell, kept: &str) -> Option<ParseError> {
     let Cell::Date(date) = cell else { return None };
     let (month, day) = month_and_day(date)?;

@@ -20,7 +20,7 @@ use crate::price::{self, DecimalMark, Price};
 use crate::text::{clipped, printable, tidy};
 use crate::{ParseError, yes_no};
 
-/// The choices of a person for a file. All else is read from the file itself.
+/// The user's choices for a file. Everything else is inferred from the file.
 #[derive(Debug, Clone)]
 pub struct Options {
     pub columns: Columns,
@@ -138,7 +138,7 @@ struct Reader<'a> {
     price: price::Expected,
     order: Option<DateOrder>,
     zone: Option<&'a Zone>,
-    /// Every start is a midnight, as programs write a day without a time.
+    /// Every start is a midnight, as exporters write a day without a time.
     has_days: bool,
     /// For a column whose dates may have day and month swapped, the text that shows it.
     kept_texts: Vec<(Column, String)>,
@@ -304,7 +304,7 @@ impl<'a> Reader<'a> {
         (starts_ms, sale_ends_ms, zone.filter(|_| starts_ms.is_some() || sale_ends_ms.is_some()))
     }
 
-    /// Returns the refusal of a date in which day and month may be swapped.
+    /// Returns the error for a date in which day and month may be swapped.
     fn swapped(&self, row: &Row, column: Column) -> Option<ParseError> {
         let (_, kept) = self.kept_texts.iter().find(|(of, _)| *of == column)?;
         swapped::refusal(self.cell(row, column)?, kept)

@@ -1,5 +1,5 @@
-//! Excel workbooks (`.xlsx`). Of the visible sheets, the first with a list of prices or seats counts, else the first
-//! with anything in it.
+//! Excel workbooks (`.xlsx`). The first visible sheet with a list of prices or seats is used, or else the first
+//! non-empty one.
 
 use std::collections::HashMap;
 use std::io::Cursor;
@@ -15,9 +15,9 @@ use super::sheet::{Cell, Row, Sheet};
 use crate::ParseError;
 use crate::text::{clipped, tidy};
 
-/// Visible sheets that are searched for the list.
+/// The maximum number of visible sheets that are searched for the list.
 const SHEETS_MAX: usize = 16;
-/// Characters of a sheet's name, as in Excel.
+/// The maximum length of a sheet name in characters, as in Excel.
 const NAME_CHARS_MAX: usize = 31;
 /// Excel keeps this many digits of a number.
 const DIGITS_MAX: usize = 15;
@@ -121,8 +121,8 @@ fn widen(row: &mut Row, width: usize, budget: &mut Budget) -> Result<(), ParseEr
     Ok(())
 }
 
-/// Gives each row below the first of a merged cell its value. One venue can stand beside many seats, or a name over
-/// both lines of a header. Sideways, a merged cell is a title, and counts once. All rows must have the same width.
+/// Copies a merged cell's value to each row that it spans. One venue can span many seats, or a name both lines of a
+/// header. A horizontally merged cell is a title, and is not copied sideways. All rows must have the same width.
 fn fill_down(rows: &mut [Row], merged: &[Dimensions], budget: &mut Budget) -> Result<(), ParseError> {
     budget.charge_memory(size_of_val(merged))?;
     for area in merged {

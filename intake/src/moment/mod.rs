@@ -1,6 +1,6 @@
-//! Dates and times as people write them, by the clock of a venue.
+//! Parses dates and times as people write them, in a venue's time zone.
 //!
-//! `25.07.2027 19:10`, `July 25, 2027 7:10 pm` and `2027-07-25T19:10:00-07:00` are one moment in Los Angeles.
+//! `25.07.2027 19:10`, `July 25, 2027 7:10 pm` and `2027-07-25T19:10:00-07:00` are the same instant in Los Angeles.
 
 mod parts;
 mod places;
@@ -17,7 +17,7 @@ use crate::ParseError;
 use crate::text::{clipped, tidy};
 use parts::{Place, Written};
 
-/// The longest text that is read as a time, in bytes. The cost of reading grows faster than the length.
+/// The maximum length of a time string, in bytes. The cost of parsing is superlinear in the length.
 const TIME_BYTES_MAX: usize = 256;
 
 /// Everything that is known about a time before it is read.
@@ -29,7 +29,7 @@ pub struct Expected<'a> {
     pub order: Option<DateOrder>,
 }
 
-/// Reads a moment, in milliseconds since the Unix epoch.
+/// Parses an instant to milliseconds since the Unix epoch.
 pub fn read(text: &str, expected: Expected<'_>) -> Result<u64, ParseError> {
     let too_long = || ParseError::invalid(format!("“{}” is too long for a date and time", clipped(&tidy(text), 40)));
     let text = bounded(text).ok_or_else(too_long)?;
@@ -62,14 +62,14 @@ fn bounded(text: &str) -> Option<String> {
     Some(tidy(text)).filter(|text| text.len() <= TIME_BYTES_MAX)
 }
 
-/// Returns whether a text is a date as a spreadsheet stores it. `46593.79861` is 25 July 2027, or four years later in
-/// files of older Macs.
+/// Returns whether a string is a spreadsheet's serial date. `46593.79861` is 25 July 2027, or four years later in files
+/// of older Macs.
 fn is_day_number(text: &str) -> bool {
     let (days, time) = text.split_once('.').unwrap_or((text, ""));
     days.len() == 5 && [days, time].iter().all(|part| part.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Returns the time zone that a time contains, as a name or an offset from UTC. `None` for UTC, which programs write
+/// Returns the time zone that a time contains, as a name or an offset from UTC. `None` for UTC, which exporters write
 /// for every venue.
 pub fn zone_of(text: &str, order: Option<DateOrder>) -> Option<Zone> {
     match parts::read(&bounded(text)?, order).ok()?.place {
@@ -79,7 +79,7 @@ pub fn zone_of(text: &str, order: Option<DateOrder>) -> Option<Zone> {
     }
 }
 
-/// Formats a time for programs: `2027-07-26T02:10:00Z`. `None` after the year 9999.
+/// Formats a time as RFC 3339: `2027-07-26T02:10:00Z`. `None` after the year 9999.
 pub fn rfc3339(ms: u64) -> Option<String> {
     Some(Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?.to_string())
 }
@@ -127,8 +127,7 @@ fn offset_of(text: &str, at: DateTime, zone: &Zone, abbreviation: Option<&str>) 
     }
 }
 
-/// Returns whether people call a time so that has this abbreviation: `PDT` is also `PT`, and `CEST` is `MESZ` in
-/// German.
+/// Returns whether a name is a common alias of this abbreviation: `PDT` is also `PT`, and `CEST` is `MESZ` in German.
 fn is_called(own: &str, short: &str) -> bool {
     match (own.as_bytes(), short) {
         ([region, b'S' | b'D', b'T'], _) if short.as_bytes() == [*region, b'T'] => true,

@@ -1,4 +1,4 @@
-//! The date, the time of day and the zone that a text names.
+//! Extracts the date, the time of day and the zone from a string.
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::temporal::{Pieces, PiecesOffset};
@@ -14,7 +14,7 @@ pub enum DateOrder {
     MonthFirst,
 }
 
-/// A date and a time of day, and whose clock shows them.
+/// A local date and time, and its zone.
 pub(super) struct Written {
     pub at: DateTime,
     pub place: Place,
@@ -29,8 +29,8 @@ pub(super) enum Place {
     Abbreviation(String),
 }
 
-/// Names of months: English, German, Spanish, French, Italian, Portuguese, Dutch, Turkish. Beginnings are not enough:
-/// the Finnish `marraskuu` is November.
+/// Names of months: English, German, Spanish, French, Italian, Portuguese, Dutch, Turkish. Prefixes are not enough: the
+/// Finnish `marraskuu` is November.
 const MONTHS: [&str; 12] = [
     "jan january januar jänner jän enero ene janvier janv gennaio janeiro januari ocak oca",
     "feb february februar febrero février fevrier févr fév fev febbraio fevereiro februari şubat şub",
@@ -46,7 +46,7 @@ const MONTHS: [&str; 12] = [
     "dec december dezember dez diciembre dic décembre decembre déc dicembre dezembro aralık aralik ara",
 ];
 
-/// Words beside a date and a time that do not change their meaning.
+/// Words next to a date and a time that do not change their meaning.
 const FILLERS: &str = "at on the of from um am ab den de del el la las a à le th st nd rd er h hrs hours uhr horas heures saat às \
     alle ore om";
 
@@ -152,7 +152,7 @@ pub(super) fn is_made_of_numbers(text: &str) -> bool {
 /// Returns whether a text is a time of day without a date.
 pub(super) fn is_time_of_day(text: &str) -> bool {
     let mut tokens = tokens(&digits::ascii(text));
-    // `19.30` is a day and a month, or a time. Beside a whole date it is the time.
+    // `19.30` is a day and a month, or a time. Next to a complete date it is the time.
     if matches!(&tokens[..], [Number(hour), Mark('.'), Number(minute)] if hour.len() <= 2 && minute.len() == 2) {
         return true;
     }
@@ -164,7 +164,7 @@ fn no_time(text: &str) -> ParseError {
     ParseError { code: "no_time", message: format!("“{text}” has no time of day. Write it as 2027-07-25 19:10") }
 }
 
-/// Reads ISO 8601 and similar forms, as programs write them. `None` if the text has another form.
+/// Parses ISO 8601 and similar machine-written formats. `None` for any other format.
 fn iso(text: &str) -> Option<Result<Written, ParseError>> {
     let pieces = Pieces::parse(text).ok()?;
     let Some(time) = pieces.time() else { return Some(Err(no_time(text))) };
@@ -231,7 +231,7 @@ fn tokens(text: &str) -> Vec<Token> {
         is_new = false;
     }
     for token in &mut tokens {
-        // The halves of the day in Arabic.
+        // AM and PM in Arabic.
         match token {
             Word(word) if word.as_str() == "ص" => *word = "am".into(),
             Word(word) if word.as_str() == "م" => *word = "pm".into(),
@@ -241,7 +241,7 @@ fn tokens(text: &str) -> Vec<Token> {
     tokens
 }
 
-/// Takes the time of day out of the tokens. Returns it, `None` for an impossible time, and its position.
+/// Removes the time of day from the tokens. Returns it, `None` for an impossible time, and its position.
 fn take_time(tokens: &mut Vec<Token>) -> Option<(Option<Time>, usize)> {
     let number = |at: usize| match tokens.get(at) {
         Some(Number(digits)) if digits.len() <= 2 => digits.parse::<i8>().ok(),
@@ -311,7 +311,7 @@ fn after_year(tokens: &[Token]) -> bool {
     matches!(tokens, [.., Number(year), _, _, _] if year.len() == 4)
 }
 
-/// Takes an offset or a zone's abbreviation out of the tokens: it follows the time, at `at`.
+/// Removes an offset or a zone's abbreviation from the tokens: it follows the time, at `at`.
 fn take_place(tokens: &mut Vec<Token>, at: usize) -> Option<Place> {
     let mut end = at;
     let mut place = Place::Unnamed;

@@ -1,4 +1,4 @@
-//! Cities by their zone. Only names of which there is one large city count. Any other venue needs its zone in words.
+//! Maps cities to time zones. Only names of a single large city are listed. Any other venue needs an explicit zone.
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
 
@@ -94,7 +94,7 @@ const AMERICAN: &str = "al|ak|az|ar|ca|co|ct|de|fl|ga|hi|id|il|in|ia|ks|ky|la|me
     pennsylvania|rhode island|south carolina|south dakota|tennessee|texas|utah|vermont|virginia|washington|west virginia|wisconsin|\
     wyoming|ontario|quebec|british columbia|alberta|manitoba|usa|united states|canada";
 
-/// A venue's name that is longer, in bytes, is not looked at.
+/// Longer venue names, in bytes, are ignored.
 const VENUE_BYTES_MAX: usize = 1_000;
 /// Words of the longest name of a city.
 const CITY_WORDS_MAX: usize = 3;
@@ -104,8 +104,8 @@ pub(super) fn zone_of_city(name: &str) -> Option<&'static str> {
     of_words(&words(name))
 }
 
-/// Returns the time zone of the city in a venue's name. The city is a separate part, or the end of one: `Dodger
-/// Stadium, Los Angeles`, `Olympiastadion Berlin`. The last such part counts.
+/// Returns the time zone of the city in a venue's name. The city is a separate part, or the end of one:
+/// `Dodger Stadium, Los Angeles`, `Olympiastadion Berlin`. The last such part wins.
 pub(super) fn zone_of_venue(venue: &str) -> Option<&'static str> {
     if venue.len() > VENUE_BYTES_MAX {
         return None;
@@ -118,7 +118,7 @@ pub(super) fn zone_of_venue(venue: &str) -> Option<&'static str> {
     (!is_american || zone.starts_with("America/") || zone == "Pacific/Honolulu").then_some(zone)
 }
 
-/// Returns the time zone of the city at the end of a text. If several names match, the longest one counts.
+/// Returns the time zone of the city at the end of a text. If several names match, the longest one wins.
 fn at_end(words: &str) -> Option<&'static str> {
     let from_the_end = words.rmatch_indices(' ').map(|(at, _)| at + 1).chain([0]).take(CITY_WORDS_MAX);
     let mut starts: Vec<usize> = from_the_end.collect();

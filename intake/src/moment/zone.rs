@@ -27,7 +27,7 @@ const TIMES: [(&str, &str); 15] = [
     ("cest", "Europe/Berlin"),
 ];
 
-/// Zones of the database whose clocks never change, though the regions that are called so have a summer time.
+/// Fixed-offset zones of the database, although the regions of these names observe daylight saving time.
 const WITHOUT_SUMMER: [&str; 3] = ["EST", "MST", "HST"];
 
 /// Ends of zones' names that are also names of larger or other places: Córdoba in Spain, San Juan in Puerto Rico.
@@ -46,7 +46,7 @@ const SEVERAL: [&str; 12] = [
     "west",
 ];
 
-/// Offsets that are no whole hours, in minutes, with the region that always has them.
+/// Offsets that are not whole hours, in minutes, with the region that always has them.
 const HALF_HOURS: [(i32, &str); 5] =
     [(210, "Asia/Tehran"), (270, "Asia/Kabul"), (330, "Asia/Kolkata"), (345, "Asia/Kathmandu"), (390, "Asia/Yangon")];
 
@@ -54,7 +54,7 @@ const HALF_HOURS: [(i32, &str); 5] =
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Zone(TimeZone);
 
-/// A moment by the clock of a place.
+/// An instant in a place's local time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shown {
     /// `Sun 25 Jul 2027`
@@ -101,8 +101,8 @@ impl Zone {
         Zone::read(places::zone_of_venue(&tidy(venue))?).ok()
     }
 
-    /// Returns the time zone of an offset. `None` for UTC, which programs write for every venue, and for an offset that
-    /// no region has all year.
+    /// Returns the time zone of an offset. `None` for UTC, which exporters write for every venue, and for an offset
+    /// that no region has all year.
     pub(super) fn of_offset(offset: Offset) -> Option<Zone> {
         let minutes = offset.seconds() / 60;
         let name = match minutes % 60 {

@@ -16,7 +16,7 @@ use crate::text::{clipped, tidy};
 
 /// Memory for one seat until its plan is done, in bytes, if it is a segment of its own.
 const SEAT_BYTES: usize = 400;
-/// Characters of a name that are read. Longer names are rejected anyway.
+/// The maximum number of characters of a name that are read. Longer names are rejected anyway.
 const NAME_CHARS_MAX: usize = 200;
 
 #[derive(Debug, Clone)]

@@ -13,7 +13,7 @@ use crate::file::report::Wrong;
 use crate::file::tickets::Fault;
 use crate::price;
 
-/// Categories that the fault about an unknown one lists.
+/// How many categories the fault about an unknown one lists.
 const CATEGORIES_NAMED: usize = 8;
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -19,7 +19,7 @@ use crate::text::clipped;
 
 /// Memory for the parsed file as a multiple of its size, at most: `"",` becomes a string in a list that doubles.
 const MEMORY_FACTOR: usize = 16;
-/// Characters of the JSON parser's message, which can quote the file.
+/// The maximum length of the JSON parser's message, which can quote the file.
 const MESSAGE_CHARS_MAX: usize = 200;
 
 #[derive(Deserialize)]

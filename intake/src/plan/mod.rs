@@ -1,7 +1,7 @@
 //! Seating plans: a file becomes segments of adjacent seats, which are then compared with a show's stock.
 //!
-//! A plan is a table (CSV or a workbook) or JSON. Unlike a list of tickets it counts whole or not at all, so
-//! every fault is found before anything is added.
+//! A plan is a table (CSV or a workbook) or JSON. Unlike a list of tickets it is all or nothing, so every fault is
+//! found before anything is added.
 
 mod builder;
 mod changes;

@@ -107,7 +107,7 @@ fn add_row(
 }
 
 /// Returns the indexes of a row's seats from one end to the other. The order of the file is right for curved rows and
-/// round tables, but a seat that was added later is at its end. So the shortest of three paths counts.
+/// round tables, but a seat that was added later is at its end. So the shortest of three paths wins.
 fn physical_order(seats: &[PlacedSeat<'_>]) -> Vec<usize> {
     let listed: Vec<usize> = (0..seats.len()).collect();
     let along = |axis: fn(Position) -> f64| {

@@ -11,9 +11,9 @@ pub struct Plan {
     pub segments: Vec<Segment>,
     /// A plan with a fault must not be added.
     pub faults: Vec<Wrong>,
-    /// Rows whose numbering has several readings. `segments` has the likely one, which a person must confirm.
+    /// Rows whose numbering has several readings. `segments` has the likely one, which the user must confirm.
     pub questions: Vec<Wrong>,
-    /// Decisions of the reader that a person should see.
+    /// Decisions of the parser that the user should see.
     pub notes: Vec<String>,
 }
 

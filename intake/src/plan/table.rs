@@ -29,7 +29,7 @@ const IGNORED: [Column; 6] =
 /// Stretches of a row that a question shows.
 const STRETCHES_SHOWN: usize = 6;
 
-/// The choices of a person for a plan.
+/// The user's choices for a plan.
 #[derive(Debug, Clone, Default)]
 pub struct Options {
     /// Columns that do not have their usual names.
@@ -261,7 +261,7 @@ impl Stretches {
 }
 
 impl Stretch {
-    /// Adds the segments of this stretch. `chosen` is the person's numbering for rows that name none.
+    /// Adds the segments of this stretch. `chosen` is the user's numbering for rows that name none.
     fn arrange(&self, chosen: Option<Numbering>, builder: &mut Builder) {
         let Stretch { section, row, style, seats } = self;
         if !builder.are_new(section, row, seats) {

@@ -1,6 +1,6 @@
-//! Labels that count: `7`, `A12`, `12L`, `C`.
+//! Sequential labels: `7`, `A12`, `12L`, `C`.
 
-/// Digits of a seat's number. Longer numbers are ids.
+/// The maximum number of digits in a seat number. Longer numbers are ids.
 const DIGITS_MAX: usize = 6;
 
 /// A label as a position in a series.
@@ -23,7 +23,7 @@ pub(super) struct Series<'a> {
 }
 
 impl<'a> Counted<'a> {
-    /// Counts a label by its last number, or else by its last letter.
+    /// Places a label in its series by its last number, or else by its last letter.
     pub fn of(label: &'a str) -> Option<Counted<'a>> {
         Counted::by_number(label).or_else(|| Counted::by_letter(label))
     }
@@ -37,7 +37,7 @@ impl<'a> Counted<'a> {
         Some(Counted { series, number: digits.parse().ok()?, width })
     }
 
-    /// Counts `C`, `AC` or `12C`. Longer words are names.
+    /// Places `C`, `AC` or `12C` in its series. Longer words are names.
     pub fn by_letter(label: &'a str) -> Option<Counted<'a>> {
         let letter = label.chars().next_back().filter(char::is_ascii_alphabetic)?;
         let prefix = &label[..label.len() - 1];

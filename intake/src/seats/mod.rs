@@ -16,7 +16,7 @@ use crate::ParseError;
 /// Returns the seats that one cell or field of a ticket names. `quantity` is the number of tickets, if the seller has
 /// given one; the caller compares it with the result.
 ///
-/// A text that is no list or range of seats is one label, such as `A-12` or `Table 3, left`.
+/// A string that is not a list or range of seats is one label, such as `A-12` or `Table 3, left`.
 pub fn labels(text: &str, quantity: Option<usize>) -> Result<Vec<String>, ParseError> {
     let whole = || Ok(vec![text.to_string()]);
     let found: Vec<String> = match blocks(text, None) {

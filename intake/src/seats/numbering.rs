@@ -68,7 +68,7 @@ pub(crate) fn reading(labels: &[&str]) -> Reading {
     Reading::Likely(if steps(2) > steps(1) { Numbering::OddEven } else { Numbering::Consecutive })
 }
 
-/// Returns the stretches of neighbours, each as positions in `labels` in physical order. Labels that do not count are
+/// Returns the stretches of neighbours, each as positions in `labels` in physical order. Non-sequential labels are
 /// neighbours only where the numbering is [`Numbering::Listed`].
 pub(crate) fn arrange(labels: &[&str], numbering: Numbering) -> Vec<Vec<usize>> {
     let mut order: Vec<usize> = (0..labels.len()).collect();

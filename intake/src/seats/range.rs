@@ -6,7 +6,7 @@ use super::label::{self, Counted};
 use super::numbering::Numbering;
 use crate::ParseError;
 
-/// Seats or rows that one cell may name.
+/// The maximum number of seats or rows that one cell may name.
 pub const LINE_SEATS_MAX: usize = 1_000;
 
 /// Marks and words between the ends of a range.
@@ -172,7 +172,7 @@ fn expand(item: &str) -> Result<Vec<String>, ParseError> {
     Ok(labels.into_iter().map(str::to_string).collect())
 }
 
-/// Returns the labels of a range, or `None` if the text is none: `A-12`.
+/// Returns the labels of a range, or `None` if the string is not a range: `A-12`.
 fn range(item: &str) -> Result<Option<Vec<String>>, ParseError> {
     if item.len() > 2 * TEXT_LETTERS_MAX {
         return Ok(None);

@@ -1,4 +1,4 @@
-//! Files that once went wrong, and others of their kind. Each has its lines as they must be read.
+//! Regression cases and their variations. Each file lists how its lines must be parsed.
 
 use holdfast_intake::file::report::{Wrong, shared};
 use holdfast_intake::file::{Line, Ticket};

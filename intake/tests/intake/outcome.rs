@@ -1,4 +1,4 @@
-//! One form of a file beside its original: the same tickets, a refusal, or a misread.
+//! Compares a variant of a file with its original: the same tickets, a rejection, or a misread.
 
 use holdfast_intake::ParseError;
 use holdfast_intake::file::tickets::Columns;
@@ -7,9 +7,9 @@ use holdfast_ledger::money::Currency;
 
 pub enum Outcome {
     Same,
-    /// A line or the whole file is refused, with this reason. All other tickets are those of the original.
+    /// A line or the whole file is rejected, with this reason. All other tickets are those of the original.
     Refused(String),
-    /// A ticket would be on sale that the original does not have, or one is missing without a word.
+    /// A ticket would be on sale that the original does not have, or one is silently missing.
     Misread(String),
 }
 

@@ -6,7 +6,7 @@ use holdfast_intake::text::guard_formula;
 use crate::book::{BOOK, row, sheet, workbook};
 use crate::outcome::{options, read_with};
 
-/// Returns the titles of the tickets, and each refused line with the code of its first fault.
+/// Returns the titles of the tickets, and each rejected line with the code of its first fault.
 fn outcome(listing: &Listing) -> (Vec<String>, Vec<(u64, &'static str)>) {
     let titles = listing.tickets().map(|(_, ticket)| ticket.title.clone()).collect();
     let wrong = listing.lines.iter().filter_map(|line| Some((line.number, line.ticket.as_ref().err()?[0].code)));

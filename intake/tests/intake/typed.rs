@@ -1,4 +1,4 @@
-//! Texts that people type into a field. Each is of a kind that once went wrong.
+//! Input that people type into a field. Each case is of a kind that once went wrong.
 
 use holdfast_intake::moment::{self, Zone};
 use holdfast_intake::price::{self, Expected};

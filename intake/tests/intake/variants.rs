@@ -1,8 +1,8 @@
 //! Files of tickets, each saved again as people, programs and spreadsheets save them.
 //!
-//! A file in a folder `same` has all tickets of `original`. One in a folder `refused` has a line that is refused, or
-//! cannot be read at all. No file has a ticket that its original does not have: that would be on sale at a wrong price,
-//! time or seat.
+//! A file in a directory `same` has all tickets of `original`. One in a directory `refused` has a line that is
+//! rejected, or cannot be read at all. No file has a ticket that its original does not have: that would be on sale at a
+//! wrong price, time or seat.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,7 +19,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Describes the error in how a form of a file is read; `None` if it is read or refused correctly.
+/// Describes the error in how a variant of a file is read; `None` if it is read or rejected correctly.
 fn misread(original: &[u8], form: &[u8], is_refused: bool) -> Option<String> {
     match compare(original, form) {
         Outcome::Same => is_refused.then(|| "read as if nothing were wrong".to_string()),
