@@ -1,4 +1,4 @@
-//! The account after the sign-up: address, password, sessions, mails, its end, and the first operator.
+//! The account after the sign-up: address, password, sessions, emails, deletion, and the first operator.
 
 use holdfast_api::new_operator_token;
 use holdfast_ledger::command::Command;
@@ -30,7 +30,7 @@ async fn sign_in(email: &str, password: &str) -> (Client, Answer) {
     (client, answer)
 }
 
-/// Returns the token of a mailed link, as a node signs it for the notifications service.
+/// Returns the token of an emailed link, as a node signs it for the notifications service.
 fn mailed(purpose: &str, user: UserId, request: RequestId) -> String {
     sign(
         &Claims { audience: &format!("holdfast/{purpose}"), ..Claims::good() },
@@ -97,7 +97,7 @@ async fn lost_answers_to_password_changes_are_replayed() {
     const PATH: &str = "/api/users/me/password";
     let (email, _, here) = somebody().await;
     let body = json!({"password": PASSWORD, "newPassword": "tr0ub4dor"});
-    // The client keeps the token of before: the answer with the new one never came.
+    // The client keeps its old token: the response with the new one was lost.
     let mut lost = here.with("idempotency-key", "change-1");
     lost.clone().put(PATH, body.clone()).await.is(200);
     lost.get("/api/orders").await.is(401);
@@ -161,7 +161,7 @@ async fn a_reset_is_answered_alike_whether_there_is_an_account_or_not() {
         user.unwrap().requests
     };
     assert_eq!((asked(id).await, asked(banned_id).await), (1, 0));
-    // More mails than the ledger allows at a time: still the same answer.
+    // More emails than the ledger allows at a time: still the same response.
     for _ in 0..10 {
         nobody().post("/api/users/reset", json!({ "email": email })).await.is(202);
     }

@@ -1,4 +1,4 @@
-//! Tickets at the door: each counts once.
+//! Tickets at the door: each is admitted once.
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Dispute;
@@ -90,7 +90,7 @@ async fn nobody_is_let_in_without_a_paid_order() {
     assert_eq!(seller.post(&admit, json!({ "orderId": order })).await.is(409).code(), "order_refunded");
 }
 
-/// The bank has given the buyer the money back, so the ticket is as void as after a refund.
+/// The buyer has won a chargeback, so the ticket is as void as after a refund.
 #[tokio::test]
 async fn nobody_is_let_in_after_a_lost_dispute() {
     let Sold { mut seller, mut buyer, order, admit, token } = Sold::new().await;
@@ -122,7 +122,7 @@ async fn a_check_by_the_seller_counts_and_others_do_not() {
         let checked = browser.submit("/verify", "/verify", &[("token", &token)]).await.is(200);
         checked.has("This ticket is valid").has("Checking does not use a ticket up");
     }
-    // A link counts nothing, because browsers open links by themselves.
+    // Opening a link admits nobody, because browsers prefetch links.
     let link = format!("/verify?token={token}");
     seller.get(&link).await.is(200).has("This ticket is valid").has("id=\"admit\"").has_not("\"verdict good\"");
     guest.get(&link).await.is(200).has("This ticket is valid").has_not("id=\"admit\"");

@@ -1,4 +1,4 @@
-//! Hostile bodies, headers and paths: always a 4xx, never a 5xx, and the server still answers afterwards.
+//! Hostile bodies, headers and paths: always a 4xx, never a 5xx, and the server still responds afterwards.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! A client: sends JSON, keeps its cookie, reads the answer.
+//! A test client: sends JSON, keeps its cookie, and reads the response.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -16,7 +16,7 @@ use crate::server::World;
 pub const NO_SUCH_ID: &str = "fffe00000000000000000000";
 pub const PASSWORD: &str = "passw0rd";
 
-/// An answer, read whole.
+/// A fully read response.
 #[derive(Debug)]
 pub struct Answer {
     pub status: u16,
@@ -35,17 +35,17 @@ impl Answer {
         self.body["id"].as_str().unwrap_or_else(|| panic!("no id: {self:?}")).to_string()
     }
 
-    /// Returns the log index of the state that the answer shows.
+    /// Returns the log index of the state that the response shows.
     pub fn log_index(&self) -> u64 {
         self.header("log-index").parse().unwrap_or_else(|_| panic!("no log index: {self:?}"))
     }
 
-    /// Returns the first complaint's code.
+    /// Returns the first error's code.
     pub fn code(&self) -> &str {
         self.body["errors"][0]["code"].as_str().unwrap_or("")
     }
 
-    /// Asserts the status, and shows the whole answer if it differs.
+    /// Asserts the status, and shows the whole response if it differs.
     #[track_caller]
     pub fn is(self, status: u16) -> Answer {
         assert_eq!(self.status, status, "{self:?}");
@@ -167,7 +167,7 @@ impl Client {
         answer
     }
 
-    /// Returns the status without reading the answer, which may be an endless stream. The cookie does not change.
+    /// Returns the status without reading the response, which may be an endless stream. The cookie does not change.
     pub async fn status_of(&self, method: &str, path: &str, body: Option<Value>) -> u16 {
         let method = reqwest::Method::from_bytes(method.as_bytes()).unwrap();
         let mut request = self.http.request(method, format!("{}{path}", self.url));
@@ -216,7 +216,7 @@ impl Client {
         Events { response, text: String::new() }
     }
 
-    /// Asks until the answer to `GET path` is as wanted.
+    /// Polls `GET path` until the response is as wanted.
     pub async fn until(&mut self, path: &str, wanted: impl Fn(&Answer) -> bool) -> Answer {
         let deadline = tokio::time::Instant::now() + Duration::from_secs(30);
         loop {
@@ -290,7 +290,7 @@ pub async fn a_ticket_and_a_buyer(url: &str) -> (String, Client) {
 pub async fn send_bytes(url: &str, bytes: &[u8]) -> String {
     let addr = url.strip_prefix("http://").unwrap();
     let mut stream = tokio::net::TcpStream::connect(addr).await.unwrap();
-    // The server may answer and close before it has read everything.
+    // The server may respond and close before it has read everything.
     let _ = stream.write_all(bytes).await;
     let mut answer = Vec::new();
     let mut buffer = [0; 4_096];

@@ -21,7 +21,7 @@ async fn start(limits: Limits) -> (String, oneshot::Sender<()>, JoinHandle<std::
     (addr, stop, server)
 }
 
-/// Sends a request and reads the head of its answer; `None` where none comes within `wait`.
+/// Sends a request and reads the response headers; `None` if none arrive within `wait`.
 async fn ask(stream: &mut TcpStream, wait: Duration) -> Option<String> {
     stream.write_all(b"GET /livez HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
     let mut buffer = [0; 1_024];
@@ -103,7 +103,7 @@ async fn requests_sent_while_the_server_stops_are_answered() {
     let wait = Duration::from_secs(20);
     assert!(!ask(&mut kept, wait).await.expect("it serves").contains("connection: close"));
     stop.send(()).unwrap();
-    // A signal stops a real server. Clients learn of it by their answers.
+    // A signal stops a real server. Clients learn of it by their responses.
     tokio::time::sleep(Duration::from_millis(50)).await;
     let mut new = TcpStream::connect(&addr).await.expect("it still listens");
     for (name, stream) in [("kept alive", &mut kept), ("new", &mut new)] {

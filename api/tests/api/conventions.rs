@@ -132,11 +132,11 @@ async fn r7_the_same_idempotency_key_gets_the_same_order() {
     assert_eq!(first.header("idempotency-replayed"), "");
     let again = keyed.post("/api/orders", json!({ "ticketId" : ticket })).await.is(201);
     assert_eq!((again.id(), again.header("idempotency-replayed")), (first.id(), "true"));
-    // The repeat shows the order as it is now.
+    // The retry shows the order as it is now.
     assert!(again.log_index() >= first.log_index(), "{again:?}");
     let bare = buyer.with("idempotency-key", "order-1").post("/api/orders", json!({"ticketId": ticket})).await;
     assert_eq!(bare.is(201).id(), first.id());
-    // The same key with another body is refused; another user's same key is another key.
+    // The same key with another body is rejected; another user's same key is another key.
     let other = Client::new().await.ticket("5").await;
     let reused = keyed.post("/api/orders", json!({"ticketId": other})).await.is(422);
     assert_eq!(reused.code(), "idempotency_key_reused");
@@ -265,7 +265,7 @@ async fn a_service_has_a_budget_of_its_own() {
         let answer = service.get("/api/services/payments").await.is(200);
         assert!(answer.header("ratelimit").starts_with(&format!("\"service\";r={left};")), "{answer:?}");
     }
-    // Its own budget ends, too. Nobody gets one by a claim to be a service.
+    // Its own budget is limited too. Merely claiming to be a service does not grant one.
     assert_eq!(service.get("/api/services/payments").await.is(429).code(), "rate_limited");
     let mut forger = signed_by(&ServiceKey::from_seed(Service::Payments, &[99; 32]), &url);
     assert!(forger.get("/api/services/payments").await.is(429).header("ratelimit").starts_with("\"address\""));
@@ -302,7 +302,7 @@ async fn health_version_and_cluster_are_public() {
     assert_eq!((cluster["members"].as_array().unwrap().len(), &cluster["ready"]), (1, &json!(true)));
 }
 
-/// HAProxy sends `OPTIONS` if its configuration names no method, and takes a node that answers 404 out of service.
+/// HAProxy sends `OPTIONS` if its configuration names no method, and takes a node that returns 404 out of service.
 #[tokio::test]
 async fn load_balancers_may_check_by_options() {
     for path in ["/", "/livez", "/readyz"] {

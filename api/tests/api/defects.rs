@@ -45,7 +45,7 @@ async fn d9_a_cancelled_order_is_cancelled_once() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
-    // Another lock, taken later, has run out: so the cancelled one's time has passed as well.
+    // Another lock, taken later, has expired: so the cancelled one's time has passed as well.
     let (other, mut somebody) = a_ticket_and_a_buyer(&world.url).await;
     let later = somebody.order(&other).await;
     somebody.until(&format!("/api/orders/{later}"), |answer| answer.body["status"] == "cancelled").await;

@@ -1,4 +1,4 @@
-//! Compares every answer that a test client gets with the OpenAPI document.
+//! Compares every response that a test client gets with the OpenAPI document.
 
 use std::sync::OnceLock;
 
@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::client::Answer;
 
-/// Headers that the document describes for each answer that has them. Others are the same on every answer.
+/// Headers that the document describes for each response that has them. Others are the same on every response.
 const HEADERS: [&str; 8] = [
     "ETag",
     "Location",
@@ -53,7 +53,7 @@ pub fn check_status(method: &str, path: &str, status: u16) -> Result<&'static Va
     if described.is_null() { Err(format!("{method} {path}: {status} is not described")) } else { Ok(described) }
 }
 
-/// Panics where an answer has a status, an error code or a header that the document does not describe.
+/// Panics where a response has a status, an error code or a header that the document does not describe.
 #[track_caller]
 pub fn check(method: &str, path: &str, answer: &Answer) {
     let described = check_status(method, path, answer.status).unwrap_or_else(|error| panic!("{error}: {answer:?}"));

@@ -1,4 +1,4 @@
-//! Tests of the protection against other sites: their writes, forms, origins, and the security headers of every answer.
+//! Tests of cross-site protection: CSRF, forms, CORS, and the security headers of every response.
 
 use holdfast_api::Settings;
 use serde_json::json;
@@ -43,7 +43,7 @@ async fn a_write_of_another_site_is_refused_with_and_without_a_session() {
         let behind_a_proxy = user.with("sec-fetch-site", "same-origin").with("origin", origin);
         behind_a_proxy.clone().post("/api/tickets", ticket()).await.is(201);
     }
-    // A bearer token is never sent unasked.
+    // A browser never sends a bearer token automatically.
     let token = user.cookie.as_ref().unwrap().strip_prefix("session=").unwrap().to_string();
     let bearer = nobody().with("authorization", format!("Bearer {token}"));
     bearer.with("origin", "https://evil.example").post("/api/tickets", ticket()).await.is(201);

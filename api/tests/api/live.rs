@@ -1,4 +1,4 @@
-//! Server-sent events: their content and order, where a stream resumes, and when it ends.
+//! Server-sent events: their content and order, where a stream resumes, and when it closes.
 
 use holdfast_ledger::command::Command;
 use serde_json::json;

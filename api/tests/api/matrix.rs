@@ -43,7 +43,7 @@ struct Route {
     method: String,
     path: String,
     audience: For,
-    /// Services may come as well.
+    /// Services may call it as well.
     also_services: bool,
 }
 

@@ -1,4 +1,4 @@
-//! A cluster that was upgraded and is still at version 1: old functions work, and new ones are absent or refused with
+//! A cluster that was upgraded and is still at version 1: old functions work, and new ones are absent or rejected with
 //! the reason.
 
 use std::sync::Arc;
@@ -101,7 +101,7 @@ async fn money_is_asked_back_by_mail_and_tickets_are_checked_alone() {
     let token = signed[0]["token"].as_str().expect("a signed ticket");
     assert!(signed[0].get("code").is_none(), "a node of an older build cannot check a code");
     buyer.get(signed[0]["qr"].as_str().expect("an image")).await.is(200);
-    // The answer of a page may set a cookie, so each page has its own client.
+    // The response of a page may set a cookie, so each page has its own client.
     let checked = seller.clone().get(&format!("/verify?token={token}")).await.is(200);
     assert!(checked.text.contains("Checking does not use a ticket up"), "{}", checked.text);
     let page = buyer.clone().get(&format!("/orders/{order}")).await.is(200);

@@ -198,7 +198,7 @@ async fn every_operation_is_served() {
     let mut nobody = Client::anonymous(&World::shared().url);
     for (method, path, operation) in operations(&document) {
         let mut path = path.replace("{id}", "zz").replace(['{', '}'], "");
-        // Endless answers are not requested.
+        // Endless streams are not requested.
         if operation["responses"]["200"]["content"].get("text/event-stream").is_some() {
             path.push_str("?lastEventId=x");
         }

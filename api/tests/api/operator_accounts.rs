@@ -65,7 +65,7 @@ async fn a_disabled_webhook_shows_its_reason_and_is_enabled_on_the_page() {
     operator.post(&format!("{path}/enable"), json!({})).await.is(404);
 }
 
-/// Returns a broker with a receiver's last answer, and with an event that the receiver did not accept.
+/// Returns a broker with a receiver's last response, and with an event that the receiver did not accept.
 async fn broker_with(webhook: &str) -> (SharedBroker, Arc<dyn Connection>) {
     let broker: SharedBroker = Arc::new(Memory::new(1, 1_000_000));
     let connection = broker.connect().await.expect("a broker in memory");

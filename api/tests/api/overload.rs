@@ -1,4 +1,4 @@
-//! An overloaded node refuses newcomers at once, and still serves buyers who hold a ticket.
+//! Load shedding: an overloaded node rejects new requests immediately, and still serves buyers who hold a ticket.
 
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::client::{Answer, Client};
 use crate::server::{World, service_key};
 
-/// Fills a node with newcomers who wait, while others are answered slowly, until it refuses even orders. It stays
+/// Fills a node's queue with new requests while others complete slowly, until it rejects even orders. It stays
 /// overloaded as long as they wait.
 async fn crowd(app: &App) -> Vec<UnderWay<'_>> {
     let waiting = (0..5_000).map(|_| app.arrivals.admit(Arrival::Look).expect("the node is calm")).collect();
@@ -24,7 +24,7 @@ async fn crowd(app: &App) -> Vec<UnderWay<'_>> {
     waiting
 }
 
-/// Asserts that a newcomer was refused, and told when to come back.
+/// Asserts that a new request was shed, and told when to retry.
 fn is_refused(answer: Answer) -> Answer {
     let answer = answer.is(503);
     let retry_after_s: u64 = answer.header("retry-after").parse().unwrap();
@@ -55,7 +55,7 @@ async fn an_overloaded_node_refuses_newcomers_alone() {
     assert!(page.text.contains("Many people want tickets right now") && page.text.contains("\"refresh\""), "{page:?}");
     let form = is_refused(visitor.post(&format!("/tickets/{wanted}/buy"), json!({})).await);
     assert!(form.text.contains("Go back and send it again") && !form.text.contains("\"refresh\""), "{form:?}");
-    // Otherwise the pages' script says that no answer came, and does not know when to ask again.
+    // Otherwise the pages' script reports a lost response, and does not know when to retry.
     assert!(form.text.contains("<main id=\"main\" class=\"failure\">"), "{form:?}");
     for path in ["/api/tickets".to_string(), format!("/api/tickets/{wanted}/events")] {
         assert_eq!(is_refused(buyer.get(&path).await).code(), "overloaded", "{path}");

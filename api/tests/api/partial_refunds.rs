@@ -1,4 +1,4 @@
-//! Refunds of single tickets and of amounts, sellers' answers to requests, and statements that add up.
+//! Refunds of single tickets and of amounts, sellers' decisions on requests, and statements that add up.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! Rows P1 to P8 of `docs/COMPATIBILITY.md`: payments, declines, repeats, and money that arrives too late.
+//! Rows P1 to P8 of `docs/COMPATIBILITY.md`: payments, declines, retries, and money that arrives too late.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ fn nobody() -> Client {
     Client::anonymous(&World::shared().url)
 }
 
-/// Returns the bank's records of an order.
+/// Returns the provider's records of an order.
 fn charges(world: &World, order: &str) -> Vec<ChargeLine> {
     world.sandbox.charges().into_iter().filter(|charge| charge.intent_id.contains(order)).collect()
 }
@@ -149,7 +149,7 @@ async fn p6_a_slow_bank_is_202_with_location_and_then_complete() {
     settled(&mut buyer, &pending.id(), "captured").await;
     assert_eq!(buyer.pay(&order, "tok_visa").await.is(201).id(), pending.id());
     assert_eq!(charges(world, &order).len(), 1);
-    // A refusal that says when to ask again is not kept under its key.
+    // A transient rejection is not stored under its idempotency key.
     let later = keyed.delete(&format!("/api/orders/{order}")).await.is(409);
     assert_eq!((later.code(), later.header("idempotency-replayed")), ("order_complete", ""));
 }

@@ -1,4 +1,4 @@
-//! Requests that come through a proxy: who is limited, and which writes are taken for those of our own pages.
+//! Requests that come through a proxy: who is limited, and which writes are attributed to our own pages.
 
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
 use serde_json::json;

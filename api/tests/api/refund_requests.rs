@@ -1,4 +1,4 @@
-//! Buyers ask for their money back at the order, and operators answer there.
+//! Buyers request refunds on the order, and operators decide there.
 
 use serde_json::{Value, json};
 

@@ -45,7 +45,7 @@ async fn a_refund_is_a_state_of_the_order_and_of_the_sale() {
     Client::new().await.order(&ticket).await;
 }
 
-/// The buyer's bank has returned the money, so nobody reads that the order is paid.
+/// The buyer has won a chargeback, so nobody reads that the order is paid.
 #[tokio::test]
 async fn a_lost_dispute_is_a_refund_of_the_order_and_of_the_sale() {
     let (mut seller, mut buyer, mut operator) = (Client::new().await, Client::new().await, Client::operator().await);
@@ -67,7 +67,7 @@ async fn a_lost_dispute_is_a_refund_of_the_order_and_of_the_sale() {
     assert_eq!(told(&operator.get(&format!("/api/operator/orders/{order}")).await.is(200).body), back);
     let sale = seller.get("/api/sales").await.is(200).body[0].clone();
     assert_eq!(json!([sale["orderStatus"], sale["chargedBack"], sale["refunded"]]), back);
-    // The answer of a page may set a cookie, so each page has its own client.
+    // The response of a page may set a cookie, so each page has its own client.
     for (reader, page, words) in [
         (&buyer, format!("/orders/{order}"), "Your bank has given you the money back"),
         (&buyer, "/orders".into(), "Refunded by the bank"),

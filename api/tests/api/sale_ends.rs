@@ -72,7 +72,7 @@ async fn lists_pass_over_tickets_of_past_events() {
     for query in ["?limit=5", "?limit=5", "", "?currency=USD"] {
         assert_eq!(listed(query).await, std::slice::from_ref(&open), "{query}");
     }
-    // A ticket whose event is put off is back in the list at once.
+    // A ticket whose event is postponed is back in the list at once.
     let later = json!({"title": "Put off", "price": 20, "startsAt": "2035-01-01T20:00:00Z"});
     seller.put(&format!("/api/tickets/{first}"), later).await.is(200);
     for query in ["?limit=5", ""] {

@@ -1,4 +1,4 @@
-//! Texts that a scanner types into "Check a ticket".
+//! Strings that a scanner types into "Check a ticket".
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! One node in this process, and the servers before it. They live as long as the test binary.
+//! One node in this process, and the servers in front of it. They live as long as the test binary.
 
 use std::fs::{self, File};
 use std::net::SocketAddr;
@@ -30,8 +30,8 @@ fn runtime() -> &'static Runtime {
 
 pub const SEED: [u8; 32] = [7; 32];
 
-/// Creates a folder for a node. Statics are never dropped, so this also removes the folders of test binaries that have
-/// ended. Those folders are not new, and nobody holds their lock.
+/// Creates a directory for a node. Statics are never dropped, so this also removes the directories of test binaries
+/// that have ended. Those directories are not new, and nobody holds their lock.
 fn folder() -> tempfile::TempDir {
     const JUST_NOW: Duration = Duration::from_secs(5);
     static OWN: OnceLock<(PathBuf, File)> = OnceLock::new();
@@ -56,7 +56,7 @@ fn folder() -> tempfile::TempDir {
     tempfile::tempdir_in(own).unwrap()
 }
 
-/// A node with its own data folder, and its sandbox bank.
+/// A node with its own data directory, and its sandbox provider.
 pub struct World {
     pub node: Node,
     pub sandbox: Arc<Sandbox>,

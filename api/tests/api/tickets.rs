@@ -56,7 +56,7 @@ async fn t4_more_decimals_than_the_currency_has_are_400() {
         let answer = seller.post("/api/tickets", body).await.is(400);
         assert_eq!((answer.code(), answer.body["errors"][0]["field"].as_str()), ("too_many_decimals", Some("price")));
     }
-    // A text is read as people write it, and a number is not.
+    // A string is parsed leniently, as people write it; a JSON number is not.
     let thousand = |price: Value, currency: &str| json!({"title": "c", "price": price, "currency": currency});
     let doubted = seller.post("/api/tickets", thousand(json!("1.000"), "EUR")).await.is(400);
     assert_eq!(doubted.code(), "ambiguous");
@@ -189,7 +189,7 @@ async fn t17_if_match_lets_only_one_of_two_edits_through() {
     let answer = seller.with("if-match", "\"0\"").put(&path, edit(15)).await.is(412);
     assert_eq!((answer.code(), &answer.body["version"]), ("version_mismatch", &json!(1)));
     seller.with("if-match", "*").put(&path, edit(15)).await.is(200);
-    // A proxy that compresses an answer makes its tag weak.
+    // A proxy that compresses a response makes its tag weak.
     seller.with("if-match", "W/\"1\"").put(&path, edit(20)).await.is(412);
     seller.with("if-match", "W/\"2\"").put(&path, edit(20)).await.is(200);
     seller.with("if-match", "2").put(&path, edit(15)).await.is(400);
@@ -248,7 +248,7 @@ async fn if_match_holds_for_every_change() {
         let answer = client.with("if-match", "\"99\"").send(method, path, Some(body.clone())).await.is(412);
         assert_eq!(answer.code(), "version_mismatch", "{method} {path}");
     }
-    // The tag that was read lets the change through, and so does its repeat under the same key.
+    // The tag that was read lets the change through, and so does its retry under the same key.
     let tag = buyer.get(&order).await.header("etag").to_string();
     let keyed = buyer.with("if-match", tag).with("idempotency-key", "once");
     for replayed in ["", "true"] {

@@ -1,5 +1,5 @@
-//! Tokens that nobody should believe: forged, expired, of another algorithm, for another purpose, under a retired key.
-//! Each is anonymous or 401, never a failure of ours.
+//! Tokens that must be rejected: forged, expired, of another algorithm, for another purpose, under a retired key. Each
+//! is anonymous or 401, never a failure of ours.
 
 use holdfast_api::SigningKey;
 use holdfast_ledger::command::Command;

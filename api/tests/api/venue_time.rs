@@ -1,4 +1,4 @@
-//! Times by the clocks of a venue: typed, stored, shown, and corrected.
+//! Times in a venue's time zone: typed, stored, shown, and corrected.
 
 use serde_json::{Value, json};
 

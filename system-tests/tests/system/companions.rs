@@ -59,8 +59,8 @@ async fn the_stripe_stand_in_keeps_keys_and_cancellations() {
     let stripe = Stripe::start(dir.path()).await;
     let form =
         [("amount", "2000"), ("currency", "usd"), ("capture_method", "manual"), ("payment_method", "pm_card_visa")];
-    // The answer is lost after the request took effect. A repeat with the same key gets it, and another request with
-    // that key gets none.
+    // The response is lost after the request took effect. A retry with the same key gets it, and a different request
+    // with that key does not.
     let trap = stripe.trap(Step::Create, Moment::Done);
     let lost = tokio::spawn(async move { trap.await.expect("a request").drop_answer() });
     assert!(ask(&stripe, "payment_intents", "order:1:create", &form).await.is_err());

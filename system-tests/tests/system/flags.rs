@@ -1,4 +1,4 @@
-//! Wrong flags are refused in one line that names them, with the right exit code.
+//! Wrong flags are rejected in one line that names them, with the right exit code.
 
 use std::net::TcpListener;
 
@@ -11,7 +11,7 @@ fn refused(args: &[&str], code: i32, words: &[&str]) {
     assert_eq!(output.status.code(), Some(code), "{args:?}: {said}");
     assert!(words.iter().all(|word| said.contains(word)), "{args:?}: {said}");
     assert!(!said.contains("panicked"), "{args:?}: {said}");
-    // clap adds a hint. Our own refusals are one line.
+    // clap adds a hint. Our own errors are one line.
     assert!(said.lines().count() == 1 || said.contains("Usage:") || said.contains("--help"), "{args:?}: {said}");
 }
 

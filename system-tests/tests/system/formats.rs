@@ -1,8 +1,8 @@
 //! Checks that a data directory of each release still opens: the archives in `tests/fixtures`, each with the hash of
 //! its state.
 //!
-//! A folder is made once, by the build that introduces its version: `cargo test --workspace --test cli --test system make_the_folder
-//! -- --ignored`.
+//! A directory is made once, by the build that introduces its version: `cargo test --workspace --test cli --test system
+//! make_the_folder -- --ignored`.
 
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};

@@ -37,7 +37,7 @@ async fn a_full_disk_stops_the_node_and_loses_nothing() {
     assert_verified(&cluster.members[0].data);
 }
 
-/// Creates tickets until the node no longer answers. Returns the acknowledged ones.
+/// Creates tickets until the node no longer responds. Returns the acknowledged ones.
 async fn fill(client: &Client, seller: &holdfast_cli::client::Account) -> Vec<String> {
     let mut acknowledged = Vec::new();
     let started = Instant::now();

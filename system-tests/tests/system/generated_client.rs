@@ -22,7 +22,7 @@ async fn a_generated_client_signs_in_pages_and_buys() {
     let generated = folder.path().join("holdfast_client");
     let mut generate = Command::new(python.with_file_name("openapi-python-client"));
     generate.args(["generate", "--meta", "none", "--path"]).arg(&document).arg("--output-path").arg(&generated);
-    // The generator formats its code with a program in the same folder.
+    // The generator formats its code with a program in the same directory.
     let path =
         format!("{}:{}", python.parent().expect("a folder").display(), std::env::var("PATH").unwrap_or_default());
     run(generate.env("PATH", path));

@@ -1,4 +1,4 @@
-//! Tests of the import. It can be repeated, and reports each refused line with the reason.
+//! Tests of the import. It can be repeated, and reports each rejected line with the reason.
 
 use std::process::Output;
 
@@ -241,7 +241,7 @@ async fn an_import_ends_its_own_session_only() {
     let account = serde_json::json!({ "email": "ann@example.com", "password": "correct horse" });
     let signed_up = http.post(format!("{url}/api/users/signup")).json(&account).send().await.expect("an answer");
     assert_eq!(signed_up.status(), 201);
-    // The second one has a line that is refused.
+    // The second one has a line that is rejected.
     for (price, code) in [("20", 0), ("0", 1), ("20", 0)] {
         std::fs::write(&file, format!("external_id,title,price\na1,Row 1,{price}\n")).expect("written");
         let file = file.to_str().expect("a path of text");

@@ -1,5 +1,5 @@
-//! Tests of real nodes on a network that is slow, or cut in one or both directions. They check which node leads, which
-//! ones answer, and that nothing acknowledged is lost.
+//! Tests of real nodes on a network that is slow, or partitioned in one or both directions. They check which node
+//! leads, which ones respond, and that nothing acknowledged is lost.
 
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ async fn term(cluster: &Cluster, node: usize) -> u64 {
     cluster.status().await[node].as_ref().expect("it answers").term
 }
 
-/// Ends the load, stops everything, and checks every folder.
+/// Ends the load, stops everything, and checks every directory.
 async fn end(mut cluster: Cluster, load: Load) {
     cluster.wait_for_voters().await.expect("all vote again");
     load.wait_for(SOME).await;
@@ -172,7 +172,7 @@ async fn an_answer_lost_after_the_commit_is_repeated_for_its_key() {
     let lost = lock(door.to_string(), &tickets[0]).await;
     assert!(lost.is_err(), "the answer came through");
     let orders = async || client.list("/api/orders", Some(&buyer), 10).await.expect("orders");
-    // The request was decided all the same, before it is repeated.
+    // The request was decided all the same, before it is retried.
     let started = std::time::Instant::now();
     while orders().await.is_empty() {
         assert!(started.elapsed() < WAIT, "the request was never carried out");

@@ -1,4 +1,4 @@
-//! Tests of a node's metrics: every metric has its line, every line its metric, and the answers give their reasons.
+//! Tests of a node's metrics: every metric has its line, every line its metric, and the responses give their reasons.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -127,7 +127,7 @@ async fn a_node_under_load_shows_every_metric_of_its_catalogue() {
     let began = Instant::now();
     let shown = loop {
         let shown = get("/metrics").await.text().await.expect("text");
-        // Some metrics are measured only now and then: the time to a peer and back is measured with the clocks.
+        // Some metrics are measured only now and then: the round-trip time to a peer is measured with the clocks.
         if wanted().all(|metric| shown.contains(metric.name)) || began.elapsed() > PATIENCE {
             break shown;
         }
@@ -285,7 +285,7 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
         let operator = operator.clone();
         async move { holdfast_beside(&["profile", "--operator", &operator, "--seconds", "5", "--out", &path]).await }
     });
-    // A second profile is refused while the first is being taken.
+    // A second profile is rejected while the first is being taken.
     let url = format!("http://{operator}/debug/profile?seconds=1");
     let began = Instant::now();
     loop {
@@ -300,7 +300,7 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
         }
     }
     let said = profiled.await.expect("no panic");
-    // Our own request may have come first, and then the command's is refused.
+    // Our own request may have come first, and then the command's is rejected.
     let said = match said.status.code() {
         Some(0) => said,
         _ => {

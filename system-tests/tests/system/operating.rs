@@ -11,7 +11,7 @@ use holdfast_cli::testbed::cluster::free_port;
 
 use crate::support::{WAIT, cluster, holdfast, http, program, text};
 
-/// Time limit for a script, in seconds: longer than it takes on a busy machine.
+/// Timeout for a script, in seconds: longer than it takes on a busy machine.
 const SCRIPT_S: &str = "600";
 
 fn root() -> PathBuf {
@@ -79,7 +79,7 @@ fn with_free_ports(script: &str) -> String {
     })
 }
 
-/// Runs a script, all of whose commands must succeed, in `folder`. The folder `programs` comes first in its `PATH`.
+/// Runs a script, all of whose commands must succeed, in `folder`. The directory `programs` comes first in its `PATH`.
 pub fn run(script: &str, folder: &Path, programs: &Path, variables: &[(&str, &str)]) {
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
     let log = folder.join("script.log");

@@ -1,4 +1,4 @@
-//! Root repairs and backs up beside a node that runs as another user. That user can use the folders afterwards.
+//! Root repairs and backs up alongside a node that runs as another user. That user can use the directories afterwards.
 
 use std::fs;
 use std::os::unix::fs::{MetadataExt, chown};
@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 
 use crate::support::{assert_verified, cluster, holdfast, text};
 
-/// The user and the group of the folders. No account has to exist.
+/// The user and the group of the directories. No account has to exist.
 const USER: u32 = 65_532;
 /// A file of root's that was there before. Its name is one that a restore accepts.
 const OLD: &str = "mail-of-root";
 
-/// Returns everything below a folder that belongs to root.
+/// Returns everything below a directory that belongs to root.
 fn of_root(folder: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
     for path in fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path()) {

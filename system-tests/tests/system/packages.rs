@@ -19,7 +19,7 @@ fn run(command: &mut Command) -> String {
     text(&said.stdout)
 }
 
-/// Runs `make package` with files in `dir`, and returns the packages. A stand-in for cargo gives it the program of the
+/// Runs `make package` with files in `dir`, and returns the packages. A fake cargo gives it the program of the
 /// tests, because another build would take many minutes.
 pub fn make_packages(dir: &Path) -> Vec<PathBuf> {
     let (programs, built) = (dir.join("programs"), dir.join("built"));
@@ -43,7 +43,7 @@ pub fn make_packages(dir: &Path) -> Vec<PathBuf> {
     packages
 }
 
-/// Returns the command of the unit, with its folders below `root` and the settings of a cluster with one node.
+/// Returns the command of the unit, with its directories below `root` and the settings of a cluster with one node.
 fn command_of_unit(root: &Path) -> Command {
     let unit = std::fs::read_to_string(root.join("usr/lib/systemd/system/holdfast.service")).expect("the unit");
     let line = unit.lines().find_map(|line| line.strip_prefix("ExecStart=")).expect("its command");

@@ -25,7 +25,7 @@ async fn status(request: RequestBuilder) -> StatusCode {
     request.send().await.expect("an answer").status()
 }
 
-/// Returns the number of requests that are answered before one is refused with 429, and `most` if none is.
+/// Returns the number of requests that succeed before one is rejected with 429, and `most` if none is.
 async fn taken(most: usize, request: impl Fn() -> RequestBuilder) -> usize {
     for number in 0..most {
         if status(request()).await == StatusCode::TOO_MANY_REQUESTS {
@@ -77,7 +77,7 @@ async fn a_missing_public_url_is_named_in_the_log() {
     assert_eq!(taken(9, sign_in).await, 3);
 }
 
-/// A node must keep an idle connection longer than the balancer before it does.
+/// A node must keep an idle connection longer than the load balancer in front of it does.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_idle_connection_is_kept_for_the_time_of_its_flag() {
     let dir = tempfile::tempdir().expect("a folder");

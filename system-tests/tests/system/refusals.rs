@@ -1,6 +1,6 @@
-//! Tests of a broker that cannot be reached, refuses access, or has a wrong stream. Every process reports it in one
-//! line, which names the broker and the remedy but no secret, and tries again. Tickets are sold meanwhile. Once the
-//! broker is right, everything catches up by itself.
+//! Tests of a broker that cannot be reached, denies access, or has a wrong stream. Every process reports it in one
+//! line, which names the broker and the remedy but no secret, and retries. Tickets are sold meanwhile. Once the broker
+//! is right, everything catches up by itself.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -47,7 +47,7 @@ impl Shop {
     }
 
     /// Checks that every process reports the fault, once and in one line, that a ticket is sold, and that the relay
-    /// tries again.
+    /// retries.
     async fn complains(&self, words: &[&str]) -> Locked {
         for (name, line) in [
             ("node-1", "events are not relayed at the moment"),
@@ -83,7 +83,7 @@ impl Shop {
         }
     }
 
-    /// Checks the shop once the broker is right: the stream gets everything, the buyer gets their mail, and no process
+    /// Checks the shop once the broker is right: the stream gets everything, the buyer gets their email, and no process
     /// has printed the password.
     async fn catches_up(self, bought: Locked) {
         self.until("the relay has caught up", |relay| relay["phase"] == "relaying" && relay["waiting"] == 0).await;
@@ -217,8 +217,8 @@ async fn a_broker_over_tls_is_trusted_only_through_its_authority() {
     shop.catches_up(bought).await;
 }
 
-/// Makes an authority, and the broker's certificate from it. Returns the files of the authority's certificate, of the
-/// broker's, and of its key.
+/// Creates a CA, and issues the broker's certificate. Returns the files of the CA certificate, of the broker's, and of
+/// its key.
 fn authority(dir: &TempDir, name: &str) -> [String; 3] {
     let key = rcgen::KeyPair::generate().expect("a key");
     let mut params = rcgen::CertificateParams::new(Vec::new()).expect("no names");

@@ -14,7 +14,7 @@ use crate::support::{PATIENCE, cluster};
 
 const USERS: usize = 1_000;
 const ROUNDS: usize = 20;
-/// Maximum number of sign-ups under way at once.
+/// Maximum number of sign-ups in flight at once.
 const SIGN_UPS_MAX: usize = 32;
 
 /// In every round one user gets 201, and all others get 400 `ticket_reserved`.
@@ -39,7 +39,7 @@ async fn a_thousand_users_at_once_for_one_ticket() {
     cluster.stop_all();
 }
 
-/// Lets all users request the ticket at the same moment, each at their own node. Returns how often each answer was
+/// Lets all users request the ticket at the same moment, each at their own node. Returns how often each response was
 /// given.
 async fn rush(client: &Client, users: &[Arc<Account>], ticket: &str, round: usize) -> BTreeMap<(u16, String), u64> {
     let start = Arc::new(Barrier::new(users.len()));

@@ -62,7 +62,7 @@ fn packages_have_the_names_that_each_system_gives_them() {
     }
 }
 
-/// Makes a folder with the programs of this machine except `left_out`, to be used as `PATH`.
+/// Makes a directory with the programs of this machine except `left_out`, to be used as `PATH`.
 fn programs_without(dir: &Path, left_out: &[&str]) -> PathBuf {
     let folder = dir.join("programs");
     fs::create_dir(&folder).expect("a folder");
@@ -88,7 +88,7 @@ fn fake(folder: &Path, name: &str, script: &str) {
     fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("executable");
 }
 
-/// Runs `deploy/setup.sh` with only these programs, and with a new target folder.
+/// Runs `deploy/setup.sh` with only these programs, and with a new target directory.
 fn set_up(dir: &Path, programs: &Path, variables: &[(&str, &str)]) -> Output {
     let mut setup = Command::new(programs.join("sh"));
     setup.arg(deploy().join("setup.sh")).arg(dir.join("a target")).env_clear().env("PATH", programs);

@@ -1,4 +1,4 @@
-//! How a node takes signals, and a log that nobody reads.
+//! How a node handles signals, and a log that nobody reads.
 
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};

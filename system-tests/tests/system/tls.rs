@@ -1,4 +1,4 @@
-//! Certificates between nodes: which ones are accepted, and how they and their authority are replaced.
+//! Certificates between nodes: which ones are accepted, and how they and their CA are replaced.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ use sha2::{Digest, Sha256};
 use crate::members::id;
 use crate::support::{Load, WAIT, holdfast, plan, program, text};
 
-/// A folder with an authority, a certificate for its nodes and one for an operator.
+/// A directory with a CA, a certificate for its nodes and one for an operator.
 pub struct Authority {
     dir: PathBuf,
 }
@@ -25,7 +25,7 @@ impl Authority {
         Authority::made(dir, &[])
     }
 
-    /// Makes an authority, with these flags of `certs init`.
+    /// Creates a CA, with these flags of `certs init`.
     fn made(dir: &Path, cluster: &[&str]) -> Authority {
         let authority = Authority { dir: dir.join("authority") };
         authority.certs(&[&["init"], cluster].concat());
@@ -115,7 +115,7 @@ async fn certificates_are_replaced_under_load_without_an_error() {
     load.end(&cluster).await;
 }
 
-/// Returns until when a node's certificate is good, from its metrics.
+/// Returns the expiry time of a node's certificate, from its metrics.
 async fn ends(cluster: &Cluster, authority: &Authority, index: usize) -> f64 {
     let client = tls::client(Some(&authority.operator()), Duration::from_secs(5)).expect("a client");
     let url = format!("{}://{}/metrics", client.scheme, cluster.members[index].operator);
@@ -141,14 +141,14 @@ async fn foreign_certificates_are_refused() {
         holdfast(&args)
     };
     assert_eq!(with(&other.flags("operator.pem")).status.code(), Some(4));
-    // The client trusts our authority too. Its certificate still names another cluster.
+    // The client trusts our CA too. Its certificate still names another cluster.
     let both = dir.path().join("both.pem");
     let pem = |authority: &Authority| std::fs::read_to_string(authority.path("ca.pem")).expect("readable");
     std::fs::write(&both, format!("{}{}", pem(&authority), pem(&other))).expect("written");
     let mut trusting = other.flags("operator.pem");
     trusting[5] = both.to_str().expect("text").to_string();
     assert_eq!(with(&trusting).status.code(), Some(4));
-    // A certificate that has ended.
+    // An expired certificate.
     authority.certs(&["issue", "--operator", "--out", &authority.path("old.pem"), "--days", "0"]);
     let old = || {
         let ended = with(&authority.flags("old.pem"));
@@ -344,7 +344,7 @@ async fn membership_changes_are_audited_with_the_certificate() {
     assert!(joined.clone().count() == 2 && joined.clone().all(|(_, row)| row.actor != by_operator));
 }
 
-/// The script of the manual makes the other changes of the members with TLS.
+/// The script of the manual makes the other membership changes with TLS.
 #[tokio::test(flavor = "multi_thread")]
 async fn members_are_added_and_replaced_with_certificates() {
     let dir = tempfile::tempdir().expect("a folder");
@@ -410,7 +410,7 @@ async fn an_authority_is_replaced_while_the_cluster_works() {
     let mut cluster = old.cluster(dir.path(), 3).await;
     let read = |path: String| std::fs::read_to_string(path).expect("readable");
     let new = Authority::made(&dir.path().join("new"), &["--cluster-id", &read(old.path("cluster-id"))]);
-    // These are the steps of deploy/README.md: both authorities are trusted while certificates are replaced.
+    // These are the steps of deploy/README.md: both CAs are trusted while certificates are replaced.
     let both = format!("{}{}", read(old.path("ca.pem")), read(new.path("ca.pem")));
     std::fs::write(old.path("ca.pem"), both).expect("written");
     tokio::time::sleep(Duration::from_secs(2)).await;
@@ -425,7 +425,7 @@ async fn an_authority_is_replaced_while_the_cluster_works() {
     }
     std::fs::copy(new.path("ca.pem"), old.path("ca.pem")).expect("written");
     tokio::time::sleep(Duration::from_secs(2)).await;
-    // From now on, connections need a certificate of the new authority.
+    // From now on, connections need a certificate of the new CA.
     let operator = cluster.members[0].operator.to_string();
     cluster.kill(2);
     cluster.restart(2).expect("it starts");
@@ -446,7 +446,7 @@ async fn a_restored_cluster_gets_certificates_of_its_own() {
     let from = Cluster::start(plan(&dir.path().join("from"), 1)).await.expect("the cluster forms");
     let operator = from.members[0].operator.to_string();
     let data = path("restored/node-1");
-    // The root of a new volume has this folder.
+    // The root of a new volume has this directory.
     std::fs::create_dir_all(Path::new(&data).join("lost+found")).expect("made");
     // And a node that waited has made its random id.
     let before = Authority::new(&dir.path().join("before"));

@@ -109,7 +109,7 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
     for span in others {
         assert_eq!(span.parent_span_id, root.span_id, "{span:?}");
     }
-    // The answer to a payment waits for its end, which is in a later entry than the request to the bank.
+    // The response to a payment waits for its outcome, which is in a later entry than the request to the provider.
     collector.trace(&["log entry", "POST /api/payments"]).await;
     let asked = collector.trace(&["log entry", "payments payment:requested"]).await;
     assert!(asked.iter().all(|span| span.start_time_unix_nano <= span.end_time_unix_nano));

@@ -1,4 +1,4 @@
-//! Tests of rolling upgrades and the way back, on real processes. The newer build is this one, which acts as the next
+//! Tests of rolling upgrades and rollbacks, on real processes. The newer build is this one, which acts as the next
 //! version.
 
 use std::fs;
@@ -14,7 +14,7 @@ use crate::support::{Load, WAIT, assert_verified, cluster, holdfast, holdfast_wi
 const SHIPPED: u64 = Versions::SHIPPED.max as u64;
 const NEXT: u64 = SHIPPED + 1;
 
-/// Restarts a node with the other build on its own folder.
+/// Restarts a node with the other build on its own directory.
 async fn exchange(cluster: &mut Cluster, node: usize, newer: bool) {
     assert_eq!(cluster.stop(node).expect("stops"), Some(0));
     plays_next(cluster, node, newer);
@@ -32,7 +32,7 @@ fn known(version: &Value) -> Vec<u64> {
     members.iter().map(|member| member["build"]["versions"]["max"].as_u64().unwrap_or(0)).collect()
 }
 
-/// Requests a function that only the next version has, and returns the answer.
+/// Requests a function that only the next version has, and returns the response.
 async fn ask_next(cluster: &Cluster, node: usize) -> Value {
     let http = http(WAIT);
     let url = format!("http://{}/next/{}", cluster.members[node].operator, "0".repeat(24));
@@ -49,7 +49,7 @@ async fn rolling_upgrade_and_rollback_under_load() {
     refused(&cluster, 0, &["raise"], "version_reached");
     refused(&cluster, 0, &["raise", "--to", &NEXT.to_string()], "too_old");
 
-    // The nodes are upgraded one after the other. In between one goes back, which is possible because nothing has
+    // The nodes are upgraded one after the other. In between one is rolled back, which is possible because nothing has
     // changed yet.
     exchange(&mut cluster, 1, true).await;
     exchange(&mut cluster, 2, true).await;
@@ -92,14 +92,14 @@ async fn there_is_no_way_back(cluster: &mut Cluster, newcomer: &std::path::Path)
     let marked = fs::read_to_string(data.join("cluster-version")).expect("the folder says what it came to");
     assert_eq!(marked, format!("{NEXT}\n"));
     refuses_to_start(&data, &[&format!("version {NEXT}"), &format!("knows versions 1 to {SHIPPED}")]);
-    // The log shows the version as well, if the folder's own mark was lost.
+    // The log shows the version as well, if the directory's own mark was lost.
     fs::write(data.join("cluster-version"), format!("{SHIPPED}\n")).expect("written");
     let (code, line) = serve(&data, &[]);
     assert!(
         code == Some(9) && line.contains("entry ") && line.contains(&format!("version {NEXT}")),
         "{code:?}: {line}"
     );
-    // A newcomer with an old build is refused, too.
+    // A joining node with an old build is rejected, too.
     let first = cluster.members[0].operator.to_string();
     let (code, line) = serve(newcomer, &["--join", &first]);
     assert!(code == Some(9) && line.contains(&format!("the cluster is at version {NEXT}")), "{code:?}: {line}");

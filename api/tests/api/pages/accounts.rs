@@ -1,4 +1,4 @@
-//! The pages of an account: signing up, in and out, and mailed links.
+//! The pages of an account: signing up, in and out, and emailed links.
 
 use super::browser::Browser;
 use crate::client::{PASSWORD, new_email};

@@ -1,4 +1,4 @@
-//! The rules of all forms: they keep what was typed, and count only with their token.
+//! The rules of all forms: they keep what was typed, and are accepted only with their CSRF token.
 
 use holdfast_api::Settings;
 

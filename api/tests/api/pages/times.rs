@@ -1,4 +1,4 @@
-//! The hour of a venue on the pages of a purchase.
+//! The venue's local time on the pages of a purchase.
 
 use serde_json::json;
 

@@ -1,5 +1,5 @@
-//! Card numbers are refused in every field. No node, broker or service stores one, no mail contains one, and no process
-//! logs one, even at the level `trace`.
+//! Card numbers are rejected in every field. No node, broker or service stores one, no email contains one, and no
+//! process logs one, even at the level `trace`.
 
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Tests of declines, slow banks and refunds.
+//! Tests of declines, slow authorisations and refunds.
 
 use std::time::Duration;
 

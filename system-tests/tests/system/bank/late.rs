@@ -11,7 +11,7 @@ use crate::support::stripe::{Caught, Moment, Step, Stripe};
 /// Long enough to begin a payment, and short enough to wait for its end.
 const LOCK_MS: u64 = 6_000;
 
-/// Returns a buyer whose lock ran out while the bank was asked. The bank has not answered yet.
+/// Returns a buyer whose lock expired while the authorisation was pending. The provider has not responded yet.
 async fn out_of_time(shop: &Shop) -> (Locked, Caught) {
     shop.people.rule(json!({ "lock_ttl_ms": LOCK_MS, "payment_grace_ms": 1 })).await;
     let late = shop.people.lock_one().await;

@@ -1,6 +1,6 @@
-//! Tests of payments with a bank that is slow, declines, asks the buyer, refunds, or repeats its messages. Three nodes,
-//! a broker, the payments service and a provider run as real processes. Each test ends with a comparison of the
-//! provider's charges with the ledger.
+//! Tests of payments with a provider that is slow, declines, requires 3-D Secure, refunds, or repeats its webhooks.
+//! Three nodes, a broker, the payments service and a provider run as real processes. Each test ends with a comparison
+//! of the provider's charges with the ledger.
 
 mod cards;
 mod decisions;
@@ -32,7 +32,7 @@ struct Shop {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Money {
     Taken,
-    /// Held for a while, and let go.
+    /// Authorised, and then voided.
     LetGo,
     Declined,
     GivenBack,

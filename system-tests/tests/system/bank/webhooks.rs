@@ -1,4 +1,5 @@
-//! The provider's webhooks at a running worker: hints that are checked, taken once, and never believed.
+//! The provider's webhooks at a running worker: hints that are verified and deduplicated, and whose content is never
+//! trusted.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -49,7 +50,7 @@ async fn repeated_late_and_forged_webhooks_are_harmless() {
     waiting.pay("tok_3dsNever");
     waiting.payment_until("sent to their bank", |payment| payment["nextAction"]["url"].is_string()).await;
     let (paid, asked) = (payment_of(&bought).await, payment_of(&waiting).await);
-    // The worker asks about the waiting payment all the time, so only requests about the paid one are counted.
+    // The worker polls the pending payment constantly, so only requests about the paid one are counted.
     let before = shop.charge(&bought.order).await;
 
     // The webhooks arrive late and in reverse order, and then a second time.
@@ -68,7 +69,7 @@ async fn repeated_late_and_forged_webhooks_are_harmless() {
     let untrue = post_signed(&url, &event("evt_4", "payment_intent.succeeded", &asked), now_s()).await;
     assert_eq!(untrue, (200, "taken".to_string()));
     assert_eq!(waiting.shown().await["status"], "awaiting:payment");
-    // Nobody's signature, another secret's, an old one, a good one of another body.
+    // No signature, one by another secret, an expired one, and a valid one for another body.
     let body = event("evt_5", "payment_intent.succeeded", &asked);
     let forged = sign(b"whsec_other", body.as_bytes(), now_s());
     let moved = sign(WEBHOOK_SECRET.as_bytes(), b"{}", now_s());
@@ -79,7 +80,7 @@ async fn repeated_late_and_forged_webhooks_are_harmless() {
     assert_eq!(waiting.shown().await["status"], "awaiting:payment");
     assert_eq!(shop.charge(&bought.order).await, before, "nothing was taken twice");
 
-    // The order is over, so the bank's answer comes too late.
+    // The order is over, so the authorisation comes too late.
     shop.people.release(&waiting.order).await;
     waiting.settled("voided").await;
     let late = post_signed(&url, &event("evt_6", "payment_intent.succeeded", &asked), now_s()).await;

@@ -170,7 +170,7 @@ async fn a_page_that_is_opened_in_an_outage_is_not_loaded_again() {
     let (browser, _) = shop.buyer(DESK).await;
     shop.cluster.kill(1);
     shop.cluster.kill(2);
-    // The first node may still answer for a moment.
+    // The first node may still respond for a moment.
     let started = Instant::now();
     browser.go("/account").await;
     while !browser.says(WAITS).await {
@@ -184,7 +184,7 @@ async fn a_page_that_is_opened_in_an_outage_is_not_loaded_again() {
         shop.cluster.restart(index).expect("the node starts");
     }
     shop.cluster.wait_for_leader().await.expect("a leader");
-    // A visitor who comes back to the page does not wait for its next try.
+    // A visitor who comes back to the page does not wait for its next retry.
     browser.second_tab(DESK).await;
     browser.first_tab().await;
     browser.wait_until("the page comes", |said| !said.contains(WAITS)).await;
@@ -310,7 +310,7 @@ async fn a_stopped_form_can_be_sent_again() {
     proxy.lose_forms(false);
     browser.css("#sign .wide").await.click().await.expect("a click");
     browser.wait_for_path(|path| path == "/orders", "the next page").await;
-    // The refused form is not sent again on the way back.
+    // The rejected form is not sent again on the way back.
     browser.run("history.back()").await;
     browser.wait_for_path(|path| path == "/", "the first page").await;
     browser.close().await;

@@ -1,4 +1,4 @@
-//! The provider's own card form on the order's page, with a stand-in for its script.
+//! The provider's own card form on the order's page, with a fake of its script.
 
 use std::time::{Duration, Instant};
 
@@ -40,7 +40,7 @@ window.Stripe = (key) => {
   };
 };
 "#;
-/// The provider's frame. It types what the test sends, and answers with all that its field has.
+/// The provider's frame. It types what the test sends, and replies with its field's content.
 const FRAME: &str = r#"<!doctype html><title>Card</title><input aria-label="Card number"><script>
 const field = document.querySelector("input");
 addEventListener("message", ({ data }) => {

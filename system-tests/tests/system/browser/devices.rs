@@ -42,7 +42,7 @@ async fn a_whole_purchase_without_scripts() {
     browser.go(&format!("/auth/signin?next=/tickets/{ticket}")).await;
     browser.wait_for("New here?").await;
     browser.fill("Email", "plain@shop.example").await;
-    // The complaint is beside its field, and the typed text stays.
+    // The error message is next to its field, and the typed text stays.
     browser.fill("Password", "abc").await;
     browser.css("button[formaction='/auth/signup']").await.click().await.expect("a click");
     browser.wait_for("Use 8 to 128 characters").await;
@@ -205,7 +205,7 @@ async fn a_camera_reads_tickets_at_the_door() {
     let bought = shop.ask(Ask::get(format!("/api{order}/tickets")).by(&account), 200).await;
     let token = bought[0]["token"].as_str().expect("a token");
     browser.go("/verify").await;
-    // Browsers on desks have no reader of codes. This one sees the ticket at once.
+    // Desktop browsers have no barcode reader. This fake one detects the ticket immediately.
     let reader =
         format!("window.BarcodeDetector = class {{ async detect() {{ return [{{ rawValue: '{token}' }}]; }} }}");
     let camera = "navigator.mediaDevices.getUserMedia = async () => new MediaStream()";

@@ -15,7 +15,7 @@ use reqwest::redirect::Policy;
 use tokio::net::TcpListener;
 
 const BODY_BYTES_MAX: usize = 1 << 20;
-/// Streams are refused with these, one after the other.
+/// Streams are rejected with these, one after the other.
 const REFUSALS: [StatusCode; 3] =
     [StatusCode::TOO_MANY_REQUESTS, StatusCode::BAD_GATEWAY, StatusCode::SERVICE_UNAVAILABLE];
 
@@ -31,11 +31,11 @@ struct Rules {
     http: reqwest::Client,
     /// Streams that are open at the moment.
     streams: AtomicUsize,
-    /// The number of streams that are still to be refused.
+    /// The number of streams that are still to be rejected.
     refusals: AtomicUsize,
-    /// The number of files that are still to be asked of a node of another build.
+    /// The number of files that are still to be requested from a node of another build.
     strangers: AtomicUsize,
-    /// Forms get no answer.
+    /// Forms get no response.
     loses_forms: AtomicBool,
 }
 
@@ -79,7 +79,7 @@ impl Proxy {
         self.rules.streams.load(Ordering::SeqCst)
     }
 
-    /// Refuses the next streams, as a proxy does that is busy or whose server starts.
+    /// Rejects the next streams, as a proxy does that is busy or whose server starts.
     pub fn refuse_streams(&self, count: usize) {
         self.rules.refusals.store(count, Ordering::SeqCst);
     }

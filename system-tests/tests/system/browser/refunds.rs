@@ -1,4 +1,4 @@
-//! The job "ask for money back", and the organiser's answer.
+//! The job "ask for money back", and the organiser's decision.
 
 use holdfast_cli::client::{Account, Ask};
 use serde_json::json;

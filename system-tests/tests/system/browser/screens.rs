@@ -1,4 +1,4 @@
-//! Pictures of every page: `make screens` writes them to `screens/` in the target folder, and eight of them to
+//! Pictures of every page: `make screens` writes them to `screens/` in the target directory, and eight of them to
 //! `docs/screens/`.
 
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ const IN_DOCS: [&str; 8] = [
     "ticket-line-dark",
 ];
 
-/// Returns the folder of a picture.
+/// Returns the directory of a picture.
 fn folder(picture: &str) -> PathBuf {
     if IN_DOCS.contains(&picture) {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/screens")
@@ -34,7 +34,7 @@ fn folder(picture: &str) -> PathBuf {
 }
 
 async fn take(browser: &Browser, name: &str, shape: &str) {
-    // A ticket's code may still be on its way.
+    // A ticket's code may still be loading.
     for _ in 0..50 {
         if browser.run("return [...document.images].every((image) => image.complete)").await == true {
             break;
@@ -291,7 +291,7 @@ async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
     browser.close().await;
 }
 
-/// Takes the ends of a sale: a lock that ran out, a ticket that is sold, and its seller's sales.
+/// Takes the ends of a sale: a lock that expired, a ticket that is sold, and its seller's sales.
 async fn take_the_ends(shop: &Shop, device: Device, shape: &str) {
     let (seller_sees, seller) = shop.buyer(device).await;
     let seller = shop.account(&seller).await;

@@ -44,7 +44,7 @@ fn compose_uses_flags_and_variables_that_exist() {
     assert_eq!(pulled, built, "no registry is asked for it");
 }
 
-/// `docker compose` refuses a file that names others.
+/// `docker compose` rejects a file that names others.
 #[test]
 fn services_name_volumes_and_services_that_exist() {
     let compose = documents(&deploy().join("compose.yaml")).remove(0);
@@ -60,7 +60,7 @@ fn services_name_volumes_and_services_that_exist() {
     }
 }
 
-/// A new volume has the owner of the image's folder. Without one it is root's, and the program is not root.
+/// A new volume has the owner of the image's directory. Without one it is root's, and the program is not root.
 #[test]
 fn the_image_has_a_folder_for_each_volume() {
     let image = read("Dockerfile");

@@ -1,4 +1,4 @@
-//! The files in `deploy/`: they render, fit the schemas, and use only flags and variables that the program has.
+//! The files in `deploy/`: they render, fit the schemas, and use only flags and variables that the binary has.
 
 mod images;
 mod pods;
@@ -176,7 +176,7 @@ fn no_node_is_lost_by_accident() {
         let spec = &nodes["spec"];
         let keep = &spec["persistentVolumeClaimRetentionPolicy"];
         assert_eq!((&keep["whenDeleted"], &keep["whenScaled"]), (&Value::from("Retain"), &Value::from("Retain")));
-        // A rolling update counts no node that is away already.
+        // A rolling update ignores nodes that are already down.
         let alone = spec["replicas"] == 1;
         assert_eq!(spec["updateStrategy"]["type"], if alone { "RollingUpdate" } else { "OnDelete" });
         let container = &spec["template"]["spec"]["containers"][0];

@@ -1,4 +1,4 @@
-//! The nodes of the production manifest as processes on loopback: one order makes a cluster of them.
+//! The nodes of the production manifest as processes on loopback: one `cluster init` forms a cluster from them.
 
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -10,7 +10,7 @@ use super::{containers, documents, rendered, words};
 use crate::support::{WAIT, holdfast, program, text};
 use crate::tls::Authority;
 
-/// A node with the manifest's arguments. Its folder and addresses are this machine's, and there is no broker.
+/// A node with the manifest's arguments. Its directory and addresses are this machine's, and there is no broker.
 struct Pod {
     args: Vec<String>,
     http: String,
@@ -58,7 +58,7 @@ impl Pod {
         assert!(child.wait().expect("it ends").success());
     }
 
-    /// Waits until a probe's path answers with a status.
+    /// Waits until a probe's path returns a status.
     async fn wait_for(&self, path: &str, status: u16) {
         let started = Instant::now();
         loop {

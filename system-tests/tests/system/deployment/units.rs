@@ -1,4 +1,4 @@
-//! The units of systemd and the settings beside them.
+//! The systemd units and their settings files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -37,7 +37,7 @@ fn a_node_is_not_restarted_where_a_restart_cannot_help() {
     let unit = unit("holdfast");
     assert_eq!(value(&unit, "Type"), "notify");
     let ends: BTreeSet<&str> = value(&unit, "RestartPreventExitStatus").split(' ').collect();
-    // Wrong settings, damaged data, and data of a newer version; a full disk or an address in use may pass.
+    // Wrong settings, corrupt data, and data of a newer version; a full disk or an address in use may pass.
     assert_eq!(ends, BTreeSet::from(["2", "6", "9"]));
 }
 

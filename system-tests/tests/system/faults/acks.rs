@@ -8,7 +8,7 @@ use crate::support::gate::{Gate, Held};
 
 const BETWEEN: u64 = 10;
 
-/// Waits until an acknowledgement is on its way, and holds it back.
+/// Waits until an acknowledgement is in flight, and holds it back.
 async fn held(gate: &Gate) -> Held {
     tokio::time::timeout(WAIT, gate.hold()).await.expect("a worker acknowledges").expect("the gate runs")
 }

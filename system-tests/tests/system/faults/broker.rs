@@ -3,7 +3,7 @@
 use super::{Drill, Outcome, Setting, USUAL};
 use crate::support::old_broker;
 
-/// Number of purchases while the broker is away, and after it came back.
+/// Number of purchases while the broker is unavailable, and after it came back.
 const BETWEEN: u64 = 15;
 
 pub async fn killed(setting: Setting) -> Outcome {

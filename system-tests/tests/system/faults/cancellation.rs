@@ -35,7 +35,7 @@ struct Sale {
     organiser: Account,
     /// The path of the show.
     show: String,
-    /// The time limit of each wait, which grows with the number of orders.
+    /// The timeout of each wait, which grows with the number of orders.
     patience: Duration,
     _dir: TempDir,
 }

@@ -1,7 +1,7 @@
 //! Real processes under faults: nodes, a broker, both services, a provider and a mail server. One of them is killed,
-//! halted, wiped or left without an answer while tickets are sold. Each drill ends with the same audit. The stream
+//! halted, wiped or left without a response while tickets are sold. Each drill ends with the same audit. The stream
 //! equals the outbox. A consumer saw every version once and in order. One charge was captured for each complete order
-//! and none for others, and no charge is left authorised. Every mail has the right id.
+//! and none for others, and no charge is left authorised. Every email has the right id.
 //!
 //! `cargo test -p holdfast --test cli fault_table -- --ignored --nocapture` runs them all and prints the table of
 //! `docs/RELIABILITY.md`.
@@ -50,7 +50,7 @@ pub struct Outcome {
     pub charges_wrong: u64,
     pub mails: u64,
     pub mails_wrong: u64,
-    /// The number of mails that came again, with the same id.
+    /// The number of emails that were delivered twice, with the same id.
     pub mails_repeated: u64,
     /// Time from the end of the fault until stream, consumer and charges were right.
     pub catch_up: Duration,
@@ -76,7 +76,7 @@ struct Drill {
     people: People,
     /// The expected endings of the test's own orders, which are not part of the load.
     own: BTreeMap<String, Ending>,
-    /// The gates before the broker, for payments and for notifications, if the setting has them.
+    /// The gates in front of the broker, for payments and for notifications, if the setting has them.
     gates: Vec<Gate>,
     dir: TempDir,
 }
@@ -89,7 +89,7 @@ enum Ending {
     GivenBack,
 }
 
-/// The number of copies of each service in a drill, and the way in which mails are received.
+/// The number of instances of each service in a drill, and how emails are received.
 #[derive(Debug, Clone, Copy)]
 struct Setting {
     server: &'static str,
@@ -184,7 +184,7 @@ impl Drill {
         self.own.values().filter(|ending| **ending == Ending::GivenBack).count()
     }
 
-    /// Waits until the stream no longer grows, the consumer has seen all of it, no charge is open and the mails are
+    /// Waits until the stream no longer grows, the consumer has seen all of it, no charge is open and the emails are
     /// sent.
     async fn settle(&self, url: &str) -> Scan {
         let started = Instant::now();
@@ -279,8 +279,8 @@ impl Drill {
         outcome.findings.extend(wrong);
     }
 
-    /// Checks that every complete order is confirmed by a mail with its one id, and that no mail was sent without a
-    /// reason. A mail whose answer was lost may come again with the same id.
+    /// Checks that every complete order is confirmed by an email with its one id, and that no email was sent without a
+    /// reason. An email whose response was lost may come again with the same id.
     fn audit_mails(&self, scan: &Scan, outcome: &mut Outcome) {
         let taken = self.mail.taken();
         outcome.mails = taken.len() as u64;
@@ -304,7 +304,7 @@ fn name_of(id: &str) -> String {
     id.trim_matches(['<', '>']).split('@').next().unwrap_or_default().to_string()
 }
 
-/// Returns how many of these mails are about a refund.
+/// Returns how many of these emails are about a refund.
 fn refunds_in(names: &BTreeSet<String>) -> usize {
     names.iter().filter(|name| name.starts_with("refunded.")).count()
 }

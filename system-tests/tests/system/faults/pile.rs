@@ -1,4 +1,4 @@
-//! A fault of the broker: it is away while events pile up.
+//! A fault of the broker: it is down while events pile up.
 
 use holdfast_cli::testbed::sale::Seller;
 use serde_json::json;

@@ -1,5 +1,5 @@
-//! Faults at each step of the saga, with the test's own orders beside the load. They include the steps that an ordinary
-//! sale does not take: releasing and refunding money.
+//! Faults at each step of the saga, with the test's own orders alongside the load. They include the steps that an
+//! ordinary sale does not take: releasing and refunding money.
 
 use std::time::{Duration, Instant};
 
@@ -20,7 +20,7 @@ impl Drill {
         let locked = self.people.lock_one().await;
         match step {
             Step::Cancel => {
-                // The operator ends the lock while the bank decides, so the authorised money is released.
+                // The operator ends the lock while the authorisation is pending, so it is voided.
                 let asked = self.stripe.trap_for(&locked.order, Step::Confirm, Moment::Arrived);
                 locked.pay("tok_visa");
                 let asked = Drill::sprung(asked).await;

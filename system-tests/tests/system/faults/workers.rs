@@ -28,7 +28,7 @@ pub async fn payments_halted(setting: Setting) -> Outcome {
     let drill = Drill::start(Setting { payments: 2, ..setting }).await;
     for (step, moment) in STEPS.into_iter().flat_map(|step| [(step, Moment::Arrived), (step, Moment::Done)]) {
         let caught = drill.caught(step, moment).await;
-        // The test cannot see which worker sent the request, so it halts each in turn while the answer waits.
+        // The test cannot see which worker sent the request, so it halts each in turn while the response is held back.
         for worker in &drill.deployment.payments {
             worker.pause().expect("it runs");
             tokio::time::sleep(std::time::Duration::from_millis(500)).await;

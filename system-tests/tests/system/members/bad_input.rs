@@ -1,4 +1,4 @@
-//! Forbidden commands are refused in one line, and change nothing.
+//! Forbidden commands are rejected in one line, and change nothing.
 
 use std::fs;
 use std::path::Path;
@@ -8,7 +8,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use super::{ask, refused};
 use crate::support::{cluster, holdfast, plan, small_disk, text};
 
-/// Returns every file below a folder with its content.
+/// Returns every file below a directory with its content.
 fn contents(folder: &Path) -> Vec<(String, Vec<u8>)> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder).expect("a folder").flatten() {
@@ -52,7 +52,7 @@ async fn a_newer_or_missing_identity_ends_a_node_and_changes_nothing() {
     let doctor = holdfast(&["doctor", "--data", path, "--http", free, "--peer", free, "--operator", free]);
     assert_eq!(doctor.status.code(), Some(9), "{}", text(&doctor.stdout));
     assert_eq!(contents(&data), before);
-    // The log shows that the folder belonged to a cluster, so the node must not begin another one.
+    // The log shows that the directory belonged to a cluster, so the node must not begin another one.
     fs::remove_file(&identity).expect("removed");
     let before = contents(&data);
     not_started(&data, &["--bootstrap"], 6, &["--data", "no identity"]);

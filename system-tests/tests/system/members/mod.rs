@@ -1,4 +1,4 @@
-//! Real processes join, vote, hand over and leave, by the commands of `holdfast cluster`.
+//! Real processes join, vote, transfer leadership and leave, by the commands of `holdfast cluster`.
 
 mod bad_input;
 mod places;
@@ -34,7 +34,7 @@ pub fn done(cluster: &Cluster, index: usize, args: &[&str]) -> Value {
     json
 }
 
-/// Runs [`ask`], which the cluster must refuse with this code.
+/// Runs [`ask`], which the cluster must reject with this code.
 pub fn refused(cluster: &Cluster, index: usize, args: &[&str], code: &str) {
     let (exit, json) = ask(cluster, index, args);
     assert_eq!((exit, json["error"]["code"].as_str()), (7, Some(code)), "{args:?}: {json}");

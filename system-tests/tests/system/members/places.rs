@@ -17,7 +17,7 @@ async fn a_wiped_node_gets_a_new_id_and_votes_only_in_the_dead_ones_place() {
     let old = id(&cluster, 2).await;
     cluster.kill(2);
     fs::remove_dir_all(&cluster.members[2].data).expect("wiped");
-    // By its flags it joins again, with another folder, another id and no vote.
+    // By its flags it joins again, with another directory, another id and no vote.
     cluster.restart(2).expect("starts");
     cluster.wait_for("it is a member", |all| all[2].as_ref().is_some_and(|it| it.ready)).await.expect("a member");
     let new = id(&cluster, 2).await;
@@ -74,7 +74,7 @@ async fn a_node_that_lost_its_log_takes_no_part_until_it_rejoins_under_a_new_id(
     assert_eq!(used.status.code(), Some(3), "a running node's folder is not taken: {}", text(&used.stdout));
     cluster.kill(2);
     let key = fs::read(data.join("signing-key")).expect("a key");
-    // Only the identity and the keys are left. The node knows its id, but none of its promises to others.
+    // Only the identity and the keys are left. The node knows its id, but has lost its durable Raft state.
     for name in ["log", "state-0", "state-directory"] {
         let _ = fs::remove_dir_all(data.join(name)).or_else(|_| fs::remove_file(data.join(name)));
     }
@@ -83,7 +83,7 @@ async fn a_node_that_lost_its_log_takes_no_part_until_it_rejoins_under_a_new_id(
         let dry = holdfast(&[&rejoin[..], &["--dry-run"]].concat());
         match dry.status.code() {
             Some(0) => break,
-            // The leader notices a little later that the node is away.
+            // The leader notices a little later that the node is down.
             code => assert_eq!(code, Some(7), "{}{}", text(&dry.stdout), text(&dry.stderr)),
         }
         assert!(started.elapsed() < WAIT, "it is noticed that it is away");

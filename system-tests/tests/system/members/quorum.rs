@@ -14,7 +14,7 @@ use serde_json::json;
 use super::{ask, done, id, refused, wait_for_voters};
 use crate::support::{WAIT, cluster, holdfast, program, text};
 
-/// Returns the files below a folder with their lengths.
+/// Returns the files below a directory with their lengths.
 fn files(folder: &Path) -> BTreeMap<PathBuf, u64> {
     let mut found = BTreeMap::new();
     for entry in fs::read_dir(folder).expect("a folder").flatten() {

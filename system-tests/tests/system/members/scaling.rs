@@ -51,7 +51,7 @@ async fn one_three_five_three_under_load() {
     cluster.members.iter().take(3).for_each(|member| assert_verified(&member.data));
 }
 
-/// Waits until a node without a cluster answers that it waits.
+/// Waits until a node without a cluster reports that it is waiting.
 async fn wait_until_waiting(cluster: &Cluster, node: usize) {
     let url = format!("http://{}/cluster/waiting", cluster.members[node].operator);
     let http = http(WAIT);
@@ -129,7 +129,7 @@ async fn a_graceful_stop_hands_leadership_over_and_loses_no_request() {
         assert_eq!(cluster.stop(leader).expect("stops"), Some(0));
         let log = std::fs::read_to_string(&cluster.members[leader].log).expect("a log");
         assert!(!log.contains("was not taken over in time"), "{log}");
-        // It handed over first, and served until another node led.
+        // It transferred leadership first, and served until another node led.
         let [handed_over, stopping] = ["leadership is handed over", " stopping"].map(|words| log.rfind(words));
         assert!(handed_over.is_some() && handed_over < stopping, "{log}");
         let next = cluster.wait_for_leader().await.expect("a leader");
@@ -155,7 +155,7 @@ async fn a_rolling_restart_fails_no_purchase() {
         cluster.wait_for_voters().await.expect("all vote again");
     }
     load.wait_for(5).await;
-    // Every request of every buyer was answered, and every acknowledged purchase is there.
+    // Every request of every buyer got a response, and every acknowledged purchase is there.
     load.end(&cluster).await;
     cluster.stop_all();
     cluster.members.iter().for_each(|member| assert_verified(&member.data));

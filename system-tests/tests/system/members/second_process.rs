@@ -1,4 +1,4 @@
-//! Two of what should be one: a node that is started twice, and a cluster that is begun twice.
+//! Accidental duplicates: a node that is started twice, and a cluster that is bootstrapped twice.
 
 use std::fs;
 use std::process::Command;

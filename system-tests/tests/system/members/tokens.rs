@@ -1,4 +1,4 @@
-//! A token for joining belongs to the node that made it, and survives a change of the leader.
+//! A token for joining belongs to the node that made it, and survives a leader change.
 
 use holdfast_cli::testbed::cluster::{Cluster, Plan};
 

@@ -1,4 +1,4 @@
-//! A change of the voters whose leader dies between its two steps.
+//! A membership change whose leader dies during joint consensus.
 
 use std::time::{Duration, Instant};
 
@@ -12,7 +12,7 @@ use crate::support::{WAIT, http, plan};
 
 /// How often the leader may be quicker than the test.
 const TRIES_MAX: usize = 10;
-/// Slow enough to see an entry on its way, and fast enough for heartbeats.
+/// Slow enough to see an entry in flight, and fast enough for heartbeats.
 const SLOW: Flow = Flow::Slow { bytes_per_s: 1_000 };
 
 /// Lets the leader begin to promote the learner `newcomer`, and kills it when only one other voter has the first step
@@ -38,7 +38,7 @@ async fn interrupt(cluster: &mut Cluster, newcomer: usize) -> usize {
         }
         far.iter().for_each(|node| cluster.net().set(End::Node(leader), End::Node(*node), Flow::Held));
         cluster.kill(leader);
-        // The request gets no answer.
+        // The request gets no response.
         let _ = asked.await;
         cluster.net().heal();
         let next = cluster.wait_for_leader().await.expect("a leader");

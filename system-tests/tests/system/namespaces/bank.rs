@@ -1,4 +1,4 @@
-//! The bank of a deployment in namespaces. It is the built-in one, with the name and the port of the real one, and a
+//! The payment provider of a deployment in namespaces. It is the sandbox, with Stripe's host name and port, and a
 //! certificate that the containers trust.
 
 use std::net::Ipv4Addr;
@@ -10,7 +10,7 @@ use holdfast_services::payments::sandbox_server::ChargeView;
 use super::front::{Front, trusted_pair};
 use crate::support::{WAIT, http, program};
 
-/// The host that `holdfast payments` asks by default.
+/// The host that `holdfast payments` calls by default.
 pub const NAME: &str = "api.stripe.com";
 
 pub struct Bank {
@@ -20,7 +20,7 @@ pub struct Bank {
 }
 
 impl Bank {
-    /// Starts the bank at an address of this machine, and puts its certificate into the folder `trust`.
+    /// Starts the provider at an address of this machine, and puts its certificate into the directory `trust`.
     pub async fn start(address: Ipv4Addr, trust: &Path, folder: &Path) -> Bank {
         let args = ["payments", "sandbox", "--listen", "127.0.0.1:0"];
         let mut process = Guarded::start(&program(), &program(), args, &[], &folder.join("bank")).expect("it starts");

@@ -46,7 +46,7 @@ impl Site {
     }
 }
 
-/// Makes a certificate as cert-manager does, by the authority in a secret. Returns the secret of the certificate.
+/// Makes a certificate as cert-manager does, by the CA in a secret. Returns the secret of the certificate.
 fn issued(authority: &BTreeMap<String, Vec<u8>>, spec: &Value) -> BTreeMap<String, Vec<u8>> {
     let key = KeyPair::from_pem(&text(&authority["tls.key"])).expect("the authority's key");
     let issuer = Issuer::from_ca_cert_pem(&text(&authority["tls.crt"]), key).expect("the authority");

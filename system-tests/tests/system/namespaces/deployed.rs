@@ -37,10 +37,10 @@ pub fn commands_to(what: &str) -> Vec<String> {
     row.split('`').skip(1).step_by(2).map(str::to_string).collect()
 }
 
-/// The site, and the bank, the mail server and the operator around it.
+/// The site, and the payment provider, the mail server and the operator around it.
 pub struct Deployed {
     pub site: Site,
-    /// The operator's folder.
+    /// The operator's working directory.
     pub desk: PathBuf,
     /// Addresses of the guide, each with the one that takes its place here.
     pub stand_ins: Vec<(&'static str, String)>,
@@ -52,7 +52,7 @@ pub struct Deployed {
 }
 
 impl Deployed {
-    /// Starts a bank and a mail server beside an operator. Nothing is deployed yet.
+    /// Starts a payment provider, a mail server and an operator. Nothing is deployed yet.
     pub async fn start(folder: &Path) -> Deployed {
         let mut site = Site::new(folder, documents(&rendered("production")));
         site.guest("operator", json!({ "holdfast.example/operator": "true" }));
@@ -150,7 +150,7 @@ impl Deployed {
         self.sell("by the new certificate").await;
     }
 
-    /// Returns until when the first node's certificate is good, in seconds since the Unix epoch.
+    /// Returns the expiry time of the first node's certificate, in seconds since the Unix epoch.
     async fn certificate_ends(&self) -> f64 {
         let url = format!("http://{}:7000/metrics", self.site.pods["holdfast-0"].address);
         let shown = http(WAIT).get(url).send().await.expect("an answer").text().await.expect("text");
@@ -243,8 +243,8 @@ impl Deployed {
         assert!(reaches("payments-0", "nats-0", 4222));
     }
 
-    /// Stops the leader's pod in the middle of a purchase: it hands over and stays a member. It returns with its claim
-    /// and another address.
+    /// Stops the leader's pod in the middle of a purchase: it transfers leadership and stays a member. It returns with
+    /// its claim and another address.
     pub async fn restart_the_leader(&mut self) {
         let leader = self.leader().expect("a leader");
         let before = self.member(&leader).expect("a member");
@@ -263,7 +263,7 @@ impl Deployed {
         self.sell("after a pod came back").await;
     }
 
-    /// Cuts the leader off in the middle of a purchase, which the others finish.
+    /// Partitions the leader in the middle of a purchase, which the others finish.
     pub async fn cut_the_leader_off(&mut self) {
         let leader = self.leader().expect("a leader");
         println!("{leader} leads and is cut off");

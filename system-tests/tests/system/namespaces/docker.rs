@@ -1,10 +1,10 @@
 //! The guide for Docker in namespaces: the containers of the image and of `compose.yaml`, with their commands,
 //! variables and volumes.
 //!
-//! As `docker compose` does, the stand-in starts no service before those that it depends on. The one that makes the
-//! certificates has to end well first.
+//! As `docker compose` does, the fake starts no service before those that it depends on. The one that makes the
+//! certificates must succeed first.
 //!
-//! It deliberately builds no image. The folders that the image has for its volumes are read from the `Dockerfile`.
+//! It deliberately builds no image. The directories that the image has for its volumes are read from the `Dockerfile`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -24,7 +24,7 @@ use super::pod::{Mount, Plan, Pod};
 use crate::deployment::{deploy, documents, is_ours};
 use crate::support::{WAIT, http, program, text};
 
-/// The user of the image, who owns its folders.
+/// The user of the image, who owns its directories.
 const USER: u32 = 65_532;
 /// The time in seconds that Docker gives a container to stop, unless its service names another.
 const GRACE_S: u64 = 10;
@@ -77,7 +77,7 @@ impl Docker {
         Pod::start(plan, address, &folder, &self.network.names)
     }
 
-    /// Makes a volume. It gets the owner of the image's folder, which a test of the `Dockerfile` checks.
+    /// Makes a volume. It gets the owner of the image's directory, which a test of the `Dockerfile` checks.
     fn mount(&self, volume: &str, at: &str) -> Mount {
         let from = self.folder.join("volumes").join(volume);
         fs::create_dir_all(&from).expect("a folder");

@@ -1,4 +1,4 @@
-//! TLS in front of a stand-in that speaks without it.
+//! A TLS-terminating proxy in front of a plaintext fake.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -13,7 +13,7 @@ use crate::support::{WAIT, program};
 
 const PORT: u16 = 443;
 
-/// Takes TLS off connections and hands them on. Dropping it ends it.
+/// Terminates TLS and forwards the connections. Dropping it stops it.
 pub struct Front {
     _process: Guarded,
 }
@@ -34,7 +34,7 @@ impl Front {
     }
 }
 
-/// Makes a key and a certificate for a name or an address. All containers trust it that have the folder `trust`.
+/// Makes a key and a certificate for a name or an address. All containers trust it that have the directory `trust`.
 pub fn trusted_pair(name: &str, trust: &Path) -> String {
     let CertifiedKey { cert, signing_key } = rcgen::generate_simple_self_signed([name.to_string()]).expect("a key");
     fs::create_dir_all(trust).expect("a folder");

@@ -10,7 +10,7 @@ use crate::support::text;
 
 /// Tells the second run that it is the one inside.
 const INSIDE: &str = "TEST_IS_INSIDE_NAMESPACES";
-/// The folder for everything that the test writes. It is in memory, and in the mount namespace of the test alone.
+/// The directory for everything that the test writes. It is in memory, and in the mount namespace of the test alone.
 const FOLDER: &str = "/run";
 /// Longer than a run inside takes on a busy machine.
 const LIMIT_S: &str = "900";
@@ -20,8 +20,8 @@ const TRY: &str = "mount -t tmpfs tmpfs /run && ip link add pods type bridge && 
     && ip link add one type veth peer name eth0 netns pod && ip -n pod rule add ipproto tcp dport 1-2 blackhole \
     && setpriv --no-new-privs true";
 
-/// Returns the folder for the test's files, in the run inside. The run outside starts that one, checks its result, and
-/// gets `None`.
+/// Returns the directory for the test's files, in the run inside. The run outside starts that one, checks its result,
+/// and gets `None`.
 pub fn folder(test: &str) -> Option<&'static Path> {
     if std::env::var_os(INSIDE).is_none() {
         run(test);

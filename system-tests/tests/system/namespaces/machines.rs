@@ -10,7 +10,7 @@ use super::network::Network;
 use crate::operating::{manual, run, script, with_addresses};
 use crate::support::program;
 
-/// The data folders of the manual, each on the machine that its ports end with: 3001 is on the first.
+/// The data directories of the manual, each on the machine that its ports end with: 3001 is on the first.
 const MACHINES: [&str; 6] = ["node-1", "node-2", "node-3", "node-4", "node-5", "restored-1"];
 /// Runs the commands that stand outside the manual's blocks.
 const SENTENCES: &str = include_str!("sentences.sh");
@@ -56,7 +56,7 @@ fn the_operators_manual_works_on_machines_with_tls() {
     fs::write(&wrapper, PROGRAM).expect("written");
     fs::set_permissions(&wrapper, fs::Permissions::from_mode(0o755)).expect("its mode");
 
-    // The certificates come from the other manual, which also replaces their authority under the running cluster.
+    // The certificates come from the other manual, which also replaces their CA under the running cluster.
     let [issue, replace] = <[String; 2]>::try_from(commands("## Certificates")).expect("two blocks");
     let manual = with_addresses(&script(&manual()), address);
     let (before, after) = manual.split_once("echo '## Clocks' >&2\n").expect("a section in the middle");

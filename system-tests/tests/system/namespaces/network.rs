@@ -26,7 +26,7 @@ pub struct Admitted {
 }
 
 pub struct Network {
-    /// A folder with the file `hosts`, as pods see it.
+    /// A directory with the file `hosts`, as pods see it.
     pub names: PathBuf,
     known: BTreeSet<(Ipv4Addr, String)>,
     admitted: BTreeMap<String, BTreeSet<Admitted>>,

@@ -96,7 +96,8 @@ impl Site {
         data.map(|(key, value)| (key.clone(), value.as_str().expect("text").into())).collect()
     }
 
-    /// Makes the folder of a volume as the kubelet does: it belongs to the group, and files of secrets have their mode.
+    /// Makes the directory of a volume as the kubelet does: it belongs to the group, and files of secrets have their
+    /// mode.
     fn volume(&self, workload: &Value, pod: &str, volume: &str, folder: &Path, group: u32) -> Option<PathBuf> {
         let claims = workload["spec"]["volumeClaimTemplates"].as_array().into_iter().flatten();
         if claims.clone().any(|claim| claim["metadata"]["name"] == volume) {
@@ -127,18 +128,18 @@ impl Site {
         Some(at)
     }
 
-    /// Returns the folder of the authorities that every image trusts.
+    /// Returns the directory of the CA certificates that every image trusts.
     pub fn trust(&self) -> PathBuf {
         self.folder.join("trust")
     }
 
-    /// Returns the folder of a pod's claim.
+    /// Returns the directory of a pod's claim.
     pub fn claim(&self, volume: &str, pod: &str) -> PathBuf {
         self.folder.join(format!("claim-{volume}-{pod}"))
     }
 }
 
-/// Makes a folder that a group may write to.
+/// Makes a directory that a group may write to.
 fn shared(folder: PathBuf, group: u32) -> PathBuf {
     fs::create_dir_all(&folder).expect("a folder");
     chown(&folder, None, Some(group)).expect("given to the group");

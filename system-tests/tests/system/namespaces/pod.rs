@@ -25,8 +25,9 @@ const GRACE_S: u64 = 30;
 /// Where programs are in an image.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// Makes the root and becomes the program. Arguments: root, names, user, group, supplementary group; then a folder, its
-/// place and `ro` or `rw` for each mount; `--`; the program and its arguments. The program's own file is a mount, too.
+/// Makes the root and becomes the program. Arguments: root, names, user, group, supplementary group; then a directory,
+/// its place and `ro` or `rw` for each mount; `--`; the program and its arguments. The program's own file is a mount,
+/// too.
 const CONTAINER: &str = r#"
 set -e
 root=$1 names=$2 user=$3 group=$4 extra=$5
@@ -51,7 +52,7 @@ mount -o remount,ro "$root"
 exec setpriv --no-new-privs chroot --userspec="$user:$group" --groups="$extra" "$root" "$@"
 "#;
 
-/// A folder or a file that is mounted into a container.
+/// A directory or a file that is mounted into a container.
 pub struct Mount {
     pub from: PathBuf,
     pub at: String,
@@ -71,7 +72,7 @@ pub struct Plan {
     pub args: Vec<String>,
     pub variables: Vec<(String, String)>,
     pub mounts: Vec<Mount>,
-    /// The secrets that are mounted, each with its folder.
+    /// The secrets that are mounted, each with its directory.
     pub secrets: Vec<(String, PathBuf)>,
 }
 
@@ -219,7 +220,7 @@ async fn passes(container: &Value, probe: &str, address: Ipv4Addr) -> bool {
     http.get(url).send().await.is_ok_and(|answer| answer.status().is_success())
 }
 
-/// Runs the readiness probe by the manifest's intervals and thresholds. Never ends.
+/// Runs the readiness probe by the manifest's intervals and thresholds. Never returns.
 async fn watch(container: Value, address: Ipv4Addr, ready: Arc<AtomicBool>) {
     let probe = &container["readinessProbe"];
     let failures_max = probe["failureThreshold"].as_u64().unwrap_or(FAILURES);

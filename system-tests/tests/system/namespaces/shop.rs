@@ -1,4 +1,5 @@
-//! Sells tickets in a deployment, through the service for clients: locked, paid by the bank, and confirmed by mail.
+//! Sells tickets in a deployment, through the service for clients: locked, paid at the provider, and confirmed by
+//! email.
 
 use std::fs;
 use std::time::{Duration, Instant};
@@ -55,7 +56,7 @@ impl Deployed {
         self.sell_while(async |_| ()).await;
     }
 
-    /// Waits until a buyer has the mail that their order is paid.
+    /// Waits until a buyer has the email that their order is paid.
     async fn wait_for_mail(&self, to: &str) {
         let started = Instant::now();
         let is_theirs = |mail: &String| mail.contains(to) && mail.contains("https://tickets.example.org/orders/");

@@ -238,7 +238,7 @@ impl Site {
         self.connect();
     }
 
-    /// Connects services with the present pods, and applies the network policies.
+    /// Connects services with the current pods, and applies the network policies.
     fn connect(&mut self) {
         {
             let mut endpoints = self.endpoints.lock().expect("no panic");
@@ -291,7 +291,7 @@ impl Site {
     }
 }
 
-/// Serves the address of a service: each connection goes to the next pod that is ready. Never ends.
+/// Serves the address of a service: each connection goes to the next pod that is ready. Never returns.
 async fn forward(listener: TcpListener, service: String, endpoints: Endpoints) {
     for turn in 0.. {
         let Ok((mut client, _)) = listener.accept().await else { continue };

@@ -1,4 +1,4 @@
-//! The guide for systemd on three machines. Each has a copy of this machine's files, in memory, and a stand-in for
+//! The guide for systemd on three machines. Each has a copy of this machine's files, in memory, and a fake
 //! `systemctl`. One of them has the program and its units from an archive of `make package`.
 
 use std::path::{Path, PathBuf};
@@ -16,10 +16,10 @@ use crate::support::{WAIT, program, text};
 const MACHINES: [&str; 3] = ["node-1", "node-2", "node-3"];
 /// The machine with the archive.
 const PACKAGED: &str = "node-3";
-/// The folder into which the guide copies the units. Those of the archive are elsewhere.
+/// The directory into which the guide copies the units. Those of the archive are elsewhere.
 const UNITS: &str = "/etc/systemd/system";
-/// Makes the root of a machine. Arguments: its folder, the desk, the folder `deploy`, the program, `systemctl`, the
-/// file of hosts.
+/// Makes the root of a machine. Arguments: its directory, the desk, the directory `deploy`, the program, `systemctl`,
+/// the file of hosts.
 const MAKE_ROOT: &str = r#"
 set -e
 mkdir -p "$1/upper" "$1/work" "$1/root" "$2/deploy"

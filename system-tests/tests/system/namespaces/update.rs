@@ -1,4 +1,4 @@
-//! `update.sh` with pods that really end and come back. The stand-in for `kubectl` decides which one may go.
+//! `update.sh` with pods that really end and come back. The fake `kubectl` decides which one may go.
 
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;

@@ -17,7 +17,7 @@ async fn nothing_is_charged_for_an_order_that_ran_out() {
     shop.pay_with(&[]).await;
     shop.short_locks().await;
     let locked = shop.lock("150", "USD").await;
-    // Stripe is away until nobody waits for the money any more.
+    // Stripe is down until nobody waits for the money any more.
     let away = std::mem::replace(&mut shop.stripe, StandIn::start(shop.dir.path(), "stripe", &[]).await);
     away.stop();
     locked.pay("pm_card_visa");
@@ -107,7 +107,7 @@ async fn our_own_mistakes_decline_no_payment() {
     let dir = tempfile::tempdir().expect("a folder");
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
-    // A live key with a card of test mode: Stripe refuses the request, and not the card.
+    // A live key with a card of test mode: Stripe rejects the request, and not the card.
     std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");
     shop.pay_with(&["--public-url", "https://tickets.example"]).await;
     let locked = shop.lock("20", "USD").await;

@@ -1,4 +1,4 @@
-//! Mails to a strict and slow mail server.
+//! Emails to a strict and slow mail server.
 
 use holdfast_cli::client::Ask;
 use serde_json::json;
@@ -7,7 +7,7 @@ use super::{Shop, metric, until};
 use crate::support::stand_in::StandIn;
 use crate::support::{PATIENCE, http};
 
-/// Starts a shop that sends its mails to the server at `smtp`.
+/// Starts a shop that sends its emails to the server at `smtp`.
 async fn shop(smtp: &StandIn, from: &str) -> Shop {
     let dir = tempfile::tempdir().expect("a folder");
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
@@ -59,7 +59,7 @@ async fn domains_beyond_ascii_get_their_mails() {
     wait_for(&mut smtp, "to info@xn--mller-kva.de").await;
 }
 
-/// The server takes longer for its answer than an event may stay unacknowledged, and two copies of the service run.
+/// The server takes longer for its reply than an event may stay unacknowledged, and two instances of the service run.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_server_gets_each_mail_once() {
     let log = tempfile::tempdir().expect("a folder");

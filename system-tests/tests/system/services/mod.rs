@@ -1,5 +1,5 @@
-//! Tests of the services with stand-ins that refuse what Stripe, mail servers and receivers of webhooks refuse. Each
-//! test runs the program itself: a node, a broker and the service, on loopback.
+//! Tests of the services with fakes that reject what Stripe, mail servers and webhook receivers reject. Each test runs
+//! the real binary: a node, a broker and the service, on loopback.
 
 mod amounts;
 mod charges;
@@ -96,7 +96,7 @@ impl Shop {
         self.people.lock(ticket["id"].as_str().expect("an id")).await
     }
 
-    /// Lets a new buyer pay for a new ticket. Returns the order and the answer to their request.
+    /// Lets a new buyer pay for a new ticket. Returns the order and the response to their request.
     async fn buy(&self, card: &str) -> (Locked, Reply) {
         let locked = self.lock("20", "USD").await;
         let reply = locked.pay(card).await.expect("answered");
@@ -142,7 +142,7 @@ impl Shop {
         log.lines().filter(|line| line.contains(words)).count()
     }
 
-    /// Lets Stripe refuse the next captures, and keep holding the money.
+    /// Lets Stripe reject the next captures, and keep holding the money.
     async fn refuse_captures(&self, times: &str) {
         let fault = [("endpoint", "capture"), ("status", "400"), ("code", "processing_error"), ("times", times)];
         self.stripe.control("fault", &fault).await;
@@ -177,7 +177,7 @@ async fn intent_of(locked: &Locked) -> String {
     payment["intentId"].as_str().expect("an id").to_string()
 }
 
-/// Answers yes at the buyer's bank. Returns the address to which the bank sends the buyer.
+/// Approves the 3-D Secure challenge. Returns the URL to which the buyer is redirected.
 async fn agree(shop: &Shop, intent: &str) -> String {
     let http = reqwest::Client::builder().no_proxy().tls_certs_only([]).redirect(reqwest::redirect::Policy::none());
     let question = http.build().expect("a client").get(format!("{}/bank/{intent}/yes", shop.stripe.url));

@@ -1,4 +1,4 @@
-//! Tests of the rate of requests to Stripe, and of the time to answer its webhooks.
+//! Tests of the rate of requests to Stripe, and of the time to acknowledge its webhooks.
 
 use std::time::{Duration, Instant};
 
@@ -30,12 +30,13 @@ struct Drill {
     buyers: usize,
     secret_key: &'static str,
     card: &'static str,
-    /// Requests a second of each worker. Stripe's webhooks go to the second one.
+    /// Requests per second of each worker. Stripe's webhooks go to the second one.
     rates: [&'static str; 2],
 }
 
 impl Drill {
-    /// Lets all of them pay, and compares the books. Stripe must not refuse a request because of its limits.
+    /// Lets all of them pay, and reconciles ledger and provider. Stripe must not reject a request because of its
+    /// limits.
     async fn run(self) {
         let dir = tempfile::tempdir().expect("a folder");
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
@@ -63,7 +64,7 @@ impl Drill {
         assert_eq!(shop.requests(|row| row["status"] == 429).await.len(), 0, "Stripe's limits");
     }
 
-    /// Lets one buyer pay, up to the answer at their bank.
+    /// Lets one buyer pay, up to and including the 3-D Secure challenge.
     async fn pay(&self, shop: &Shop) {
         let locked = shop.lock("20", "USD").await;
         let reply = locked.pay(self.card).await.expect("answered");
@@ -83,11 +84,11 @@ async fn buyers_with_3d_secure_stay_below_the_limits_of_test_keys() {
     Drill { buyers: 24, secret_key: "sk_test_1", card, rates: ["6", "8"] }.run().await;
 }
 
-/// About a minute. Stripe takes 25 confirmations a second, and with a live key four times as many requests in all. The
-/// workers leave room below that, because a busy machine delays some requests and then delivers them together.
+/// About a minute. Stripe accepts 25 confirmations per second, and with a live key four times as many requests in all.
+/// The workers leave room below that, because a busy machine delays some requests and then delivers them together.
 #[tokio::test(flavor = "multi_thread")]
 async fn five_hundred_buyers_with_3d_secure_stay_below_stripes_limits() {
-    // Live keys know no test cards, but the stand-in goes by the card's name all the same.
+    // Live keys know no test cards, but the fake goes by the card's name all the same.
     let card = "authenticationRequired";
     Drill { buyers: 500, secret_key: "sk_live_1", card, rates: ["6", "10"] }.run().await;
 }

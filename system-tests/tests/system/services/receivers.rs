@@ -1,4 +1,4 @@
-//! Webhooks to programs that are away, slow or gone, refuse some events, or change their secret.
+//! Webhooks to receivers that are down, slow or gone, reject some events, or change their secret.
 
 use holdfast_cli::client::Ask;
 use serde_json::{Value, json};
@@ -61,7 +61,7 @@ async fn listed(shop: &Shop) -> Value {
     shop.people.as_operator(Ask::get("/api/operator/webhooks")).await.body[0].clone()
 }
 
-/// The first of the answers is wrong, as during a deployment.
+/// The first of the responses is wrong, as during a deployment.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_410_disables_the_webhook_until_an_operator_enables_it() {
     let log = tempfile::tempdir().expect("a folder");
@@ -75,14 +75,14 @@ async fn a_410_disables_the_webhook_until_an_operator_enables_it() {
 
     let path = format!("/api/operator/webhooks/{}/enable", webhook["id"].as_str().expect("an id"));
     until("the event is taken", async || {
-        // Further wrong answers disable it again.
+        // Further wrong responses disable it again.
         shop.people.as_operator(Ask::post(path.as_str(), json!({}))).await;
         count(&mut receiver, " 200 ").await > 0
     })
     .await;
 }
 
-/// Receivers have 15 seconds for their answer.
+/// Receivers have 15 seconds to respond.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_receiver_gets_each_event_once() {
     let log = tempfile::tempdir().expect("a folder");

@@ -1,4 +1,4 @@
-//! Tests of money that goes back: at an operator's request, at the provider, and at the buyer's bank.
+//! Tests of returned money: refunds by an operator, refunds made at the provider, and chargebacks.
 
 use holdfast_cli::client::Ask;
 use serde_json::{Value, json};

@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 
 use super::{WAIT, program};
 
-/// Time limit for a page to show something.
+/// Timeout for a page to show something.
 const PATIENCE: Duration = Duration::from_secs(30);
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 const STARTS_MAX: usize = 5;

@@ -27,7 +27,7 @@ pub struct Held {
 }
 
 impl Gate {
-    /// Starts a gate before the broker at `broker`.
+    /// Starts a gate in front of the broker at `broker`.
     pub async fn start(broker: SocketAddr) -> Gate {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let url = format!("nats://{}", listener.local_addr().expect("an address"));

@@ -1,4 +1,4 @@
-//! A mail server for fault tests: a real SMTP server that stores the mails that it accepts.
+//! A mail server for fault tests: a real SMTP server that stores the emails that it accepts.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -17,8 +17,8 @@ pub struct Mail {
 }
 
 impl Mail {
-    /// Starts a server that answers the first `refuse` mails with 451, and accepts the next `drop` mails without an
-    /// answer.
+    /// Starts a server that rejects the first `refuse` emails with 451, and accepts the next `drop` emails without a
+    /// reply.
     pub async fn start(dir: &Path, refuse: u32, drop: u32) -> Mail {
         let python = tools::find("python/bin/python", &program()).expect("the test tools");
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/smtp.py");
@@ -52,7 +52,7 @@ impl Mail {
     }
 }
 
-/// Returns a header of a mail, whose lines may be folded.
+/// Returns a header of an email, whose lines may be folded.
 fn header(mail: &str, name: &str) -> Option<String> {
     let head = mail.replace("\r\n", "\n");
     let head = head.split("\n\n").next()?.replace("\n ", " ").replace("\n\t", " ");

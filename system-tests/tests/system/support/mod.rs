@@ -1,4 +1,4 @@
-//! The common parts of the process tests: the built program, clusters of it, and load on them.
+//! The common parts of the process tests: the built binary, clusters of it, and load on them.
 
 pub mod browser;
 pub mod follower;
@@ -28,9 +28,9 @@ use holdfast_ledger::money::Currency;
 use serde_json::json;
 use tokio::task::JoinSet;
 
-/// Time for which clients repeat a request: longer than a node takes to come back.
+/// Time for which clients retry a request: longer than a node takes to come back.
 pub const PATIENCE: Duration = Duration::from_secs(90);
-/// Time limit for every condition that a test waits for.
+/// Timeout for every condition that a test waits for.
 pub const WAIT: Duration = Duration::from_secs(120);
 const PRICE_MINOR: u64 = 19_99;
 /// Maximum number of orders of one buyer that are read.
@@ -63,26 +63,26 @@ pub fn skip(reason: &str) {
     eprintln!("skipped: {reason}");
 }
 
-/// Runs the program to its end.
+/// Runs the binary to completion.
 pub fn holdfast(args: &[&str]) -> Output {
     holdfast_with(args, &[])
 }
 
-/// Runs the program with variables.
+/// Runs the binary with environment variables.
 pub fn holdfast_with(args: &[&str], variables: &[(&str, &str)]) -> Output {
     let mut command = Command::new(program());
     command.args(args).envs(variables.iter().copied());
     command.output().expect("the program starts")
 }
 
-/// Runs the program to its end, while the test's other tasks continue.
+/// Runs the binary to completion, while the test's other tasks continue.
 pub async fn holdfast_beside(args: &[&str]) -> Output {
     let mut command = tokio::process::Command::new(program());
     command.args(args).stdin(Stdio::null()).kill_on_drop(true);
     tokio::time::timeout(WAIT, command.output()).await.expect("it ends").expect("the program starts")
 }
 
-/// Returns a client that waits for an answer for `answer_wait`, and trusts no authority.
+/// Returns a client with the timeout `answer_wait`, which trusts no CA.
 pub fn http(answer_wait: Duration) -> reqwest::Client {
     reqwest::Client::builder().no_proxy().tls_certs_only([]).timeout(answer_wait).build().expect("a client")
 }
@@ -157,7 +157,7 @@ impl Load {
         }
     }
 
-    /// Lets no buyer begin another purchase, and waits for those under way.
+    /// Lets no buyer begin another purchase, and waits for those in flight.
     async fn stop(&mut self) -> Vec<(Buyer, Vec<Purchase>)> {
         self.over.store(true, Ordering::Relaxed);
         let mut buyers = Vec::new();

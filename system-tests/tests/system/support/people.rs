@@ -111,7 +111,7 @@ impl People {
 }
 
 impl Locked {
-    /// Pays while the test continues, because a bank may take its time.
+    /// Pays while the test continues, because an authorisation may be slow.
     pub fn pay(&self, token: &str) -> JoinHandle<Reply> {
         let body = json!({ "token": token, "orderId": self.order });
         let (client, buyer, key) = (self.client.clone(), self.buyer.clone(), format!("pay-{}-{token}", self.order));

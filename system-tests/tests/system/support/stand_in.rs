@@ -1,4 +1,4 @@
-//! Stand-ins for external services: programs on loopback that refuse what the real ones refuse.
+//! Fakes of external services: processes on loopback that reject what the real ones reject.
 
 use std::path::{Path, PathBuf};
 

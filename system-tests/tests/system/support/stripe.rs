@@ -1,9 +1,8 @@
-//! A payment provider for fault tests: the stand-in for Stripe as a process, or the built-in bank, behind a proxy of
-//! ours.
+//! A payment provider for fault tests: the fake Stripe as a process, or the built-in sandbox, behind a proxy of ours.
 //!
-//! The proxy changes neither requests nor answers. It counts captures, and simulates failures. A test can set a trap at
-//! a step of the saga, before the request takes effect or after. It can then kill a worker, hold the answer back, or
-//! drop it.
+//! The proxy changes neither requests nor responses. It counts captures, and simulates failures. A test can set a trap
+//! at a step of the saga, before the request takes effect or after. It can then kill a worker, hold the response back,
+//! or drop it.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -28,7 +27,7 @@ use super::{WAIT, program};
 /// A rate that nobody reaches. The limits have separate tests.
 const UNLIMITED: &str = "1000000000";
 const BODY_BYTES_MAX: usize = 1 << 20;
-/// The header of an answer that the provider repeats.
+/// The header that marks a replayed response.
 const REPEATED: &str = "idempotent-replayed";
 const PATIENCE: Duration = Duration::from_secs(30);
 
@@ -47,7 +46,7 @@ pub enum Step {
 pub enum Moment {
     /// The request has arrived and has had no effect.
     Arrived,
-    /// The request took effect, and the worker has no answer yet.
+    /// The request took effect, and the worker has no response yet.
     Done,
 }
 
@@ -62,7 +61,7 @@ enum Verdict {
 }
 
 impl Caught {
-    /// Closes the connection without an answer. A request that had only arrived never takes effect.
+    /// Closes the connection without a response. A request that had only arrived never takes effect.
     pub fn drop_answer(mut self) {
         if let Some(go_on) = self.go_on.take() {
             let _ = go_on.send(Verdict::Drop);
@@ -86,10 +85,10 @@ struct Trap {
     caught: oneshot::Sender<Caught>,
 }
 
-/// An answer of the provider.
+/// A response of the provider.
 struct Answer {
     status: StatusCode,
-    /// The provider has repeated its first answer to this key.
+    /// The provider has repeated its first response to this key.
     is_repeated: bool,
     body: Bytes,
 }
@@ -126,14 +125,14 @@ pub struct Stripe {
 }
 
 impl Stripe {
-    /// Starts the stand-in, without its limits of requests.
+    /// Starts the fake, without its limits of requests.
     pub async fn start(dir: &Path) -> Stripe {
         let limits = ["--account-rate", "--endpoint-rate", "--updates-an-hour"].map(|flag| [flag, UNLIMITED]);
         let stand_in = StandIn::start(dir, "stripe", limits.as_flattened()).await;
         Stripe::before(stand_in.url.clone(), Box::new(stand_in)).await
     }
 
-    /// Starts the built-in bank as the provider. It has buyers whose banks ask them for approval, and slow ones.
+    /// Starts the built-in sandbox as the provider. It has cards that require 3-D Secure, and slow ones.
     pub async fn bank(dir: &Path) -> Stripe {
         let args = ["payments", "sandbox", "--listen", "127.0.0.1:0"];
         let mut process = Guarded::start(&program(), &program(), args, &[], &dir.join("bank.log")).expect("it starts");
@@ -141,11 +140,11 @@ impl Stripe {
         Stripe::before(ready.trim_start_matches("ready:").trim().to_string(), Box::new(process)).await
     }
 
-    /// Starts the proxy before the provider at `behind`.
+    /// Starts the proxy in front of the provider at `behind`.
     async fn before(behind: String, process: Box<dyn Any + Send + Sync>) -> Stripe {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let url = format!("http://{}", listener.local_addr().expect("an address"));
-        // The stand-in closes idle connections without a message.
+        // The fake closes idle connections without a message.
         let http = reqwest::Client::builder()
             .no_proxy()
             .pool_max_idle_per_host(0)
@@ -210,7 +209,7 @@ struct Proxy {
     book: Arc<Mutex<Charges>>,
 }
 
-/// Why there is no answer: the connection is closed.
+/// Why there is no response: the connection is closed.
 #[derive(Debug)]
 struct Dropped;
 
