@@ -101,7 +101,8 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_DRAIN_S", value_name = "SECONDS")]
     pub drain_s: Option<u16>,
 
-    /// Origins of other sites whose scripts may use the API with their visitors' sessions, such as https://shop.example
+    /// Origins of other sites whose scripts may use the API with their visitors' sessions, such as
+    /// `https://shop.example`
     #[arg(long, env = "HOLDFAST_CORS_ORIGINS", value_delimiter = ',', value_name = "ORIGIN")]
     pub cors_origins: Option<Vec<String>>,
 

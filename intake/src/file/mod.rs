@@ -1,6 +1,6 @@
 //! Files of tickets: CSV as spreadsheets and people write it, and Excel workbooks.
 //!
-//! A file is read in steps. First it becomes rows ([`sheet`]). Then its header is found ([`header`]), and the columns
+//! A file is read in steps. First it becomes rows ([`Sheet`]). Then its header is found, and the columns
 //! are recognised or chosen ([`columns`]). Each row below becomes a ticket, or a list of its faults ([`tickets`]). No
 //! row is truncated or guessed at. Every step charges one [`Budget`].
 

@@ -1,7 +1,7 @@
 //! Scheduled backups and their drills.
 //!
-//! The [job](job) decides what is due. The node's own process never touches the store: a [worker](worker) process runs
-//! the [steps](steps) there, and each [drill](drills) is a process too.
+//! The `job` module decides what is due. The node's own process never touches the store: a worker process (`worker`)
+//! runs the `steps` there, and each drill (`drills`) is a process too.
 
 mod drills;
 mod health;

@@ -1,11 +1,11 @@
 //! Webhooks: posts signed events to the URLs that operators have registered.
 //!
 //! Each URL has its own durable consumer at the broker, so a slow receiver delays no other. Events that it has not
-//! accepted stay in the stream. A rejected event is retried with [backoff](retries) for [`TELL_FOR`]. Then it is
+//! accepted stay in the stream. A rejected event is retried with backoff for [`TELL_FOR`]. Then it is
 //! dead-lettered, and an operator can replay it.
 //!
 //! A 410 response disables the webhook. Its URL, secret and stream position are kept, and an operator can enable it
-//! again. All instances of the service learn of it [immediately](gone).
+//! again. All instances of the service learn of it immediately.
 //!
 //! After a secret is rotated, requests carry both signatures for a while, as in Standard Webhooks.
 //!
