@@ -30,7 +30,7 @@ use tokio::time::sleep;
 use crate::backoff::{Backoff, jittered};
 use crate::broker::{BrokerError, SharedBroker};
 use crate::outbox::Outbox;
-use status::Board;
+use status::SharedStatus;
 
 /// The limits, timeouts and intervals of a relay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,13 +80,13 @@ impl Default for Settings {
 enum RelayError {
     /// Another node is the leader now.
     #[error("this node is no longer the leader")]
-    NotLeading,
+    NotLeader,
     /// The stream has lost events that it had acknowledged, and the ledger has recorded the loss.
     #[error("the stream has lost its events after {0}; republishing them")]
     Lost(u64),
     /// The outbox has changed under the session: a new lineage has begun, rows were dropped, or a loss was recorded.
     #[error("the outbox changed during the session")]
-    MovedOn,
+    OutboxChanged,
     #[error(transparent)]
     Broker(#[from] BrokerError),
     #[error("the ledger: {0}")]
@@ -101,7 +101,7 @@ pub struct Relay<O> {
     outbox: Arc<O>,
     broker: SharedBroker,
     settings: Settings,
-    board: Board,
+    shared: SharedStatus,
 }
 
 impl<O> Clone for Relay<O> {
@@ -110,23 +110,23 @@ impl<O> Clone for Relay<O> {
             outbox: self.outbox.clone(),
             broker: self.broker.clone(),
             settings: self.settings,
-            board: self.board.clone(),
+            shared: self.shared.clone(),
         }
     }
 }
 
 impl<O: Outbox> Relay<O> {
     pub fn new(outbox: O, broker: SharedBroker, settings: Settings) -> Relay<O> {
-        Relay { outbox: Arc::new(outbox), broker, settings, board: Board::default() }
+        Relay { outbox: Arc::new(outbox), broker, settings, shared: SharedStatus::default() }
     }
 
     pub fn status(&self) -> Status {
-        self.board.status()
+        self.shared.status()
     }
 
     /// Returns a handle to the status that does not depend on the type of the outbox.
     pub fn watch(&self) -> StatusWatch {
-        StatusWatch(self.board.clone())
+        StatusWatch(self.shared.clone())
     }
 
     /// Relays events whenever this node is the leader. Never returns.
@@ -136,16 +136,16 @@ impl<O: Outbox> Relay<O> {
         status::show_phase(self.status().phase);
         loop {
             if !self.outbox.leads() {
-                self.board.follows();
+                self.shared.set_following();
                 sleep(self.settings.leader_look).await;
                 continue;
             }
             let Err(ended) = self.session(&mut delay).await;
-            let pause = match &ended {
-                RelayError::NotLeading => continue,
+            let wait = match &ended {
+                RelayError::NotLeader => continue,
                 RelayError::Stopped(_) => self.settings.stopped_pause,
                 // Another relay was faster, or a late publish has arrived. The next session shows which.
-                RelayError::Broker(BrokerError::WrongLast(_)) | RelayError::Lost(_) | RelayError::MovedOn => {
+                RelayError::Broker(BrokerError::WrongLast(_)) | RelayError::Lost(_) | RelayError::OutboxChanged => {
                     self.settings.backoff_min
                 }
                 RelayError::Broker(_) | RelayError::Ledger(_) => {
@@ -153,15 +153,15 @@ impl<O: Outbox> Relay<O> {
                     *delay.insert(next)
                 }
             };
-            self.board.ended(&ended);
-            sleep(jittered(pause)).await;
+            self.shared.ended(&ended);
+            sleep(jittered(wait)).await;
         }
     }
 }
 
 /// A read-only handle to a relay's status.
 #[derive(Clone)]
-pub struct StatusWatch(Board);
+pub struct StatusWatch(SharedStatus);
 
 impl StatusWatch {
     pub fn status(&self) -> Status {

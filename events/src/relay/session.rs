@@ -44,49 +44,49 @@ struct Window {
     /// The last event that the stream has acknowledged.
     confirmed: u64,
     /// The deadline for the oldest outstanding acknowledgement.
-    due: Instant,
+    ack_deadline: Instant,
     /// When the stream's last sequence number was last confirmed.
-    seen: Instant,
+    confirmed_at: Instant,
 }
 
 /// The stream's progress as it is checkpointed in the ledger.
-struct Mirror {
+struct Checkpoint {
     /// The last sequence number that the ledger has recorded, or is about to record.
-    told: u64,
-    told_at: Instant,
+    recorded: u64,
+    recorded_at: Instant,
     /// The last checkpoint failed, so the next one waits for the timer.
     failed: bool,
-    telling: Option<BoxFuture<'static, Result<(), Unavailable>>>,
+    in_flight: Option<BoxFuture<'static, Result<(), Unavailable>>>,
 }
 
 /// The reason why the publish loop woke up.
 enum Step {
     Acknowledged(u64),
     Applied,
-    Mirrored(Result<(), Unavailable>),
-    Look,
+    Checkpointed(Result<(), Unavailable>),
+    Tick,
 }
 
 impl<O: Outbox> Relay<O> {
     /// Runs a session until it fails, and returns the reason. `delay` is the last backoff; it is reset when an event is
     /// acknowledged, or when the session is idle without errors.
     pub(super) async fn session(&self, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
-        self.board.opens();
+        self.shared.set_opening();
         let opening = tokio::time::timeout(self.settings.ack_timeout * 2, self.open()).await;
-        let away = || BrokerError::Away("timed out".into());
-        let opened = opening.map_err(|_| RelayError::Broker(away()))??;
-        self.board.relays(&opened.stream, opened.last);
-        self.pump(opened, delay).await
+        let timed_out = || BrokerError::Away("timed out".into());
+        let opened = opening.map_err(|_| RelayError::Broker(timed_out()))??;
+        self.shared.set_relaying(&opened.stream, opened.last);
+        self.publish_loop(opened, delay).await
     }
 
     /// Connects, creates the stream if necessary, and checks that its tail matches the outbox.
     async fn open(&self) -> Result<Opened, RelayError> {
         // Update the backlog first, because it also grows while the broker is down.
-        self.board.read(&self.outbox.rows(0, 0).await?.figures);
+        self.shared.record_backlog(&self.outbox.rows(0, 0).await?.figures);
         let connection = self.broker.connect().await?;
         // Any event in the stream beyond this range does not come from this ledger.
         let figures = self.outbox.figures().await?;
-        self.board.read(&figures);
+        self.shared.record_backlog(&figures);
         let Figures { lineage, last: emitted, first: kept, .. } = figures;
         if let Some(newer) = newest_lineage(&*connection).await?.filter(|newest| *newest > lineage) {
             return Err(RelayError::Stopped(format!(
@@ -100,10 +100,10 @@ impl<O: Outbox> Relay<O> {
         let (stream, cluster) = (ledger_stream(lineage), self.outbox.cluster());
         // Record a loss in the ledger before creating the stream, so that the ledger retains the rows that the stream
         // needs.
-        let has = connection.state(&stream).await?.map_or(0, |state| state.last).max(first - 1);
-        if has < figures.acked {
-            self.outbox.acknowledge(has, figures.losses + 1).await?;
-            return Err(RelayError::Lost(has));
+        let stream_last = connection.state(&stream).await?.map_or(0, |state| state.last).max(first - 1);
+        if stream_last < figures.acked {
+            self.outbox.acknowledge(stream_last, figures.losses + 1).await?;
+            return Err(RelayError::Lost(stream_last));
         }
         let settings = StreamSettings::ledger(lineage, first);
         let mut state = connection.ensure(&settings).await?;
@@ -183,7 +183,7 @@ impl<O: Outbox> Relay<O> {
     }
 
     /// Checks that the stream still ends at `confirmed`. Otherwise the session fails, and the next one investigates.
-    async fn look_at_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
+    async fn poll_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
         let state = tokio::time::timeout(self.settings.ack_timeout, opened.connection.state(&opened.stream)).await;
         match state.map_err(|_| BrokerError::Away("timed out".into()))?? {
             Some(state) if state.last == confirmed => Ok(()),
@@ -194,48 +194,53 @@ impl<O: Outbox> Relay<O> {
         }
     }
 
-    async fn pump(&self, opened: Opened, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
+    async fn publish_loop(&self, opened: Opened, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
         let now = Instant::now();
-        let mut window =
-            Window { acks: FuturesOrdered::new(), sent: opened.last, confirmed: opened.last, due: now, seen: now };
-        let mut mirror = Mirror { told: 0, told_at: Instant::now(), failed: false, telling: None };
+        let mut window = Window {
+            acks: FuturesOrdered::new(),
+            sent: opened.last,
+            confirmed: opened.last,
+            ack_deadline: now,
+            confirmed_at: now,
+        };
+        let mut checkpoint = Checkpoint { recorded: 0, recorded_at: Instant::now(), failed: false, in_flight: None };
         let mut queue = VecDeque::new();
         let (mut index, mut more, mut spread) = (0, true, now);
         loop {
             if more && queue.is_empty() {
                 let rows = self.outbox.rows(window.sent, PAGE_ROWS).await?;
-                self.board.read(&rows.figures);
+                self.shared.record_backlog(&rows.figures);
                 if rows.figures.losses != opened.losses {
-                    return Err(RelayError::MovedOn);
+                    return Err(RelayError::OutboxChanged);
                 }
-                mirror.told = mirror.told.max(rows.figures.acked);
+                checkpoint.recorded = checkpoint.recorded.max(rows.figures.acked);
                 (index, more) = (rows.index, rows.figures.last > window.sent + rows.events.len() as u64);
                 queue.extend(rows.events);
             }
             self.send(&opened, &mut window, &mut queue).await?;
-            self.tell(&mut mirror, window.confirmed, opened.losses);
-            match self.next(&mut window, &mut mirror, queue.is_empty() && !more, index).await? {
+            self.start_checkpoint(&mut checkpoint, window.confirmed, opened.losses);
+            match self.next(&mut window, &mut checkpoint, queue.is_empty() && !more, index).await? {
                 Step::Acknowledged(seq) => {
                     *delay = None;
                     window.confirmed = seq;
-                    window.seen = Instant::now();
-                    window.due = window.seen + self.settings.ack_timeout;
-                    self.board.acknowledged(seq);
+                    window.confirmed_at = Instant::now();
+                    window.ack_deadline = window.confirmed_at + self.settings.ack_timeout;
+                    self.shared.acknowledged(seq);
                     metrics::counter!("holdfast_events_published_total").increment(1);
                 }
                 Step::Applied => more = true,
-                Step::Mirrored(told) => {
-                    mirror.telling = None;
-                    mirror.failed = told.is_err();
-                    if mirror.failed {
-                        mirror.told = 0;
+                Step::Checkpointed(result) => {
+                    checkpoint.in_flight = None;
+                    checkpoint.failed = result.is_err();
+                    if checkpoint.failed {
+                        checkpoint.recorded = 0;
                     }
                 }
-                Step::Look if !self.outbox.leads() => return Err(RelayError::NotLeading),
-                Step::Look => {
-                    if window.acks.is_empty() && window.seen.elapsed() >= self.settings.stream_look {
-                        self.look_at_end(&opened, window.confirmed).await?;
-                        window.seen = Instant::now();
+                Step::Tick if !self.outbox.leads() => return Err(RelayError::NotLeader),
+                Step::Tick => {
+                    if window.acks.is_empty() && window.confirmed_at.elapsed() >= self.settings.stream_look {
+                        self.poll_end(&opened, window.confirmed).await?;
+                        window.confirmed_at = Instant::now();
                     }
                     if window.acks.is_empty() && spread.elapsed() >= self.settings.spread_interval {
                         opened.connection.spread(&opened.stream).await?;
@@ -254,10 +259,10 @@ impl<O: Outbox> Relay<O> {
         while window.acks.len() < self.settings.window_max {
             let Some(event) = queue.pop_front() else { break };
             if event.seq != window.sent + 1 || event.lineage != opened.lineage {
-                return Err(RelayError::MovedOn);
+                return Err(RelayError::OutboxChanged);
             }
             if window.acks.is_empty() {
-                window.due = Instant::now() + self.settings.ack_timeout;
+                window.ack_deadline = Instant::now() + self.settings.ack_timeout;
             }
             // No `Nats-Msg-Id`: the expected sequence number already prevents duplicates. Clusters of NATS 2.10 and
             // 2.11 record the id of a publish that they reject, and would drop its retry as a duplicate.
@@ -271,29 +276,35 @@ impl<O: Outbox> Relay<O> {
     }
 
     /// Starts a checkpoint of the stream's progress in the ledger, if one is due.
-    fn tell(&self, mirror: &mut Mirror, confirmed: u64, losses: u32) {
-        let news = confirmed.saturating_sub(mirror.told);
-        let is_much = news >= self.settings.mirror_events && !mirror.failed;
-        let is_time = news > 0 && mirror.told_at.elapsed() >= self.settings.mirror_interval;
-        if mirror.telling.is_some() || !(is_much || is_time) {
+    fn start_checkpoint(&self, checkpoint: &mut Checkpoint, confirmed: u64, losses: u32) {
+        let unrecorded = confirmed.saturating_sub(checkpoint.recorded);
+        let is_count_due = unrecorded >= self.settings.mirror_events && !checkpoint.failed;
+        let is_timer_due = unrecorded > 0 && checkpoint.recorded_at.elapsed() >= self.settings.mirror_interval;
+        if checkpoint.in_flight.is_some() || !(is_count_due || is_timer_due) {
             return;
         }
         let outbox = self.outbox.clone();
-        mirror.telling = Some(async move { outbox.acknowledge(confirmed, losses).await }.boxed());
-        (mirror.told, mirror.told_at) = (confirmed, Instant::now());
+        checkpoint.in_flight = Some(async move { outbox.acknowledge(confirmed, losses).await }.boxed());
+        (checkpoint.recorded, checkpoint.recorded_at) = (confirmed, Instant::now());
     }
 
-    async fn next(&self, window: &mut Window, mirror: &mut Mirror, idle: bool, index: u64) -> Result<Step, RelayError> {
+    async fn next(
+        &self,
+        window: &mut Window,
+        checkpoint: &mut Checkpoint,
+        idle: bool,
+        index: u64,
+    ) -> Result<Step, RelayError> {
         let expected = window.confirmed + 1;
         let waiting = !window.acks.is_empty();
-        let telling = mirror.telling.is_some();
-        let told = async {
-            match &mut mirror.telling {
-                Some(telling) => telling.await,
+        let checkpointing = checkpoint.in_flight.is_some();
+        let checkpointed = async {
+            match &mut checkpoint.in_flight {
+                Some(in_flight) => in_flight.await,
                 None => std::future::pending().await,
             }
         };
-        let look = Instant::now() + self.settings.leader_look;
+        let next_tick = Instant::now() + self.settings.leader_look;
         let step = tokio::select! {
             biased;
             Some(acknowledged) = window.acks.next(), if waiting => {
@@ -304,12 +315,12 @@ impl<O: Outbox> Relay<O> {
                 }
                 Step::Acknowledged(expected)
             }
-            told = told, if telling => Step::Mirrored(told),
-            () = sleep_until(window.due), if waiting => {
+            result = checkpointed, if checkpointing => Step::Checkpointed(result),
+            () = sleep_until(window.ack_deadline), if waiting => {
                 return Err(RelayError::Broker(BrokerError::Away("timed out waiting for an acknowledgement".into())));
             }
             () = self.outbox.applied_beyond(index), if idle => Step::Applied,
-            () = sleep_until(look) => Step::Look,
+            () = sleep_until(next_tick) => Step::Tick,
         };
         Ok(step)
     }

@@ -62,7 +62,7 @@ impl Status {
         self.waiting = self.emitted.saturating_sub(published);
     }
 
-    fn works(&mut self) {
+    fn mark_relaying(&mut self) {
         if self.phase != Phase::Relaying {
             let again = if self.trouble.take().is_some() { " again" } else { "" };
             tracing::info!(stream = self.stream.as_deref(), published = self.published, "events are relayed{again}");
@@ -73,9 +73,9 @@ impl Status {
 
 /// The relay's shared, mutable status.
 #[derive(Clone, Default)]
-pub(super) struct Board(Arc<Mutex<Status>>);
+pub(super) struct SharedStatus(Arc<Mutex<Status>>);
 
-impl Board {
+impl SharedStatus {
     pub fn status(&self) -> Status {
         self.0.lock().expect("no holder of the status panics").clone()
     }
@@ -89,7 +89,7 @@ impl Board {
         }
     }
 
-    pub fn follows(&self) {
+    pub fn set_following(&self) {
         self.change(|status| {
             if status.phase != Phase::Following {
                 metrics::gauge!("holdfast_events_waiting").set(0);
@@ -99,7 +99,7 @@ impl Board {
         });
     }
 
-    pub fn opens(&self) {
+    pub fn set_opening(&self) {
         self.change(|status| {
             // The error stays visible until the problem is resolved.
             if status.trouble.is_none() {
@@ -109,12 +109,12 @@ impl Board {
     }
 
     /// Records that a session has begun. A failure stays visible while events wait: a full broker accepts connections.
-    pub fn relays(&self, stream: &str, published: u64) {
+    pub fn set_relaying(&self, stream: &str, published: u64) {
         self.change(|status| {
             status.stream = Some(stream.into());
             status.advance(published);
             if status.trouble.is_none() || status.waiting == 0 {
-                status.works();
+                status.mark_relaying();
             }
         });
     }
@@ -123,11 +123,11 @@ impl Board {
     pub fn acknowledged(&self, published: u64) {
         self.change(|status| {
             status.advance(published);
-            status.works();
+            status.mark_relaying();
         });
     }
 
-    pub fn read(&self, figures: &Figures) {
+    pub fn record_backlog(&self, figures: &Figures) {
         self.change(|status| {
             status.emitted = figures.last;
             status.waiting = figures.last.saturating_sub(status.published.max(figures.acked));
