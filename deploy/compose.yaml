@@ -37,7 +37,7 @@ x-service: &service
   HOLDFAST_PUBLIC_URL: http://localhost:3001
 
 services:
-  # It ends once all certificates are there. A cluster that began without TLS keeps its id, which is in the data of node-1.
+  # It exits once all certificates exist. A cluster that began without TLS keeps its id, which is in the data of node-1.
   certs:
     <<: *built
     restart: "no"
@@ -66,7 +66,7 @@ services:
     ports: ["127.0.0.1:3003:3000", "127.0.0.1:5003:5000"]
     volumes: ["node-3:/data", "certs:/certs"]
 
-  # Both services start again and again until they have their keys.
+  # Both services keep restarting until they have their keys.
   payments:
     <<: *built
     command: [payments, --key=/keys/payments-key]

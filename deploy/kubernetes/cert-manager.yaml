@@ -1,5 +1,5 @@
 # Renews the certificates of nodes and operators, where cert-manager runs. deploy/README.md puts the cluster's id in place of CLUSTER.
-# The secret holdfast-authority has the certificate and the key of the authority.
+# The secret holdfast-authority has the certificate and the key of the CA.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

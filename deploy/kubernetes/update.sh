@@ -1,6 +1,6 @@
 #!/bin/sh
 # Replaces the pods of the nodes one by one, after `kubectl apply` has changed what they run.
-# Kubernetes refuses to evict a node while another one is away, so a quorum stays. Run it again if it was interrupted.
+# Kubernetes refuses to evict a node while another one is down, which preserves the quorum. Run it again if it was interrupted.
 # Usage: update.sh [NAMESPACE]
 set -eu
 
@@ -52,7 +52,7 @@ while :; do
     [ -n "$old" ] || break
     for pod in $old; do
         check_members
-        # A refusal names its reason. The next pod may be the one that is away, and that one may go.
+        # A refusal names its reason. The next pod may be the one that is down, and that one may go.
         if evict "$pod"; then
             echo "$pod is replaced"
             replaced "$pod"

@@ -1,5 +1,5 @@
 # Run by `promtool test rules deploy/prometheus/tests.yaml`. Each alert has a case in which it fires and one in which it is silent.
-# `a+bxn` counts up: `0+1x3` is 0 1 2 3, `1x3` is 1 1 1 1, `_` is a scrape without an answer.
+# `a+bxn` counts up: `0+1x3` is 0 1 2 3, `1x3` is 1 1 1 1, `_` is a failed scrape.
 rule_files: [rules.yaml]
 evaluation_interval: 1m
 
@@ -41,7 +41,7 @@ tests:
       - { series: 'holdfast_consumer_waiting{job="holdfast", instance="a", consumer="payments"}', values: '3x90' }
       - { series: 'holdfast_relay_errors_total{job="holdfast", instance="a"}', values: '1x90' }
       - { series: 'up{job="holdfast-services", instance="n"}', values: '1x90' }
-      # One mail had to wait for a moment.
+      # One email had to wait for a moment.
       - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="later"}', values: '0x75 1x15' }
       - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="sent"}', values: '0+7x90' }
       # One of last week.

@@ -1,4 +1,4 @@
-# The public side: pages, API, and the bank's webhooks. An overlay sets host and class.
+# The public side: pages, API, and the payment provider's webhooks. An overlay sets host and class.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

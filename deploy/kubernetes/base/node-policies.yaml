@@ -3,14 +3,14 @@ kind: PodDisruptionBudget
 metadata:
   name: holdfast
 spec:
-  # A second node away would end the quorum.
+  # A second node down would lose the quorum.
   maxUnavailable: 1
   # A node that is not ready can be evicted while all others are. With two of them, neither is: both may still vote.
   unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: node }
 ---
-# Clients and collectors of metrics may come from anywhere. Nodes reach nodes, and operators' pods reach the listener for operators.
+# Clients and metrics scrapers may come from anywhere. Nodes reach nodes, and operators' pods reach the listener for operators.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

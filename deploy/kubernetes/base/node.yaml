@@ -1,4 +1,4 @@
-# The nodes. None begins a cluster by itself: a node with a new folder waits for `holdfast cluster init`, which is run once.
+# The nodes. None bootstraps a cluster by itself: a node with a new data directory waits for `holdfast cluster init`, which is run once.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -9,8 +9,8 @@ spec:
   replicas: 3
   # A node needs no other to start, and a cluster that lost all its nodes needs two of them at the same time.
   podManagementPolicy: Parallel
-  # A rolling update deletes the next pod even while another node is down, which would end the quorum.
-  # `update.sh` evicts the pods instead, and Kubernetes refuses that while a node is away.
+  # A rolling update deletes the next pod even while another node is down, which would lose the quorum.
+  # `update.sh` evicts the pods instead, and Kubernetes rejects an eviction while a node is down.
   updateStrategy:
     type: OnDelete
   # Claims hold what was acknowledged, so they outlive pods and set.
@@ -23,7 +23,7 @@ spec:
     metadata:
       labels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: node }
     spec:
-      # Draining (5 s), running requests (15 s), handing over and flushing (5 s), and room.
+      # Draining (5 s), requests in flight (15 s), leadership transfer and flush (5 s), and a margin.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       securityContext:
@@ -77,7 +77,7 @@ spec:
             - { name: peer, containerPort: 4000 }
             - { name: operator, containerPort: 5000 }
             - { name: metrics, containerPort: 7000 }
-          # A node without a leader is alive: restarting it because others are away would make things worse.
+          # A node without a leader is alive: restarting it because others are down would make things worse.
           startupProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 2
@@ -94,7 +94,7 @@ spec:
             failureThreshold: 2
           lifecycle:
             preStop:
-              # By then no new connection is routed here. SIGTERM follows: the node answers running requests, hands leadership over,
+              # By then no new connection is routed here. SIGTERM follows: the node finishes requests in flight, transfers leadership,
               # and stays a member until `holdfast cluster remove`.
               sleep: { seconds: 5 }
           resources:
@@ -109,7 +109,7 @@ spec:
             - { name: tls, mountPath: /tls, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
-        # One certificate for all nodes. They read a renewed one by themselves.
+        # One certificate for all nodes. They reload a renewed one automatically.
         - name: tls
           secret: { secretName: holdfast-node-tls, defaultMode: 0440 }
         # `holdfast profile` keeps its samples here.

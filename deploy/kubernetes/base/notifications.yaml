@@ -1,4 +1,4 @@
-# Writes mails to people and posts webhooks to programs.
+# Sends emails and webhooks.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -31,13 +31,13 @@ spec:
             - --listen=0.0.0.0:6000
             - --log-format=json
           env:
-            # Links in mails begin with it.
+            # Links in emails begin with it.
             - name: HOLDFAST_PUBLIC_URL
               value: http://localhost:3000
-            # Without a mail server, mails go into a folder.
+            # Without a mail server, emails are written to a directory.
             - name: HOLDFAST_SMTP
               valueFrom: { secretKeyRef: { name: holdfast-mail, key: smtp, optional: true } }
-            # The sender: an address that the mail server lets this account write from.
+            # The sender: an address that the mail server lets this account send from.
             - name: HOLDFAST_FROM
               valueFrom: { secretKeyRef: { name: holdfast-mail, key: from, optional: true } }
           ports: [{ name: http, containerPort: 6000 }]
@@ -61,7 +61,7 @@ spec:
         - name: mail
           emptyDir: { sizeLimit: 64Mi }
 ---
-# The copies one by one, for Prometheus.
+# The individual instances, for Prometheus.
 apiVersion: v1
 kind: Service
 metadata:

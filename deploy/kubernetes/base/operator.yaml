@@ -1,5 +1,5 @@
 # A pod for operators' commands: `kubectl -n holdfast exec deployment/operator -- holdfast cluster status`.
-# Its log has a line whenever the cluster can bear more or fewer failures than before.
+# Its log has a line whenever the cluster's fault tolerance changes.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# Carries payments through. Any number of copies may run, as each step is idempotent.
+# Processes payments. Any number of instances may run, as each step is idempotent.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -30,12 +30,12 @@ spec:
             - --listen=0.0.0.0:6000
             - --log-format=json
           env:
-            # Buyers return to their order there after their bank has asked them.
+            # Buyers return to their order there after a 3-D Secure challenge.
             - name: HOLDFAST_PUBLIC_URL
               value: http://localhost:3000
           envFrom:
-            # The bank and its secrets: see `holdfast payments --help`. Without them the sandbox is the bank.
-            # Each copy has a sandbox of its own, so run one copy.
+            # The payment provider and its secrets: see `holdfast payments --help`. Without them, the sandbox is used.
+            # Each instance has its own sandbox, so run only one then.
             - secretRef: { name: holdfast-bank, optional: true }
           ports: [{ name: http, containerPort: 6000 }]
           livenessProbe:
@@ -64,7 +64,7 @@ spec:
   selector: { app.kubernetes.io/name: payments, app.kubernetes.io/component: service }
   ports: [{ name: http, port: 80, targetPort: http }]
 ---
-# The copies one by one, for Prometheus.
+# The individual instances, for Prometheus.
 apiVersion: v1
 kind: Service
 metadata:

@@ -42,7 +42,7 @@ patches:
       - op: add
         path: /spec/template/spec/containers/0/env/-
         value: { name: HOLDFAST_TERMS_URL, value: terms-url }
-  # Pods wait for these secrets, instead of taking payments that nobody pays and writing mails that nobody gets.
+  # Pods wait for these secrets, instead of taking payments that nobody pays and writing emails that nobody gets.
   - target: { kind: Deployment, name: payments }
     patch: |
       - op: remove

@@ -1,4 +1,4 @@
-# One node beside its broker, to try things out: a failure of the machine ends the service.
+# One node and its broker, to try things out: a machine failure takes the service down.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: holdfast
@@ -16,7 +16,7 @@ patches:
       - op: add
         path: /spec/template/spec/containers/0/args/-
         value: --voters-target=1
-      # There is no other node that could be away.
+      # There is no other node that could be down.
       - op: replace
         path: /spec/updateStrategy/type
         value: RollingUpdate

@@ -69,7 +69,7 @@ const ELSEWHERE: [(&str, &str); 31] = [
     ("log replay", MACHINES),
     ("log show", MACHINES),
     ("status --follow", PODS),
-    ("holdfast certs init --authority FOLDER --cluster-id ID", MACHINES),
+    ("holdfast certs init --authority DIRECTORY --cluster-id ID", MACHINES),
     ("kubectl -n holdfast create secret tls holdfast-public-tls --cert=public.pem --key=public-key.pem", RECOVERY),
     ("kubectl -n holdfast delete statefulset nats --cascade=orphan", RECOVERY),
     ("kubectl -n holdfast logs deployment/operator", PODS),
