@@ -81,9 +81,10 @@ fn malformed(rejection: &QueryRejection) -> ApiError {
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ReadQuery {
-    /// `linearizable` (default): with all writes that were answered before. `stale`: as this node knows it.
+    /// `linearizable` (default): reflects every write acknowledged before the read. `stale`: reads this node's state,
+    /// which may lag.
     pub consistency: Option<String>,
-    /// Reads a state that includes this log index, such as the `Log-Index` of an answer.
+    /// Reads a state that includes this log index, such as the `Log-Index` of a response.
     #[serde(rename = "min-index")]
     pub min_index: Option<String>,
 }
@@ -106,11 +107,12 @@ impl FromRequestParts<App> for Fresh {
 pub struct PageQuery {
     /// Number of rows, 1 to 100.
     pub limit: Option<String>,
-    /// Continues a list: the `X-Next-Cursor` of the page before.
+    /// Continues a list: the `X-Next-Cursor` of the previous page.
     pub cursor: Option<String>,
-    /// `linearizable` (default): with all writes that were answered before. `stale`: as this node knows it.
+    /// `linearizable` (default): reflects every write acknowledged before the read. `stale`: reads this node's state,
+    /// which may lag.
     pub consistency: Option<String>,
-    /// Reads a state that includes this log index, such as the `Log-Index` of an answer.
+    /// Reads a state that includes this log index, such as the `Log-Index` of a response.
     #[serde(rename = "min-index")]
     pub min_index: Option<String>,
 }

@@ -21,7 +21,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 /// Maximum depth of an example of a schema.
 const EXAMPLE_DEPTH_MAX: usize = 5;
 
-/// `GET /api/docs`: a page for reading this interface and trying it.
+/// `GET /api/docs`: returns the interactive documentation of this API.
 #[utoipa::path(
     get, path = "/api/docs", tag = "interface",
     responses((status = 200, description = "The page", body = String, content_type = "text/html"))
@@ -40,7 +40,7 @@ pub async fn page() -> Response {
     (headers, PAGE.get_or_init(make).clone()).into_response()
 }
 
-/// `GET /api/docs/:file`: the page's stylesheet and script.
+/// `GET /api/docs/:file`: returns the page's stylesheet and script.
 #[utoipa::path(
     get, path = "/api/docs/{file}", tag = "interface",
     responses((status = 200, description = "The file", content((String = "text/css"), (String = "text/javascript"))))

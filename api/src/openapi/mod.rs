@@ -39,7 +39,7 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(show)).routes(routes!(docs::page)).routes(routes!(docs::file))
 }
 
-/// `GET /api/openapi.json`: this interface as an OpenAPI 3.1 document.
+/// `GET /api/openapi.json`: returns the OpenAPI 3.1 document of this API.
 #[utoipa::path(
     get, path = "/api/openapi.json", tag = "interface",
     responses((status = 200, description = "The document", body = serde_json::Value))
@@ -75,14 +75,14 @@ fn document(session_cookie: &'static str) -> Bytes {
 
 /// The headers that answers of many operations have: name, type and description.
 const HEADERS: [(&str, &str, &str); 8] = [
-    ("X-Request-Id", "string", "The id of the request, for questions about it"),
-    ("Log-Index", "integer", "The log index that the answer reflects: send it as Min-Index to read no older state"),
-    ("Link", "string", "The address of the next page, with rel=next"),
+    ("X-Request-Id", "string", "The id of the request, for support and log correlation"),
+    ("Log-Index", "integer", "The log index that the response reflects: send it as Min-Index to read your writes"),
+    ("Link", "string", "The URL of the next page, with rel=next"),
     ("X-Next-Cursor", "string", "The cursor of the next page; absent on the last"),
     ("ETag", "string", "For If-None-Match and If-Match; it begins with the version"),
-    ("Idempotency-Replayed", "string", "true: this is the answer to an earlier request with the same key"),
+    ("Idempotency-Replayed", "string", "true: this replays the response to an earlier request with the same key"),
     ("WWW-Authenticate", "string", "Bearer"),
-    ("Retry-After", "integer", "Seconds after which the request may be sent again"),
+    ("Retry-After", "integer", "Seconds after which the request may be retried"),
 ];
 
 /// Adds the parts that every operation has.
@@ -108,7 +108,7 @@ fn complete(document: &mut Value) {
         "bearer": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT",
             "description": "The same token in the Authorization header."},
         "apiKey": {"type": "http", "scheme": "bearer", "bearerFormat": "hfk_…",
-            "description": "The token of an API key, by which a program acts for a user. The scopes are read, sell and buy."},
+            "description": "The token of an API key, with which a client acts for a user. The scopes are read, sell and buy."},
         "gate": {"type": "apiKey", "in": "header", "name": "Gate-Token",
             "description": "The token in a gate's link. It allows scanning at one door, and nothing else."},
         "service": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT",
@@ -142,7 +142,7 @@ fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &
     let takes_key = takes_header(operation, "Idempotency-Key");
     if takes_key && !takes_header(operation, "If-Match") {
         let schema = json!({"type": ["string", "null"]});
-        let description = "Only if it still has this entity tag; else 412.";
+        let description = "Applies the change only if the entity still has this entity tag; otherwise 412.";
         let parameter = json!({"name": "If-Match", "in": "header", "description": description, "required": false, "schema": schema});
         operation["parameters"].as_array_mut().expect("it has the key's").push(parameter);
     }
@@ -184,14 +184,14 @@ fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static
     let takes_input = operation.get("parameters").is_some() || has_body;
     let changes = method != "get";
     let failures = [
-        (takes_input || changes, "400", "Something in the request is wrong: `errors` names each fault and its field"),
+        (takes_input || changes, "400", "The request is invalid: `errors` lists each error and its field"),
         (is_secured, "401", "The caller is not signed in, or the entity belongs to another user"),
         (is_secured || changes, "403", "The caller's role does not allow it, or the request came from another site"),
-        (path.contains('{'), "404", "It does not exist"),
+        (path.contains('{'), "404", "The resource does not exist"),
         (
             is_secured && changes || path.starts_with("/api/shows"),
             "409",
-            "The present state does not allow it: see `code`",
+            "The request conflicts with the current state: see `code`",
         ),
         (takes_header(operation, "If-Match"), "412", "It has changed since the version in If-Match"),
         (changes, "408", "The body did not arrive"),
@@ -199,8 +199,8 @@ fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static
         (has_body, "415", "The body is not sent as application/json"),
         (takes_header(operation, "Idempotency-Key"), "422", "This Idempotency-Key was used for another request"),
         (true, "429", "Too many requests: see Retry-After"),
-        (true, "503", "Not now: `done` tells whether anything was done; see Retry-After"),
-        (true, "default", "Any other failure"),
+        (true, "503", "Temporarily unavailable: `done` tells whether the request was executed; see Retry-After"),
+        (true, "default", "Any other error"),
     ];
     failures.into_iter().filter(|(is_given, ..)| *is_given).map(|(_, status, text)| (status, text)).collect()
 }

@@ -24,7 +24,7 @@ use crate::wire::shapes::Time;
 struct AuditView {
     /// 1, 2, 3, without gaps.
     seq: u64,
-    /// The log index of the deciding entry.
+    /// The index of the log entry that made the change.
     log_index: u64,
     #[schema(value_type = Time)]
     time: Rfc3339,
@@ -36,9 +36,9 @@ struct AuditView {
     subject_kind: &'static str,
     /// The id of the changed entity.
     subject: String,
-    /// SHA-256 of the row with the hash before it: 64 hex digits.
+    /// The SHA-256 of the row and the previous hash: 64 hex digits.
     hash: String,
-    /// The hash of the row before; zeros for the first.
+    /// The hash of the previous row; zeros for the first.
     previous_hash: String,
 }
 
@@ -75,10 +75,10 @@ impl AuditView {
     }
 }
 
-/// `GET /api/operator/audit`: the audit log, newest first.
+/// `GET /api/operator/audit`: returns the audit log, newest first.
 #[utoipa::path(
     get, path = "/api/operator/audit", tag = "operators", security(("session" = ["operator-read"])), params(PageQuery),
-    responses((status = 200, description = "A page of it", body = Vec<AuditView>))
+    responses((status = 200, description = "A page of the audit log", body = Vec<AuditView>))
 )]
 pub async fn list(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
     let seen = listing.read(&app, query::audit).await?;

@@ -29,7 +29,7 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 #[serde(rename_all = "camelCase")]
 struct ClusterView {
     cluster_id: String,
-    /// The node that answers.
+    /// The node that responds.
     node_id: u64,
     leader: Option<u64>,
     term: u64,
@@ -37,7 +37,7 @@ struct ClusterView {
     committed_index: u64,
     applied_index: u64,
     ready: bool,
-    /// Whether most of the voters have answered the leader within an election time-out.
+    /// Whether a majority of the voters has responded to the leader within an election timeout.
     has_quorum: bool,
     members: Vec<MemberView>,
     ledger: LedgerView,
@@ -53,9 +53,9 @@ struct MemberView {
     peer_addr: String,
     voter: bool,
     leader: bool,
-    /// Whether it has answered the leader within an election time-out; `null` if the leader cannot be asked.
+    /// Whether it has responded to the leader within an election timeout; `null` if the leader is unreachable.
     live: Option<bool>,
-    /// The number of entries that it is behind the leader's log.
+    /// Its replication lag behind the leader's log, in entries.
     lag_entries: Option<u64>,
 }
 
@@ -135,8 +135,8 @@ impl ClusterView {
     }
 }
 
-/// `GET /api/operator/cluster`: the leader, the progress of each node, and the size of the ledger. Without a quorum the
-/// answer contains only this node's own knowledge.
+/// `GET /api/operator/cluster`: returns the leader, the progress of each node, and the size of the ledger. Without a
+/// quorum the response contains only this node's own knowledge.
 #[utoipa::path(
     get, path = "/api/operator/cluster", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The cluster", body = ClusterView))
@@ -148,12 +148,13 @@ pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiEr
     Ok(json(StatusCode::OK, &ClusterView::new(status, progress.as_ref(), &meta), meta.index))
 }
 
-/// `GET /api/operator/cluster/events`: the same as server-sent events, about once a second while it changes.
+/// `GET /api/operator/cluster/events`: streams the cluster's state as server-sent events, about once a second while it
+/// changes.
 #[utoipa::path(
     get, path = "/api/operator/cluster/events", tag = "operators", security(("session" = ["operator-read"])),
     params(ResumeQuery),
     responses(
-        (status = 200, description = "Continues until the reader disconnects", body = String, content_type = "text/event-stream"),
+        (status = 200, description = "An event stream", body = String, content_type = "text/event-stream"),
     )
 )]
 pub async fn follow(State(app): State<App>, _: Onlooker, reader: Reader) -> Result<Response, ApiError> {

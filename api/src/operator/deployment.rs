@@ -19,7 +19,7 @@ use crate::wire::fields::Members;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
-/// The cluster's decisions.
+/// The cluster-wide settings.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Deployment)]
 #[serde(rename_all = "camelCase")]
@@ -28,7 +28,7 @@ struct DeploymentView {
     provider: ProviderName,
     /// A leader without a broker keeps the events for a leader that has one.
     relays_events: bool,
-    /// The ledger was restored, and no charge begins until the payments service has compared it with the provider.
+    /// The ledger was restored, and no charge starts until the payments service has reconciled it with the provider.
     awaits_reconciliation: bool,
 }
 
@@ -41,7 +41,7 @@ fn respond(seen: &Reading<Deployment>) -> Response {
     json(StatusCode::OK, &view, seen.index)
 }
 
-/// `GET /api/operator/deployment`: the cluster's payment provider, and whether it has a broker.
+/// `GET /api/operator/deployment`: returns the cluster's payment provider, and whether it has a broker.
 #[utoipa::path(
     get, path = "/api/operator/deployment", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The deployment", body = DeploymentView))
@@ -50,7 +50,7 @@ pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiEr
     Ok(respond(&app.read(Consistency::Linearizable, Ledger::deployment).await?))
 }
 
-/// The decisions to change. An absent one stays.
+/// The settings to change. An omitted one is unchanged.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = DeploymentChange)]
 #[serde(rename_all = "camelCase")]
@@ -63,8 +63,8 @@ impl Members for ChangeBody {
     const KNOWN: &'static [&'static str] = &["provider", "relaysEvents"];
 }
 
-/// `PUT /api/operator/deployment`: goes back to a less real provider, or gives up the broker. Stop the processes with the
-/// old settings first, or they record them again. Since version 6 of the cluster.
+/// `PUT /api/operator/deployment`: switches back to a less real provider, or stops relaying to a broker. First stop the
+/// processes that have the old settings, or they record them again. Requires cluster version 6.
 #[utoipa::path(
     put, path = "/api/operator/deployment", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = ChangeBody,

@@ -19,10 +19,10 @@ use crate::wire::headers::json;
 #[schema(as = EventsOverview)]
 #[serde(rename_all = "camelCase")]
 struct EventsView {
-    /// `none`: this cluster relays to no broker. `away`: the broker does not answer. `here`: it has answered with the
+    /// `none`: this cluster relays to no broker. `away`: the broker is unreachable. `here`: it has responded with the
     /// values below.
     broker: &'static str,
-    /// Why the broker is away.
+    /// Why the broker is unreachable.
     #[serde(skip_serializing_if = "Option::is_none")]
     trouble: Option<String>,
     /// Absent without a broker.
@@ -36,7 +36,7 @@ struct EventsView {
     dead_letters: u64,
 }
 
-/// This node's relay. The node that leads relays; the others follow.
+/// This node's relay. Only the leader relays.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Relay)]
 #[serde(rename_all = "camelCase")]
@@ -50,7 +50,7 @@ struct RelayView {
     /// The reason why it is not relaying.
     #[serde(skip_serializing_if = "Option::is_none")]
     trouble: Option<String>,
-    /// How often the relay had to start again since this node started.
+    /// The number of times that the relay has restarted since this node started.
     errors: u64,
 }
 
@@ -85,13 +85,13 @@ struct StreamView {
 #[serde(rename_all = "camelCase")]
 struct ConsumerView {
     name: String,
-    /// The number of events that are not sent to it yet.
+    /// The number of events not yet delivered to it.
     pending: u64,
-    /// The number of events that are sent and not acknowledged.
+    /// The number of events delivered but not acknowledged.
     ack_pending: u64,
-    /// The number of unacknowledged events that were sent more than once.
+    /// The number of unacknowledged events that were delivered more than once.
     redelivered: u64,
-    /// The number of the last event that was sent to it.
+    /// The number of the last event that was delivered to it.
     last_delivered: u64,
     dead_letters: u64,
 }
@@ -123,10 +123,10 @@ impl EventsView {
     }
 }
 
-/// `GET /api/operator/events`: this node's relay, and the durable consumers of the stream that it relays to.
+/// `GET /api/operator/events`: returns this node's relay, and the durable consumers of the stream that it relays to.
 #[utoipa::path(
     get, path = "/api/operator/events", tag = "operators", security(("session" = ["operator-read"])),
-    responses((status = 200, description = "The broker's answer, at most a second old", body = EventsView))
+    responses((status = 200, description = "The broker's state, at most a second old", body = EventsView))
 )]
 pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
     let view = match &app.settings.events {

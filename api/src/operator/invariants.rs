@@ -21,7 +21,7 @@ use crate::wire::shapes::Problem;
 /// Size limit of a ledger that a serving node scans, in entities and events. Such a scan takes about a second.
 const ROWS_MAX: u64 = 200_000;
 
-/// `GET /api/operator/invariants`: the result of this node's last scan.
+/// `GET /api/operator/invariants`: returns the result of this node's last scan.
 #[utoipa::path(
     get, path = "/api/operator/invariants", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The last scan", body = ChecksView))
@@ -34,7 +34,7 @@ pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiEr
 #[utoipa::path(
     post, path = "/api/operator/invariants", tag = "operators", security(("session" = ["operator-admin"])),
     responses(
-        (status = 202, description = "A scan runs", body = ChecksView),
+        (status = 202, description = "A scan is running", body = ChecksView),
         (status = 409, description = "The ledger is too large to be scanned while it serves", body = Problem),
     )
 )]

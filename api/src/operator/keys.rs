@@ -19,7 +19,7 @@ use crate::wire::error::ApiError;
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{IfMatchParam, Time};
 
-/// The public half of a service's key.
+/// The public key of a service.
 #[derive(Serialize, ToSchema)]
 #[schema(as = ServiceKey)]
 #[serde(rename_all = "camelCase")]
@@ -33,11 +33,11 @@ struct KeyView {
     registered_at: Rfc3339,
 }
 
-/// `GET /api/operator/service-keys`: the public halves of all services' keys. They are registered on the operator
+/// `GET /api/operator/service-keys`: returns the public keys of all services. They are registered on the operator
 /// listener.
 #[utoipa::path(
     get, path = "/api/operator/service-keys", tag = "operators", security(("session" = ["operator-read"])),
-    responses((status = 200, description = "All of them", body = Vec<KeyView>))
+    responses((status = 200, description = "All service keys", body = Vec<KeyView>))
 )]
 pub async fn list(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
     let seen = app.read(Consistency::Linearizable, query::service_keys).await?;
@@ -54,7 +54,7 @@ pub async fn list(State(app): State<App>, _: Onlooker) -> Result<Response, ApiEr
     Ok(json(StatusCode::OK, &views, seen.index))
 }
 
-/// `DELETE /api/operator/service-keys/:key`: revokes the key. Requests that it has signed are refused from now on.
+/// `DELETE /api/operator/service-keys/:key`: revokes the key. Requests that it has signed are rejected from now on.
 #[utoipa::path(
     delete, path = "/api/operator/service-keys/{key}", tag = "operators", security(("session" = ["operator-admin"])),
     params(IfMatchParam), responses((status = 204, description = "Revoked"))

@@ -16,7 +16,8 @@ use crate::wire::error::ApiError;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-/// `GET /api/operator/lost-charges`: money that was captured after a backup, and that no order accounts for.
+/// `GET /api/operator/lost-charges`: returns the charges that were captured after a backup, and that no order accounts
+/// for.
 #[utoipa::path(
     get, path = "/api/operator/lost-charges", tag = "operators", security(("session" = ["operator-read"])),
     params(LostChargeQuery, PageQuery),
@@ -31,7 +32,8 @@ pub async fn list(
     page(&app, filter, listing).await
 }
 
-/// `POST /api/operator/lost-charges/:key/refund`: has the charge with this id at the provider refunded.
+/// `POST /api/operator/lost-charges/:key/refund`: requests a refund of a lost charge. `key` is the provider's id of the
+/// charge.
 #[utoipa::path(
     post, path = "/api/operator/lost-charges/{key}/refund", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam),

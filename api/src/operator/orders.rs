@@ -35,7 +35,7 @@ use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, IfNoneMatchParam, 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct OrdersQuery {
-    /// The id of an order, of a ticket or of a user, or a whole address.
+    /// The id of an order, of a ticket or of a user, or a complete email address.
     q: Option<String>,
     /// `created`, `awaiting:payment`, `complete`, `cancelled` or `refunded`.
     status: Option<String>,
@@ -44,7 +44,8 @@ pub struct OrdersQuery {
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct PartQuery {
-    /// A part of the buyer's address, in any case, in place of `q`. The orders are then grouped by buyer.
+    /// A substring of the buyer's email address, case-insensitive, instead of `q`. The orders are then grouped by
+    /// buyer.
     part: Option<String>,
 }
 
@@ -83,7 +84,7 @@ impl OrdersQuery {
     }
 }
 
-/// `GET /api/operator/locks`: live locks, sorted by their deadline.
+/// `GET /api/operator/locks`: returns the live locks, sorted by their deadline.
 #[utoipa::path(
     get, path = "/api/operator/locks", tag = "operators", security(("session" = ["operator-read"])),
     params(OrdersQuery, PageQuery),
@@ -104,12 +105,12 @@ pub async fn locks(
     .await
 }
 
-/// `GET /api/operator/orders`: all users' orders, newest first. A page may have fewer rows than `limit` and still a
-/// next page, because each page reads a bounded number of orders.
+/// `GET /api/operator/orders`: returns all users' orders, newest first. A page may have fewer rows than `limit` and
+/// still a next page, because each page reads a bounded number of orders.
 #[utoipa::path(
     get, path = "/api/operator/orders", tag = "operators", security(("session" = ["operator-read"])),
     params(OrdersQuery, PartQuery, PageQuery),
-    responses((status = 200, description = "A page of them", body = Vec<OrderView>))
+    responses((status = 200, description = "A page of orders", body = Vec<OrderView>))
 )]
 pub async fn search(
     State(app): State<App>,
@@ -176,12 +177,12 @@ async fn list(
     Ok(respond_page(app, listing, &seen).await)
 }
 
-/// `GET /api/operator/refund-requests`: orders whose buyers have asked for their money and have no answer yet, the
-/// oldest request first. Empty before version 3 of the cluster.
+/// `GET /api/operator/refund-requests`: returns the orders with an undecided refund request, oldest request first.
+/// Empty below cluster version 3.
 #[utoipa::path(
     get, path = "/api/operator/refund-requests", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery),
-    responses((status = 200, description = "A page of them", body = Vec<OrderView>))
+    responses((status = 200, description = "A page of orders", body = Vec<OrderView>))
 )]
 pub async fn refund_requests(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
     let seen = listing.read(&app, requested).await?;
@@ -198,11 +199,11 @@ fn requested(state: &Ledger, after: Option<&Cursor>, limit: usize) -> Result<Fou
     Ok(Page { rows, next: requests.next })
 }
 
-/// `GET /api/operator/orders/:orderId`: one order.
+/// `GET /api/operator/orders/:orderId`: returns one order.
 #[utoipa::path(
     get, path = "/api/operator/orders/{id}", tag = "operators", security(("session" = ["operator-read"])),
     params(IfNoneMatchParam),
-    responses((status = 200, description = "The order", body = OrderView), (status = 304, description = "Not changed"))
+    responses((status = 200, description = "The order", body = OrderView), (status = 304, description = "Not modified"))
 )]
 pub async fn show(
     State(app): State<App>,
@@ -215,8 +216,7 @@ pub async fn show(
     respond(&app, StatusCode::OK, id, seen, Some(&headers)).await
 }
 
-/// `POST /api/operator/orders/:orderId/release`: ends a live lock. If the bank is already deciding, its authorisation
-/// is voided.
+/// `POST /api/operator/orders/:orderId/release`: ends a live lock. If an authorisation is pending, it is voided.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/release", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam),
@@ -273,7 +273,7 @@ impl RefundBody<'_> {
 }
 
 /// `POST /api/operator/orders/:orderId/refund` `{ticketIds}` or `{amount}`: refunds some tickets, an amount, or without
-/// a body all that is left. Failed refunds of these tickets are retried. Parts need version 6 of the cluster.
+/// a body all that is left. Failed refunds of these tickets are retried. Partial refunds require cluster version 6.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refund", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = Option<RefundBody>,
@@ -297,8 +297,8 @@ pub async fn refund(
     act(&app, operator, &headers, order, command, StatusCode::ACCEPTED).await
 }
 
-/// `POST /api/operator/orders/:orderId/refunds/:refundId/retry`: owes a failed refund again. Any other refund stays as
-/// it is. Since version 6 of the cluster.
+/// `POST /api/operator/orders/:orderId/refunds/:refundId/retry`: retries a failed refund. A refund in any other state
+/// is unchanged. Requires cluster version 6.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refunds/{refundId}/retry", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam),
@@ -314,14 +314,14 @@ pub async fn retry_refund(
     act(&app, operator, &headers, order, Command::RetryRefund { order, refund }, StatusCode::ACCEPTED).await
 }
 
-/// `POST /api/operator/orders/:orderId/refuse-refund` `{reason}`: refuses the buyer's request for their money. The
-/// buyer reads the reason at the order. To grant the request, refund the order.
+/// `POST /api/operator/orders/:orderId/refuse-refund` `{reason}`: refuses the buyer's refund request. The buyer sees
+/// the reason on the order. To grant the request, refund the order.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refuse-refund", tag = "operators",
     security(("session" = ["operator-admin"])), params(IdempotencyParam), request_body = ReasonBody,
     responses(
-        (status = 200, description = "The order, with the answer", body = OrderView),
-        (status = 409, description = "Its buyer does not wait for an answer", body = Problem),
+        (status = 200, description = "The order, with the decision", body = OrderView),
+        (status = 409, description = "The order has no undecided refund request", body = Problem),
     )
 )]
 pub async fn refuse_refund(

@@ -21,17 +21,17 @@ struct OutboxView {
     last_event: u64,
     /// The stream has every event up to this one.
     acknowledged: u64,
-    /// Events that the stream does not have yet.
+    /// The number of events that are not published yet.
     waiting: u64,
-    /// The first event that is still kept.
+    /// The oldest retained event.
     first_kept: u64,
     /// The number of waiting events that raises an alert.
     soft_max: u64,
-    /// The number of waiting events at which new locks are refused.
+    /// The number of waiting events at which new locks are rejected.
     hard_max: u64,
 }
 
-/// `GET /api/operator/outbox`: the number of events that wait for the stream.
+/// `GET /api/operator/outbox`: returns the number of events that wait to be published.
 #[utoipa::path(
     get, path = "/api/operator/outbox", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The outbox", body = OutboxView))

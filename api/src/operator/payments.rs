@@ -59,14 +59,14 @@ struct OpenPaymentView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     refund: Option<RefundStatus>,
-    /// The provider's code of a refund that failed.
+    /// The provider's error code, if the refund failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_failure: Option<&'a str>,
-    /// `opened`, `won` or `lost`, seen from the seller.
+    /// `opened`, `won` or `lost`, from the seller's point of view.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     dispute: Option<DisputeStatus>,
-    /// The fault on our side that keeps the service from asking the provider.
+    /// The error on our side that blocks the service's requests to the provider.
     #[serde(skip_serializing_if = "Option::is_none")]
     fault: Option<&'a str>,
     /// Seconds since its last change, by ledger time.
@@ -111,11 +111,12 @@ pub struct StuckQuery {
     open_for_seconds: Option<String>,
 }
 
-/// `GET /api/operator/payments`: stuck payments, or those that need an operator (`state=troubled`), oldest first.
+/// `GET /api/operator/payments`: returns the stuck payments, or those that need an operator (`state=troubled`), oldest
+/// first.
 #[utoipa::path(
     get, path = "/api/operator/payments", tag = "operators", security(("session" = ["operator-read"])),
     params(StuckQuery, PageQuery),
-    responses((status = 200, description = "A page of them", body = Vec<OpenPaymentView>))
+    responses((status = 200, description = "A page of payments", body = Vec<OpenPaymentView>))
 )]
 pub async fn stuck(
     State(app): State<App>,
@@ -142,13 +143,13 @@ pub async fn stuck(
     Ok(listing.answer(&seen, |(id, payment)| OpenPaymentView::new(*id, payment, seen.now_ms)))
 }
 
-/// `GET /api/operator/payments/:id`: one payment.
+/// `GET /api/operator/payments/:id`: returns one payment.
 #[utoipa::path(
     get, path = "/api/operator/payments/{id}", tag = "operators", security(("session" = ["operator-read"])),
     params(IfNoneMatchParam),
     responses(
         (status = 200, description = "The payment", body = OpenPaymentView),
-        (status = 304, description = "Not changed"),
+        (status = 304, description = "Not modified"),
     )
 )]
 pub async fn show(
@@ -168,13 +169,13 @@ fn tag(payment: &Payment) -> Tag {
     Tag::of(payment.version).with(&[payment.changed_ms]).weak()
 }
 
-/// `POST /api/operator/payments/:id/capture`: asks again for a capture that has failed.
+/// `POST /api/operator/payments/:id/capture`: retries a failed capture.
 #[utoipa::path(
     post, path = "/api/operator/payments/{id}/capture", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam),
     responses(
-        (status = 202, description = "The capture is asked for", body = OpenPaymentView),
-        (status = 409, description = "No capture of it has failed", body = Problem),
+        (status = 202, description = "The capture is requested", body = OpenPaymentView),
+        (status = 409, description = "The payment has no failed capture", body = Problem),
     )
 )]
 pub async fn retry_capture(

@@ -33,11 +33,11 @@ struct DuplicateSeat<'a> {
     tickets: Vec<TicketView<'a>>,
 }
 
-/// `GET /api/operator/duplicate-seats`: the seats that were listed more than once before version 6 of the cluster. Their
-/// tickets stay valid. A seat leaves the list when all but one are withdrawn, refunded or corrected.
+/// `GET /api/operator/duplicate-seats`: returns the seats that were listed more than once before cluster version 6.
+/// Their tickets stay valid. A seat leaves the list when all but one are withdrawn, refunded or corrected.
 #[utoipa::path(
     get, path = "/api/operator/duplicate-seats", tag = "operators", security(("session" = ["operator-read"])),
-    params(PageQuery), responses((status = 200, description = "A page of them", body = Vec<DuplicateSeat>))
+    params(PageQuery), responses((status = 200, description = "A page of seats", body = Vec<DuplicateSeat>))
 )]
 pub async fn duplicate_seats(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
     let seen = listing.read(&app, query::duplicate_seats).await?;
@@ -68,7 +68,7 @@ fn policy_response(seen: Reading<ShowPolicy>) -> Response {
     json(StatusCode::OK, &PolicyView { approval_required, shows_per_organiser_max }, seen.index)
 }
 
-/// `GET /api/operator/show-policy`: the rules for organisers.
+/// `GET /api/operator/show-policy`: returns the rules for organisers.
 #[utoipa::path(
     get, path = "/api/operator/show-policy", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The rules", body = PolicyView))
@@ -124,7 +124,8 @@ fn organiser_response(seen: Reading<Option<Organiser>>) -> Result<Response, ApiE
     Ok(json(StatusCode::OK, &OrganiserView { approved, shows_max, shows }, seen.index))
 }
 
-/// `GET /api/operator/users/:id/organiser`: whether an account is approved as an organiser, and its limit on shows.
+/// `GET /api/operator/users/:id/organiser`: returns whether an account is approved as an organiser, and its limit on
+/// shows.
 #[utoipa::path(
     get, path = "/api/operator/users/{id}/organiser", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The account as an organiser", body = OrganiserView))

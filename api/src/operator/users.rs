@@ -44,7 +44,7 @@ pub struct AccountView<'a> {
     erased: bool,
     /// Whether the user bought without a password.
     guest: bool,
-    /// Whether the user has confirmed the address.
+    /// Whether the email address is verified.
     verified: bool,
     /// The number of tickets that its live locks hold.
     locks_live: u32,
@@ -80,18 +80,18 @@ impl<'a> AccountView<'a> {
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct UsersQuery {
-    /// The beginning of the address, in any case, or an id.
+    /// A prefix of the email address, case-insensitive, or an id.
     q: Option<String>,
-    /// A part of the address, in any case, in place of `q`. It also finds guests. Each request reads a bounded number of
-    /// rows, so a page may have few or none, and still a next page.
+    /// A substring of the email address, case-insensitive, instead of `q`. It also finds guests. Each request reads a
+    /// bounded number of rows, so a page may be short or empty and still have a next one.
     part: Option<String>,
 }
 
-/// `GET /api/operator/users`: accounts whose address begins with `q`, sorted by address.
+/// `GET /api/operator/users`: returns the accounts whose email address begins with `q`, sorted by address.
 #[utoipa::path(
     get, path = "/api/operator/users", tag = "operators", security(("session" = ["operator-read"])),
     params(UsersQuery, PageQuery),
-    responses((status = 200, description = "A page of them", body = Vec<AccountView>))
+    responses((status = 200, description = "A page of accounts", body = Vec<AccountView>))
 )]
 pub async fn search(
     State(app): State<App>,
@@ -128,13 +128,13 @@ async fn with_part(app: &App, listing: &Listing, part: &str) -> Result<Response,
     Ok(listing.answer(&seen, |(id, user, personal)| AccountView::new(*id, user, Some(personal))))
 }
 
-/// `GET /api/operator/users/:id`: one account.
+/// `GET /api/operator/users/:id`: returns one account.
 #[utoipa::path(
     get, path = "/api/operator/users/{id}", tag = "operators", security(("session" = ["operator-read"])),
     params(IfNoneMatchParam),
     responses(
         (status = 200, description = "The account", body = AccountView),
-        (status = 304, description = "Not changed"),
+        (status = 304, description = "Not modified"),
     )
 )]
 pub async fn show(
@@ -186,7 +186,7 @@ pub async fn unban(
     act(&app, operator, &headers, user, Command::UnbanUser { user }).await
 }
 
-/// The new roles of an account: `seller`, `operator-read`, `operator-admin`. Missing ones are removed.
+/// The new roles of an account: `seller`, `operator-read`, `operator-admin`. Omitted ones are removed.
 #[derive(Deserialize, ToSchema)]
 struct RolesBody {
     roles: Vec<String>,
@@ -220,7 +220,7 @@ pub async fn set_roles(
     act(&app, operator, &headers, user, Command::SetRoles { user, roles }).await
 }
 
-/// The right address of an account.
+/// The corrected email address of an account.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = CorrectedEmail)]
 struct EmailBody<'a> {
@@ -233,8 +233,8 @@ impl Members for EmailBody<'_> {
     const KNOWN: &'static [&'static str] = &["email"];
 }
 
-/// `PUT /api/operator/users/:id/email`: corrects an address that its user has mistyped. They can then have a link sent
-/// to it, to choose a new password or to confirm it.
+/// `PUT /api/operator/users/:id/email`: corrects an email address that its user has mistyped. They can then have a link
+/// sent to it, to choose a new password or to confirm it.
 #[utoipa::path(
     put, path = "/api/operator/users/{id}/email", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = EmailBody,

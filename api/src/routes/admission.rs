@@ -37,15 +37,15 @@ pub fn routes() -> OpenApiRouter<App> {
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewAdmission)]
 struct AdmitBody<'a> {
-    /// The order that the signed ticket names.
+    /// The order id in the signed ticket.
     #[serde(borrow, rename = "orderId")]
     #[schema(value_type = EntityId)]
     order_id: Raw<'a>,
-    /// The name of the gate, up to 40 letters. A second check shows it.
+    /// The name of the gate, up to 40 characters. A later check of the ticket shows it.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     gate: Raw<'a>,
-    /// The issue that the signed ticket names. Without it, a transferred ticket is rejected.
+    /// The issue in the signed ticket. Without it, a transferred ticket is rejected.
     #[serde(borrow)]
     #[schema(value_type = Option<u32>)]
     issue: Raw<'a>,
@@ -69,7 +69,7 @@ impl AdmitBody<'_> {
     }
 }
 
-/// The admission of a ticket's holder on the wire.
+/// The admission of a ticket's holder, as the API returns it.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Admission)]
 #[serde(rename_all = "camelCase")]
@@ -106,14 +106,14 @@ pub fn gate(admission: &Admission) -> Option<&str> {
     Some(admission.gate.as_str()).filter(|gate| !gate.is_empty())
 }
 
-/// `POST /api/tickets/:id/admit` `{orderId, issue, gate}`: records that the holder of a sold ticket is let in. The
-/// ticket's seller and operators may send it. Check the signed ticket first. Since version 3 of the cluster.
+/// `POST /api/tickets/:id/admit` `{orderId, issue, gate}`: records the admission of a sold ticket's holder. For the
+/// ticket's seller and operators. Verify the signed ticket first. Requires cluster version 3.
 #[utoipa::path(
     post, path = "/api/tickets/{id}/admit", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     request_body = AdmitBody,
     responses(
-        (status = 201, description = "The ticket is used now", body = AdmissionView),
-        (status = 409, description = "It was used before, at `admittedAt`, or the buyer has the money again", body = Problem),
+        (status = 201, description = "The holder is admitted", body = AdmissionView),
+        (status = 409, description = "Already admitted (see `admittedAt`), or refunded", body = Problem),
     )
 )]
 async fn admit(
@@ -147,13 +147,13 @@ async fn admit(
     Ok(marked(json(StatusCode::CREATED, &view, seen.index), done.replayed))
 }
 
-/// `DELETE /api/tickets/:id/admit`: makes a used ticket unused again. The ticket's seller and operators may send it, and
-/// the audit records it. Since version 6 of the cluster.
+/// `DELETE /api/tickets/:id/admit`: undoes an admission, so that the ticket is valid again. For the ticket's seller and
+/// operators. The audit log records it. Requires cluster version 6.
 #[utoipa::path(
     delete, path = "/api/tickets/{id}/admit", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     responses(
         (status = 204, description = "The ticket can be used again"),
-        (status = 409, description = "It is not used, or was undone too often", body = Problem),
+        (status = 409, description = "The ticket is not used, or was undone too often", body = Problem),
     )
 )]
 async fn undo(

@@ -23,27 +23,27 @@ use crate::routes::refunds::MoneyBack;
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::Time;
 
-/// A buyer's request for the money of an order, on the wire.
+/// A buyer's refund request.
 #[derive(Clone, Serialize, ToSchema)]
 #[schema(as = RefundRequest)]
 #[serde(rename_all = "camelCase")]
 pub struct RefundRequestView<'a> {
     #[schema(value_type = Time)]
     asked_at: Rfc3339,
-    /// The buyer's words.
+    /// The reason that the buyer gave.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'a str>,
-    /// `granted` or `refused`. Missing: nobody has decided yet.
+    /// `granted` or `refused`. Absent while the request is undecided.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<&'static str>,
-    /// The operator's words to the buyer, if the request was refused.
+    /// The reason given to the buyer, if the request was refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer_reason: Option<&'a str>,
-    /// The tickets that wait for an answer. Missing for a request from before version 6 of the cluster.
+    /// The tickets that await a decision. Absent for a request made before cluster version 6.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
     open_ticket_ids: Vec<TicketId>,
-    /// The tickets that were refused, now or earlier.
+    /// The tickets whose refund was refused, now or earlier.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
     refused_ticket_ids: Vec<TicketId>,

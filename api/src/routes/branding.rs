@@ -36,13 +36,13 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(set_logo, remove_logo))
 }
 
-/// How the shop presents itself.
+/// The shop's branding.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Branding)]
 struct BrandingView {
     name: String,
     version: u64,
-    /// The colour that the operator chose, as `#rrggbb`. Paint with `accent`.
+    /// The colour that the operator chose, as `#rrggbb`. Use `accent` for display.
     #[serde(skip_serializing_if = "Option::is_none")]
     colour: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -87,7 +87,7 @@ fn respond(seen: Reading<Branding>) -> Response {
     json(StatusCode::OK, &view, seen.index)
 }
 
-/// `GET /api/branding`: the shop's name, colour and logo.
+/// `GET /api/branding`: returns the shop's name, colour and logo.
 #[utoipa::path(
     get, path = "/api/branding", tag = "shows", security(()), params(ReadQuery),
     responses((status = 200, description = "The branding", body = BrandingView))
@@ -103,7 +103,7 @@ struct LogoQuery {
     v: Option<u64>,
 }
 
-/// `GET /api/branding/logo`: the shop's logo.
+/// `GET /api/branding/logo`: returns the shop's logo.
 #[utoipa::path(
     get, path = "/api/branding/logo", tag = "shows", security(()), params(LogoQuery),
     responses((status = 200, description = "The logo", body = File, content_type = "image/jpeg"))

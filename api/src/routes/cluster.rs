@@ -34,10 +34,10 @@ struct MemberView {
     voter: bool,
 }
 
-/// `GET /api/cluster`: read-only, from this node's own knowledge; the leader may have changed since.
+/// `GET /api/cluster`: returns this node's view of the cluster. The leader may have changed since.
 #[utoipa::path(
     get, path = "/api/cluster", tag = "cluster",
-    responses((status = 200, description = "Done", body = StatusView))
+    responses((status = 200, description = "This node's view of the cluster", body = StatusView))
 )]
 pub async fn status(State(app): State<App>) -> Response {
     let status = app.node.status();

@@ -54,40 +54,41 @@ impl FromRequestParts<App> for Follower {
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct FeedQuery {
-    /// The number of the last event that the reader has. The answer begins after it, or with the first event that is
-    /// kept.
+    /// The number of the last event that the reader has. The response begins after it, or with the first retained
+    /// event.
     after: Option<String>,
     /// The number of events in a page, 1 to 100.
     limit: Option<String>,
-    /// `linearizable` (default): with all writes that were answered before. `stale`: as this node knows it.
+    /// `linearizable` (default): reflects every write acknowledged before the read. `stale`: reads this node's state,
+    /// which may lag.
     consistency: Option<String>,
-    /// Reads a state that includes this log index, such as the `Log-Index` of an answer.
+    /// Reads a state that includes this log index, such as the `Log-Index` of a response.
     #[serde(rename = "min-index")]
     min_index: Option<String>,
 }
 
-/// Some events, in order. Numbers of 64 bits are strings.
+/// A page of events, in order. 64-bit numbers are strings.
 #[derive(Serialize, ToSchema)]
 #[schema(as = EventPage)]
 #[serde(rename_all = "camelCase")]
 struct PageView {
-    /// The first event that is still kept.
+    /// The oldest retained event.
     first_kept: String,
-    /// The last event that exists.
+    /// The newest event.
     last: String,
     /// The events, each as a CloudEvent in one JSON object.
     #[schema(value_type = Vec<Object>)]
     events: Vec<Structured>,
 }
 
-/// `GET /api/events`: the events after a number. The answer is a page of JSON, or server-sent events if the client
-/// accepts `text/event-stream`. A reader resumes by the number of the last event.
+/// `GET /api/events`: returns the events after a number. The response is a page of JSON, or server-sent events if the
+/// client accepts `text/event-stream`. A reader resumes from the number of the last event.
 #[utoipa::path(
     get, path = "/api/events", tag = "operators", security(("session" = ["operator-read"]), ("service" = [])),
     params(FeedQuery),
     responses(
         (status = 200, description = "Events in order", body = PageView),
-        (status = 410, description = "The events are no longer kept; `firstKept` is the first one that is", body = Problem),
+        (status = 410, description = "The events are no longer retained: see `firstKept`", body = Problem),
     )
 )]
 async fn feed(

@@ -12,7 +12,7 @@ use crate::app::App;
 #[derive(Serialize, ToSchema)]
 struct Health {
     status: &'static str,
-    /// The checks behind the answer; only with `verbose`.
+    /// The individual checks. Only with `verbose`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     checks: Vec<Check>,
 }
@@ -27,8 +27,11 @@ struct Check {
     about: &'static str,
 }
 
-/// `GET /livez`: the process answers. It needs no leader.
-#[utoipa::path(get, path = "/livez", tag = "cluster", responses((status = 200, description = "Done", body = Health)))]
+/// `GET /livez`: checks that the process is alive. It needs no leader.
+#[utoipa::path(
+    get, path = "/livez", tag = "cluster",
+    responses((status = 200, description = "The process is alive", body = Health))
+)]
 pub async fn live() -> Response {
     liveness()
 }
@@ -38,13 +41,13 @@ pub fn liveness() -> Response {
     axum::Json(Health { status: "ok", checks: Vec::new() }).into_response()
 }
 
-/// `GET /readyz`: a leader is known, writes are committed, this node has caught up, its storage is fine and it is not
-/// stopping. With `?verbose` the answer lists these checks.
+/// `GET /readyz`: checks that this node can serve requests. It can if a leader is known, writes are being committed, it
+/// has caught up, its storage is healthy and it is not stopping. With `?verbose` the response lists these checks.
 #[utoipa::path(
     get, path = "/readyz", tag = "cluster",
-    params(("verbose" = Option<bool>, Query, description = "List the checks behind the answer")),
+    params(("verbose" = Option<bool>, Query, description = "List the individual checks")),
     responses(
-        (status = 200, description = "Done", body = Health),
+        (status = 200, description = "The node is ready", body = Health),
         (status = 503, description = "Not ready", body = Health),
     )
 )]
@@ -89,10 +92,10 @@ struct Version {
     version: &'static str,
 }
 
-/// `GET /version`: the name and the versions of this build.
+/// `GET /version`: returns the name and the versions of this build.
 #[utoipa::path(
     get, path = "/version", tag = "cluster",
-    responses((status = 200, description = "Done", body = Version))
+    responses((status = 200, description = "The versions", body = Version))
 )]
 pub async fn version() -> Response {
     axum::Json(Version { name: "holdfast", version: env!("CARGO_PKG_VERSION") }).into_response()

@@ -20,7 +20,7 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::{EntityId, Time};
 
-/// One change on the wire.
+/// One change of an entity.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Change)]
 #[serde(rename_all = "camelCase")]
@@ -39,10 +39,10 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(of_ticket)).routes(routes!(of_order))
 }
 
-/// `GET /api/tickets/:id/history`: the changes of a ticket.
+/// `GET /api/tickets/:id/history`: returns the changes of a ticket.
 #[utoipa::path(
     get, path = "/api/tickets/{id}/history", tag = "tickets", params(PageQuery),
-    responses((status = 200, description = "Done", body = Vec<ChangeView>))
+    responses((status = 200, description = "The changes", body = Vec<ChangeView>))
 )]
 async fn of_ticket(State(app): State<App>, PathText(id): PathText, listing: Listing) -> Result<Response, ApiError> {
     let id: TicketId = path_id(&id, "id")?;
@@ -56,10 +56,10 @@ async fn of_ticket(State(app): State<App>, PathText(id): PathText, listing: List
     Ok(listing.answer_page(&page, index, view))
 }
 
-/// `GET /api/orders/:orderId/history`: the changes of the caller's own order.
+/// `GET /api/orders/:orderId/history`: returns the changes of the caller's own order.
 #[utoipa::path(
     get, path = "/api/orders/{id}/history", tag = "orders", security(("session" = [])), params(PageQuery),
-    responses((status = 200, description = "Done", body = Vec<ChangeView>))
+    responses((status = 200, description = "The changes", body = Vec<ChangeView>))
 )]
 async fn of_order(
     State(app): State<App>,

@@ -52,11 +52,11 @@ const BAD_VALUE: &str = "Invalid value";
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewPayment, example = json!({"orderId": "000000000000000100000000", "token": "tok_visa"}))]
 struct PayBody<'a> {
-    /// The provider's token of a card. An order whose total is 0 needs none.
+    /// The payment provider's card token. Not needed if the order's total is 0.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     token: Raw<'a>,
-    /// The address to which a guest's tickets are sent. A guest must give it with their first payment.
+    /// The email address to which a guest's tickets are sent. A guest must give it with their first payment.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     email: Raw<'a>,
@@ -69,7 +69,7 @@ impl Members for PayBody<'_> {
     const KNOWN: &'static [&'static str] = &["token", "orderId", "email"];
 }
 
-/// A payment on the wire. The token is never shown.
+/// A payment, as the API returns it. The card token is never included.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Payment)]
 #[serde(rename_all = "camelCase")]
@@ -91,7 +91,7 @@ struct PaymentView<'a> {
     version: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     intent_id: Option<&'a str>,
-    /// The page that the buyer has to visit before the bank decides (3-D Secure).
+    /// The page of the 3-D Secure challenge, which the buyer must complete before the payment is authorised.
     #[serde(skip_serializing_if = "Option::is_none")]
     next_action: Option<NextAction<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -104,12 +104,12 @@ struct PaymentView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<statuses::RefundStatus>)]
     refund: Option<types::RefundStatus>,
-    /// The buyer's complaint at their bank: `opened`, or `won` or `lost` by the seller. After `lost` the buyer has the
-    /// money again, and the tickets are not valid.
+    /// The state of the buyer's dispute: `opened`, or `won` or `lost` by the seller. `lost` is a chargeback: the buyer
+    /// has the money back, and the tickets are no longer valid.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<statuses::DisputeStatus>)]
     dispute: Option<types::DisputeStatus>,
-    /// How many more payments the buyer may try for the order. Only in answers to `GET`.
+    /// The number of payment attempts left for the order. Only in responses to `GET`.
     #[serde(skip_serializing_if = "Option::is_none")]
     attempts_left: Option<u32>,
     #[schema(value_type = Time)]
@@ -208,10 +208,11 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(pay)).routes(routes!(show))
 }
 
-/// `POST /api/payments` `{token, orderId}`: pays for an order. 201 when the order is complete, 402 when declined. 202
-/// when it takes longer, or the bank wants to ask the buyer at `nextAction`. After a 402 the buyer may try another card
-/// while `attemptsLeft` is above 0: the tickets stay theirs until the order's time is over. An order whose total is 0
-/// completes without a payment, and the response is 200 with the order.
+/// `POST /api/payments` `{token, orderId}`: pays for an order. Returns 201 when the order is complete, and 402 when the
+/// card is declined. Returns 202 while the authorisation is pending, or if the buyer must complete a 3-D Secure
+/// challenge at `nextAction`. After a 402 the buyer may try another card while `attemptsLeft` is above 0: the tickets
+/// stay locked until the order expires. An order whose total is 0 completes without a payment, and the response is 200
+/// with the order.
 #[utoipa::path(
     post, path = "/api/payments", tag = "payments", security(("session" = [])), params(IdempotencyParam),
     request_body = PayBody,
@@ -222,12 +223,12 @@ pub fn routes() -> OpenApiRouter<App> {
             headers(("Location" = String, description = "The payment")),
         ),
         (
-            status = 202, description = "The bank has not answered yet: ask again at Location", body = PaymentView,
-            headers(("Location" = String, description = "The payment"), ("Retry-After" = u64, description = "Seconds after which to ask again")),
+            status = 202, description = "The payment is pending: poll the URL in Location", body = PaymentView,
+            headers(("Location" = String, description = "The payment"), ("Retry-After" = u64, description = "Seconds until the next poll")),
         ),
         (status = 402, description = "Declined", body = Problem),
         (status = 404, description = "There is no such order", body = Problem),
-        (status = 409, description = "The order ran out while the bank was asked", body = Problem),
+        (status = 409, description = "The order expired during the authorisation", body = Problem),
     )
 )]
 pub async fn pay(
@@ -374,11 +375,14 @@ pub fn payment_and_order(state: &Ledger, id: PaymentId) -> Result<Found, StoreEr
     Ok(query::order(state, payment.order)?.map(|order| (payment, order)))
 }
 
-/// `GET /api/payments/:id`: the caller's own.
+/// `GET /api/payments/:id`: returns one of the caller's payments.
 #[utoipa::path(
     get, path = "/api/payments/{id}", tag = "payments", security(("session" = [])),
     params(ReadQuery, IfNoneMatchParam),
-    responses((status = 200, description = "Done", body = PaymentView), (status = 304, description = "Not changed"))
+    responses(
+        (status = 200, description = "The payment", body = PaymentView),
+        (status = 304, description = "Not modified"),
+    )
 )]
 pub async fn show(
     State(app): State<App>,

@@ -32,7 +32,7 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(grant)).routes(routes!(refuse))
 }
 
-/// The part of a request that waits for the caller. Its buyer is not named.
+/// The part of a refund request that awaits the caller's decision. The buyer is not identified.
 #[derive(Serialize, ToSchema)]
 #[schema(as = SellersRefundRequest)]
 #[serde(rename_all = "camelCase")]
@@ -41,10 +41,10 @@ struct RequestView<'a> {
     order_id: OrderId,
     #[schema(value_type = Time)]
     asked_at: Rfc3339,
-    /// The buyer's words.
+    /// The reason that the buyer gave.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'a str>,
-    /// What goes back if it is granted.
+    /// The amount that is refunded if the request is granted.
     #[schema(value_type = Amount)]
     amount: Price,
     #[schema(value_type = CurrencyCode)]
@@ -59,10 +59,10 @@ struct RequestedView<'a> {
     #[schema(value_type = EntityId)]
     id: TicketId,
     title: &'a str,
-    /// What is left of its price.
+    /// The part of the price that can still be refunded.
     #[schema(value_type = Amount)]
     price: Price,
-    /// When its holder was admitted.
+    /// When the holder was admitted.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
@@ -122,7 +122,7 @@ impl OpenRequest {
     }
 }
 
-/// `GET /api/refund-requests`: the requests for a refund that wait for the caller as their seller, oldest first.
+/// `GET /api/refund-requests`: returns the refund requests that await the caller's decision as seller, oldest first.
 #[utoipa::path(
     get, path = "/api/refund-requests", tag = "orders", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "A page of requests", body = Vec<RequestView>))
@@ -137,14 +137,14 @@ async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Resul
     Ok(listing.answer(&listing.read(&app, read).await?, OpenRequest::view))
 }
 
-/// `POST /api/refund-requests/:orderId/grant`: refunds the caller's tickets in the order's request. An operator who
-/// sells none of them answers for all.
+/// `POST /api/refund-requests/:orderId/grant`: refunds the caller's tickets in the order's refund request. An operator
+/// who sells none of them decides for all.
 #[utoipa::path(
     post, path = "/api/refund-requests/{id}/grant", tag = "orders", security(("session" = [])),
     params(IdempotencyParam),
     responses(
         (status = 204, description = "The refund is owed"),
-        (status = 409, description = "No request waits for the caller", body = Problem),
+        (status = 409, description = "No request awaits the caller's decision", body = Problem),
     )
 )]
 async fn grant(
@@ -158,14 +158,14 @@ async fn grant(
     Ok(marked(no_content(done.index), done.replayed))
 }
 
-/// `POST /api/refund-requests/:orderId/refuse` `{reason}`: refuses the caller's tickets in the order's request. The
-/// buyer reads the reason, and keeps the tickets.
+/// `POST /api/refund-requests/:orderId/refuse` `{reason}`: refuses a refund of the caller's tickets in the order's
+/// request. The buyer sees the reason, and keeps the tickets.
 #[utoipa::path(
     post, path = "/api/refund-requests/{id}/refuse", tag = "orders", security(("session" = [])),
     params(IdempotencyParam), request_body = ReasonBody,
     responses(
         (status = 204, description = "The request is refused"),
-        (status = 409, description = "No request waits for the caller", body = Problem),
+        (status = 409, description = "No request awaits the caller's decision", body = Problem),
     )
 )]
 async fn refuse(

@@ -36,7 +36,7 @@ pub fn routes() -> OpenApiRouter<App> {
 #[derive(Deserialize, ToSchema)]
 #[schema(as = Reason)]
 pub struct ReasonBody<'a> {
-    /// Up to 500 letters.
+    /// Up to 500 characters.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     reason: Raw<'a>,
@@ -72,7 +72,7 @@ impl ReasonBody<'_> {
     }
 }
 
-/// A request for a refund.
+/// A refund request.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewRefundRequest)]
 #[serde(rename_all = "camelCase")]
@@ -81,7 +81,7 @@ struct RequestBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     reason: Raw<'a>,
-    /// Default: all tickets that can be refunded. Since version 6 of the cluster.
+    /// Default: all tickets that can be refunded. Requires cluster version 6.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<EntityId>>)]
     ticket_ids: Raw<'a>,
@@ -105,15 +105,15 @@ pub fn ticket_ids(raw: Raw<'_>) -> Result<Option<Vec<TicketId>>, ApiError> {
     raw.map(|raw| read(raw).ok_or_else(invalid)).transpose()
 }
 
-/// `POST /api/orders/:orderId/refund-request` `{reason, ticketIds}`: asks for the money of tickets of the caller's own
-/// complete order. Their seller or an operator answers, and the order shows the answer. After a change of show, date or
-/// seat, it is granted at once. Since version 3 of the cluster.
+/// `POST /api/orders/:orderId/refund-request` `{reason, ticketIds}`: requests a refund of tickets in one of the
+/// caller's complete orders. The seller or an operator decides, and the order shows the decision. After a change of
+/// show, date or seat, the request is granted immediately. Requires cluster version 3.
 #[utoipa::path(
     post, path = "/api/orders/{id}/refund-request", tag = "orders", security(("session" = [])),
     params(IdempotencyParam), request_body = RequestBody,
     responses(
         (status = 201, description = "The order, with the request", body = OrderView),
-        (status = 409, description = "It is not paid, the deadline has passed, or the buyer has asked before", body = Problem),
+        (status = 409, description = "Not paid, past the deadline, or already requested", body = Problem),
     )
 )]
 async fn ask(

@@ -21,19 +21,19 @@ pub struct RefundView {
     #[schema(value_type = EntityId)]
     id: RefundId,
     version: u64,
-    /// `owed`, `requested` (from the payments service), `pending` (at the bank), `done` or `failed`.
+    /// `owed`, `requested` (from the payments service), `pending` (at the payment provider), `done` or `failed`.
     #[schema(value_type = String)]
     status: RefundState,
-    /// With `operator`, `request`, `cancellation` and `move` the tickets go back too, and with `resale`, `amount` and
-    /// `provider` they do not.
+    /// With `operator`, `request`, `cancellation` and `move` the tickets are returned too; with `resale`, `amount` and
+    /// `provider` they are not.
     #[schema(value_type = String)]
     reason: RefundReason,
-    /// It shrinks if the money reaches the buyer in another way first.
+    /// It decreases if the buyer is repaid in another way first.
     #[schema(value_type = Amount)]
     amount: Price,
     amount_minor: u64,
     tickets: Vec<RefundLineView>,
-    /// The provider's code, if it failed.
+    /// The provider's error code, if the refund failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     failure: Option<String>,
     /// The version of the order whose event reported it as done.

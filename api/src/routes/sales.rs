@@ -36,7 +36,7 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list))
 }
 
-/// A sold ticket on the wire. Its buyer is not named.
+/// A sold ticket. The buyer is not identified.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Sale)]
 #[serde(rename_all = "camelCase")]
@@ -45,7 +45,7 @@ struct SaleView<'a> {
     ticket_id: TicketId,
     #[schema(value_type = EntityId)]
     order_id: OrderId,
-    /// `complete`, `refunded`, or `cancelled` if the buyer's bank ended the payment before the capture.
+    /// `complete`, `refunded`, or `cancelled` if the authorisation was cancelled before the capture.
     #[schema(value_type = statuses::OrderStatus)]
     order_status: OrderStatus,
     title: &'a str,
@@ -58,18 +58,18 @@ struct SaleView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     refunded: Option<Price>,
-    /// This ticket's share of the money that went back. Missing if there is none, and below version 6 of the cluster.
+    /// This ticket's share of the refunded amount. Absent if there is none, and below cluster version 6.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     ticket_refunded: Option<Price>,
-    /// What is left of the price. Missing below version 6 of the cluster.
+    /// The price less refunds. Absent below cluster version 6.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     earned: Option<Price>,
     /// The parts of `ticketRefunded`, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     refunds: Vec<RefundView>,
-    /// Present and true if the buyer's bank has returned the money after a dispute. The ticket is not valid.
+    /// Present and true after a chargeback (a lost dispute). The ticket is no longer valid.
     #[serde(skip_serializing_if = "Option::is_none")]
     charged_back: Option<bool>,
     /// Present and true if a refund has taken this ticket back, while its order may still be complete.
@@ -83,12 +83,12 @@ struct SaleView<'a> {
     seat: SeatView<'a>,
 }
 
-/// Money of one sale that went back.
+/// A refund or chargeback of one sale, or its reversal.
 #[derive(Serialize, ToSchema)]
 #[schema(as = SaleRefund)]
 #[serde(rename_all = "camelCase")]
 struct RefundView {
-    /// With the cause `reversal`, the seller has this amount again.
+    /// With the cause `reversal`, this amount is credited to the seller again.
     #[schema(value_type = Amount)]
     amount: Price,
     cause: CauseView,
@@ -96,7 +96,7 @@ struct RefundView {
     refunded_at: Rfc3339,
 }
 
-/// `not_captured`: the money never arrived. `reversal`: a refund failed, or a lost dispute was won after all.
+/// `not_captured`: the payment was never captured. `reversal`: a refund failed, or a lost dispute was won after all.
 /// `resale`: the buyer has resold the ticket, and the new sale brings the same amount.
 #[derive(Serialize, ToSchema)]
 #[schema(as = RefundCause)]
@@ -154,10 +154,11 @@ impl StatementLine {
     }
 }
 
-/// `GET /api/sales`: the caller's sales, oldest first. Neither an edit nor a second sale of the seat changes one.
+/// `GET /api/sales`: returns the caller's sales, oldest first. Neither an edit nor a second sale of the seat changes
+/// one.
 #[utoipa::path(
     get, path = "/api/sales", tag = "tickets", security(("session" = [])), params(PageQuery),
-    responses((status = 200, description = "A page of them", body = Vec<SaleView>))
+    responses((status = 200, description = "A page of sales", body = Vec<SaleView>))
 )]
 async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
     let seller = caller.signed_in.user;

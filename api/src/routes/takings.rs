@@ -41,8 +41,8 @@ pub fn routes() -> OpenApiRouter<App> {
     of_sellers.routes(routes!(of_show)).routes(routes!(by_hour)).routes(routes!(of_shop))
 }
 
-/// The sales and refunds in one currency. A refund counts at its own time, not at that of its sale, so the numbers for a
-/// span of time can be negative. Decimal amounts are then missing.
+/// The sales and refunds in one currency. A refund is booked when it is made, not at the time of its sale, so the
+/// numbers for a span of time can be negative. Decimal amounts are then absent.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Takings)]
 #[serde(rename_all = "camelCase")]
@@ -55,7 +55,7 @@ struct TakingsView {
     currency: Currency,
     /// The number of tickets sold. A resale counts as another sale, and its refund as a refund.
     sales: u64,
-    /// The number of those whose whole price went back.
+    /// The number of those that were fully refunded.
     sales_refunded: i64,
     #[schema(value_type = Amount)]
     sold: Price,
@@ -65,7 +65,7 @@ struct TakingsView {
     #[schema(value_type = Option<Amount>)]
     refunded: Option<Price>,
     refunded_minor: i64,
-    /// What the provider holds, before its fees.
+    /// The net amount, before the provider's fees.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     earned: Option<Price>,
@@ -96,7 +96,7 @@ impl TakingsView {
 #[schema(as = ShowTakings)]
 #[serde(rename_all = "camelCase")]
 struct ShowTakingsView<'a> {
-    /// Missing for the tickets that belong to no show, like the next three members.
+    /// Absent for the tickets that belong to no show, like the next three members.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     show_id: Option<ShowId>,
@@ -111,7 +111,7 @@ struct ShowTakingsView<'a> {
     takings: TakingsView,
 }
 
-/// The money of a show.
+/// The sales and refund totals of a show.
 #[derive(Serialize, ToSchema)]
 #[schema(as = ShowMoney)]
 struct ShowMoneyView {
@@ -164,7 +164,7 @@ fn required<T>(seen: &Reading<Option<T>>) -> Result<&T, ApiError> {
     seen.value.as_ref().ok_or_else(|| ApiError::conflict("sales_not_recorded", message).log_index(seen.index))
 }
 
-/// `GET /api/sales/totals`: the totals of all the caller's sales, one for each currency.
+/// `GET /api/sales/totals`: returns the totals of all the caller's sales, one for each currency.
 #[utoipa::path(
     get, path = "/api/sales/totals", tag = "tickets", security(("session" = [])), params(ReadQuery),
     responses(
@@ -178,7 +178,7 @@ async fn totals(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh)
     Ok(json(StatusCode::OK, &required(&seen)?.iter().map(TakingsView::new).collect::<Vec<_>>(), seen.index))
 }
 
-/// `GET /api/sales/shows`: the caller's totals for each show, the newest show first.
+/// `GET /api/sales/shows`: returns the caller's totals for each show, the newest show first.
 #[utoipa::path(
     get, path = "/api/sales/shows", tag = "tickets", security(("session" = [])), params(PageQuery),
     responses(
@@ -211,7 +211,7 @@ fn show_takings((row, show): &(TakingsRow, Option<Show>)) -> ShowTakingsView<'_>
     }
 }
 
-/// `GET /api/sales/days`: the caller's takings for each day in UTC that has any, newest first.
+/// `GET /api/sales/days`: returns the caller's takings for each day in UTC that has any, newest first.
 #[utoipa::path(
     get, path = "/api/sales/days", tag = "tickets", security(("session" = [])), params(PageQuery),
     responses(
@@ -228,11 +228,11 @@ async fn by_day(State(app): State<App>, caller: Caller, listing: Listing) -> Res
     Ok(listing.answer_page(required(&seen)?, seen.index, TakingsView::new))
 }
 
-/// `GET /api/shows/:id/takings`: the caller's totals in a show, and for its organiser the refunds by status.
+/// `GET /api/shows/:id/takings`: returns the caller's totals in a show, and for its organiser the refunds by status.
 #[utoipa::path(
     get, path = "/api/shows/{id}/takings", tag = "shows", security(("session" = [])), params(ReadQuery),
     responses(
-        (status = 200, description = "The money of the show", body = ShowMoneyView),
+        (status = 200, description = "The show's totals", body = ShowMoneyView),
         (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
     )
 )]
@@ -256,7 +256,7 @@ async fn of_show(
     Ok(json(StatusCode::OK, money, seen.index))
 }
 
-/// `GET /api/shows/:id/takings/hours`: the caller's takings in a show for each hour that has any, oldest first.
+/// `GET /api/shows/:id/takings/hours`: returns the caller's takings in a show for each hour that has any, oldest first.
 #[utoipa::path(
     get, path = "/api/shows/{id}/takings/hours", tag = "shows", security(("session" = [])), params(PageQuery),
     responses(
@@ -289,7 +289,7 @@ struct SinceQuery {
     since: Option<String>,
 }
 
-/// `GET /api/operator/takings`: the takings of all sellers since a time, one for each currency.
+/// `GET /api/operator/takings`: returns the takings of all sellers since a time, one for each currency.
 #[utoipa::path(
     get, path = "/api/operator/takings", tag = "operators", security(("session" = ["operator-read"])),
     params(SinceQuery, ReadQuery),

@@ -61,7 +61,7 @@ struct PlaceView<'a> {
     /// By ledger time.
     #[serde(skip_serializing_if = "Option::is_none")]
     offer_expires_in_seconds: Option<u64>,
-    /// The end of the present lock or offer on the ticket, unless it is extended.
+    /// The end of the current lock or offer on the ticket, unless it is extended.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     reserved_until: Option<Rfc3339>,
@@ -108,7 +108,7 @@ impl<'a> PlaceView<'a> {
     }
 }
 
-/// `GET /api/tickets/:id/line`: the caller's place in the line for a ticket.
+/// `GET /api/tickets/:id/line`: returns the caller's place in the line for a ticket.
 #[utoipa::path(
     get, path = "/api/tickets/{id}/line", tag = "tickets", security(("session" = [])), params(ReadQuery),
     responses((status = 200, description = "The caller's place", body = PlaceView))
@@ -129,8 +129,8 @@ async fn show(
     post, path = "/api/tickets/{id}/line", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     responses(
         (status = 201, description = "The caller's place", body = PlaceView),
-        (status = 409, description = "Nobody has it, so buy it; or the line is full or closed", body = Problem),
-        (status = 410, description = "Taken off sale", body = Problem),
+        (status = 409, description = "The ticket is available, or the line is full or closed", body = Problem),
+        (status = 410, description = "A ticket was taken off sale", body = Problem),
     )
 )]
 async fn join(
@@ -147,7 +147,7 @@ async fn join(
     Ok(marked(answer(StatusCode::CREATED, ticket, seen)?, done.replayed))
 }
 
-/// `DELETE /api/tickets/:id/line`: leaves the line, or declines the offer. The next buyer gets the offer at once.
+/// `DELETE /api/tickets/:id/line`: leaves the line, or declines the offer. The next buyer gets the offer immediately.
 #[utoipa::path(
     delete, path = "/api/tickets/{id}/line", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     responses((status = 204, description = "Left"))
@@ -174,10 +174,10 @@ fn standing(state: &Ledger, user: UserId, id: TicketId) -> Result<Option<TicketL
     Ok(Some(TicketLine { ticket, position, held_until_ms }))
 }
 
-/// `GET /api/line`: all lines that the caller waits in.
+/// `GET /api/line`: returns all lines that the caller waits in.
 #[utoipa::path(
     get, path = "/api/line", tag = "tickets", security(("session" = [])), params(ReadQuery),
-    responses((status = 200, description = "All of them", body = Vec<PlaceView>))
+    responses((status = 200, description = "All of the caller's places", body = Vec<PlaceView>))
 )]
 async fn list(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;

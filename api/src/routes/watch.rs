@@ -32,7 +32,7 @@ struct Watching {
     watching: bool,
 }
 
-/// `GET /api/tickets/:id/watch`: whether the caller watches it.
+/// `GET /api/tickets/:id/watch`: returns whether the caller watches it.
 #[utoipa::path(
     get, path = "/api/tickets/{id}/watch", tag = "tickets", security(("session" = [])), params(ReadQuery),
     responses((status = 200, description = "Whether the caller watches it", body = Watching))
@@ -53,13 +53,13 @@ async fn show(
     }
 }
 
-/// `POST /api/tickets/:id/watch`: sends the caller a mail when the price changes. A repeated request changes nothing.
+/// `POST /api/tickets/:id/watch`: sends the caller an email when the price changes. A repeated request changes nothing.
 #[utoipa::path(
     post, path = "/api/tickets/{id}/watch", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     responses(
         (status = 204, description = "Watched"),
-        (status = 409, description = "Too many watch it, or the caller watches too many", body = Problem),
-        (status = 410, description = "Taken off sale", body = Problem),
+        (status = 409, description = "The ticket or the caller has reached the limit of watches", body = Problem),
+        (status = 410, description = "A ticket was taken off sale", body = Problem),
     )
 )]
 async fn watch(
@@ -92,7 +92,7 @@ async fn act(app: &App, caller: &Caller, headers: &HeaderMap, command: Command) 
     Ok(marked(no_content(done.decided_at), done.replayed))
 }
 
-/// `GET /api/watches`: the tickets that the caller watches, newest first.
+/// `GET /api/watches`: returns the tickets that the caller watches, newest first.
 #[utoipa::path(
     get, path = "/api/watches", tag = "tickets", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "The tickets", body = Vec<TicketView>))

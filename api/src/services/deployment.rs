@@ -53,7 +53,7 @@ impl From<ProviderName> for Provider {
     }
 }
 
-/// What the payments service has to know about the cluster.
+/// The cluster state that the payments service needs.
 #[derive(Serialize, ToSchema)]
 #[schema(as = ServiceDeployment)]
 #[serde(rename_all = "camelCase")]
@@ -66,7 +66,7 @@ struct DeploymentView {
     /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     unreconciled_since: Option<u64>,
-    /// Below version 6 of the cluster, which stores no provider: the provider's id of the last charge.
+    /// Below cluster version 6, which stores no provider: the provider's id of the last charge.
     #[serde(skip_serializing_if = "Option::is_none")]
     last_intent_id: Option<String>,
 }
@@ -99,7 +99,7 @@ impl DeploymentView {
     }
 }
 
-/// `GET /api/services/deployment`: the cluster's payment provider, and whether a restore has to be reconciled.
+/// `GET /api/services/deployment`: returns the cluster's payment provider, and whether a restore has to be reconciled.
 #[utoipa::path(
     get, path = "/api/services/deployment", tag = "services", security(("service" = [])), params(ReadQuery),
     responses((status = 200, description = "The deployment", body = DeploymentView))
@@ -118,16 +118,16 @@ pub async fn show(
 #[derive(Deserialize, ToSchema)]
 #[schema(as = DeploymentRecord)]
 struct RecordBody {
-    /// The service's provider. It replaces only a less real one: the sandbox, or Stripe in test mode.
+    /// The service's provider. It can replace only a less real one: the sandbox, or Stripe in test mode.
     provider: Option<ProviderName>,
-    /// The lineage whose ledger was compared with the provider's charges.
+    /// The lineage whose ledger was reconciled with the provider's charges.
     reconciled: Option<u16>,
 }
 
-/// `POST /api/services/deployment`: records the provider, or a reconciliation. Since version 6 of the cluster.
+/// `POST /api/services/deployment`: records the provider, or a reconciliation. Requires cluster version 6.
 #[utoipa::path(
     post, path = "/api/services/deployment", tag = "services", security(("service" = [])), request_body = RecordBody,
-    responses((status = 200, description = "Recorded, now or before", body = DeploymentView))
+    responses((status = 200, description = "Recorded, or already recorded", body = DeploymentView))
 )]
 pub async fn record(
     State(app): State<App>,

@@ -24,7 +24,7 @@ use crate::wire::fields::{self, Complaints, Raw, path_id};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{EntityId, IfMatchParam, Time};
 
-/// `GET /api/services/orders/:id`: one order.
+/// `GET /api/services/orders/:id`: returns one order.
 #[utoipa::path(
     get, path = "/api/services/orders/{id}", tag = "services", security(("service" = [])), params(ReadQuery),
     responses((status = 200, description = "The order", body = OrderView))
@@ -43,7 +43,7 @@ pub async fn order(
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 
-/// The mail address of a user.
+/// The email address of a user.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Contact)]
 #[serde(rename_all = "camelCase")]
@@ -64,10 +64,11 @@ struct ContactView {
     sales_summary_since: Option<Rfc3339>,
 }
 
-/// `GET /api/services/users/:id/contact`: an account's address, and whether it may get mail.
+/// `GET /api/services/users/:id/contact`: returns an account's email address, with the state that decides which emails
+/// it gets.
 #[utoipa::path(
     get, path = "/api/services/users/{id}/contact", tag = "services", security(("service" = [])), params(ReadQuery),
-    responses((status = 200, description = "The address", body = ContactView))
+    responses((status = 200, description = "The contact details", body = ContactView))
 )]
 pub async fn contact(
     State(app): State<App>,
@@ -107,7 +108,7 @@ struct LinkBody<'a> {
     request: Raw<'a>,
 }
 
-/// A link for a mail. It confirms the request that its reader has made.
+/// A link to put in an email. Opening it confirms the recipient's request.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Link)]
 #[serde(rename_all = "camelCase")]
@@ -119,8 +120,8 @@ struct LinkView {
     expires_at: Rfc3339,
 }
 
-/// `POST /api/services/users/:id/link` `{request}`: the link of a request for a mail, signed now. 404 once the request
-/// is over.
+/// `POST /api/services/users/:id/link` `{request}`: returns a freshly signed link for an email request. Returns 404
+/// once the request is used or expired.
 #[utoipa::path(
     post, path = "/api/services/users/{id}/link", tag = "services", security(("service" = [])), request_body = LinkBody,
     responses((status = 200, description = "The link", body = LinkView))
@@ -147,7 +148,7 @@ pub async fn link(
     Ok(json(StatusCode::OK, &view, index))
 }
 
-/// `GET /api/services/tickets/:id/watchers`: the ids of the accounts that watch the ticket's price.
+/// `GET /api/services/tickets/:id/watchers`: returns the ids of the accounts that watch the ticket's price.
 #[utoipa::path(
     get, path = "/api/services/tickets/{id}/watchers", tag = "services", security(("service" = [])), params(PageQuery),
     responses((status = 200, description = "A page of ids", body = Vec<EntityId>))
@@ -164,7 +165,7 @@ pub async fn watchers(
     Ok(listing.answer(&seen, |user| *user))
 }
 
-/// An address to which events are posted, with the secret that signs them.
+/// A URL that events are delivered to, with the secret that signs them.
 #[derive(Serialize, ToSchema)]
 #[schema(as = ServiceWebhook)]
 #[serde(rename_all = "camelCase")]
@@ -173,11 +174,11 @@ struct WebhookView {
     id: WebhookId,
     url: String,
     secret: String,
-    /// All secrets that sign a post, the present one first. For a day after a change there are two.
+    /// All secrets that sign a delivery, the current one first. For a day after a rotation there are two.
     secrets: Vec<String>,
-    /// Nothing is posted until an operator enables the webhook again.
+    /// Nothing is delivered until an operator enables the webhook again.
     disabled: bool,
-    /// The names of the posted events. Empty: all events.
+    /// The event types to deliver. Empty means all.
     event_types: Vec<&'static str>,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
@@ -185,10 +186,10 @@ struct WebhookView {
     updated_at: Rfc3339,
 }
 
-/// `GET /api/services/webhooks`: all webhooks, with their secrets.
+/// `GET /api/services/webhooks`: returns all webhooks, with their secrets.
 #[utoipa::path(
     get, path = "/api/services/webhooks", tag = "services", security(("service" = [])), params(ReadQuery),
-    responses((status = 200, description = "All of them", body = Vec<WebhookView>))
+    responses((status = 200, description = "All webhooks", body = Vec<WebhookView>))
 )]
 pub async fn webhooks(
     State(app): State<App>,
@@ -220,8 +221,8 @@ struct DisableBody<'a> {
     reason: Raw<'a>,
 }
 
-/// `POST /api/services/webhooks/:id/disable`: disables a webhook whose receiver has answered 410. An operator enables
-/// it again.
+/// `POST /api/services/webhooks/:id/disable`: disables a webhook whose receiver has returned 410. An operator can
+/// re-enable it.
 #[utoipa::path(
     post, path = "/api/services/webhooks/{id}/disable", tag = "services", security(("service" = [])),
     params(IfMatchParam), request_body = DisableBody, responses((status = 200, description = "Disabled"))
@@ -244,7 +245,7 @@ pub async fn disable_webhook(
     Ok(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at))
 }
 
-/// `DELETE /api/services/webhooks/:id`: removes a webhook whose receiver has answered 410.
+/// `DELETE /api/services/webhooks/:id`: removes a webhook whose receiver has returned 410.
 #[utoipa::path(
     delete, path = "/api/services/webhooks/{id}", tag = "services", security(("service" = [])), params(IfMatchParam),
     responses((status = 204, description = "Removed"))

@@ -22,7 +22,7 @@ use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
-/// What has become of a lost charge. It is `open` until an operator decides.
+/// The status of a lost charge. It is `open` until an operator decides.
 #[derive(Serialize, ToSchema)]
 #[schema(as = LostChargeStatus)]
 #[serde(rename_all = "snake_case")]
@@ -40,7 +40,7 @@ enum StatusName {
 pub struct LostChargeView<'a> {
     /// The provider's id of the charge.
     intent_id: &'a str,
-    /// The order that the charge names. The ledger may not have it.
+    /// The order id on the charge. The ledger may not have this order.
     #[schema(value_type = EntityId)]
     order_id: OrderId,
     #[schema(value_type = Amount)]
@@ -95,7 +95,7 @@ pub async fn page(app: &App, filter: LostChargeQuery, listing: Listing) -> Resul
     Ok(listing.answer(&seen, |(intent_id, charge)| LostChargeView::new(intent_id, charge)))
 }
 
-/// `GET /api/services/lost-charges`: the lost charges that are neither refunded nor kept.
+/// `GET /api/services/lost-charges`: returns the lost charges that are neither refunded nor kept.
 #[utoipa::path(
     get, path = "/api/services/lost-charges", tag = "services", security(("service" = [])),
     params(LostChargeQuery, PageQuery),
@@ -111,7 +111,7 @@ pub async fn list(
     page(&app, filter, listing).await
 }
 
-/// A captured charge that no payment names.
+/// A captured charge that belongs to no payment in the ledger.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = LostChargeRecord)]
 #[serde(rename_all = "camelCase")]
@@ -124,11 +124,11 @@ struct RecordBody {
     currency: Currency,
 }
 
-/// `POST /api/services/lost-charges`: reports a charge. It completes its order if that is still possible, and is listed
-/// otherwise. Since version 6 of the cluster.
+/// `POST /api/services/lost-charges`: reports a charge. The charge completes its order if that is still possible;
+/// otherwise it is listed as lost. Requires cluster version 6.
 #[utoipa::path(
     post, path = "/api/services/lost-charges", tag = "services", security(("service" = [])), request_body = RecordBody,
-    responses((status = 200, description = "Recorded, now or before"))
+    responses((status = 200, description = "Recorded, or already recorded"))
 )]
 pub async fn record(
     State(app): State<App>,
@@ -141,11 +141,11 @@ pub async fn record(
     propose(&app, &headers, Command::RecordLostCharge { intent_id, order, amount_minor, currency }).await
 }
 
-/// `POST /api/services/lost-charges/:key/refunded`: records that the lost charge with this id at the provider was
-/// refunded.
+/// `POST /api/services/lost-charges/:key/refunded`: records that a lost charge was refunded. `key` is the provider's id
+/// of the charge.
 #[utoipa::path(
     post, path = "/api/services/lost-charges/{key}/refunded", tag = "services", security(("service" = [])),
-    responses((status = 200, description = "Recorded, now or before"))
+    responses((status = 200, description = "Recorded, or already recorded"))
 )]
 pub async fn record_refunded(
     State(app): State<App>,

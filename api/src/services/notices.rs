@@ -22,7 +22,7 @@ use crate::wire::shapes::Time;
 #[schema(as = Announcement)]
 #[serde(rename_all = "camelCase")]
 struct AnnouncementView<'a> {
-    /// A later move or the cancellation has made the job's notices untrue.
+    /// A later move or the cancellation has made the job's notices obsolete.
     superseded: bool,
     /// May be empty.
     message: &'a str,
@@ -42,7 +42,7 @@ struct AnnouncementView<'a> {
     refunds_end_at: Option<Rfc3339>,
 }
 
-/// `GET /api/services/shows/:id/jobs/:job`: what the notices of a job say.
+/// `GET /api/services/shows/:id/jobs/:job`: returns the content of a job's notices.
 #[utoipa::path(
     get, path = "/api/services/shows/{id}/jobs/{job}", tag = "services", security(("service" = [])), params(ReadQuery),
     responses((status = 200, description = "The message and the show", body = AnnouncementView))

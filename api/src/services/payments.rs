@@ -50,8 +50,8 @@ struct PaymentRow<'a> {
     order_status: OrderStatus,
     #[schema(value_type = String)]
     status: PaymentStatus,
-    /// The next step: `authorize`, `capture`, `void` or `refund`. Absent if there is none, and for the refund of a part
-    /// of the charge, which only `refunds` shows: a service that knows no `refunds` would refund all that is left.
+    /// The next step: `authorize`, `capture`, `void` or `refund`. Absent if there is none. Also absent for a partial
+    /// refund, which appears only in `refunds`, because an older service would refund the whole remaining amount.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     next: Option<PaymentStep>,
@@ -75,27 +75,27 @@ struct PaymentRow<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     refund: Option<RefundStatus>,
-    /// Since version 6 of the cluster, oldest first.
+    /// Requires cluster version 6, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     refunds: Vec<RefundRow>,
-    /// The provider's code of a refund that failed.
+    /// The provider's error code, if the refund failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_failure: Option<&'a str>,
-    /// `opened`, `won` or `lost`, seen from the seller.
+    /// `opened`, `won` or `lost`, from the seller's point of view.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     dispute: Option<DisputeStatus>,
-    /// The fault on our side that keeps the service from asking the provider.
+    /// The error on our side that blocks the service's requests to the provider.
     #[serde(skip_serializing_if = "Option::is_none")]
     fault: Option<&'a str>,
-    /// How often a failed capture or refund was requested again. Part of the provider's keys of those steps.
+    /// The number of retries of a failed capture or refund. Part of the provider's idempotency keys for those steps.
     tries: u32,
     version: u64,
-    /// The version at which the cluster works.
+    /// The cluster version.
     cluster_version: u8,
     /// The lineage of the ledger, which a restore raises.
     lineage: u16,
-    /// The cluster's provider, where the ledger stores it.
+    /// The cluster's provider, if the ledger stores it.
     provider: ProviderName,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
@@ -198,14 +198,15 @@ fn parse_fence(text: &str) -> Option<Fence> {
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ListQuery {
-    /// `open`: only payments with a next step. `troubled`: only payments that an operator has to look at. Default: all.
+    /// `open`: only payments with a next step. `troubled`: only payments that need an operator's attention. Default:
+    /// all.
     state: Option<String>,
 }
 
 /// Returns a page of payments.
 type List = fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<(PaymentId, Payment)>, StoreError>;
 
-/// `GET /api/services/payments`: all payments, or those of a `state`, oldest first.
+/// `GET /api/services/payments`: returns all payments, or those of a `state`, oldest first.
 #[utoipa::path(
     get, path = "/api/services/payments", tag = "services", security(("service" = [])),
     params(ListQuery, PageQuery),
@@ -243,7 +244,7 @@ fn page_of(
     Ok(Page { rows, next: page.next })
 }
 
-/// `GET /api/services/payments/:id`: one payment.
+/// `GET /api/services/payments/:id`: returns one payment.
 #[utoipa::path(
     get, path = "/api/services/payments/{id}", tag = "services", security(("service" = [])), params(ReadQuery),
     responses((status = 200, description = "The payment", body = PaymentRow))
@@ -259,7 +260,7 @@ pub async fn show(
     shown(id, app.read(freshness, |state| PaymentAndOrder::read(state, id)).await?)
 }
 
-/// `GET /api/services/orders/:id/payments`: the payments of an order, oldest first.
+/// `GET /api/services/orders/:id/payments`: returns the payments of an order, oldest first.
 #[utoipa::path(
     get, path = "/api/services/orders/{id}/payments", tag = "services", security(("service" = [])), params(ReadQuery),
     responses((status = 200, description = "The order's payments", body = Vec<PaymentRow>))
@@ -379,17 +380,17 @@ fn parse_dispute(name: &str) -> Option<Dispute> {
     }
 }
 
-/// `POST /api/services/payments/:id/:step`: records a step of the provider, and answers with the changed payment.
+/// `POST /api/services/payments/:id/:step`: records a step at the provider, and returns the updated payment.
 ///
-/// Steps: `intent`, `action`, `authorized`, `declined`, `captured`, `capture-failed`, `voided`, `refunded`. Version 2
-/// of the cluster added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`,
-/// `refunded-outside`, `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and
-/// `outside-refunds`. Before, these are 409 `version_too_low`. 409 where the state of the payment
-/// or of the lock does not allow the step.
+/// Steps: `intent`, `action`, `authorized`, `declined`, `captured`, `capture-failed`, `voided`, `refunded`. Cluster
+/// version 2 added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`, `refunded-outside`,
+/// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`. Below those versions
+/// they return 409 `version_too_low`. The response is also 409 if the state of the payment or of the lock does not
+/// allow the step.
 #[utoipa::path(
     post, path = "/api/services/payments/{id}/{step}", tag = "services", security(("service" = [])),
     params(IfMatchParam), request_body = RecordBody,
-    responses((status = 200, description = "Recorded, now or before", body = PaymentRow))
+    responses((status = 200, description = "Recorded, or already recorded", body = PaymentRow))
 )]
 pub async fn record(
     State(app): State<App>,

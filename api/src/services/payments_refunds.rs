@@ -28,7 +28,7 @@ pub(super) struct RefundRow {
     amount_minor: u64,
     /// One for each line of the order; `null` for a line that the refund does not concern.
     amounts: Vec<Option<u64>>,
-    /// Whether a service that knows no refund ids has made it.
+    /// Whether it was made by an older service that does not support refund ids.
     untagged: bool,
 }
 

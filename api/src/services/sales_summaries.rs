@@ -44,7 +44,7 @@ struct SummaryView<'a> {
 #[schema(as = SalesSummaryLine)]
 #[serde(rename_all = "camelCase")]
 struct LineView<'a> {
-    /// The show. Missing in the line of all shows beyond the first 20.
+    /// The show. Absent in the line of all shows beyond the first 20.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -73,7 +73,7 @@ impl<'a> LineView<'a> {
     }
 }
 
-/// `GET /api/services/users/:id/sales-summary?version=`: the summary that a seller's event has announced.
+/// `GET /api/services/users/:id/sales-summary?version=`: returns the summary that a seller's event has announced.
 #[utoipa::path(
     get, path = "/api/services/users/{id}/sales-summary", tag = "services", security(("service" = [])),
     params(SummaryQuery), responses((status = 200, description = "The summary", body = SummaryView))

@@ -19,19 +19,19 @@ use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 
-/// What the email about an open transfer needs.
+/// The data for the email about an open transfer.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct TransferInvitation {
     email: String,
     link: String,
-    /// The sender's address, if they have proved it.
+    /// The sender's email address, if it is verified.
     #[serde(skip_serializing_if = "Option::is_none")]
     sender_email: Option<String>,
 }
 
-/// `GET /api/services/transfers/:id`: the address and the link of an open transfer that is sent by email. 404 for any
-/// other.
+/// `GET /api/services/transfers/:id`: returns the recipient's address and the link of an open transfer by email.
+/// Returns 404 for any other transfer.
 #[utoipa::path(
     get, path = "/api/services/transfers/{id}", tag = "services", security(("service" = [])), params(ReadQuery),
     responses((status = 200, description = "The address and the link", body = TransferInvitation))

@@ -44,7 +44,7 @@ impl PartialSchema for Time {
         ObjectBuilder::new()
             .schema_type(Type::String)
             .format(Some(SchemaFormat::KnownFormat(KnownFormat::DateTime)))
-            .description(Some("RFC 3339; answers are in UTC to the millisecond"))
+            .description(Some("RFC 3339; responses use UTC with millisecond precision"))
             .into()
     }
 }
@@ -78,8 +78,8 @@ impl PartialSchema for File {
 
 impl ToSchema for File {}
 
-/// Why a request was not carried out (RFC 9457). Further members have values that the caller needs next:
-/// `reservedUntil`, `orderId`, `price` and `seenPrice`, and so on.
+/// Why a request was not executed (RFC 9457). Extension members carry values that the caller needs next, such as
+/// `reservedUntil`, `orderId`, `price` and `seenPrice`.
 #[derive(ToSchema)]
 pub struct Problem {
     /// `urn:holdfast:problem:` and the first code.
@@ -92,8 +92,8 @@ pub struct Problem {
     errors: Vec<Complaint>,
     #[schema(rename = "requestId")]
     request_id: String,
-    /// With status 503. `true`: the request was carried out, but its result cannot be shown yet, so do not repeat it.
-    /// `false`: nothing was done. Missing: not known.
+    /// With status 503. `true`: the request was executed, but its result cannot be read yet, so do not retry it.
+    /// `false`: nothing was done. Absent: the outcome is unknown.
     done: Option<bool>,
 }
 
@@ -107,7 +107,7 @@ pub struct NextPrice {
 #[derive(IntoParams)]
 #[into_params(parameter_in = Header)]
 pub struct IdempotencyParam {
-    /// 1 to 255 printable characters. For 24 hours, a repeat with the same key gets the first answer.
+    /// 1 to 255 printable characters. For 24 hours, a retry with the same key gets the original response.
     #[param(rename = "Idempotency-Key")]
     idempotency_key: Option<String>,
 }
@@ -115,7 +115,7 @@ pub struct IdempotencyParam {
 #[derive(IntoParams)]
 #[into_params(parameter_in = Header)]
 pub struct IfMatchParam {
-    /// Makes the change only if the entity still has this tag; else 412.
+    /// Applies the change only if the entity still has this entity tag; otherwise 412.
     #[param(rename = "If-Match")]
     if_match: Option<String>,
 }
@@ -123,7 +123,7 @@ pub struct IfMatchParam {
 #[derive(IntoParams)]
 #[into_params(parameter_in = Header)]
 pub struct IfNoneMatchParam {
-    /// Answers 304 if the entity still has this tag.
+    /// Returns 304 if the entity still has this entity tag.
     #[param(rename = "If-None-Match")]
     if_none_match: Option<String>,
 }

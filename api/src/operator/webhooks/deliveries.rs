@@ -33,16 +33,16 @@ const LETTERS_READ: usize = 500;
 /// Maximum number of events that one request sends again.
 pub const RESENT_MAX: u64 = 1_000;
 
-/// The last answer of a webhook's receiver.
+/// The last response of a webhook's receiver.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = WebhookAnswer)]
 pub struct LastAnswer {
     #[schema(value_type = Time)]
     pub at: Moment,
-    /// The HTTP status; absent if the receiver did not answer.
+    /// The HTTP status; absent if the receiver did not respond.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<u16>,
-    /// Why there was no answer.
+    /// Why there was no response.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
 }

@@ -35,7 +35,7 @@ use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Tim
 /// The size of a new secret, in bytes.
 const SECRET_BYTES: usize = 32;
 
-/// An address to which events are posted.
+/// A URL that events are delivered to.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Webhook)]
 #[serde(rename_all = "camelCase")]
@@ -45,33 +45,33 @@ struct WebhookView<'a> {
     /// A password in it is shown as `***`.
     #[schema(value_type = String)]
     url: Cow<'a, str>,
-    /// The names of the posted events. Empty: all events.
+    /// The event types to deliver. Empty means all.
     event_types: Vec<&'static str>,
-    /// The secret that posts are signed with (Standard Webhooks). Shown once, when it is new.
+    /// The secret that deliveries are signed with (Standard Webhooks). Shown once, when it is new.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<&'a str>,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
     #[schema(value_type = Time)]
     updated_at: Rfc3339,
-    /// Since when nothing is posted. Absent while the webhook is enabled.
+    /// When the webhook was disabled. Absent while it is enabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     disabled_at: Option<Rfc3339>,
-    /// Why nothing is posted.
+    /// Why the webhook was disabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     disabled_reason: Option<&'a str>,
-    /// The time until which posts are also signed with the previous secret. Absent if there is no such secret.
+    /// The time until which deliveries are also signed with the previous secret. Absent if there is no such secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     former_secret_until: Option<Rfc3339>,
-    /// The receiver's last answer. Only the list has it, and the two numbers below.
+    /// The receiver's last response. Only the list has it, and the two numbers below.
     #[serde(skip_serializing_if = "Option::is_none")]
     last_answer: Option<LastAnswer>,
-    /// Events that the receiver has not taken yet.
+    /// The number of events that the receiver has not accepted yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     waiting: Option<u64>,
-    /// Events that the receiver did not take within three days. They can be sent again.
+    /// The number of events that the receiver did not accept within three days. They can be redelivered.
     #[serde(skip_serializing_if = "Option::is_none")]
     missed: Option<u64>,
 }
@@ -101,19 +101,19 @@ impl<'a> WebhookView<'a> {
     }
 }
 
-/// The values of a new or changed webhook.
+/// The fields of a new or updated webhook.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewWebhook)]
 #[serde(rename_all = "camelCase")]
 struct WebhookBody<'a> {
-    /// An `https` address, or an `http` one for tests.
+    /// An `https` URL, or an `http` one for tests.
     #[serde(borrow)]
     #[schema(value_type = String)]
     url: Raw<'a>,
-    /// Names of events such as `order:completed`. Without any, all events are posted.
+    /// Event types such as `order:completed`. Without any, all events are delivered.
     #[serde(default)]
     event_types: Vec<String>,
-    /// Replaces the present secret. For a day, posts are signed with both.
+    /// Rotates the secret. For a day, deliveries are signed with both the old and the new one.
     #[serde(default)]
     new_secret: bool,
 }
@@ -160,10 +160,10 @@ fn new_secret() -> String {
     format!("whsec_{}", base64::engine::general_purpose::STANDARD.encode(bytes))
 }
 
-/// `GET /api/operator/webhooks`: all webhooks, without their secrets, with the receivers' last answers.
+/// `GET /api/operator/webhooks`: returns all webhooks, without their secrets, with the receivers' last responses.
 #[utoipa::path(
     get, path = "/api/operator/webhooks", tag = "operators", security(("session" = ["operator-read"])),
-    responses((status = 200, description = "All of them", body = Vec<WebhookView>))
+    responses((status = 200, description = "All webhooks", body = Vec<WebhookView>))
 )]
 pub async fn list(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
     let seen = app.read(Consistency::Linearizable, query::webhooks).await?;
@@ -175,13 +175,13 @@ pub async fn list(State(app): State<App>, _: Onlooker) -> Result<Response, ApiEr
     Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), seen.index))
 }
 
-/// `POST /api/operator/webhooks`: adds a webhook. Only this answer contains its secret.
+/// `POST /api/operator/webhooks`: adds a webhook. Only this response contains its secret.
 #[utoipa::path(
     post, path = "/api/operator/webhooks", tag = "operators", security(("session" = ["operator-admin"])),
     params(IfMatchParam), request_body = WebhookBody,
     responses(
         (status = 201, description = "The webhook, with its secret", body = WebhookView),
-        (status = 409, description = "There are as many webhooks as there may be", body = Problem),
+        (status = 409, description = "The limit of webhooks is reached", body = Problem),
     )
 )]
 pub async fn create(
@@ -209,7 +209,7 @@ pub async fn create(
     Ok(json(StatusCode::CREATED, &view, done.index))
 }
 
-/// `PUT /api/operator/webhooks/:id`: changes the address or the events. `newSecret` replaces the secret.
+/// `PUT /api/operator/webhooks/:id`: changes the URL or the event types. `newSecret` rotates the secret.
 #[utoipa::path(
     put, path = "/api/operator/webhooks/{id}", tag = "operators", security(("session" = ["operator-admin"])),
     params(IfMatchParam), request_body = WebhookBody,
@@ -264,8 +264,8 @@ fn row(webhooks: Vec<(WebhookId, Webhook)>, id: WebhookId) -> Result<Webhook, Ap
     found.map(|(_, webhook)| webhook).ok_or_else(|| ApiError::not_found("webhook_not_found"))
 }
 
-/// `POST /api/operator/webhooks/:id/enable`: posts events again to a webhook that was disabled, beginning with those
-/// that it has missed.
+/// `POST /api/operator/webhooks/:id/enable`: re-enables a disabled webhook. Delivery resumes with the events that it
+/// missed.
 #[utoipa::path(
     post, path = "/api/operator/webhooks/{id}/enable", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam),
@@ -284,21 +284,21 @@ pub async fn enable(
     Ok(marked(json(StatusCode::OK, &WebhookView::new(id, &webhook, seen.now_ms), seen.index), done.replayed))
 }
 
-/// The number of events that are sent again.
+/// The number of events that are redelivered.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Resent)]
 struct ResentView {
     events: u64,
 }
 
-/// `POST /api/operator/webhooks/:id/resend`: sends the events again that the receiver did not take within three days,
+/// `POST /api/operator/webhooks/:id/resend`: redelivers the events that the receiver did not accept within three days,
 /// up to 1,000 of them.
 #[utoipa::path(
     post, path = "/api/operator/webhooks/{id}/resend", tag = "operators", security(("session" = ["operator-admin"])),
     params(IfMatchParam),
     responses(
-        (status = 202, description = "They are on their way", body = ResentView),
-        (status = 409, description = "This node knows no broker, which keeps the events", body = Problem),
+        (status = 202, description = "The events are queued for redelivery", body = ResentView),
+        (status = 409, description = "This node has no broker to redeliver from", body = Problem),
     )
 )]
 pub async fn resend(
@@ -313,7 +313,7 @@ pub async fn resend(
     if !seen.value.iter().any(|(known, _)| *known == id) {
         return Err(ApiError::not_found("webhook_not_found").log_index(seen.index));
     }
-    let no_broker = || ApiError::conflict("no_broker", "This node knows no broker, which keeps the events");
+    let no_broker = || ApiError::conflict("no_broker", "This node has no broker to redeliver from");
     let events = app.settings.events.as_ref().ok_or_else(no_broker)?;
     let away = |error: BrokerError| {
         tracing::warn!(%error, "events cannot be sent again");

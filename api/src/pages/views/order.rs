@@ -287,7 +287,7 @@ impl Order {
                 Some(CancelReason::Buyer) => "Cancelled by you",
                 Some(CancelReason::Expired) => "Ran out",
                 Some(CancelReason::PaymentFailed) => "Payment declined",
-                Some(CancelReason::Withdrawn) => "Taken off sale",
+                Some(CancelReason::Withdrawn) => "A ticket was taken off sale",
                 Some(CancelReason::Operator) => "Released by an operator",
                 Some(CancelReason::Banned) | None => "Cancelled",
             },

@@ -52,7 +52,7 @@ struct GateView<'a> {
     /// The link to the gate's page, for its staff.
     #[serde(skip_serializing_if = "Option::is_none")]
     url: Option<String>,
-    /// The number of holders who came in here.
+    /// The number of holders admitted at this gate.
     admitted: u32,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
@@ -108,10 +108,10 @@ pub async fn create(
     Ok(marked(json(StatusCode::CREATED, &GateView::new(&app, id, &gate), seen.index), done.replayed))
 }
 
-/// `GET /api/shows/:id/gates`: the caller's gates of a show, oldest first, with the revoked ones.
+/// `GET /api/shows/:id/gates`: returns the caller's gates of a show, oldest first, with the revoked ones.
 #[utoipa::path(
     get, path = "/api/shows/{id}/gates", tag = "door", security(("session" = [])), params(PageQuery),
-    responses((status = 200, description = "A page of them", body = Vec<GateView>))
+    responses((status = 200, description = "A page of gates", body = Vec<GateView>))
 )]
 pub async fn list(
     State(app): State<App>,
@@ -124,7 +124,7 @@ pub async fn list(
     Ok(listing.answer(&seen, |(id, gate)| GateView::new(&app, *id, gate)))
 }
 
-/// `DELETE /api/shows/:id/gates/:gateId`: revokes a gate's link for good. Its admissions stay. Scans that it has not
+/// `DELETE /api/shows/:id/gates/:gateId`: revokes a gate's link permanently. Its admissions stay. Scans that it has not
 /// uploaded yet are lost.
 #[utoipa::path(
     delete, path = "/api/shows/{id}/gates/{gateId}", tag = "door", security(("session" = [])), params(IfMatchParam),

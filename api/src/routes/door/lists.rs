@@ -50,13 +50,13 @@ struct DoorView<'a> {
     /// The name of the gate whose token was sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<&'a str>,
-    /// The number of tickets whose holders are in.
+    /// The number of admitted tickets.
     admitted: u32,
     /// The number of sold tickets.
     expected: u32,
     /// The number of conflicts of offline scans.
     conflicts: u32,
-    /// The node's clock, by which a gate corrects its own.
+    /// The node's time, with which a gate corrects its clock.
     #[schema(value_type = Time)]
     now: Rfc3339,
     /// Before this time and after `admitsUntil`, a scan needs `anyDay`.
@@ -78,7 +78,8 @@ struct CodeKey {
     x: String,
 }
 
-/// `GET /api/shows/:id/door`: how many are in, and what a gate needs to check codes offline. For the seller or a gate.
+/// `GET /api/shows/:id/door`: returns the admission counts, and what a gate needs to verify codes offline. For the
+/// seller or a gate.
 #[utoipa::path(
     get, path = "/api/shows/{id}/door", tag = "door", security(("session" = []), ("gate" = [])),
     responses((status = 200, description = "The door", body = DoorView))
@@ -133,8 +134,8 @@ async fn collect<T: Send>(
     Ok(seen)
 }
 
-/// `GET /api/shows/:id/door-list`: the ticket, order and issue of every valid code, for scanning offline. It has no
-/// personal data. Without `limit`, a page has up to 1,000 rows. For the seller or a gate.
+/// `GET /api/shows/:id/door-list`: returns the ticket, order and issue of every valid code, for scanning offline. It
+/// has no personal data. Without `limit`, a page has up to 1,000 rows. For the seller or a gate.
 #[utoipa::path(
     get, path = "/api/shows/{id}/door-list", tag = "door", security(("session" = []), ("gate" = [])), params(PageQuery),
     responses((status = 200, description = "A page of the list", body = Vec<DoorTicket>))
@@ -169,7 +170,7 @@ pub struct GuestsQuery {
 struct GuestView {
     #[serde(flatten)]
     ticket: DoorTicket,
-    /// The holder's address. Absent if their account is erased.
+    /// The holder's email address. Absent if their account is erased.
     #[serde(skip_serializing_if = "Option::is_none")]
     email: Option<String>,
     /// Why the ticket admits nobody at the moment, apart from an earlier admission.
@@ -198,8 +199,8 @@ fn of_order(state: &Ledger, door: Door, order: OrderId) -> Result<Page<GuestView
     Ok(Page { rows: guest_views(state, query::guests_of_order(state, door, order)?)?, next: None })
 }
 
-/// `GET /api/shows/:id/guests`: the sold tickets with their holders, those of one holder together. Without `limit`, a
-/// page has up to 1,000 rows. For the seller; a gate can only search.
+/// `GET /api/shows/:id/guests`: returns the sold tickets with their holders, those of one holder together. Without
+/// `limit`, a page has up to 1,000 rows. For the seller; a gate can only search.
 #[utoipa::path(
     get, path = "/api/shows/{id}/guests", tag = "door", security(("session" = []), ("gate" = [])),
     params(GuestsQuery, PageQuery),

@@ -27,7 +27,7 @@ use crate::wire::fields::{self, Complaints, Members, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, Time};
 
-/// Scans that have let somebody in.
+/// Offline scans that admitted somebody.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = ScanUpload)]
 pub struct UploadBody<'a> {
@@ -87,11 +87,11 @@ impl UploadBody<'_> {
     }
 }
 
-/// What became of an uploaded scan.
+/// The result of an uploaded scan.
 #[derive(Serialize, ToSchema)]
 #[schema(as = UploadedScan)]
 struct UploadedView {
-    /// Why the holder should not have been let in. Absent if the scan is their admission.
+    /// Why the holder should not have been admitted. Absent if the scan was recorded as their admission.
     #[serde(skip_serializing_if = "Option::is_none")]
     conflict: Option<Rejection>,
 }
@@ -100,8 +100,8 @@ fn reason_of(refusal: &Refusal) -> Rejection {
     Rejection::of(refusal).unwrap_or(Rejection::UnknownOrder)
 }
 
-/// `POST /api/shows/:id/scans/offline`: records the holders whom a gate let in without a network. A scan that would have
-/// been rejected becomes a conflict. A repeated upload changes nothing. For the seller or a gate.
+/// `POST /api/shows/:id/scans/offline`: records the admissions that a gate made offline. A scan that would have been
+/// rejected becomes a conflict. A repeated upload changes nothing. For the seller or a gate.
 #[utoipa::path(
     post, path = "/api/shows/{id}/scans/offline", tag = "door", security(("session" = []), ("gate" = [])),
     request_body = UploadBody,
@@ -122,7 +122,7 @@ pub async fn upload(
     Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), done.index))
 }
 
-/// Somebody whom a gate let in without a network, and who would have been rejected.
+/// An offline admission that would have been rejected online.
 #[derive(Serialize, ToSchema)]
 #[schema(as = DoorConflict)]
 #[serde(rename_all = "camelCase")]
@@ -138,11 +138,11 @@ struct ConflictView<'a> {
     seat: SeatView<'a>,
     /// `admitted` for a double entry.
     reason: Rejection,
-    /// The name of the gate that let them in. Empty for the seller.
+    /// The name of the gate that admitted them. Empty for the seller.
     gate: &'a str,
     #[schema(value_type = Time)]
     scanned_at: Rfc3339,
-    /// Of a double entry: the time and the gate of the admission that counts.
+    /// For a double entry: the time and the gate of the recorded admission.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
@@ -172,11 +172,11 @@ impl<'a> ConflictView<'a> {
     }
 }
 
-/// `GET /api/shows/:id/conflicts`: the double entries and other conflicts of offline scans at all gates of the door, the
-/// latest scan first. For the seller or a gate.
+/// `GET /api/shows/:id/conflicts`: returns the double entries and other conflicts of offline scans at all gates of the
+/// door, the latest scan first. For the seller or a gate.
 #[utoipa::path(
     get, path = "/api/shows/{id}/conflicts", tag = "door", security(("session" = []), ("gate" = [])), params(PageQuery),
-    responses((status = 200, description = "A page of them", body = Vec<ConflictView>))
+    responses((status = 200, description = "A page of conflicts", body = Vec<ConflictView>))
 )]
 pub async fn conflicts(
     State(app): State<App>,

@@ -119,7 +119,7 @@ struct ScanView {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     starts_at: Option<Rfc3339>,
-    /// The number of tickets whose holders are in, after the scan.
+    /// The number of admitted tickets, after the scan.
     admitted_count: u32,
     /// The number of sold tickets.
     expected_count: u32,
@@ -224,13 +224,14 @@ impl UndoBody<'_> {
     }
 }
 
-/// `POST /api/shows/:id/scans/undo`: makes a used ticket unused again. The audit records it. For the seller or a gate.
+/// `POST /api/shows/:id/scans/undo`: makes a used ticket unused again. The audit log records it. For the seller or a
+/// gate.
 #[utoipa::path(
     post, path = "/api/shows/{id}/scans/undo", tag = "door", security(("session" = []), ("gate" = [])),
     request_body = UndoBody,
     responses(
         (status = 204, description = "The ticket can be scanned again"),
-        (status = 409, description = "It is not used, or was undone too often", body = Problem),
+        (status = 409, description = "The ticket is not used, or was undone too often", body = Problem),
     )
 )]
 pub async fn undo(

@@ -20,7 +20,7 @@ pub struct DoorTicket {
     #[schema(value_type = EntityId)]
     order_id: OrderId,
     order_number: String,
-    /// Rises with each transfer. Only the code with the current issue is valid.
+    /// Increases with each transfer. Only the code with the current issue is valid.
     issue: u32,
     title: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -29,11 +29,11 @@ pub struct DoorTicket {
     row: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     seat: Option<String>,
-    /// When its holder was let in, if they were.
+    /// When the holder was admitted, if they were.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
-    /// The gate at which they were let in, if it has a name.
+    /// The gate that admitted the holder, if it has a name.
     #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<String>,
 }

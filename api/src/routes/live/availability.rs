@@ -36,14 +36,14 @@ struct AvailabilityView<'a> {
     version: u64,
 }
 
-/// `GET /api/tickets/events`: every change of any ticket, as server-sent events. `ready` comes first. `availability`
-/// events carry the ticket's id, status, title, price and version. `reset` means that the reader missed too much and
-/// has to load the list again.
+/// `GET /api/tickets/events`: streams every change of any ticket, as server-sent events. `ready` comes first.
+/// `availability` events carry the ticket's id, status, title, price and version. `reset` means that the client missed
+/// too much and must reload the list.
 #[utoipa::path(
     get, path = "/api/tickets/events", tag = "tickets", params(ResumeQuery),
     responses(
-        (status = 200, description = "Continues until the reader disconnects", body = String, content_type = "text/event-stream"),
-        (status = 503, description = "Too many streams, or not now", body = Problem),
+        (status = 200, description = "An event stream", body = String, content_type = "text/event-stream"),
+        (status = 503, description = "Too many streams, or the node is unavailable", body = Problem),
     )
 )]
 pub async fn availability(State(app): State<App>, reader: Reader) -> Result<Response, ApiError> {

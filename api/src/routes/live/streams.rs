@@ -31,13 +31,13 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(waiting))
 }
 
-/// `GET /api/tickets/:id/events`: a ticket as it changes, as server-sent events. The data of a `ticket` event is the
-/// answer to `GET /api/tickets/:id`. Its id is a log index, from which a broken stream resumes.
+/// `GET /api/tickets/:id/events`: streams the changes of a ticket, as server-sent events. The data of a `ticket` event
+/// is the response to `GET /api/tickets/:id`. Its id is a log index, from which a broken stream resumes.
 #[utoipa::path(
     get, path = "/api/tickets/{id}/events", tag = "tickets", params(ResumeQuery),
     responses(
-        (status = 200, description = "Continues until the reader disconnects", body = String, content_type = "text/event-stream"),
-        (status = 503, description = "Too many streams, or not now", body = Problem),
+        (status = 200, description = "An event stream", body = String, content_type = "text/event-stream"),
+        (status = 503, description = "Too many streams, or the node is unavailable", body = Problem),
     )
 )]
 async fn of_ticket(State(app): State<App>, PathText(id): PathText, reader: Reader) -> Result<Response, ApiError> {
@@ -52,14 +52,14 @@ async fn of_ticket(State(app): State<App>, PathText(id): PathText, reader: Reade
     Ok(respond(app, reader, TicketWatched { id, known, sent: None }))
 }
 
-/// `GET /api/orders/:orderId/events`: the caller's own order as it changes, as server-sent events. The data of an
-/// `order` event is the answer to `GET /api/orders/:orderId`. An event with the same version means that the order's
-/// last payment has changed. The bank wants to ask the buyer, or a refund is under way.
+/// `GET /api/orders/:orderId/events`: streams the changes of one of the caller's orders, as server-sent events. The
+/// data of an `order` event is the response to `GET /api/orders/:orderId`. An event with an unchanged version means
+/// that the order's last payment has changed: it needs a 3-D Secure challenge, or a refund is in progress.
 #[utoipa::path(
     get, path = "/api/orders/{id}/events", tag = "orders", security(("session" = [])), params(ResumeQuery),
     responses(
-        (status = 200, description = "Continues until the reader disconnects", body = String, content_type = "text/event-stream"),
-        (status = 503, description = "Too many streams, or not now", body = Problem),
+        (status = 200, description = "An event stream", body = String, content_type = "text/event-stream"),
+        (status = 503, description = "Too many streams, or the node is unavailable", body = Problem),
     )
 )]
 async fn of_order(

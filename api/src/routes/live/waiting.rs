@@ -15,14 +15,14 @@ use crate::extract::session::Caller;
 use crate::wire::error::ApiError;
 use crate::wire::shapes::Problem;
 
-/// `GET /api/users/me/waiting-list/events`: the caller's waiting lists and lines, as server-sent events. A `waiting`
-/// event comes at once and after each change. Its data is `{"waiting": N}`, the number of lists and lines in which the
-/// caller's turn has not come.
+/// `GET /api/users/me/waiting-list/events`: streams the state of the caller's waiting lists and lines, as server-sent
+/// events. A `waiting` event is sent immediately and after each change. Its data is `{"waiting": N}`, the number of
+/// lists and lines in which the caller's turn has not come.
 #[utoipa::path(
     get, path = "/api/users/me/waiting-list/events", tag = "shows", security(("session" = [])), params(ResumeQuery),
     responses(
-        (status = 200, description = "Continues until the reader disconnects", body = String, content_type = "text/event-stream"),
-        (status = 503, description = "Too many streams, or not now", body = Problem),
+        (status = 200, description = "An event stream", body = String, content_type = "text/event-stream"),
+        (status = 503, description = "Too many streams, or the node is unavailable", body = Problem),
     )
 )]
 pub(super) async fn waiting(State(app): State<App>, caller: Caller, reader: Reader) -> Result<Response, ApiError> {

@@ -15,7 +15,8 @@ use crate::wire::shapes::{Amount, EntityId};
 /// The original's words.
 const BAD_TICKET_ID: &str = "TicketId must be provided";
 
-/// The wanted tickets: `ticketId` with the price or version that the buyer saw, or `tickets`, a list of the same.
+/// The tickets to order: either `ticketId` with the price or version that the buyer saw, or a list of such objects in
+/// `tickets`.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewOrder, example = json!({"ticketId": "000000000000000100000000", "max_price": 20}))]
 pub struct PlaceBody<'a> {

@@ -40,7 +40,8 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list, place)).routes(routes!(show, cancel)).routes(routes!(extend))
 }
 
-/// `POST /api/orders`: locks all wanted tickets, or none. An account's order whose total is 0 is complete at once.
+/// `POST /api/orders`: locks all requested tickets, or none. If the total is 0 and the caller has an account, the order
+/// completes immediately.
 #[utoipa::path(
     post, path = "/api/orders", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     request_body = PlaceBody,
@@ -50,8 +51,8 @@ pub fn routes() -> OpenApiRouter<App> {
             headers(("Location" = String, description = "The order")),
         ),
         (status = 404, description = "There is no such ticket", body = Problem),
-        (status = 409, description = "The price has changed, or another rule of the sale", body = Problem),
-        (status = 410, description = "Taken off sale", body = Problem),
+        (status = 409, description = "The price has changed, or a sale rule forbids the order", body = Problem),
+        (status = 410, description = "A ticket was taken off sale", body = Problem),
     )
 )]
 pub async fn place(
@@ -123,8 +124,8 @@ async fn reserve<'a>(
 #[utoipa::path(
     post, path = "/api/orders/{id}/extend", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     responses(
-        (status = 200, description = "Done", body = OrderView),
-        (status = 409, description = "Conflict", body = Problem),
+        (status = 200, description = "The order, with its new deadline", body = OrderView),
+        (status = 409, description = "The lock cannot be extended", body = Problem),
     )
 )]
 pub async fn extend(
@@ -138,15 +139,15 @@ pub async fn extend(
     answer(&app, StatusCode::OK, &done).await
 }
 
-/// `DELETE /api/orders/:orderId`: cancels the order and releases its tickets. A cancelled order is answered with 204 as
-/// well.
+/// `DELETE /api/orders/:orderId`: cancels the order and releases its tickets. Also returns 204 if the order is already
+/// cancelled or expired.
 #[utoipa::path(
     delete, path = "/api/orders/{id}", tag = "orders", security(("session" = [])),
     params(IdempotencyParam, IfMatchParam),
     responses(
-        (status = 204, description = "The lock is given up"),
-        (status = 409, description = "The bank is being asked, or the order is complete", body = Problem),
-        (status = 412, description = "Changed meanwhile", body = Problem),
+        (status = 204, description = "The order is cancelled"),
+        (status = 409, description = "A payment is in flight, or the order is complete", body = Problem),
+        (status = 412, description = "The version in If-Match is stale", body = Problem),
     )
 )]
 pub async fn cancel(
@@ -214,10 +215,10 @@ async fn result_of(app: &App, done: &Done) -> Result<(OrderId, Reading<Option<Or
     Ok((id, app.result_of(done, take, |state| query::order(state, id)).await?))
 }
 
-/// `GET /api/orders/:orderId`: one of the caller's orders.
+/// `GET /api/orders/:orderId`: returns one of the caller's orders.
 #[utoipa::path(
     get, path = "/api/orders/{id}", tag = "orders", security(("session" = [])), params(ReadQuery, IfNoneMatchParam),
-    responses((status = 200, description = "Done", body = OrderView), (status = 304, description = "Not changed"))
+    responses((status = 200, description = "The order", body = OrderView), (status = 304, description = "Not modified"))
 )]
 pub async fn show(
     State(app): State<App>,
@@ -241,11 +242,11 @@ pub fn owned(order: Option<Order>, caller: &Caller, log_index: u64) -> Result<Or
     Ok(order)
 }
 
-/// `GET /api/orders`: the caller's orders of every status. With `limit` or `cursor` the answer is one page, newest
-/// first. Without both it has up to 1,000 orders, in the order of creation.
+/// `GET /api/orders`: returns the caller's orders of every status. With `limit` or `cursor` the response is one page,
+/// newest first. Without both it has up to 1,000 orders, in the order of creation.
 #[utoipa::path(
     get, path = "/api/orders", tag = "orders", security(("session" = [])), params(PageQuery),
-    responses((status = 200, description = "Done", body = Vec<OrderView>))
+    responses((status = 200, description = "The orders", body = Vec<OrderView>))
 )]
 pub async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;

@@ -24,8 +24,8 @@ struct SeenTicket<'a> {
     seat: SeatView<'a>,
 }
 
-/// One ticket of an order on the wire, as it was locked. Its seat and event are shown as they are now, because a seller
-/// can correct them.
+/// One ticket of an order, as it was locked. The seat and the event are the current ones, because the seller can
+/// correct them.
 #[derive(Clone, Serialize, ToSchema)]
 #[schema(as = OrderLine)]
 struct LineView<'a> {
@@ -44,13 +44,13 @@ struct LineView<'a> {
     /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund.
     #[serde(rename = "changedAfterSale", skip_serializing_if = "Option::is_none")]
     changed_after_sale: Option<bool>,
-    /// `transferred`, `listed` or `resold`, if the payer has passed the ticket on or offers it for resale.
+    /// `transferred`, `listed` or `resold`, if the payer has transferred the ticket, listed it for resale or resold it.
     #[serde(skip_serializing_if = "Option::is_none")]
     custody: Option<&'static str>,
     /// Present and true if the ticket comes from a resale.
     #[serde(skip_serializing_if = "Option::is_none")]
     resale: Option<bool>,
-    /// Present after a move of its show, while the payer holds the ticket. Until then they are refunded on request.
+    /// The deadline for a refund on request. Present after the show was moved, while the payer holds the ticket.
     #[serde(rename = "refundableUntil", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     refundable_until: Option<Rfc3339>,
@@ -59,20 +59,20 @@ struct LineView<'a> {
     show_cancelled: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     refund: Option<TicketRefund>,
-    /// What is left of its price, if money of the order has gone back or is owed.
+    /// The part of the price that can still be refunded. Present if the order has a completed or pending refund.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     refundable: Option<Price>,
-    /// When its holder was let in.
+    /// When the holder was admitted.
     #[serde(rename = "admittedAt", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
-    /// The gate at which they were let in, if it has a name.
+    /// The gate that admitted the holder, if it has a name.
     #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<&'a str>,
 }
 
-/// An order on the wire.
+/// An order, as the API returns it.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Order)]
 #[serde(rename_all = "camelCase")]
@@ -86,7 +86,7 @@ pub struct OrderView<'a> {
     #[schema(value_type = Time)]
     expires_at: Rfc3339,
     version: u64,
-    /// The first of the tickets, for clients that know orders of one ticket only.
+    /// The first ticket, for clients that support only single-ticket orders.
     #[serde(skip_serializing_if = "Option::is_none")]
     ticket: Option<LineView<'a>>,
     tickets: Vec<LineView<'a>>,
@@ -94,23 +94,24 @@ pub struct OrderView<'a> {
     total: Price,
     #[schema(value_type = CurrencyCode)]
     currency: Currency,
-    /// The amount refunded so far. In a complete order it is a part of the total.
+    /// The amount refunded so far. While the order is complete, this is a partial refund.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     refunded: Option<Price>,
-    /// Present and true if the buyer's bank has returned the money after a dispute. The tickets are not valid.
+    /// Present and true after a chargeback (a lost dispute). The tickets are no longer valid.
     #[serde(skip_serializing_if = "Option::is_none")]
     charged_back: Option<bool>,
     /// Present and true while the order is live, if the ledger has placed it for a party on a waiting list.
     #[serde(skip_serializing_if = "Option::is_none")]
     from_waiting_list: Option<bool>,
-    /// The refunds of tickets and amounts, oldest first. Those made at the provider count only in `refunded`.
+    /// The refunds of tickets and amounts, oldest first. Refunds made directly at the payment provider appear only in
+    /// `refunded`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     refunds: Vec<RefundView>,
-    /// The buyer's request for the money, if there is one.
+    /// The buyer's refund request, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_request: Option<RefundRequestView<'a>>,
-    /// By ledger time; 0 once the lock is over.
+    /// Seconds until the lock expires, by ledger time; 0 once it has ended.
     expires_in_seconds: u64,
     /// How often the buyer can still extend the lock.
     extensions_left: u32,

@@ -32,16 +32,16 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     city: Raw<'a>,
-    /// The seller's name as buyers read it.
+    /// The seller's name as buyers see it.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     organiser_name: Raw<'a>,
-    /// The time zone of the venue, such as `Europe/London`. Times without an offset are by its clocks.
+    /// The time zone of the venue, such as `Europe/London`. Times without an offset are in this zone.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     time_zone: Raw<'a>,
-    /// A new start shifts `doorsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by as much, unless they are sent
-    /// too.
+    /// A new start shifts `doorsAt`, `saleEndsAt`, `refundsEndAt` and `transfersEndAt` by the same amount, unless they
+    /// are sent too.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
@@ -80,8 +80,8 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     resale_allowed: Raw<'a>,
-    /// The most tickets that one buyer may have locked or bought; 8 by default. Each new guest is a new buyer, so set
-    /// `requiresVerifiedAccount` where this limit matters.
+    /// The maximum number of tickets that one buyer may have locked or bought; 8 by default. Each new guest is a new
+    /// buyer, so set `requiresVerifiedAccount` where this limit matters.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 10_000)]
     tickets_per_buyer_max: Raw<'a>,

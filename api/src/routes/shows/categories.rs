@@ -25,7 +25,7 @@ use crate::wire::fields::{Complaints, Members, Raw, path_id};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{Amount, IdempotencyParam};
 
-/// The values of a category.
+/// The fields of a category.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewCategory, example = json!({"name": "Standing", "price": 32.5, "capacity": 2000}))]
 #[serde(rename_all = "camelCase")]
@@ -38,11 +38,11 @@ pub struct CategoryBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Amount)]
     price: Raw<'a>,
-    /// With a capacity the category is standing, without one it is seated. It keeps its kind.
+    /// With a capacity the category is standing; without one it is seated. The kind cannot change later.
     #[serde(borrow)]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
     capacity: Raw<'a>,
-    /// Up to 8 further prices, which share the category's stock.
+    /// Up to 8 additional prices, which share the category's stock.
     #[serde(borrow, default)]
     #[schema(value_type = Option<Vec<NamedPriceBody>>)]
     prices: Option<Vec<&'a RawValue>>,
@@ -99,7 +99,7 @@ impl CategoryBody<'_> {
     }
 }
 
-/// `POST /api/shows/:id/categories`: adds a category. With `capacity` it is standing; else add its seats next.
+/// `POST /api/shows/:id/categories`: adds a category. With `capacity` it is standing; otherwise add its seats next.
 #[utoipa::path(
     post, path = "/api/shows/{id}/categories", tag = "shows", security(("session" = [])), params(IdempotencyParam),
     request_body = CategoryBody, responses((status = 201, description = "The category", body = CategoryView))

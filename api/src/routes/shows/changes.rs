@@ -40,7 +40,7 @@ pub struct DryRunQuery {
     dry_run: Option<bool>,
 }
 
-/// The cancellation of a show. The body may be left out.
+/// The cancellation of a show. The body may be omitted.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = Cancellation)]
 #[serde(rename_all = "camelCase")]
@@ -49,7 +49,7 @@ pub struct CancelBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     message: Raw<'a>,
-    /// `true`: names the orders and the sum, and changes nothing.
+    /// `true`: returns the affected orders and the total, and changes nothing.
     #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     dry_run: Raw<'a>,
@@ -59,13 +59,13 @@ impl Members for CancelBody<'_> {
     const KNOWN: &'static [&'static str] = &["message", "dryRun"];
 }
 
-/// The move of a show. It needs another start or venue. Members that are left out stay.
+/// The move of a show. It needs a different start or venue. Omitted members are unchanged.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = Move, example = json!({"startsAt": "2031-04-17T19:30", "message": "Our Hamlet is ill."}))]
 #[serde(rename_all = "camelCase")]
 #[expect(dead_code, reason = "`ShowBody` reads the members that are details of the show")]
 pub struct MoveBody<'a> {
-    /// It shifts the doors and the show's deadlines by as much.
+    /// Shifts the doors time and the show's deadlines by the same amount.
     #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
@@ -90,7 +90,7 @@ pub struct MoveBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     message: Raw<'a>,
-    /// `true`: names the orders and the sum that their payers may ask back, and changes nothing.
+    /// `true`: returns the affected orders and the total that their payers could reclaim, and changes nothing.
     #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     dry_run: Raw<'a>,
@@ -133,8 +133,9 @@ fn check_published(id: ShowId, show: &Show) -> Result<(), ApiError> {
     Err(refused(&Refusal::NotOnSale { show: id, reason }, 0))
 }
 
-/// `POST /api/shows/:id/cancel`: cancels a show for good, as its organiser or as an operator. Its codes are void at
-/// once. A job then refunds every payer, and tells each payer and holder. A repeated request returns that job.
+/// `POST /api/shows/:id/cancel`: cancels a show permanently, as its organiser or as an operator. Its codes are voided
+/// immediately. A job then refunds every payer, and notifies each payer and holder. A repeated request returns that
+/// job.
 #[utoipa::path(
     post, path = "/api/shows/{id}/cancel", tag = "shows", security(("session" = [])),
     params(DryRunQuery, IdempotencyParam), request_body = Option<CancelBody>,
@@ -169,7 +170,7 @@ pub async fn cancel(
     jobs::accepted(&app, id, &done).await
 }
 
-/// `POST /api/shows/:id/move`: gives a published show another start or venue. Its codes stay valid. A job tells each
+/// `POST /api/shows/:id/move`: gives a published show another start or venue. Its codes stay valid. A job notifies each
 /// payer and holder, and until a deadline payers are refunded on request.
 #[utoipa::path(
     post, path = "/api/shows/{id}/move", tag = "shows", security(("session" = [])),
@@ -240,7 +241,7 @@ fn checked_deadline_ms(
             status = 202, description = "The job", body = JobView,
             headers(("Location" = String, description = "The show's jobs")),
         ),
-        (status = 409, description = "The show is not published, or has had all its messages", body = Problem),
+        (status = 409, description = "The show is not published, or has reached its message limit", body = Problem),
     )
 )]
 pub async fn send_message(

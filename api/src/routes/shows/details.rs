@@ -52,10 +52,10 @@ impl Detailed {
     }
 }
 
-/// `GET /api/shows/:id`: one show, with its categories and exact numbers of tickets.
+/// `GET /api/shows/:id`: returns one show, with its categories and exact numbers of tickets.
 #[utoipa::path(
     get, path = "/api/shows/{id}", tag = "shows", security((), ("session" = [])), params(ReadQuery, IfNoneMatchParam),
-    responses((status = 200, description = "The show", body = ShowView), (status = 304, description = "Not changed"))
+    responses((status = 200, description = "The show", body = ShowView), (status = 304, description = "Not modified"))
 )]
 pub async fn show(
     State(app): State<App>,
@@ -101,7 +101,7 @@ pub async fn create(
 }
 
 /// `PATCH /api/shows/:id`: changes the members that are sent. A new name, venue or start moves a published show: its
-/// tickets stay valid, and their buyers are told.
+/// tickets stay valid, and their buyers are notified.
 #[utoipa::path(
     patch, path = "/api/shows/{id}", tag = "shows", security(("session" = [])), params(IdempotencyParam),
     request_body = ShowBody, responses((status = 200, description = "The changed show", body = ShowView))
@@ -134,7 +134,7 @@ pub fn revised(outcome: Result<Done, RefusedCommand>, expected: Option<u64>) -> 
     }
 }
 
-/// `POST /api/shows/:id/publish`: lists the show and opens its sale, at once or at `saleStartsAt`.
+/// `POST /api/shows/:id/publish`: lists the show and opens its sale, immediately or at `saleStartsAt`.
 #[utoipa::path(
     post, path = "/api/shows/{id}/publish", tag = "shows", security(("session" = [])), params(IdempotencyParam),
     responses(

@@ -39,13 +39,13 @@ pub struct Sum {
     amount_minor: u64,
 }
 
-/// What a cancellation or a move would concern.
+/// What a cancellation or a move would affect.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct DryRun {
     /// The number of paid orders.
     pub orders: usize,
-    /// All of them.
+    /// The ids of all those orders.
     #[schema(value_type = Vec<EntityId>)]
     pub order_ids: Vec<OrderId>,
     /// The number of sold tickets that somebody holds.
@@ -54,9 +54,9 @@ pub struct DryRun {
     pub people: usize,
     /// The number of tickets in unpaid orders. A cancellation ends these, and after a move their buyers see the change.
     pub locked_tickets: u32,
-    /// What a cancellation refunds, or what payers may ask back after a move.
+    /// What a cancellation refunds, or what payers may reclaim after a move.
     pub amounts: Vec<Sum>,
-    /// The deadline of a move for these requests.
+    /// For a move, the deadline for those refund requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub refunds_end_at: Option<Rfc3339>,

@@ -34,7 +34,7 @@ enum KindView {
     Reminder,
 }
 
-/// `superseded`: a later move or the cancellation came before the job had told everybody.
+/// `superseded`: a later move or the cancellation came before the job had notified everybody.
 #[derive(Serialize, ToSchema)]
 #[schema(as = JobStatus)]
 #[serde(rename_all = "snake_case")]
@@ -136,7 +136,7 @@ impl SumsView {
 #[derive(Serialize, ToSchema)]
 #[schema(as = ShowJobs)]
 struct JobsView {
-    /// All of them, the newest first.
+    /// All jobs, newest first.
     jobs: Vec<JobView>,
     refunds: Vec<SumsView>,
 }
@@ -176,8 +176,8 @@ pub async fn accepted(app: &App, show: ShowId, done: &Done) -> Result<Response, 
     Ok(located(marked(response, done.replayed), &format!("/api/shows/{show}/jobs")))
 }
 
-/// `GET /api/shows/:id/jobs`: the progress of a show's cancellation, moves, messages and reminders, and the sums of its
-/// refunds. For its organiser and for operators.
+/// `GET /api/shows/:id/jobs`: returns the progress of a show's cancellation, moves, messages and reminders, and the
+/// sums of its refunds. For its organiser and for operators.
 #[utoipa::path(
     get, path = "/api/shows/{id}/jobs", tag = "shows", security(("session" = [])), params(ReadQuery),
     responses((status = 200, description = "The jobs and the sums", body = JobsView))

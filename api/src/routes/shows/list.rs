@@ -39,19 +39,19 @@ pub struct ShowsQuery {
     /// Words of the name or the venue, with a typo at most in each; their initials; parts of the date; or words of
     /// the first 8 categories.
     q: Option<String>,
-    /// A whole name, in any case: all its dates and venues, past ones too.
+    /// An exact name, case-insensitive. Returns all its dates and venues, including past ones.
     name: Option<String>,
     /// With `name`: only shows that start in this minute.
     starts_at: Option<String>,
     /// `me`: the shows that the caller organises or has tickets in, drafts and past ones too.
     seller: Option<String>,
-    /// The earliest start.
+    /// The earliest start (inclusive).
     from: Option<String>,
-    /// The first start that is too late.
+    /// The latest start (exclusive).
     to: Option<String>,
-    /// The least `lowestPrice`. Without `currency`, it counts in the currency of each show.
+    /// The minimum `lowestPrice`. Without `currency`, it is compared in each show's own currency.
     min_price: Option<String>,
-    /// The highest `lowestPrice`.
+    /// The maximum `lowestPrice`.
     max_price: Option<String>,
     /// An ISO 4217 code, such as `USD`.
     currency: Option<String>,
@@ -206,8 +206,8 @@ impl Scan<'_> {
 
 type Rows<T> = Result<Page<T>, StoreError>;
 
-/// `GET /api/shows`: the published shows that are not over, sold-out ones included, the soonest first. The results of
-/// a search are grouped by the word that it matched. A page may be short, and still have a next one.
+/// `GET /api/shows`: returns the published shows that are not over, sold-out ones included, the soonest first. The
+/// results of a search are grouped by the word that it matched. A page may be short, and still have a next one.
 #[utoipa::path(
     get, path = "/api/shows", tag = "shows", security((), ("session" = [])), params(ShowsQuery, PageQuery),
     responses(

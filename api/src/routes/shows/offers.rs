@@ -72,8 +72,8 @@ fn best_of_each(
     Ok(Some(offers))
 }
 
-/// `GET /api/shows/:id/offers`: the seats that an order for the best available would get now, in each seated category
-/// that fits the party.
+/// `GET /api/shows/:id/offers`: returns the seats that an order for the best available would get now, in each seated
+/// category that fits the party.
 #[utoipa::path(
     get, path = "/api/shows/{id}/offers", tag = "shows", security((), ("session" = [])), params(OffersQuery, ReadQuery),
     responses((status = 200, description = "The offers, in the order of the categories", body = Vec<SeatOffer>))

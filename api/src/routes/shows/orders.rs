@@ -38,7 +38,7 @@ pub struct PartyBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     prefer: Raw<'a>,
-    /// The highest price of one ticket. Send the price that the buyer saw, so that a new one is not locked unseen.
+    /// The maximum price of one ticket. Send the price that the buyer saw, so that a higher one is never locked.
     #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     max_price: Raw<'a>,
@@ -125,7 +125,7 @@ impl PartyBody<'_> {
             status = 201, description = "The tickets are locked", body = OrderView,
             headers(("Location" = String, description = "The order")),
         ),
-        (status = 409, description = "The party cannot be seated, or a rule of the sale forbids it", body = Problem),
+        (status = 409, description = "The party cannot be seated, or a sale rule forbids it", body = Problem),
     )
 )]
 pub async fn place(

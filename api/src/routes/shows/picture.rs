@@ -26,8 +26,8 @@ use crate::wire::shapes::{File, IdempotencyParam};
 /// A picture counts as this many tickets sent in bulk, which take about as much room in the log.
 const ROWS_PER_PICTURE: usize = 2_000;
 
-/// `PUT /api/shows/:id/picture`: sets the show's picture from a file of up to 5 MiB and 25 megapixels. Its middle is
-/// cropped to 16:9.
+/// `PUT /api/shows/:id/picture`: sets the show's picture from a file of up to 5 MiB and 25 megapixels. It is
+/// centre-cropped to 16:9.
 #[utoipa::path(
     put, path = "/api/shows/{id}/picture", tag = "shows", security(("session" = [])), params(IdempotencyParam),
     request_body(content((File = "image/jpeg"), (File = "image/png"), (File = "image/webp"))),
@@ -75,7 +75,7 @@ pub struct PictureQuery {
     v: Option<u64>,
 }
 
-/// `GET /api/shows/:id/picture/:size`: the show's picture, `small` or `large`.
+/// `GET /api/shows/:id/picture/:size`: returns the show's picture, `small` or `large`.
 #[utoipa::path(
     get, path = "/api/shows/{id}/picture/{size}", tag = "shows", security((), ("session" = [])), params(PictureQuery),
     responses((status = 200, description = "The picture", body = File, content_type = "image/jpeg"))

@@ -12,8 +12,8 @@ use crate::routes::tickets::{TicketView, Views};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 
-/// `GET /api/shows/:id/resale`: the listings of a show that can be bought now, the cheapest first. They are not in the
-/// show's counts, and are ordered by their ids with `POST /api/orders`.
+/// `GET /api/shows/:id/resale`: returns the listings of a show that can be bought now, the cheapest first. They are not
+/// in the show's counts, and are ordered by their ids with `POST /api/orders`.
 #[utoipa::path(
     get, path = "/api/shows/{id}/resale", tag = "shows", params(PageQuery),
     responses((status = 200, description = "A page of tickets, each with `resaleOf`", body = Vec<TicketView>))

@@ -31,7 +31,7 @@ pub struct SeatsQuery {
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct Segment<'a> {
-    /// Counts the show's segments from 0, in the order of the plan.
+    /// The segment's number, from 0, in plan order.
     number: u32,
     section: &'a str,
     row: &'a str,
@@ -47,7 +47,7 @@ struct Segment<'a> {
 #[serde(rename_all = "camelCase")]
 struct PlanSeat<'a> {
     label: &'a str,
-    /// `POST /api/orders` locks the seat by it.
+    /// The id with which `POST /api/orders` locks the seat.
     #[schema(value_type = EntityId)]
     ticket_id: TicketId,
     free: bool,
@@ -71,7 +71,7 @@ impl<'a> Segment<'a> {
     }
 }
 
-/// `GET /api/shows/:id/seats`: the segments of the seating plan, in its order and in pages.
+/// `GET /api/shows/:id/seats`: returns the segments of the seating plan, in its order and in pages.
 #[utoipa::path(
     get, path = "/api/shows/{id}/seats", tag = "shows", security((), ("session" = [])), params(SeatsQuery, PageQuery),
     responses((status = 200, description = "A page of segments", body = Vec<Segment>))

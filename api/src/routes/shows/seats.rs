@@ -170,7 +170,7 @@ pub async fn add_seats(app: &App, caller: &Caller, show: ShowId, segments: Vec<N
 }
 
 /// `POST /api/shows/:id/seats`: adds segments to the seating plan. Segments that the show already has are skipped, so
-/// the request can be repeated. Seats are added 1,000 at a time; an error has the number that were `added` before it.
+/// the request is safe to retry. Seats are added 1,000 at a time; an error has the number that were `added` before it.
 #[utoipa::path(
     post, path = "/api/shows/{id}/seats", tag = "shows", security(("session" = [])), params(IfMatchParam),
     request_body = SeatsBody,

@@ -51,8 +51,8 @@ impl SectionStock<'_> {
     }
 }
 
-/// `GET /api/shows/:id/sections`: the sections of the seating plan, in its order and in pages, with their free seats. A
-/// page may be short, and still have a next one.
+/// `GET /api/shows/:id/sections`: returns the sections of the seating plan, in its order and in pages, with their free
+/// seats. A page may be short, and still have a next one.
 #[utoipa::path(
     get, path = "/api/shows/{id}/sections", tag = "shows", security((), ("session" = [])), params(PageQuery),
     responses((status = 200, description = "A page of sections", body = Vec<SectionStock>))

@@ -26,9 +26,9 @@ pub struct TicketsQuery {
     seller: Option<String>,
 }
 
-/// `GET /api/shows/:id/tickets`: the tickets of a show with one status: in an open show the cheapest first, in an
-/// organised one in the order of the plan. Free standing tickets have no ids, and are not listed. Without `limit` and
-/// `cursor` a page has up to 1,000.
+/// `GET /api/shows/:id/tickets`: returns the tickets of a show with one status: in an open show the cheapest first, in
+/// an organised one in the order of the plan. Free standing tickets have no ids, and are not listed. Without `limit`
+/// and `cursor` a page has up to 1,000.
 #[utoipa::path(
     get, path = "/api/shows/{id}/tickets", tag = "shows", security((), ("session" = [])), params(TicketsQuery, PageQuery),
     responses(

@@ -48,7 +48,7 @@ enum StatusView {
     Cancelled,
 }
 
-/// Why a show sells nothing at the moment, whatever its stock.
+/// Why a show is not selling at the moment, regardless of its stock.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 enum SaleClosed {
@@ -112,11 +112,11 @@ pub struct ShowView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     doors_at: Option<Rfc3339>,
-    /// Missing: the sale starts when the show is published.
+    /// If absent, the sale starts when the show is published.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     sale_starts_at: Option<Rfc3339>,
-    /// Missing: the sale ends when the show starts.
+    /// If absent, the sale ends when the show starts.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     sale_ends_at: Option<Rfc3339>,
@@ -125,7 +125,7 @@ pub struct ShowView<'a> {
     /// The currency of `lowestPrice`, and of all categories.
     #[schema(value_type = CurrencyCode)]
     currency: Currency,
-    /// The lowest standard price of a free ticket. Missing if none is free.
+    /// The lowest standard price of an available ticket. Absent if none is available.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     lowest_price: Option<Price>,
@@ -144,18 +144,18 @@ pub struct ShowView<'a> {
     description: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_rule: Option<&'a str>,
-    /// Buyers may request a refund until then. Missing: there is no deadline.
+    /// Buyers may request a refund until then. If absent, there is no deadline.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     refunds_end_at: Option<Rfc3339>,
-    /// Missing: transfers and resale end when the show starts.
+    /// If absent, transfers and resale end when the show starts.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     transfers_end_at: Option<Rfc3339>,
     resale_allowed: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     moved: Option<MoveView<'a>>,
-    /// The most tickets that one buyer may have locked or bought. Open shows have no limit.
+    /// The maximum number of tickets that one buyer may have locked or bought. Open shows have no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     tickets_per_buyer_max: Option<u32>,
     /// Present and true if neither guests nor accounts with an unverified email address may buy.
@@ -167,7 +167,7 @@ pub struct ShowView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     successor_id: Option<ShowId>,
-    /// Lists do not have them.
+    /// Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub categories: Option<Vec<CategoryView<'a>>>,
     /// The sections of the seating plan, in its order. Only `GET` of one show has them.
@@ -273,7 +273,7 @@ pub struct CategoryView<'a> {
     free: u32,
     locked: u32,
     sold: u32,
-    /// The largest party that the free stock seats together, at most 10.
+    /// The largest party that the available stock can seat together, at most 10.
     largest_group: u32,
     /// The number of parties on the waiting list.
     waiting: u32,

@@ -33,7 +33,7 @@ pub struct WaitBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = u32, minimum = 1, maximum = 10)]
     quantity: Raw<'a>,
-    /// May be left out if the show has one category.
+    /// May be omitted if the show has one category.
     #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     category_id: Raw<'a>,
@@ -83,7 +83,7 @@ fn parties_of(state: &Ledger, user: UserId) -> Result<Vec<PartyView>, StoreError
     request_body = WaitBody,
     responses(
         (status = 201, description = "The caller's place", body = PartyView),
-        (status = 409, description = "The party can be seated now, or a rule of the sale forbids it", body = Problem),
+        (status = 409, description = "The party can be seated now, or a sale rule forbids it", body = Problem),
     )
 )]
 pub async fn join(
@@ -116,7 +116,7 @@ pub async fn join(
     Ok(marked(json(StatusCode::CREATED, &view, seen.index), done.replayed))
 }
 
-/// `DELETE /api/shows/:id/waiting-list`: leaves all waiting lists of a show. 204 also if the caller is on none.
+/// `DELETE /api/shows/:id/waiting-list`: leaves all waiting lists of a show. Also returns 204 if the caller is on none.
 #[utoipa::path(
     delete, path = "/api/shows/{id}/waiting-list", tag = "shows", security(("session" = [])), params(IfMatchParam),
     responses((status = 204, description = "The caller does not wait for this show"))
@@ -142,10 +142,10 @@ pub async fn leave(
     Ok(no_content(index))
 }
 
-/// `GET /api/users/me/waiting-list`: all waiting lists that the caller is on.
+/// `GET /api/users/me/waiting-list`: returns all waiting lists that the caller is on.
 #[utoipa::path(
     get, path = "/api/users/me/waiting-list", tag = "shows", security(("session" = [])), params(ReadQuery),
-    responses((status = 200, description = "All of them", body = Vec<PartyView>))
+    responses((status = 200, description = "All of the caller's places", body = Vec<PartyView>))
 )]
 pub async fn list(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
     let seen = app.read(freshness, |state| parties_of(state, caller.signed_in.user)).await?;

@@ -43,7 +43,7 @@ pub enum Rejection {
     UnknownOrder,
     NotComplete,
     Refunded,
-    /// Its holder was let in before.
+    /// The holder was already admitted.
     Admitted,
     /// Its show is cancelled.
     Cancelled,
@@ -96,7 +96,7 @@ impl Rejection {
     }
 }
 
-/// The answer at the door.
+/// The result of verifying a ticket.
 #[derive(Serialize, ToSchema)]
 #[schema(as = TicketCheck)]
 #[serde(rename_all = "camelCase")]
@@ -111,7 +111,7 @@ struct VerificationView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     ticket_id: Option<TicketId>,
-    /// The code's issue, which rises with each transfer. An admission has to name it.
+    /// The code's issue, which increases with each transfer. An admission must include it.
     #[serde(skip_serializing_if = "Option::is_none")]
     issue: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -121,11 +121,11 @@ struct VerificationView<'a> {
     /// The log index of the entry that completed the order.
     #[serde(skip_serializing_if = "Option::is_none")]
     completed_at_index: Option<u64>,
-    /// When its holder was let in before.
+    /// When the holder was admitted, if they were.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
-    /// The gate at which they were let in, if it has a name.
+    /// The gate that admitted the holder, if it has a name.
     #[serde(skip_serializing_if = "Option::is_none")]
     gate: Option<&'a str>,
 }
@@ -149,9 +149,9 @@ struct VerifyBody<'a> {
 /// The complaint about a request without a ticket. It must not look like the answer for a bad ticket.
 const NO_TOKEN: &str = "Send the signed ticket as token";
 
-/// `GET /api/tickets/verify`: checks a signed ticket. It is valid if a node of this cluster has signed it, its order is
-/// complete, and nobody was admitted with it yet. After a refund or a lost dispute it is not valid. The check does not
-/// use the ticket up.
+/// `GET /api/tickets/verify`: verifies a signed ticket. It is valid if a node of this cluster has signed it, its order
+/// is complete, and nobody was admitted with it yet. After a refund or a lost dispute it is not valid. The check does
+/// not use the ticket up.
 #[utoipa::path(
     get, path = "/api/tickets/verify", tag = "tickets", params(VerifyQuery),
     responses((status = 200, description = "The result of the check", body = VerificationView))
@@ -161,7 +161,8 @@ pub async fn verify(State(app): State<App>, QueryOf(query): QueryOf<VerifyQuery>
     check(&app, token.trim()).await
 }
 
-/// `POST /api/tickets/verify`: the same check, with the ticket in the body, so that it appears in no log of addresses.
+/// `POST /api/tickets/verify`: verifies a signed ticket that is sent in the body. This keeps the ticket out of access
+/// logs.
 #[utoipa::path(
     post, path = "/api/tickets/verify", tag = "tickets", request_body = VerifyBody,
     responses((status = 200, description = "The result of the check", body = VerificationView))

@@ -37,7 +37,7 @@ pub(super) struct TicketsQuery {
 pub struct CalendarKey {
     /// Stays the same when the show moves.
     pub id: String,
-    /// Rises when the show moves.
+    /// Increases when the show moves.
     pub sequence: u64,
 }
 
@@ -63,7 +63,7 @@ struct PassView<'a> {
     #[schema(value_type = EntityId)]
     order_id: OrderId,
     title: &'a str,
-    /// The price paid. Missing if the ticket was received.
+    /// The price paid. Absent if the ticket was received.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     price: Option<Price>,
@@ -71,7 +71,7 @@ struct PassView<'a> {
     currency: Currency,
     #[serde(flatten)]
     seat: SeatView<'a>,
-    /// The text that the check at the door takes.
+    /// The string that is verified at the door.
     code: String,
     calendar: &'a CalendarKey,
 }
@@ -111,8 +111,8 @@ impl Pass {
     }
 }
 
-/// `GET /api/services/users/:id/tickets?ids=`: those of the named tickets for which the user has a valid code now, each
-/// with that code.
+/// `GET /api/services/users/:id/tickets?ids=`: returns those of the given tickets for which the user currently has a
+/// valid code, with the codes.
 #[utoipa::path(
     get, path = "/api/services/users/{id}/tickets", tag = "services", security(("service" = [])), params(TicketsQuery),
     responses((status = 200, description = "The tickets, in the order of `ids`", body = Vec<PassView>))

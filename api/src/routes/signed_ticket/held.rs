@@ -70,7 +70,7 @@ pub(super) struct HeldView<'a> {
     /// The short form of `orderId`, by which the door finds the ticket.
     order_number: String,
     title: &'a str,
-    /// The price paid. Missing if the ticket was received.
+    /// The price paid. Absent if the ticket was received.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     price: Option<Price>,
@@ -79,25 +79,25 @@ pub(super) struct HeldView<'a> {
     #[serde(flatten)]
     seat: SeatView<'a>,
     state: HeldState,
-    /// Whether another user has paid for the ticket, and the caller has got it by a transfer.
+    /// Whether the caller received the ticket by a transfer, and another user paid for it.
     received: bool,
     /// The number of transfers that the ticket has been through. Its code signs this number.
     issue: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     admitted_at: Option<Rfc3339>,
-    /// The signed ticket: a compact JWS. Missing while the ticket is listed, like the next three.
+    /// The signed ticket: a compact JWS. Absent while the ticket is listed, like the next three.
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<String>,
-    /// Its short form, for QR codes that a client makes itself. The check at the door accepts both. Since version 2 of
-    /// the cluster.
+    /// Its short form, for QR codes that a client makes itself. The check at the door accepts both. Requires cluster
+    /// version 2.
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<String>,
-    /// The address of its QR code: an SVG image with the address at which anybody can check the ticket, and its short
-    /// form.
+    /// The URL of the QR code, an SVG image. It encodes the URL at which anybody can verify the ticket, including its
+    /// short form.
     #[serde(skip_serializing_if = "Option::is_none")]
     qr: Option<String>,
-    /// The address of the file to download.
+    /// The URL of the file to download.
     #[serde(skip_serializing_if = "Option::is_none")]
     file: Option<String>,
     /// The open transfer.
@@ -106,13 +106,13 @@ pub(super) struct HeldView<'a> {
     transfer_id: Option<TransferId>,
     #[serde(skip_serializing_if = "Option::is_none")]
     resale: Option<ResaleView>,
-    /// The error code with which a transfer would be rejected. Missing if the ticket can be sent.
+    /// The error code with which a transfer would be rejected. Absent if the ticket can be sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     cannot_send: Option<&'static str>,
-    /// The error code with which a resale would be rejected. Missing if the ticket can be resold.
+    /// The error code with which a resale would be rejected. Absent if the ticket can be resold.
     #[serde(skip_serializing_if = "Option::is_none")]
     cannot_resell: Option<&'static str>,
-    /// The highest price of a resale: what is left of the price paid.
+    /// The maximum resale price: the price paid, less refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     resale_price_max: Option<Price>,
@@ -211,8 +211,8 @@ pub(super) async fn held_of_order(
     Ok((order, seen.index))
 }
 
-/// `GET /api/orders/:orderId/tickets`: the signed tickets of a complete order that the caller holds. Its payer does not
-/// get those that they have transferred or resold.
+/// `GET /api/orders/:orderId/tickets`: returns the signed tickets of a complete order that the caller holds. Its payer
+/// does not get those that they have transferred or resold.
 #[utoipa::path(
     get, path = "/api/orders/{id}/tickets", tag = "orders", security(("session" = [])), params(ReadQuery),
     responses(
@@ -230,8 +230,8 @@ pub(super) async fn of_order(
     Ok(json(StatusCode::OK, &order.views(&app).collect::<Vec<_>>(), index))
 }
 
-/// `GET /api/users/me/tickets`: the signed tickets that the caller has bought or received and still holds, the newest
-/// order first. `limit` counts orders. Refunded tickets and those of cancelled shows are left out.
+/// `GET /api/users/me/tickets`: returns the signed tickets that the caller has bought or received and still holds, the
+/// newest order first. `limit` counts orders. Refunded tickets and those of cancelled shows are left out.
 #[utoipa::path(
     get, path = "/api/users/me/tickets", tag = "orders", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "The tickets of a page of orders", body = Vec<HeldView>))
@@ -246,7 +246,7 @@ pub(super) async fn held(State(app): State<App>, caller: Caller, listing: Listin
     Ok(listing.answer_page(&Page { rows, next: seen.value.next.clone() }, seen.index, |view| view))
 }
 
-/// `GET /api/users/me/tickets/:id`: one ticket that the caller holds. 404 for any other.
+/// `GET /api/users/me/tickets/:id`: returns one ticket that the caller holds. Returns 404 for any other.
 #[utoipa::path(
     get, path = "/api/users/me/tickets/{id}", tag = "orders", security(("session" = [])), params(ReadQuery),
     responses((status = 200, description = "The ticket", body = HeldView))

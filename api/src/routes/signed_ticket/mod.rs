@@ -114,8 +114,8 @@ fn is_paid(order: &Order) -> bool {
     matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded)
 }
 
-/// `GET /api/orders/:orderId/tickets/:file`: one signed ticket that the caller holds. `{ticket}.svg` is a QR code
-/// of the address at which anybody can check it. `{ticket}.jws` is a file to keep.
+/// `GET /api/orders/:orderId/tickets/:file`: returns one signed ticket that the caller holds. `{ticket}.svg` is a QR
+/// code of the URL at which anybody can verify it. `{ticket}.jws` is a file to keep.
 #[utoipa::path(
     get, path = "/api/orders/{id}/tickets/{file}", tag = "orders", security(("session" = [])),
     responses(

@@ -15,7 +15,7 @@ use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
 const BAD_TITLE: &str = "Title is required";
 
-/// A ticket as it is sent.
+/// A ticket to create or update.
 #[derive(Default, Deserialize, ToSchema)]
 #[schema(as = NewTicket, example = json!({"title": "Concert", "price": 19.99}))]
 #[serde(rename_all = "camelCase")]
@@ -29,7 +29,7 @@ pub struct TicketBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<CurrencyCode>)]
     currency: Raw<'a>,
-    /// The seller's own id of the ticket, up to 100 letters.
+    /// The seller's own id of the ticket, up to 100 characters.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     external_id: Raw<'a>,
@@ -51,12 +51,12 @@ pub struct TicketBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
-    /// Left out: the sale ends when the event begins.
+    /// If omitted, the sale ends when the event begins.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     sale_ends_at: Raw<'a>,
-    /// The time zone of the venue, such as `America/Los_Angeles`. Times without an offset are by its clocks. Left out
-    /// of a new ticket: the zone of the city in `venue`, or of the offset in `startsAt`.
+    /// The time zone of the venue, such as `America/Los_Angeles`. Times without an offset are in this zone. Default for
+    /// a new ticket: the zone of the city in `venue`, or of the offset in `startsAt`.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     time_zone: Raw<'a>,

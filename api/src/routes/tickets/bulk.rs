@@ -41,7 +41,7 @@ const BYTES_PER_ROW: usize = 512;
 /// Changes of tickets that are asked for at the same time.
 const EDITS_AT_ONCE: usize = 32;
 
-/// One line of a bulk answer.
+/// The result for one ticket of a bulk request.
 #[derive(Serialize, ToSchema)]
 #[schema(as = BulkLine)]
 #[serde(untagged)]
@@ -49,15 +49,15 @@ enum Line {
     Created {
         #[schema(value_type = EntityId)]
         id: TicketId,
-        /// `false`: it was there already, under the same external id.
+        /// `false`: a ticket with this external id already existed.
         created: bool,
-        /// Members in which the ticket that was there differed from the request.
+        /// The members in which the existing ticket differed from the request.
         #[serde(skip_serializing_if = "Vec::is_empty")]
         changes: Vec<&'static str>,
         /// `true`: the ticket was changed to match the request.
         #[serde(skip_serializing_if = "Option::is_none")]
         updated: Option<bool>,
-        /// Of the ticket that was there.
+        /// The status of the existing ticket.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<statuses::TicketStatus>)]
         status: Option<TicketStatus>,
@@ -68,10 +68,10 @@ enum Line {
     Refused {
         errors: Vec<Complaint>,
     },
-    /// It was only checked, and is valid.
+    /// The ticket was only validated, and is valid.
     Good {
         checked: bool,
-        /// Of the ticket that is there already, under the same external id.
+        /// The id of the existing ticket with the same external id.
         #[serde(skip_serializing_if = "Option::is_none")]
         #[schema(value_type = Option<EntityId>)]
         id: Option<TicketId>,
@@ -93,11 +93,12 @@ enum Line {
 pub struct BulkQuery {
     /// `true`: returns the result that each line would have, and changes nothing.
     check: Option<bool>,
-    /// `true`: changes known tickets to match the request. They are found by their external id.
+    /// `true`: updates existing tickets to match the request. They are found by their external id.
     update: Option<bool>,
 }
 
-/// `POST /api/tickets/bulk`: an array of tickets, each with its own result, in the same order.
+/// `POST /api/tickets/bulk`: creates many tickets. The body is an array, and each ticket gets its own result, in the
+/// same order.
 #[utoipa::path(
     post, path = "/api/tickets/bulk", tag = "tickets", security(("session" = [])), params(IdempotencyParam, BulkQuery),
     request_body = Vec<TicketBody>,

@@ -23,15 +23,15 @@ use crate::wire::shapes::Problem;
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct ListQuery {
-    /// The beginnings of words on the ticket.
+    /// Prefixes of words on the ticket.
     q: Option<String>,
     /// A seller's id, or `me`: all tickets of the caller, whatever their status. Other filters do not apply to them.
     seller: Option<String>,
-    /// The whole name of an event, in any case.
+    /// The exact name of an event, case-insensitive.
     event: Option<String>,
-    /// The lowest price. Without `currency`, it counts in the currency of each ticket.
+    /// The minimum price. Without `currency`, it is compared in each ticket's own currency.
     min_price: Option<String>,
-    /// The highest price.
+    /// The maximum price.
     max_price: Option<String>,
     /// An ISO 4217 code, such as `USD`.
     currency: Option<String>,
@@ -62,12 +62,13 @@ impl ListQuery {
     }
 }
 
-/// `GET /api/tickets`: the tickets that can be bought now, except those of organised shows. `seller=me` lists the caller's own, whatever their status.
-/// With `limit` or `cursor` the answer is one page. Without both it has up to 1,000 tickets, in the order of creation.
+/// `GET /api/tickets`: returns the tickets that can be bought now, except those of organised shows. `seller=me` lists
+/// the caller's own, whatever their status. With `limit` or `cursor` the response is one page. Without both it has up
+/// to 1,000 tickets, in the order of creation.
 #[utoipa::path(
     get, path = "/api/tickets", tag = "tickets", security((), ("session" = [])), params(ListQuery, PageQuery),
     responses(
-        (status = 200, description = "Done", body = Vec<TicketView>),
+        (status = 200, description = "The tickets", body = Vec<TicketView>),
         (status = 401, description = "`seller=me`, and nobody is signed in", body = Problem),
         (status = 403, description = "`seller=me`, and the API key does not have the scope `read`", body = Problem),
     )

@@ -63,8 +63,8 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(relist))
 }
 
-/// `POST /api/tickets`: creates a ticket for sale. If the caller has a ticket with the same `externalId`, the answer is
-/// that ticket, unchanged.
+/// `POST /api/tickets`: creates a ticket for sale. If the caller has a ticket with the same `externalId`, the response
+/// is that ticket, unchanged.
 #[utoipa::path(
     post, path = "/api/tickets", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     request_body = TicketBody,
@@ -90,15 +90,16 @@ pub async fn create(
     Ok(located(answer(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
 }
 
-/// `PUT /api/tickets/:id`: changes the title or price. Without any details, these stay as they are. Otherwise those
-/// that are missing or `null` are removed. While a buyer has the ticket, everything but its price can be corrected.
+/// `PUT /api/tickets/:id`: updates a ticket. If the request has no details, only the title and the price change.
+/// Otherwise details that are omitted or `null` are removed. While a buyer has the ticket, everything but its price can
+/// be corrected.
 #[utoipa::path(
     put, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])),
     params(IdempotencyParam, IfMatchParam), request_body = TicketBody,
     responses(
-        (status = 200, description = "Done", body = TicketView),
-        (status = 410, description = "Taken off sale", body = Problem),
-        (status = 412, description = "Changed meanwhile", body = Problem),
+        (status = 200, description = "The updated ticket", body = TicketView),
+        (status = 410, description = "A ticket was taken off sale", body = Problem),
+        (status = 412, description = "The version in If-Match is stale", body = Problem),
     )
 )]
 pub async fn edit(
@@ -126,7 +127,7 @@ pub async fn edit(
     post, path = "/api/tickets/{id}/relist", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
     request_body = RelistBody,
     responses(
-        (status = 200, description = "Done", body = TicketView),
+        (status = 200, description = "The relisted ticket", body = TicketView),
         (status = 409, description = "It is on sale, or a buyer has it", body = Problem),
     )
 )]
@@ -149,14 +150,14 @@ pub async fn relist(
     answer(&app, &caller, StatusCode::OK, &done).await
 }
 
-/// `PUT /api/tickets/:id/next-price` `{price}`: sets a price that takes effect at the next release, or at once if
+/// `PUT /api/tickets/:id/next-price` `{price}`: sets a price that takes effect at the next release, or immediately if
 /// nobody holds the ticket. `{"price": null}` cancels it.
 #[utoipa::path(
     put, path = "/api/tickets/{id}/next-price", tag = "tickets", security(("session" = [])),
     params(IdempotencyParam), request_body = NextPrice,
     responses(
-        (status = 200, description = "Done", body = TicketView),
-        (status = 410, description = "Taken off sale", body = Problem),
+        (status = 200, description = "The updated ticket", body = TicketView),
+        (status = 410, description = "A ticket was taken off sale", body = Problem),
     )
 )]
 pub async fn schedule_price(
@@ -186,11 +187,11 @@ pub async fn schedule_price(
     ticket_answer(&app, &caller, StatusCode::OK, ticket, &done).await
 }
 
-/// `DELETE /api/tickets/:id`: takes the ticket off sale. If a buyer holds it, this happens at its release. Answers with
-/// the ticket.
+/// `DELETE /api/tickets/:id`: takes the ticket off sale. If a buyer holds it, this happens at its release. Returns the
+/// ticket.
 #[utoipa::path(
     delete, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
-    responses((status = 200, description = "Done", body = TicketView))
+    responses((status = 200, description = "The ticket", body = TicketView))
 )]
 pub async fn withdraw(
     State(app): State<App>,
@@ -262,11 +263,14 @@ fn ticket_held(state: &Ledger, id: TicketId) -> Result<Option<(Ticket, Option<u6
     Ok(Some((ticket, held_until_ms)))
 }
 
-/// `GET /api/tickets/:id`: one ticket.
+/// `GET /api/tickets/:id`: returns one ticket.
 #[utoipa::path(
     get, path = "/api/tickets/{id}", tag = "tickets", security((), ("session" = [])),
     params(ReadQuery, IfNoneMatchParam),
-    responses((status = 200, description = "Done", body = TicketView), (status = 304, description = "Not changed"))
+    responses(
+        (status = 200, description = "The ticket", body = TicketView),
+        (status = 304, description = "Not modified"),
+    )
 )]
 pub async fn show(
     State(app): State<App>,

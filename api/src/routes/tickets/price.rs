@@ -122,7 +122,7 @@ impl PriceRange {
 #[derive(Deserialize, ToSchema)]
 #[schema(as = Relisting)]
 pub struct RelistBody<'a> {
-    /// Left out: the price that the ticket had.
+    /// If omitted, the ticket keeps its previous price.
     #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     price: Raw<'a>,

@@ -16,7 +16,7 @@ use crate::extract::session::Caller;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::statuses;
 
-/// A ticket on the wire.
+/// A ticket.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Ticket)]
 #[serde(rename_all = "camelCase")]
@@ -37,7 +37,7 @@ pub struct TicketView<'a> {
     status: TicketStatus,
     /// Buyers in the line for it.
     line_length: u32,
-    /// The end of the present lock or offer, unless it is extended. Lists do not have it.
+    /// The end of the current lock or offer, unless it is extended. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     reserved_until: Option<Rfc3339>,
@@ -52,10 +52,10 @@ pub struct TicketView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     next_price: Option<Price>,
-    /// The seller's own id of the ticket. Only the seller reads it.
+    /// The seller's own id of the ticket. Only the seller sees it.
     #[serde(skip_serializing_if = "Option::is_none")]
     external_id: Option<&'a str>,
-    /// Missing if the ticket has no event name or no start.
+    /// Absent if the ticket has no event name or no start.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     show_id: Option<ShowId>,
@@ -67,7 +67,7 @@ pub struct TicketView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     resale_of: Option<TicketId>,
-    /// The ticket that has taken this one's seat in a resale. This one is retired for good.
+    /// The ticket that has taken this one's seat in a resale. This one is retired permanently.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     resold_as: Option<TicketId>,
@@ -99,7 +99,7 @@ pub struct TicketView<'a> {
     /// `true`: nobody can lock the ticket any more. `saleEndsAt` has passed, or the event has begun.
     #[serde(skip_serializing_if = "Option::is_none")]
     sale_ended: Option<bool>,
-    /// `true`: the ticket is off sale because its buyer got the money back.
+    /// `true`: the ticket is off sale because it was refunded.
     #[serde(skip_serializing_if = "Option::is_none")]
     refunded: Option<bool>,
     #[schema(value_type = Time)]

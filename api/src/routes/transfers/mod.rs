@@ -89,7 +89,7 @@ async fn offer(
     Ok(located(response, &format!("/api/transfers/{transfer}")))
 }
 
-/// `GET /api/transfers/:id`: a transfer that the caller has offered. While it is open, it has its link.
+/// `GET /api/transfers/:id`: returns a transfer that the caller has offered. While it is open, it has its link.
 #[utoipa::path(
     get, path = "/api/transfers/{id}", tag = "orders", security(("session" = [])),
     params(ReadQuery), responses((status = 200, description = "The transfer", body = TransferView))
@@ -109,7 +109,7 @@ async fn show(
     Ok(json(StatusCode::OK, &found.view(&app, Some(user), seen.now_ms), seen.index))
 }
 
-/// `DELETE /api/transfers/:id`: takes the caller's open transfer back, so that its link no longer works.
+/// `DELETE /api/transfers/:id`: cancels the caller's open transfer, so that its link no longer works.
 #[utoipa::path(
     delete, path = "/api/transfers/{id}", tag = "orders", security(("session" = [])),
     params(IdempotencyParam),
@@ -145,7 +145,8 @@ fn token(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
     complaints.require(fields::text(raw), "token", "Send the token of the transfer's link").map(String::from)
 }
 
-/// `POST /api/transfers/preview`: the transfer that a token names, whatever its status. It changes nothing.
+/// `POST /api/transfers/preview`: returns the transfer that a token identifies, whatever its status. It changes
+/// nothing.
 #[utoipa::path(
     post, path = "/api/transfers/preview", tag = "orders",
     security((), ("session" = [])), request_body = OpenedTransferLink,

@@ -136,13 +136,13 @@ pub(super) struct TransferView<'a> {
     #[schema(value_type = EntityId)]
     id: TransferId,
     status: Status,
-    /// Missing if the caller has neither sent nor accepted it.
+    /// Absent if the caller has neither sent nor accepted it.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<Role>,
     #[schema(value_type = Time)]
     expires_at: Rfc3339,
     tickets: Vec<OfferedTicket<'a>>,
-    /// The address to which the link is sent. Only the sender of an open transfer reads it, like the next two.
+    /// The email address to which the link is sent. Only the sender of an open transfer sees it, as with the next two.
     #[serde(skip_serializing_if = "Option::is_none")]
     email: Option<&'a str>,
     /// Whoever has it can take the tickets.

@@ -40,9 +40,9 @@ pub(super) struct AccountView<'a> {
     #[schema(value_type = EntityId)]
     id: UserId,
     email: &'a str,
-    /// The user has confirmed the address.
+    /// Whether the email address is verified.
     verified: bool,
-    /// Of `buyer`, `seller`, `operator-read` and `operator-admin`.
+    /// Any of `buyer`, `seller`, `operator-read` and `operator-admin`.
     roles: Vec<&'static str>,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
@@ -81,10 +81,13 @@ pub(super) fn account_of(state: &Ledger, id: UserId) -> Result<Option<(User, Per
     Ok(query::user(state, id)?.zip(query::personal(state, id)?))
 }
 
-/// `GET /api/users/me`: the caller's account.
+/// `GET /api/users/me`: returns the caller's account.
 #[utoipa::path(
     get, path = "/api/users/me", tag = "users", security(("session" = [])), params(IfNoneMatchParam),
-    responses((status = 200, description = "Done", body = AccountView), (status = 304, description = "Not changed"))
+    responses(
+        (status = 200, description = "The account", body = AccountView),
+        (status = 304, description = "Not modified"),
+    )
 )]
 pub async fn show(State(app): State<App>, caller: Caller, headers: HeaderMap) -> Result<Response, ApiError> {
     let id = caller.signed_in.user;
@@ -96,11 +99,11 @@ pub async fn show(State(app): State<App>, caller: Caller, headers: HeaderMap) ->
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct EmailChange<'a> {
-    /// The new address.
+    /// The new email address.
     #[serde(borrow)]
     #[schema(value_type = String)]
     email: Raw<'a>,
-    /// The present password.
+    /// The current password.
     #[serde(borrow)]
     #[schema(value_type = String)]
     password: Raw<'a>,
@@ -110,11 +113,11 @@ impl Members for EmailChange<'_> {
     const KNOWN: &'static [&'static str] = &["email", "password"];
 }
 
-/// `PUT /api/users/me/email`: changes the address. It has to be verified again.
+/// `PUT /api/users/me/email`: changes the email address. The new one must be verified.
 #[utoipa::path(
     put, path = "/api/users/me/email", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = EmailChange,
-    responses((status = 200, description = "Done", body = AccountView))
+    responses((status = 200, description = "The updated account", body = AccountView))
 )]
 pub async fn change_email(
     State(app): State<App>,
@@ -141,7 +144,7 @@ pub async fn change_email(
 #[derive(Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct PasswordChange<'a> {
-    /// The present password.
+    /// The current password.
     #[serde(borrow)]
     #[schema(value_type = String)]
     password: Raw<'a>,
@@ -159,7 +162,7 @@ impl Members for PasswordChange<'_> {
 #[utoipa::path(
     put, path = "/api/users/me/password", tag = "users", security(("session" = [])), params(IdempotencyParam),
     request_body = PasswordChange,
-    responses((status = 200, description = "Done"))
+    responses((status = 200, description = "The password is changed"))
 )]
 pub async fn change_password(
     State(app): State<App>,
@@ -226,7 +229,7 @@ async fn superseded(app: &App, headers: &HeaderMap, has_key: bool, error: ApiErr
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct Erasure<'a> {
-    /// The present password.
+    /// The current password.
     #[serde(borrow)]
     #[schema(value_type = String)]
     password: Raw<'a>,
@@ -236,12 +239,12 @@ impl Members for Erasure<'_> {
     const KNOWN: &'static [&'static str] = &["password"];
 }
 
-/// `DELETE /api/users/me`: ends the account. Its address and password are deleted, live orders are cancelled.
-/// Purchases and sales stay, under an id that names nobody.
+/// `DELETE /api/users/me`: erases the account. Its email address and password are deleted, and its live orders are
+/// cancelled. Purchases and sales remain, under an anonymous id.
 #[utoipa::path(
     delete, path = "/api/users/me", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = Erasure,
-    responses((status = 204, description = "Done"))
+    responses((status = 204, description = "The account is erased"))
 )]
 pub async fn erase(
     State(app): State<App>,

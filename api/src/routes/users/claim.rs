@@ -53,7 +53,7 @@ impl Members for Claim<'_> {
 #[utoipa::path(
     post, path = "/api/users/claim-operator", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = Claim,
-    responses((status = 200, description = "Done", body = AccountView))
+    responses((status = 200, description = "The account, with its new role", body = AccountView))
 )]
 pub async fn claim_operator(
     State(app): State<App>,

@@ -39,7 +39,7 @@ struct Link {
     request: RequestId,
 }
 
-/// A link for a mail.
+/// A link for an email.
 pub struct MailedLink {
     pub purpose: entities::Purpose,
     pub url: String,
@@ -72,11 +72,11 @@ impl Members for LostPassword<'_> {
     const KNOWN: &'static [&'static str] = &["email"];
 }
 
-/// `POST /api/users/reset`: sends a mail with a link to choose a new password. The answer does not reveal whether the
-/// address has an account.
+/// `POST /api/users/reset`: sends an email with a link to choose a new password. The response does not reveal whether
+/// the address has an account.
 #[utoipa::path(
     post, path = "/api/users/reset", tag = "users", params(IfMatchParam), request_body = LostPassword,
-    responses((status = 202, description = "If there is such an account, a mail is on its way"))
+    responses((status = 202, description = "An email is queued if the account exists"))
 )]
 pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
@@ -98,7 +98,7 @@ pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: Jso
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct NewPassword<'a> {
-    /// The token of the mailed link.
+    /// The token of the emailed link.
     #[serde(borrow)]
     #[schema(value_type = String)]
     token: Raw<'a>,
@@ -111,10 +111,10 @@ impl Members for NewPassword<'_> {
     const KNOWN: &'static [&'static str] = &["token", "password"];
 }
 
-/// `POST /api/users/reset/confirm`: sets a new password with the token of the mail. All sessions end.
+/// `POST /api/users/reset/confirm`: sets a new password with the token of the email. All sessions end.
 #[utoipa::path(
     post, path = "/api/users/reset/confirm", tag = "users", params(IfMatchParam), request_body = NewPassword,
-    responses((status = 200, description = "Done"))
+    responses((status = 200, description = "The password is set"))
 )]
 pub async fn reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     let (token, password) = {
@@ -132,10 +132,10 @@ pub async fn reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -
     used(app.propose(Actor::Anonymous, None, command).await?)
 }
 
-/// `POST /api/users/me/verification`: sends a mail that confirms the caller's address.
+/// `POST /api/users/me/verification`: sends an email that confirms the caller's address.
 #[utoipa::path(
     post, path = "/api/users/me/verification", tag = "users", security(("session" = [])), params(IfMatchParam),
-    responses((status = 202, description = "A mail is on its way, unless the address is verified already"))
+    responses((status = 202, description = "An email is queued, unless the address is already verified"))
 )]
 pub async fn ask_for_verification(
     State(app): State<App>,
@@ -148,7 +148,7 @@ pub async fn ask_for_verification(
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct Verification<'a> {
-    /// The token of the mailed link.
+    /// The token of the emailed link.
     #[serde(borrow)]
     #[schema(value_type = String)]
     token: Raw<'a>,
@@ -158,10 +158,10 @@ impl Members for Verification<'_> {
     const KNOWN: &'static [&'static str] = &["token"];
 }
 
-/// `POST /api/users/verify`: confirms the address with the token of the mail.
+/// `POST /api/users/verify`: confirms the address with the token of the email.
 #[utoipa::path(
     post, path = "/api/users/verify", tag = "users", params(IfMatchParam), request_body = Verification,
-    responses((status = 200, description = "Done"))
+    responses((status = 200, description = "The email address is verified"))
 )]
 pub async fn verify(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     let token = {

@@ -17,7 +17,7 @@ use crate::wire::fields::Members;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
-/// A user's choice of emails.
+/// A user's email preferences.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = EmailChoices)]
 #[serde(rename_all = "camelCase")]
@@ -30,21 +30,21 @@ impl Members for ChoicesView {
     const KNOWN: &'static [&'static str] = &["dailySalesSummary"];
 }
 
-/// `GET /api/users/me/emails`: the emails that the caller has chosen.
+/// `GET /api/users/me/emails`: returns the caller's email preferences.
 #[utoipa::path(
     get, path = "/api/users/me/emails", tag = "users", security(("session" = [])), params(ReadQuery),
-    responses((status = 200, description = "The choices", body = ChoicesView))
+    responses((status = 200, description = "The preferences", body = ChoicesView))
 )]
 pub async fn show(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
     let seen = app.read(freshness, |state| query::summary_choice(state, caller.signed_in.user)).await?;
     Ok(json(StatusCode::OK, &ChoicesView { daily_sales_summary: seen.value.is_some() }, seen.index))
 }
 
-/// `PUT /api/users/me/emails`: chooses the caller's emails. Ending the daily summary sends the open one at once. Since
-/// version 6 of the cluster.
+/// `PUT /api/users/me/emails`: sets the caller's email preferences. Turning off the daily summary sends the pending one
+/// immediately. Requires cluster version 6.
 #[utoipa::path(
     put, path = "/api/users/me/emails", tag = "users", security(("session" = [])), params(IdempotencyParam),
-    request_body = ChoicesView, responses((status = 200, description = "The choices", body = ChoicesView))
+    request_body = ChoicesView, responses((status = 200, description = "The preferences", body = ChoicesView))
 )]
 pub async fn choose(
     State(app): State<App>,

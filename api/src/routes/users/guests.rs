@@ -77,8 +77,8 @@ impl Members for NewGuest {
     const KNOWN: &'static [&'static str] = &["withToken"];
 }
 
-/// `POST /api/users/guest`: begins a session without an account. A guest has one live order at a time, and sends `email`
-/// with their first payment.
+/// `POST /api/users/guest`: starts a guest session, which needs no account. A guest has one live order at a time, and
+/// sends `email` with their first payment.
 #[utoipa::path(
     post, path = "/api/users/guest", tag = "users", params(IfMatchParam), request_body = Option<NewGuest>,
     responses(
@@ -108,7 +108,8 @@ impl Members for OpenedGuestLink<'_> {
     const KNOWN: &'static [&'static str] = &["token", "withToken"];
 }
 
-/// `POST /api/users/guest/link`: begins a guest's session with the token of their emailed link. It proves the address.
+/// `POST /api/users/guest/link`: starts a guest session from the token in the guest's emailed link. This verifies the
+/// email address.
 #[utoipa::path(
     post, path = "/api/users/guest/link", tag = "users", params(IfMatchParam), request_body = OpenedGuestLink,
     responses((status = 200, description = "The guest", body = UserView))
@@ -140,8 +141,8 @@ impl Members for GuestClaim<'_> {
     const KNOWN: &'static [&'static str] = &["password"];
 }
 
-/// `POST /api/users/guest/claim`: makes the guest an account, or moves their purchases to an existing one. Only the
-/// session that the emailed link began may do this.
+/// `POST /api/users/guest/claim`: turns the guest into an account, or moves their purchases to an existing one. Only a
+/// session that was started from the emailed link may do this.
 #[utoipa::path(
     post, path = "/api/users/guest/claim", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = GuestClaim,

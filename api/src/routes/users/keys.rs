@@ -37,11 +37,11 @@ pub(super) struct KeyView<'a> {
     #[schema(value_type = EntityId)]
     id: ApiKeyId,
     name: &'a str,
-    /// Of `read`, `sell` and `buy`.
+    /// Any of `read`, `sell` and `buy`.
     scopes: Vec<&'static str>,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
-    /// The token for `Authorization: Bearer`. Only the answer that creates the key has it.
+    /// The token for `Authorization: Bearer`. Only the response that creates the key has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<String>,
 }
@@ -54,7 +54,7 @@ impl<'a> KeyView<'a> {
     }
 }
 
-/// The values of a new API key.
+/// The fields of a new API key.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewApiKey, example = json!({"name": "Box office", "scopes": ["read", "sell"]}))]
 pub(super) struct NewKey<'a> {
@@ -62,8 +62,8 @@ pub(super) struct NewKey<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     name: Raw<'a>,
-    /// `read`: the user's tickets, orders and sales. `sell`: creates and changes tickets, and lets their holders in.
-    /// `buy`: places and pays orders, and asks for refunds. Door codes need both `read` and `buy`.
+    /// `read`: the user's tickets, orders and sales. `sell`: creates and changes tickets, and admits their holders.
+    /// `buy`: places and pays orders, and requests refunds. Door codes need both `read` and `buy`.
     #[serde(default)]
     scopes: Vec<String>,
     /// The caller's password. It is checked if it is sent.
@@ -91,12 +91,12 @@ impl NewKey<'_> {
     }
 }
 
-/// `GET /api/users/me/keys`: the caller's API keys, oldest first, without their tokens. 409 while the cluster is at
-/// version 1, which knows no keys.
+/// `GET /api/users/me/keys`: returns the caller's API keys, oldest first, without their tokens. Returns 409 at cluster
+/// version 1, which has no API keys.
 #[utoipa::path(
     get, path = "/api/users/me/keys", tag = "users", security(("session" = [])),
     responses(
-        (status = 200, description = "Done", body = Vec<KeyView>),
+        (status = 200, description = "The API keys", body = Vec<KeyView>),
         (status = 409, description = "An operator has to raise the cluster's version first", body = Problem),
     )
 )]
@@ -113,14 +113,14 @@ pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, Ap
     Ok(json(StatusCode::OK, &views, seen.index))
 }
 
-/// `POST /api/users/me/keys`: creates an API key, by which a program acts for the caller. Only this answer contains its
-/// token. No key can change accounts, passwords, roles or keys.
+/// `POST /api/users/me/keys`: creates an API key, with which a client acts for the caller. Only this response contains
+/// its token. No key can change accounts, passwords, roles or keys.
 #[utoipa::path(
     post, path = "/api/users/me/keys", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = NewKey,
     responses(
         (status = 201, description = "The key, with its token", body = KeyView),
-        (status = 409, description = "The caller has as many keys as they may", body = Problem),
+        (status = 409, description = "The caller has reached the limit of API keys", body = Problem),
     )
 )]
 pub async fn create(
@@ -144,7 +144,7 @@ pub async fn create(
     Ok(json(StatusCode::CREATED, &KeyView::new(id, &key, Some(token)), done.index))
 }
 
-/// `DELETE /api/users/me/keys/:id`: revokes an API key. Requests with its token are refused from then on.
+/// `DELETE /api/users/me/keys/:id`: revokes an API key. Requests with its token are rejected from then on.
 #[utoipa::path(
     delete, path = "/api/users/me/keys/{id}", tag = "users", security(("session" = [])), params(IfMatchParam),
     responses((status = 204, description = "Revoked"))

@@ -38,7 +38,7 @@ pub(super) struct Keys {
     keys: Vec<Key>,
 }
 
-/// `GET /.well-known/jwks.json`: the public keys under which session tokens count, of all nodes.
+/// `GET /.well-known/jwks.json`: returns the public keys that verify session tokens, for all nodes.
 #[utoipa::path(
     get, path = "/.well-known/jwks.json", tag = "users",
     responses((status = 200, description = "The keys of all nodes that are not retired", body = Keys))
@@ -47,7 +47,7 @@ pub async fn of_sessions(State(app): State<App>) -> Result<Response, ApiError> {
     answer(&app, |key| key.retired_ms.is_none()).await
 }
 
-/// `GET /.well-known/ticket-keys.json`: the public keys under which signed tickets are valid, retired ones included.
+/// `GET /.well-known/ticket-keys.json`: returns the public keys that verify signed tickets, including retired ones.
 #[utoipa::path(
     get, path = "/.well-known/ticket-keys.json", tag = "users",
     responses((status = 200, description = "All keys that nodes have signed with", body = Keys))

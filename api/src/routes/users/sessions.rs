@@ -29,22 +29,22 @@ pub(super) struct SessionView {
     id: SessionId,
     #[schema(value_type = Time)]
     created_at: Rfc3339,
-    /// When it was last used, to within half of a token's life.
+    /// When it was last used, to within half of a token's lifetime.
     #[schema(value_type = Time)]
     refreshed_at: Rfc3339,
     #[schema(value_type = Time)]
     expires_at: Rfc3339,
-    /// The program that signed in, such as `Firefox on Linux`; empty if unknown.
+    /// The client that signed in, such as `Firefox on Linux`; empty if unknown.
     device: String,
     /// The session of this request.
     current: bool,
 }
 
-/// `GET /api/users/me/sessions`: the caller's sessions, newest first. The policy bounds their number, so there are no
-/// pages.
+/// `GET /api/users/me/sessions`: returns the caller's sessions, newest first. The policy bounds their number, so the
+/// list is not paginated.
 #[utoipa::path(
     get, path = "/api/users/me/sessions", tag = "users", security(("session" = [])),
-    responses((status = 200, description = "Done", body = Vec<SessionView>))
+    responses((status = 200, description = "The sessions", body = Vec<SessionView>))
 )]
 pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;
@@ -60,10 +60,10 @@ pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, Ap
     Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), seen.index))
 }
 
-/// `DELETE /api/users/me/sessions/:id`: ends one of the caller's sessions. 204 also if it is over already.
+/// `DELETE /api/users/me/sessions/:id`: ends one of the caller's sessions. Also returns 204 if it has already ended.
 #[utoipa::path(
     delete, path = "/api/users/me/sessions/{id}", tag = "users", security(("session" = [])), params(IfMatchParam),
-    responses((status = 204, description = "Done"))
+    responses((status = 204, description = "The session has ended"))
 )]
 pub async fn revoke(
     State(app): State<App>,
@@ -79,10 +79,10 @@ pub async fn revoke(
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
-/// `DELETE /api/users/me/sessions`: ends all sessions of the caller, including the present one.
+/// `DELETE /api/users/me/sessions`: ends all sessions of the caller, including the current one.
 #[utoipa::path(
     delete, path = "/api/users/me/sessions", tag = "users", security(("session" = [])), params(IfMatchParam),
-    responses((status = 204, description = "Done"))
+    responses((status = 204, description = "All sessions have ended"))
 )]
 pub async fn revoke_all(State(app): State<App>, caller: Caller, headers: HeaderMap) -> Result<Response, ApiError> {
     let SignedIn { user, session: present, .. } = caller.signed_in;

@@ -37,8 +37,8 @@ pub(super) struct Credentials<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     password: Raw<'a>,
-    /// `true`: the token is in the answer's body, and no cookie is set. For programs, and for scripts of other sites,
-    /// where some browsers keep no cookie of this one.
+    /// `true`: the token is in the response's body, and no cookie is set. For API clients, and for cross-site scripts,
+    /// since some browsers block third-party cookies.
     #[serde(default, rename = "withToken")]
     with_token: bool,
 }
@@ -106,12 +106,12 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
     }
 }
 
-/// `POST /api/users/signin`: signs in. An unknown address and a wrong password get the same answer, after the same
+/// `POST /api/users/signin`: signs in. An unknown address and a wrong password get the same response, after the same
 /// time.
 #[utoipa::path(
     post, path = "/api/users/signin", tag = "users", params(IfMatchParam), request_body = Credentials,
     responses(
-        (status = 200, description = "Done", body = UserView),
+        (status = 200, description = "The caller is signed in", body = UserView),
         (status = 403, description = "The account is banned", body = Problem),
     )
 )]
@@ -155,10 +155,10 @@ pub(super) struct Refreshed {
     token: Option<String>,
 }
 
-/// `POST /api/users/refresh`: returns a fresh token for a session that holds, even if the old token has expired.
+/// `POST /api/users/refresh`: returns a fresh token for a valid session, even if the old token has expired.
 #[utoipa::path(
     post, path = "/api/users/refresh", tag = "users", security(("session" = [])), params(IfMatchParam),
-    responses((status = 200, description = "Done", body = Refreshed))
+    responses((status = 200, description = "The token is refreshed", body = Refreshed))
 )]
 pub async fn refresh(State(app): State<App>, headers: HeaderMap) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
@@ -170,7 +170,7 @@ pub async fn refresh(State(app): State<App>, headers: HeaderMap) -> Result<Respo
     Ok(if is_in_body { response } else { with_session(&app, response, session) })
 }
 
-/// `POST /api/users/signout`: deletes the cookie, and ends the session. 503 if the session could not be ended.
+/// `POST /api/users/signout`: deletes the cookie, and ends the session. Returns 503 if the session could not be ended.
 #[utoipa::path(
     post, path = "/api/users/signout", tag = "users", security((), ("session" = [])), params(IfMatchParam),
     responses((status = 200, description = "The cookie is deleted"))
@@ -192,11 +192,11 @@ struct Current<'a> {
     #[schema(value_type = EntityId)]
     id: UserId,
     email: &'a str,
-    /// When the token was issued, in seconds since the Unix epoch. For an API key, the present time.
+    /// When the token was issued, in seconds since the Unix epoch. For an API key, the current time.
     iat: u64,
-    /// Of `buyer`, `seller`, `operator-read` and `operator-admin`.
+    /// Any of `buyer`, `seller`, `operator-read` and `operator-admin`.
     roles: Vec<&'static str>,
-    /// The user has confirmed the address.
+    /// Whether the email address is verified.
     verified: bool,
     /// Present and true for a guest, whose `email` is empty until they pay.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -210,7 +210,7 @@ pub(super) struct Body<'a> {
     current_user: Option<Current<'a>>,
 }
 
-/// `GET /api/users/currentuser`: the signed-in user, or null.
+/// `GET /api/users/currentuser`: returns the signed-in user, or null.
 #[utoipa::path(
     get, path = "/api/users/currentuser", tag = "users", security((), ("session" = [])),
     responses((status = 200, description = "The signed-in user, or null", body = Body))

@@ -28,7 +28,7 @@ const SOMETHING_WRONG: &str = "Something went wrong";
 const NOT_AUTHORIZED: &str = "Not authorized";
 const NOT_FOUND: &str = "Not Found";
 
-/// One fault of a request.
+/// One error in a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Complaint {
     pub message: Cow<'static, str>,

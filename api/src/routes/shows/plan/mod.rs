@@ -43,11 +43,11 @@ const COMPARED_PER_ROW: usize = 100;
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct PlanQuery {
-    /// `true`: returns how the plan is read and what it would add, and changes nothing.
+    /// `true`: returns how the plan is interpreted and what it would add, and changes nothing.
     check: Option<bool>,
 }
 
-/// How much of a plan the show has.
+/// The progress of a plan import.
 #[derive(Serialize, ToSchema)]
 #[schema(as = PlanProgress)]
 struct Progress {
@@ -61,12 +61,12 @@ struct Progress {
     categories: Vec<CategorySeats>,
     /// Rows whose numbering needs `confirmNumbering` or `numbering`.
     questions: Vec<String>,
-    /// Decisions of the reader that a person should see.
+    /// Assumptions of the parser that a person should review.
     notes: Vec<String>,
     /// With `check`: the seats of each row.
     #[serde(skip_serializing_if = "Option::is_none")]
     rows: Option<Vec<RowSeats>>,
-    /// With `check` of a file: the plan as it was read, in a short form that can be sent as `text`.
+    /// With `check` of a file: the plan as it was parsed, in a short form that can be sent as `text`.
     #[serde(skip_serializing_if = "Option::is_none")]
     text: Option<String>,
 }
@@ -92,11 +92,11 @@ struct RowSeats {
 }
 
 /// `POST /api/shows/:id/plan`: adds the seats of a plan file, or copies the categories and seats of another show. A
-/// plan with a fault changes nothing. One request adds up to 10,000 seats: repeat it while `left` is above 0.
+/// plan with an error changes nothing. One request adds up to 10,000 seats: repeat it while `left` is above 0.
 #[utoipa::path(
     post, path = "/api/shows/{id}/plan", tag = "shows", security(("session" = [])), params(PlanQuery, IfMatchParam),
     request_body = PlanBody,
-    responses((status = 200, description = "How much of the plan the show has", body = Progress))
+    responses((status = 200, description = "The progress of the import", body = Progress))
 )]
 pub async fn import(
     State(app): State<App>,

@@ -26,7 +26,7 @@ pub struct PlanBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     text: Raw<'a>,
-    /// A file of up to 5 MB, also an Excel workbook, in either alphabet of base64.
+    /// A file of up to 5 MB, which may be an Excel workbook, in standard or URL-safe base64.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     base64: Raw<'a>,
@@ -38,7 +38,7 @@ pub struct PlanBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     numbering: Raw<'a>,
-    /// `true`: accepts the reading of the rows in `questions`.
+    /// `true`: accepts the interpretation of the rows in `questions`.
     #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     confirm_numbering: Raw<'a>,
