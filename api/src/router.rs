@@ -93,5 +93,6 @@ async fn no_route() -> ApiError {
 /// Answers methods that a known path does not take. The status is that of the original application, which has no 405.
 /// The code distinguishes the case, and axum adds `Allow` with the path's methods.
 async fn no_method() -> ApiError {
-    ApiError::not_found("method_not_allowed").detail("This path does not take this method; Allow lists those it takes")
+    ApiError::not_found("method_not_allowed")
+        .detail("This path does not support this method; Allow lists those that it does")
 }

@@ -49,7 +49,7 @@ impl Slots {
         if taken.streams >= self.streams_max {
             return Err(ApiError::undone(
                 "too_many_streams",
-                "This node has no free stream; try another node, or later",
+                "This node has reached its limit of streams; try another node, or later",
             ));
         }
         if let Some(address) = address {

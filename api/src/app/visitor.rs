@@ -89,15 +89,14 @@ impl TrustedProxies {
         if is_shared && SHARED_LIMIT.is_due(now_s) {
             if is_unnamed {
                 tracing::warn!(
-                    "visitors whom a trusted proxy does not name clearly have reached a limit that they share; let the \
-                     proxy write their addresses into X-Forwarded-For, and remove a Forwarded header that it does not \
-                     write itself"
+                    "clients whose address a trusted proxy does not forward have reached their shared rate limit; \
+                     make the proxy write X-Forwarded-For, and strip any Forwarded header that it does not write itself"
                 );
             } else {
                 tracing::warn!(
                     %peer,
-                    "an address that passes on others' requests has reached a limit; if it is your proxy's, name it in \
-                     --trusted-proxies, so that each visitor has their own limits"
+                    "an address that forwards requests has reached a rate limit; if it is your proxy, \
+                     add it to --trusted-proxies, so that each client has its own limits"
                 );
             }
         }

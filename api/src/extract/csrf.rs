@@ -80,7 +80,7 @@ pub async fn check(app: &App, identity: &Identity, headers: &HeaderMap, token: &
                 tracing::warn!(
                     host,
                     public_url = address,
-                    "a form was refused because its visitor is not at the address of --public-url"
+                    "rejected a form: the client's host differs from --public-url"
                 );
             }
             Err(ApiError::forbidden("wrong_address", format!("This service is to be reached at {address}")))
@@ -118,7 +118,7 @@ pub fn same_site(app: &App, parts: &Parts) -> Result<(), ApiError> {
             origin,
             host,
             public_url,
-            "a write was refused because its page seems to be of another site; if visitors reach this service at that origin, \
+            "rejected a cross-site write; if visitors reach this service at that origin, \
              start the node with --public-url"
         );
     }

@@ -150,12 +150,12 @@ pub fn freshness(
     };
     if let Some(text) = min_index {
         let index =
-            text.parse().map_err(|_| ApiError::bad_field("min-index", "invalid", "min-index is a log index"))?;
+            text.parse().map_err(|_| ApiError::bad_field("min-index", "invalid", "min-index must be a log index"))?;
         return Ok(Consistency::AtLeast(index));
     }
     match consistency {
         None | Some("linearizable") => Ok(Consistency::Linearizable),
         Some("stale") => Ok(Consistency::Stale),
-        Some(_) => Err(ApiError::bad_field("consistency", "invalid", "consistency is linearizable or stale")),
+        Some(_) => Err(ApiError::bad_field("consistency", "invalid", "consistency must be linearizable or stale")),
     }
 }

@@ -51,7 +51,8 @@ impl FromRequestParts<App> for Listing {
             freshness: freshness(&parts.headers, query.consistency.as_deref(), query.min_index.as_deref())?,
             limit: limit(query.limit.as_deref())?,
             is_whole: query.limit.is_none() && query.cursor.is_none(),
-            after: after.map_err(|_| ApiError::bad_field("cursor", "invalid", "cursor is not one of this service"))?,
+            after: after
+                .map_err(|_| ApiError::bad_field("cursor", "invalid", "cursor was not issued by this service"))?,
             uri,
         })
     }
@@ -157,5 +158,5 @@ impl Listing {
 pub fn limit(limit: Option<&str>) -> Result<usize, ApiError> {
     let Some(text) = limit else { return Ok(PAGE_ROWS_DEFAULT) };
     let in_bounds = text.parse().ok().filter(|limit| (1..=PAGE_ROWS_MAX).contains(limit));
-    in_bounds.ok_or_else(|| ApiError::bad_field("limit", "invalid", format!("limit is 1 to {PAGE_ROWS_MAX}")))
+    in_bounds.ok_or_else(|| ApiError::bad_field("limit", "invalid", format!("limit must be 1 to {PAGE_ROWS_MAX}")))
 }

@@ -127,13 +127,13 @@ pub async fn stuck(
     let open_s = match query.open_for_seconds.as_deref() {
         None | Some("") => STUCK_S,
         Some(text) => text.parse().ok().filter(|seconds| *seconds <= STUCK_S_MAX).ok_or_else(|| {
-            ApiError::bad_field("openForSeconds", "invalid", format!("openForSeconds is 0 to {STUCK_S_MAX}"))
+            ApiError::bad_field("openForSeconds", "invalid", format!("openForSeconds must be 0 to {STUCK_S_MAX}"))
         })?,
     };
     let is_troubled = match query.state.as_deref() {
         None | Some("") => false,
         Some("troubled") => true,
-        Some(_) => return Err(ApiError::bad_field("state", "invalid", "state is troubled, or nothing")),
+        Some(_) => return Err(ApiError::bad_field("state", "invalid", "state must be troubled, or omitted")),
     };
     let find = |state: &Ledger, after: Option<&_>, limit| match is_troubled {
         true => query::payments_troubled(state, after, limit),

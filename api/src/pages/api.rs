@@ -53,7 +53,7 @@ impl Answer {
     /// Reads the body as `T`. Another shape is a defect of this service, and shown as such.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, PageError> {
         serde_json::from_slice(&self.body).map_err(|error| {
-            tracing::error!(%error, "an answer of the interface is not what its page expects");
+            tracing::error!(%error, "a page could not parse an API response");
             PageError::ours()
         })
     }

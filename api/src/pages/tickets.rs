@@ -70,7 +70,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         Some("done=saved") => "Your changes are saved.",
         Some("done=joined") => "You are in line.",
         Some("done=left") => "You have left the line.",
-        Some("done=watching") => "We will mail you when the price changes.",
+        Some("done=watching") => "We will email you when the price changes.",
         Some("done=unwatched") => "You will hear no more of this ticket's price.",
         Some("done=withdrawn") => "The ticket is off sale, or will be as soon as nobody holds it.",
         Some("done=price") => "The new price is set.",

@@ -59,10 +59,10 @@ impl AdmitBody<'_> {
     fn read(&self) -> Result<(OrderId, u32, String), ApiError> {
         let mut complaints = Complaints::default();
         let order = complaints.require(fields::id(self.order_id), "orderId", "Send the order of the ticket");
-        let gate = complaints.optional(self.gate, fields::text, "gate", "Must be a text");
+        let gate = complaints.optional(self.gate, fields::text, "gate", "Must be a string");
         let gate = gate.map(|gate| tidy(&gate)).unwrap_or_default();
         if gate.chars().count() > GATE_LETTERS_MAX {
-            complaints.add("gate", "too_long", format!("Use at most {GATE_LETTERS_MAX} letters"));
+            complaints.add("gate", "too_long", format!("Use at most {GATE_LETTERS_MAX} characters"));
         }
         let issue = self.issue.and_then(|_| complaints.number(self.issue, "issue", 0..=u32::MAX));
         complaints.settle(order.map(|order| (order, issue.unwrap_or(0), gate)))

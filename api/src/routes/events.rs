@@ -98,7 +98,7 @@ async fn feed(
     QueryOf(query): QueryOf<FeedQuery>,
     request: Request,
 ) -> Result<Response, ApiError> {
-    let invalid = |_| ApiError::bad_field("after", "invalid", "after is the number of an event");
+    let invalid = |_| ApiError::bad_field("after", "invalid", "after must be the number of an event");
     let after = query.after.as_deref().map(|text| text.parse::<u64>().map_err(invalid)).transpose()?;
     if wants_stream(&headers) {
         let (mut parts, _) = request.into_parts();
@@ -140,7 +140,7 @@ fn start(page: &Events, after: Option<u64>) -> Result<u64, ApiError> {
         Some(after) if after >= page.first_kept - 1 => Ok(after),
         Some(after) => {
             let first = page.first_kept;
-            let message = format!("Some events after {after} are no longer kept; the first one kept is {first}");
+            let message = format!("Some events after {after} are no longer retained; the oldest one is {first}");
             let error = ApiError::new(StatusCode::GONE, vec![Complaint::new("events_trimmed", message)]);
             Err(error.member("firstKept", &first.to_string()))
         }

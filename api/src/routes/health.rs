@@ -65,14 +65,14 @@ pub fn readiness(node: &Node, serves: bool, query: Option<&str>) -> Response {
     let checks = [
         Check { name: "running", ok: has.running, about: "this node is neither stopping nor draining" },
         Check { name: "storage", ok: has.storage, about: "no storage error, no hung disk, no broken invariant" },
-        Check { name: "leader", ok: has.leader, about: "a leader was heard of lately" },
+        Check { name: "leader", ok: has.leader, about: "a leader was heard from recently" },
         Check {
             name: "member",
             ok: has.member,
             about: "this node was not removed, and has not begun a second cluster at a member's address",
         },
         Check { name: "commits", ok: has.commits, about: "a quorum follows the leader, and writes are committed" },
-        Check { name: "caught_up", ok: has.caught_up, about: "nearly all that is committed is applied here" },
+        Check { name: "caught_up", ok: has.caught_up, about: "this node has applied nearly all committed entries" },
         Check {
             name: "serving",
             ok: serves,

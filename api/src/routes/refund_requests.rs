@@ -50,10 +50,10 @@ impl ReasonBody<'_> {
     /// Returns the reason; empty if there is none.
     pub fn read(&self) -> Result<String, ApiError> {
         let mut complaints = Complaints::default();
-        let reason = complaints.optional(self.reason, fields::text, "reason", "Must be a text");
+        let reason = complaints.optional(self.reason, fields::text, "reason", "Must be a string");
         let reason = reason.map(|reason| tidy(&reason)).unwrap_or_default();
         if reason.chars().count() > REASON_LETTERS_MAX {
-            complaints.add("reason", "too_long", format!("Use at most {REASON_LETTERS_MAX} letters"));
+            complaints.add("reason", "too_long", format!("Use at most {REASON_LETTERS_MAX} characters"));
         }
         // The reason is stored as it is.
         if cards::has_number(&reason) {

@@ -308,7 +308,7 @@ async fn of_shop(
     required(&seen)?;
     let since_ms = asked.since.as_deref().map_or(Some(seen.now_ms - seen.now_ms % DAY_MS), parse_rfc3339);
     let since_ms = since_ms.filter(|since_ms| seen.now_ms.saturating_sub(*since_ms) <= SINCE_DAYS_MAX * DAY_MS);
-    let message = format!("since is a time in the last {SINCE_DAYS_MAX} days, such as 2031-07-26T00:00:00Z");
+    let message = format!("since must be a time in the last {SINCE_DAYS_MAX} days, such as 2031-07-26T00:00:00Z");
     let since_ms = since_ms.ok_or_else(|| ApiError::bad_field("since", "invalid", message))?;
     let (mut sums, mut after) = (BTreeMap::<String, TakingsRow>::new(), None::<Cursor>);
     loop {

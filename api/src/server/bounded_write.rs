@@ -45,7 +45,7 @@ impl<T: AsyncWrite + Unpin> BoundedWrite<T> {
         let wait = self.wait;
         let until = self.until.get_or_insert_with(|| Box::pin(sleep(wait)));
         ready!(until.as_mut().poll(context));
-        Poll::Ready(Err(io::Error::new(io::ErrorKind::TimedOut, "the client takes nothing")))
+        Poll::Ready(Err(io::Error::new(io::ErrorKind::TimedOut, "the client stopped reading")))
     }
 }
 

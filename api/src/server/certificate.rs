@@ -73,11 +73,11 @@ impl Certificate {
             match tokio::task::spawn_blocking(move || certificate.reload()).await {
                 Ok(Ok(true)) => {
                     told.clear();
-                    tracing::info!(not_after_s = self.not_after_s(), "the certificate for visitors was replaced");
+                    tracing::info!(not_after_s = self.not_after_s(), "reloaded the public listener's certificate");
                 }
                 // While the files are being written, they do not match. A lasting error is reported once.
                 Ok(Err(error)) if error != told => {
-                    tracing::warn!(%error, "the new certificate for visitors is not used; the old one stays");
+                    tracing::warn!(%error, "could not reload the public listener's certificate; keeping the old one");
                     told = error;
                 }
                 _ => {}

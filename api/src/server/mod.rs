@@ -222,7 +222,7 @@ async fn accept(
 fn reject(stream: TcpStream, peer: SocketAddr, share: usize, security: &Security) {
     static WARNING: OnceAMinute = OnceAMinute::new();
     if WARNING.is_due(clock::system()() / 1_000) {
-        warn!(%peer, share, "an address has used up its share of connections; list your proxies in --trusted-proxies");
+        warn!(%peer, share, "an address has reached its connection limit; list your proxies in --trusted-proxies");
     }
     let (Security::None, Ok(mut stream)) = (security, stream.into_std()) else { return };
     let message = format!("The limit is {share} connections from one address");
@@ -260,7 +260,7 @@ async fn open(limits: Limits, security: Security, stream: TcpStream, mut client:
     let peer = client.peer;
     // Answers are small and written whole. Waiting to fill a segment would only delay them.
     if let Err(error) = stream.set_nodelay(true) {
-        debug!(%peer, %error, "the connection stays without TCP_NODELAY");
+        debug!(%peer, %error, "could not set TCP_NODELAY");
     }
     match security {
         Security::None => serve_http1(limits, stream, client, watcher).await,
@@ -274,7 +274,7 @@ async fn open(limits: Limits, security: Security, stream: TcpStream, mut client:
                 serve_http1(limits, stream, client, watcher).await;
             }
             Ok(Err(error)) => warn!(%peer, %error, "refused"),
-            Err(_) => warn!(%peer, "refused: no handshake in time"),
+            Err(_) => warn!(%peer, "rejected: TLS handshake timed out"),
         },
         Security::Visitors(certificate) => {
             match tokio::time::timeout(HANDSHAKE_WAIT, certificate.accept(stream)).await {
@@ -284,8 +284,8 @@ async fn open(limits: Limits, security: Security, stream: TcpStream, mut client:
                 Ok(Ok(stream)) => serve_http1(limits, stream, client, watcher).await,
                 // Anybody can connect here. Scanners, and browsers that do not trust the certificate, are not worth a
                 // warning.
-                Ok(Err(error)) => debug!(%peer, %error, "no handshake"),
-                Err(_) => debug!(%peer, "no handshake in time"),
+                Ok(Err(error)) => debug!(%peer, %error, "TLS handshake failed"),
+                Err(_) => debug!(%peer, "TLS handshake timed out"),
             }
         }
     }

@@ -85,7 +85,7 @@ pub async fn page(app: &App, filter: LostChargeQuery, listing: Listing) -> Resul
     let wants_all = match filter.state.as_deref() {
         None | Some("") => false,
         Some("all") => true,
-        Some(_) => return Err(ApiError::bad_field("state", "invalid", "state is all, or nothing")),
+        Some(_) => return Err(ApiError::bad_field("state", "invalid", "state must be all, or omitted")),
     };
     let find = |state: &Ledger, after: Option<&_>, limit| match wants_all {
         true => query::lost_charges(state, after, limit),

@@ -223,7 +223,7 @@ pub async fn list(
         None => query::payments,
         Some("open") => query::payments_open,
         Some("troubled") => query::payments_troubled,
-        Some(_) => return Err(ApiError::bad_field("state", "invalid", "state is open, troubled, or nothing")),
+        Some(_) => return Err(ApiError::bad_field("state", "invalid", "state must be open or troubled, or omitted")),
     };
     let seen = listing.read(&app, |state, after, limit| page_of(state, list, after, limit)).await?;
     Ok(listing.answer(&seen, |(id, found)| PaymentRow::new(*id, found, seen.now_ms)))
@@ -361,7 +361,7 @@ impl RecordBody<'_> {
             }
             "dispute" => {
                 let status = fields::text(self.status).and_then(|name| parse_dispute(&name));
-                let status = complaints.require(status, "status", "status is opened, won or lost");
+                let status = complaints.require(status, "status", "status must be opened, won or lost");
                 status.map(|status| Command::RecordDispute { payment, status })
             }
             "fault" => text(self.reason, "reason").map(|reason| Command::RecordFault { payment, reason }),

@@ -140,7 +140,7 @@ impl WebhookBody<'_> {
     fn read(&self) -> Result<(String, Vec<EventType>), ApiError> {
         let mut complaints = Complaints::default();
         let url = fields::text(self.url).map(|url| url.trim().to_string());
-        let url = complaints.require(url, "url", "Must be an address such as https://example.com/hook");
+        let url = complaints.require(url, "url", "Must be a URL such as https://example.com/hook");
         let url = url.and_then(|url| {
             let has_scheme = url.starts_with("https://") || url.starts_with("http://");
             complaints.require(has_scheme.then_some(url), "url", "Must begin with https:// or http://")
@@ -201,7 +201,7 @@ pub async fn create(
         event_types: event_types.clone(),
     };
     let done = precondition::propose(&app, &caller, &headers, command).await??;
-    let Reply::Webhook { webhook: id } = done.reply else { unreachable!("a new webhook is answered with its id") };
+    let Reply::Webhook { webhook: id } = done.reply else { unreachable!("creating a webhook replies with its id") };
     // It is not read back: if that failed, the secret would be lost.
     let (created_ms, updated_ms) = (done.now_ms, done.now_ms);
     let webhook = Webhook { url, secret, event_types, created_ms, updated_ms, disabled: None, previous: None };
@@ -316,8 +316,8 @@ pub async fn resend(
     let no_broker = || ApiError::conflict("no_broker", "This node has no broker to redeliver from");
     let events = app.settings.events.as_ref().ok_or_else(no_broker)?;
     let away = |error: BrokerError| {
-        tracing::warn!(%error, "events cannot be sent again");
-        ApiError::busy("broker_away", "The broker, which keeps the events, does not answer")
+        tracing::warn!(%error, "events could not be redelivered");
+        ApiError::busy("broker_away", "The broker that stores the events is unreachable")
     };
     let events = deliveries::resend(events, id).await.map_err(away)?;
     Ok(json(StatusCode::ACCEPTED, &ResentView { events }, seen.index))

@@ -102,9 +102,9 @@ fn nodes(members: &[Member]) -> String {
         _ => "Sales go on if one more fails.",
     };
     if all == 1 {
-        "The only node answers. If it fails, sales stop.".into()
+        "The only node is up. If it fails, sales stop.".into()
     } else {
-        format!("{answering} of {all} nodes answer. {future}")
+        format!("{answering} of {all} nodes are up. {future}")
     }
 }
 
@@ -123,9 +123,9 @@ mod tests {
     #[test]
     fn the_effect_of_the_next_failure_is_one_sentence() {
         for (answering, all, words) in [
-            (1, 1, "The only node answers. If it fails, sales stop."),
-            (2, 3, "2 of 3 nodes answer. If one more fails, sales stop."),
-            (3, 3, "3 of 3 nodes answer. Sales go on if one more fails."),
+            (1, 1, "The only node is up. If it fails, sales stop."),
+            (2, 3, "2 of 3 nodes are up. If one more fails, sales stop."),
+            (3, 3, "3 of 3 nodes are up. Sales go on if one more fails."),
         ] {
             let member = |node: u32| {
                 let live = node < answering;

@@ -72,9 +72,9 @@ impl Desk {
         let notice = match asked.done.as_str() {
             "claimed" => "This account now runs the service.",
             "released" => "The lock is released.",
-            "refund" => "The refund is under way.",
+            "refund" => "The refund is in progress.",
             "refused" => "The request is refused. The buyer reads your reason at the order.",
-            "capture" => "The money is asked for again.",
+            "capture" => "The capture is being retried.",
             "keep" => "The money is kept.",
             "banned" => "The account is banned.",
             "unbanned" => "The account is no longer banned.",

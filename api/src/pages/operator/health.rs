@@ -37,7 +37,7 @@ impl Outbox {
         match self.waiting {
             waiting if waiting >= self.hard_max => "Full: no new locks are taken until the broker takes events again.",
             waiting if waiting >= self.soft_max => {
-                "The broker has been away for long. New locks stop at the hard limit."
+                "The broker has been unavailable for a long time. New locks stop at the hard limit."
             }
             _ => "That is within the limits.",
         }
@@ -76,10 +76,10 @@ impl Relay {
     fn words(&self) -> (&'static str, &'static str) {
         match self.phase.as_str() {
             "following" => ("Another node leads and relays.", "off"),
-            "opening" => ("It looks where the stream ends.", "wait"),
+            "opening" => ("It is reading the stream's last event.", "wait"),
             "relaying" => ("It relays.", "good"),
-            "retrying" => ("It tries again by itself.", "wait"),
-            _ => ("It has stopped until an operator has looked.", "bad"),
+            "retrying" => ("It is retrying automatically.", "wait"),
+            _ => ("It has stopped and needs an operator.", "bad"),
         }
     }
 }

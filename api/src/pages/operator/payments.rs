@@ -88,9 +88,9 @@ impl Payment {
     pub fn words(&self) -> &'static str {
         match (self.status, self.next) {
             (_, Some(PaymentStep::Refund)) => "The refund is on its way",
-            (_, Some(PaymentStep::Void)) => "The money is being let go",
-            (PaymentStatus::Requested, _) => "The bank is being asked",
-            (PaymentStatus::Authorized, _) => "The bank holds the money",
+            (_, Some(PaymentStep::Void)) => "The authorisation is being voided",
+            (PaymentStatus::Requested, _) => "Authorisation pending",
+            (PaymentStatus::Authorized, _) => "Authorised, not captured yet",
             (PaymentStatus::Captured, _) if self.dispute == Some(DisputeStatus::Lost) => "Returned by the buyer's bank",
             (PaymentStatus::Captured, _) => "Paid",
             (PaymentStatus::CaptureFailed, _) => "Held by the bank, not paid",
@@ -112,9 +112,9 @@ impl Payment {
             });
         } else if let Some(fault) = &self.fault {
             troubles.push(Trouble {
-                what: "Our payment provider refuses our requests",
+                what: "The payment provider rejects our requests",
                 reason: fault,
-                advice: "Mend the settings of holdfast payments, or of the account at the provider. The payment then continues by itself.",
+                advice: "Fix the settings of holdfast payments, or of the provider account. The payment then continues automatically.",
                 remedy: None,
             });
         }

@@ -49,10 +49,10 @@ impl Answer {
     /// Returns the answer in words.
     fn words(&self) -> String {
         match (self.status, &self.error) {
-            (Some(status), _) if self.is_good() => format!("Taken ({status})"),
-            (Some(status), _) => format!("Refused ({status})"),
-            (None, Some(error)) => format!("No answer: {error}"),
-            (None, None) => "No answer".into(),
+            (Some(status), _) if self.is_good() => format!("Accepted ({status})"),
+            (Some(status), _) => format!("Rejected ({status})"),
+            (None, Some(error)) => format!("No response: {error}"),
+            (None, None) => "No response".into(),
         }
     }
 }

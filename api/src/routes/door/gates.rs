@@ -102,7 +102,7 @@ pub async fn create(
     let key = idempotency::key(&headers, format!("gate {show} {name}").as_bytes())?;
     let command = Command::CreateGate { show, name, secret: GateSecret(rand::random()) };
     let done = app.propose(caller.actor(), key, command).await??;
-    let Reply::Gate { gate: id } = done.reply else { unreachable!("a new gate is answered with its id") };
+    let Reply::Gate { gate: id } = done.reply else { unreachable!("creating a gate replies with its id") };
     let seen = app.read_own(done.index, |state| query::gate(state, id)).await?;
     let gate = seen.value.ok_or_else(|| ApiError::not_found("gate_not_found").log_index(seen.index))?;
     Ok(marked(json(StatusCode::CREATED, &GateView::new(&app, id, &gate), seen.index), done.replayed))

@@ -221,7 +221,7 @@ pub async fn guests(
     }
     if staff.gate.is_some() && search.chars().filter(|c| c.is_alphanumeric()).count() < LOOKUP_CHARACTERS_MIN {
         let message =
-            format!("Type at least {LOOKUP_CHARACTERS_MIN} letters of the email address, or the order number");
+            format!("Type at least {LOOKUP_CHARACTERS_MIN} characters of the email address, or the order number");
         return Err(ApiError::bad_field("q", "invalid", message));
     }
     if let Some(order) = named_order(search) {

@@ -117,7 +117,7 @@ pub async fn upload(
     let staff = credentials.check(&app, &id).await?;
     let command = Command::UploadScans { scanner: staff.scanner(), scans };
     let done = app.propose(staff.actor, None, command).await??;
-    let Reply::Conflicts(conflicts) = &done.reply else { unreachable!("an upload is answered with its conflicts") };
+    let Reply::Conflicts(conflicts) = &done.reply else { unreachable!("an upload replies with its conflicts") };
     let views = conflicts.iter().map(|refusal| UploadedView { conflict: refusal.as_ref().map(reason_of) });
     Ok(json(StatusCode::OK, &views.collect::<Vec<_>>(), done.index))
 }

@@ -123,7 +123,7 @@ impl FromRequestParts<App> for Reader {
         let QueryOf(query): QueryOf<ResumeQuery> = QueryOf::from_request_parts(parts, app).await?;
         let header = parts.headers.get("last-event-id").map(|value| value.to_str().unwrap_or("?"));
         let text = header.or(query.last_event_id.as_deref()).filter(|text| !text.is_empty());
-        let malformed = |_| ApiError::bad_field("Last-Event-ID", "invalid", "Last-Event-ID is a log index");
+        let malformed = |_| ApiError::bad_field("Last-Event-ID", "invalid", "Last-Event-ID must be a log index");
         let resumes_at = text.map(|text| text.parse().map_err(malformed)).transpose()?;
         let caller = match parts.extensions.get::<Identity>() {
             Some(Identity::SignedIn(caller)) => Some(*caller),

@@ -85,7 +85,7 @@ impl PlaceLine<'_> {
     fn wanted(&self, complaints: &mut Complaints) -> Option<WantedSeat> {
         let ticket = complaints.require(fields::id(self.ticket_id), "ticketId", BAD_TICKET_ID);
         let seen = self.seen(complaints);
-        let price_name = complaints.optional(self.price_name, fields::text, "priceName", "Must be a text");
+        let price_name = complaints.optional(self.price_name, fields::text, "priceName", "Must be a string");
         Some(WantedSeat { wanted: Wanted { ticket: ticket?, seen: seen? }, price_name: price_name.map(String::from) })
     }
 

@@ -207,7 +207,9 @@ pub async fn answer(app: &App, status: StatusCode, done: &Done) -> Result<Respon
 }
 
 async fn result_of(app: &App, done: &Done) -> Result<(OrderId, Reading<Option<Order>>), ApiError> {
-    let Reply::Order { order: id, .. } = done.reply else { unreachable!("a change of an order is answered with it") };
+    let Reply::Order { order: id, .. } = done.reply else {
+        unreachable!("a command on an order replies with the order")
+    };
     let take = |subject| match subject {
         Subject::Order(order) => Some(order),
         _ => None,

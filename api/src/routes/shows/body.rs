@@ -152,7 +152,8 @@ impl ShowBody<'_> {
             (self.organiser_name, "organiserName", &mut details.organiser_name),
         ];
         for (raw, field, text) in short_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
-            *text = tidy(&complaints.optional(filled(raw), fields::text, field, "Must be a text").unwrap_or_default());
+            *text =
+                tidy(&complaints.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default());
             complaints.check_length(text, field, TEXT_LETTERS_MAX);
         }
         let long_texts = [
@@ -160,7 +161,7 @@ impl ShowBody<'_> {
             (self.refund_rule, "refundRule", REFUND_RULE_LETTERS_MAX, &mut details.refund_rule),
         ];
         for (raw, field, characters_max, text) in long_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
-            let sent = complaints.optional(filled(raw), fields::text, field, "Must be a text").unwrap_or_default();
+            let sent = complaints.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default();
             *text = sent.lines().map(tidy).collect::<Vec<_>>().join("\n").trim().to_string();
             complaints.check_length(text, field, characters_max);
         }

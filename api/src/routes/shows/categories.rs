@@ -142,7 +142,9 @@ async fn put(
     let currency = own_show(app, caller, show).await?.currency;
     let command = Command::PutCategory { show, category, new: body.read(app, currency)? };
     let done = idempotency::once(app, caller, headers, command).await??;
-    let Reply::Category { category: id, .. } = done.reply else { unreachable!("a category is answered with its id") };
+    let Reply::Category { category: id, .. } = done.reply else {
+        unreachable!("a command on a category replies with its id")
+    };
     let seen = app.read_own(done.index, |state| query::category(state, id)).await?;
     let row = seen.value.ok_or_else(|| ApiError::not_found("category_not_found"))?;
     let status = if category.is_some() { StatusCode::OK } else { StatusCode::CREATED };

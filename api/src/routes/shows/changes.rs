@@ -117,7 +117,7 @@ impl Members for MessageBody<'_> {
 
 /// Reads an optional message of several lines.
 fn message(raw: Raw<'_>, complaints: &mut Complaints) -> String {
-    let sent = complaints.optional(filled(raw), fields::text, "message", "Must be a text").unwrap_or_default();
+    let sent = complaints.optional(filled(raw), fields::text, "message", "Must be a string").unwrap_or_default();
     let message = sent.lines().map(tidy).collect::<Vec<_>>().join("\n").trim().to_string();
     complaints.check_length(&message, "message", MESSAGE_LETTERS_MAX);
     message

@@ -96,7 +96,7 @@ pub async fn create(
     let (details, currency) = body.parse_known::<ShowBody>()?.new_show()?;
     let command = Command::CreateShow { details: Box::new(details), currency };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    let Reply::Show { show: id, .. } = done.reply else { unreachable!("a new show is answered with its id") };
+    let Reply::Show { show: id, .. } = done.reply else { unreachable!("creating a show replies with its id") };
     Ok(located(changed(&app, &caller, StatusCode::CREATED, id, &done).await?, &format!("/api/shows/{id}")))
 }
 

@@ -100,7 +100,9 @@ impl ShowsQuery {
             (Some("me"), None, None) => Ok(Some(Source::OfSeller(caller?.signed_in.user))),
             (None, Some(name), starts_ms) => Ok(Some(Source::Named(name.to_string(), starts_ms))),
             (None, None, Some(_)) => Err(ApiError::bad_field("startsAt", "invalid", "startsAt needs name")),
-            (Some(_), ..) => Err(ApiError::bad_field("seller", "invalid", "seller is me, without name and startsAt")),
+            (Some(_), ..) => {
+                Err(ApiError::bad_field("seller", "invalid", "seller must be me, without name and startsAt"))
+            }
         }
     }
 }

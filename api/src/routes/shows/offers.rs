@@ -33,7 +33,7 @@ impl OffersQuery {
     fn quantity(&self) -> Result<u32, ApiError> {
         let Some(text) = &self.quantity else { return Ok(QUANTITY_DEFAULT) };
         let quantity = text.trim().parse().ok().filter(|quantity| (1..=PARTY_MAX as u32).contains(quantity));
-        quantity.ok_or_else(|| ApiError::bad_field("quantity", "invalid", format!("quantity is 1 to {PARTY_MAX}")))
+        quantity.ok_or_else(|| ApiError::bad_field("quantity", "invalid", format!("quantity must be 1 to {PARTY_MAX}")))
     }
 }
 

@@ -77,7 +77,7 @@ impl PartyBody<'_> {
                     Some("cheapest") => Some(Preference::Cheapest),
                     _ => None,
                 };
-                complaints.require(preference, "prefer", "prefer is best or cheapest")
+                complaints.require(preference, "prefer", "prefer must be best or cheapest")
             }
             (one, None, None) => {
                 let id = complaints.require(fields::id(one), "categoryId", "Must be the id of a category");
@@ -100,7 +100,9 @@ impl PartyBody<'_> {
         let name = |raw: Raw<'_>| fields::text(raw).map(|name| name.into_owned());
         let names = match (self.price_name, self.price_names) {
             (None, None) => None,
-            (one, None) => complaints.require(name(one), "priceName", "Must be a text").map(|one| vec![one; quantity]),
+            (one, None) => {
+                complaints.require(name(one), "priceName", "Must be a string").map(|one| vec![one; quantity])
+            }
             (None, several) => {
                 let names =
                     fields::array(several, quantity).and_then(|it| it.into_iter().map(|raw| name(Some(raw))).collect());

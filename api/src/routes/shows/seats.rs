@@ -82,7 +82,7 @@ impl SegmentBody<'_> {
         let category = fields::id(self.category_id).filter(|id| seated.contains(id));
         let category = complaints.require(category, "categoryId", "Must be a seated category of this show");
         let mut label = |raw: Raw<'_>, field| {
-            let label = complaints.optional(raw, fields::scalar, field, "Must be a text").map(|label| tidy(&label));
+            let label = complaints.optional(raw, fields::scalar, field, "Must be a string").map(|label| tidy(&label));
             label.inspect(|label| complaints.check_length(label, field, LABEL_LETTERS_MAX)).unwrap_or_default()
         };
         let (section, row) = (label(self.section, "section"), label(self.row, "row"));
@@ -162,7 +162,7 @@ pub async fn add_seats(app: &App, caller: &Caller, show: ShowId, segments: Vec<N
             })
         });
         let done = done.map_err(|error| error.member("added", &total.added))?;
-        let Reply::Seats { added, existing } = done.reply else { unreachable!("new seats are answered with numbers") };
+        let Reply::Seats { added, existing } = done.reply else { unreachable!("adding seats replies with counts") };
         total = Added { added: total.added + added, existing: total.existing + existing, index: done.index };
         sent += count;
     }

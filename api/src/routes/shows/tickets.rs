@@ -51,13 +51,17 @@ pub async fn list(
         Some("sold") => StockClass::Sold,
         Some("withdrawn") => StockClass::Withdrawn,
         Some(_) => {
-            return Err(ApiError::bad_field("status", "invalid", "status is available, locked, sold or withdrawn"));
+            return Err(ApiError::bad_field(
+                "status",
+                "invalid",
+                "status must be available, locked, sold or withdrawn",
+            ));
         }
     };
     let seller = match query.seller.as_deref() {
         None => None,
         Some("me") => Some(caller?.signed_in.user),
-        Some(_) => return Err(ApiError::bad_field("seller", "invalid", "seller is me")),
+        Some(_) => return Err(ApiError::bad_field("seller", "invalid", "seller must be me")),
     };
     let now_ms = found(listing.read_first(&app, |state| visible(state, id, reader.as_ref())).await?)?.now_ms;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {

@@ -114,7 +114,7 @@ impl TicketBody<'_> {
         let title = fields::text(self.title).map(|title| tidy(&title)).filter(|title| !title.is_empty());
         let title = complaints.require(title, "title", BAD_TITLE)?;
         if title.chars().count() > TITLE_LETTERS_MAX {
-            complaints.add("title", "too_long", format!("Title may have at most {TITLE_LETTERS_MAX} letters"));
+            complaints.add("title", "too_long", format!("Title may have at most {TITLE_LETTERS_MAX} characters"));
             return None;
         }
         Some(title)
@@ -177,7 +177,7 @@ impl TicketBody<'_> {
     }
 }
 
-const BAD_TEXT: &str = "Must be a text, neither empty nor too long";
+const BAD_TEXT: &str = "Must be a string, neither empty nor too long";
 
 /// Reads an optional text for people.
 fn short_text(complaints: &mut Complaints, raw: Raw, field: &'static str) -> Option<String> {
@@ -190,7 +190,7 @@ fn external_id(complaints: &mut Complaints, raw: Raw) -> Option<String> {
     let read = |raw| fields::text(raw).map(|text| text.into_owned()).filter(|text| !text.is_empty());
     let id = complaints.optional(raw, read, "externalId", BAD_TEXT)?;
     if id.chars().count() > EXTERNAL_ID_LETTERS_MAX {
-        complaints.add("externalId", "invalid", format!("Use at most {EXTERNAL_ID_LETTERS_MAX} letters"));
+        complaints.add("externalId", "invalid", format!("Use at most {EXTERNAL_ID_LETTERS_MAX} characters"));
         return None;
     }
     Some(id)

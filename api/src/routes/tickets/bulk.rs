@@ -216,7 +216,7 @@ async fn created(
     // The version is read first. Once the tickets are made, a missing leader must not fail the request.
     let is_second = versioned::is_second(app).await?;
     let done = creation(&good).once(app, caller, headers).await??;
-    let Reply::Tickets(results) = done.reply else { unreachable!("a bulk creation is answered line by line") };
+    let Reply::Tickets(results) = done.reply else { unreachable!("a bulk creation replies line by line") };
     let is_known = results.iter().any(|result| matches!(result, Ok((_, false))));
     let find = |state: &Ledger| -> Result<Vec<_>, StoreError> {
         let known = |result: &Result<(TicketId, bool), _>| match result {

@@ -83,7 +83,13 @@ pub async fn list(
     let is_showless = match query.show.as_deref() {
         None | Some("") => false,
         Some("none") => true,
-        Some(_) => return Err(ApiError::bad_field("show", "invalid", "show is none; a show lists its own tickets")),
+        Some(_) => {
+            return Err(ApiError::bad_field(
+                "show",
+                "invalid",
+                "show must be none; for a show's tickets use /api/shows/{id}/tickets",
+            ));
+        }
     };
     let narrowed = |mut page: Page<(TicketId, Ticket)>| {
         page.rows.retain(|(_, ticket)| !is_showless || ticket.show.is_none());

@@ -86,7 +86,7 @@ pub async fn create(
     let second = (timing != Timing::default()).then(|| Command::ListTicket { new: new.clone(), timing });
     let request = Versioned { first: Command::CreateTicket(new), second, beside: AskedTiming::identity(&[&asked]) };
     let done = request.once(&app, &caller, &headers).await??;
-    let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("a new ticket is answered with its id") };
+    let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("creating a ticket replies with its id") };
     Ok(located(answer(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
 }
 
@@ -215,7 +215,9 @@ async fn currency_of(app: &App, id: &str) -> Result<Option<Currency>, ApiError> 
 
 /// Answers with the ticket that a command has created or changed.
 async fn answer(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
-    let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("a change of a ticket is answered with it") };
+    let Reply::Ticket { ticket, .. } = done.reply else {
+        unreachable!("a command on a ticket replies with the ticket")
+    };
     ticket_answer(app, caller, status, ticket, done).await
 }
 

@@ -30,7 +30,7 @@ const NO_PASSWORD: &str = "You must supply a password";
 /// Returns the session that a command has answered with.
 pub(super) fn session_of(done: &Done) -> SignedIn {
     let Reply::SignedIn { user, session, epoch } = done.reply else {
-        unreachable!("a command that opens or continues a session is answered with it")
+        unreachable!("a command that opens or continues a session replies with it")
     };
     SignedIn { user, session, epoch }
 }

@@ -138,7 +138,7 @@ pub async fn create(
     let (token, token_hash) = api_key::new_token(user, app.cluster_version());
     let command = Command::CreateApiKey { name: name.clone(), scopes, token_hash };
     let done = precondition::propose(&app, &caller, &headers, command).await??;
-    let Reply::ApiKey { key: id } = done.reply else { unreachable!("a new key is answered with its id") };
+    let Reply::ApiKey { key: id } = done.reply else { unreachable!("creating a key replies with its id") };
     // It is not read back: if that failed, the token would be lost.
     let key = ApiKey { name, scopes, token_hash, created_ms: done.now_ms };
     Ok(json(StatusCode::CREATED, &KeyView::new(id, &key, Some(token)), done.index))

@@ -199,7 +199,7 @@ impl ApiError {
         ApiError::one(
             StatusCode::CONFLICT,
             "order_expired",
-            "The order ran out before the payment came; nothing was charged",
+            "The order expired before the payment was authorised; nothing was charged",
         )
     }
 
@@ -325,18 +325,19 @@ impl From<Unavailable> for ApiError {
             Unavailable::NoLeader => ApiError::undone("no_leader", "No leader can be reached; nothing was done"),
             Unavailable::Unknown => ApiError::busy(
                 "outcome_unknown",
-                "Whether this was done is not known; only a repeat with the same Idempotency-Key is safe",
+                "The outcome is unknown; only a retry with the same Idempotency-Key is safe",
             ),
             Unavailable::Overloaded => {
                 ApiError::undone("overloaded", "Too many requests are waiting; nothing was done")
             }
             Unavailable::Stopping => ApiError::undone("stopping", "This node is stopping; nothing was done"),
-            Unavailable::Removed => {
-                ApiError::undone("removed", "This node was removed from the cluster; nothing was done. Ask another one")
-            }
+            Unavailable::Removed => ApiError::undone(
+                "removed",
+                "This node was removed from the cluster; nothing was done. Use another node",
+            ),
             Unavailable::Version { .. } => ApiError::conflict(
                 "version_too_low",
-                "The cluster's version does not know this yet: an operator has to raise it",
+                "The cluster version does not support this yet: an operator has to raise it",
             ),
             Unavailable::TooLarge => {
                 ApiError::one(StatusCode::PAYLOAD_TOO_LARGE, "request_too_large", "The request is too large")

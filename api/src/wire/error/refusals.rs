@@ -17,10 +17,10 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         TicketNotFound { .. } | OrderNotFound | PaymentNotFound | UserNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         KeyNotFound | WebhookNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         PlaceNotFound => (StatusCode::NOT_FOUND, "You are not in the line for this ticket"),
-        RequestNotFound => (StatusCode::GONE, "This link was used or has run out; ask for another mail"),
+        RequestNotFound => (StatusCode::GONE, "This link was used or has expired; request another email"),
         Invalid { .. } => (StatusCode::BAD_REQUEST, "Invalid value"),
         EmailInUse => (StatusCode::BAD_REQUEST, "Email in use"),
-        BootstrapClaimed => (StatusCode::CONFLICT, "The first operator is appointed; ask them for the role"),
+        BootstrapClaimed => (StatusCode::CONFLICT, "The cluster already has an operator; ask them for the role"),
         BootstrapRefused => (StatusCode::FORBIDDEN, "This is not the bootstrap token"),
         TooMany { what, .. } => too_many(*what),
         VersionMismatch { .. } => (StatusCode::PRECONDITION_FAILED, "It has changed since the version in If-Match"),
@@ -39,12 +39,12 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         CurrenciesDiffer => (StatusCode::BAD_REQUEST, "The tickets of one order must be of one currency"),
         TooManyTickets { .. } => (StatusCode::BAD_REQUEST, "Too many tickets in one order"),
         TooManyLocks { .. } => (StatusCode::CONFLICT, "You hold too many tickets; pay or cancel first"),
-        CoolingDown { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many of your orders ran out unpaid; try later"),
+        CoolingDown { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many of your orders expired unpaid; try later"),
 
-        OrderExpired { .. } => (StatusCode::CONFLICT, "The order has run out"),
+        OrderExpired { .. } => (StatusCode::CONFLICT, "The order has expired"),
         OrderCancelled { .. } => (StatusCode::CONFLICT, "The order is cancelled"),
         OrderComplete { .. } => (StatusCode::CONFLICT, "The order is complete"),
-        PaymentInProgress { .. } => (StatusCode::CONFLICT, "The bank is being asked; try again when it has answered"),
+        PaymentInProgress { .. } => (StatusCode::CONFLICT, "A payment is in progress; try again when it has finished"),
         ExtensionsUsedUp { .. } => (StatusCode::CONFLICT, "The order cannot be extended again"),
         AttemptsUsedUp { .. } => (StatusCode::CONFLICT, "No further payment can be tried for this order"),
         StaleFence => (StatusCode::CONFLICT, "The result belongs to an earlier lock"),
@@ -52,12 +52,12 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         OrderRefunded { .. } => (StatusCode::CONFLICT, "The order was refunded"),
         TicketNotWithdrawn { .. } => (StatusCode::CONFLICT, "The ticket is not off sale"),
         VersionTooLow { .. } => {
-            (StatusCode::CONFLICT, "The cluster's version does not know this yet: an operator has to raise it")
+            (StatusCode::CONFLICT, "The cluster version does not support this yet: an operator has to raise it")
         }
         NotRefundable { .. } => (StatusCode::CONFLICT, "The order cannot be refunded"),
-        RefundAsked => (StatusCode::CONFLICT, "You have asked for this money before; the answer is on its way"),
-        RefundRefused => (StatusCode::CONFLICT, "You have asked for this money before, and the answer was no"),
-        RefundNotAsked => (StatusCode::CONFLICT, "The buyer does not wait for an answer about their money"),
+        RefundAsked => (StatusCode::CONFLICT, "You have already requested this refund; a decision is pending"),
+        RefundRefused => (StatusCode::CONFLICT, "You have already requested this refund, and it was refused"),
+        RefundNotAsked => (StatusCode::CONFLICT, "The order has no undecided refund request"),
         RefundNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         RefundTooLarge { .. } => (StatusCode::CONFLICT, "The amount is more than what is left to refund"),
         AlreadyRefunded { .. } => (StatusCode::CONFLICT, "This ticket was refunded, or is being refunded"),
@@ -65,7 +65,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
             (StatusCode::CONFLICT, "A refund of this and other tickets has failed; an operator has to retry that one")
         }
         RefundDeadlinePassed { .. } => (StatusCode::CONFLICT, "The show's deadline for refunds has passed"),
-        AlreadyAdmitted { .. } => (StatusCode::CONFLICT, "The holder of this ticket was let in before"),
+        AlreadyAdmitted { .. } => (StatusCode::CONFLICT, "The holder of this ticket was already admitted"),
         GateNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         GateRevoked => (StatusCode::FORBIDDEN, "This gate's link was revoked"),
         OtherShow { .. } => (StatusCode::CONFLICT, "This ticket is for another show"),
@@ -115,10 +115,10 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
 /// Returns the answer when a limit is reached. Its message names the way to make room.
 fn too_many(what: Bound) -> (StatusCode, &'static str) {
     match what {
-        Bound::ServiceKeys => (StatusCode::CONFLICT, "There are too many keys of services; revoke one first"),
+        Bound::ServiceKeys => (StatusCode::CONFLICT, "There are too many service keys; revoke one first"),
         Bound::Webhooks => (StatusCode::CONFLICT, "There are too many webhooks; remove one first"),
         Bound::Requests => {
-            (StatusCode::TOO_MANY_REQUESTS, "Several such mails were sent already; use one of them or try later")
+            (StatusCode::TOO_MANY_REQUESTS, "Several such emails were sent already; use one of them or try later")
         }
         Bound::Watchers => (StatusCode::CONFLICT, "Too many people watch this ticket"),
         Bound::Refunds => (StatusCode::CONFLICT, "The order has 50 refunds; refund its tickets, or all that is left"),

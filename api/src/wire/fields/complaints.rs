@@ -44,7 +44,7 @@ impl Complaints {
     /// Reads a required line of text for people.
     pub fn line(&mut self, raw: Raw<'_>, field: &'static str, characters_max: usize) -> Option<String> {
         let line = text(raw).map(|text| tidy(&text)).filter(|line| !line.is_empty());
-        self.require(line, field, "Must be a text that is not empty")
+        self.require(line, field, "Must be a non-empty string")
             .inspect(|it| self.check_length(it, field, characters_max))
     }
 

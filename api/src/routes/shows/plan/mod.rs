@@ -205,7 +205,9 @@ async fn add_categories(
     let mut index = 0;
     for new in categories {
         let done = app.propose(caller.actor(), None, Command::PutCategory { show, category: None, new }).await??;
-        let Reply::Category { category, .. } = done.reply else { unreachable!("a category is answered with its id") };
+        let Reply::Category { category, .. } = done.reply else {
+            unreachable!("a command on a category replies with its id")
+        };
         ids.push(category);
         index = done.index;
     }

@@ -85,7 +85,8 @@ impl PlanBody<'_> {
             "numbering",
             "Must be consecutive, odd-even, centre or listed",
         );
-        let encoding = complaints.optional(self.encoding, fields::text, "encoding", "Must be a text").map(String::from);
+        let encoding =
+            complaints.optional(self.encoding, fields::text, "encoding", "Must be a string").map(String::from);
         let file = |field, bytes| {
             // A JSON string is Unicode already.
             let encoding = encoding.filter(|_| field != "text");
@@ -93,7 +94,7 @@ impl PlanBody<'_> {
         };
         let source = match (self.text, self.base64, self.from_show_id) {
             (Some(_), None, None) => {
-                let text = complaints.require(fields::text(self.text), "text", "Must be a text");
+                let text = complaints.require(fields::text(self.text), "text", "Must be a string");
                 text.map(|text| file("text", text.into_owned().into_bytes()))
             }
             (None, Some(_), None) => {
