@@ -130,7 +130,7 @@ async fn a_check_by_the_seller_counts_and_others_do_not() {
     // The screen does not turn green before the holder is admitted.
     let long = "x".repeat(41);
     let refused = seller.submit("/verify", "/verify", &[("token", &token), ("gate", &long)]).await.is(400);
-    refused.has("Use at most 40 letters").has(&format!("value=\"{token}\"")).has_not("id=\"valid\"");
+    refused.has("Use at most 40 characters").has(&format!("value=\"{token}\"")).has_not("id=\"valid\"");
 
     let at_gate = [("token", token.as_str()), ("gate", "Gate B")];
     let admitted = seller.submit("/verify", "/verify", &at_gate).await.is(200);

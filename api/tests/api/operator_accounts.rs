@@ -128,7 +128,7 @@ async fn the_last_answer_is_shown_and_missed_events_are_sent_again() {
     let before = shown(&mut there).await;
     assert_eq!((&before["lastAnswer"]["status"], &before["missed"]), (&json!(503), &json!(1)), "{before}");
     let page = Browser::operator().await.at_another(&url).get("/operator/webhooks").await.is(200);
-    page.has("Refused (503)").has("Send missed events again");
+    page.has("Rejected (503)").has("Send missed events again");
     assert_eq!(there.post(&again, json!({})).await.is(202).body["events"], json!(1));
     let redo = connection.held(DEAD_STREAM, "redo.v1.*").await.expect("it is there");
     assert_eq!(redo.get(&format!("redo.v1.webhook-{id}")), Some(&1), "{redo:?}");

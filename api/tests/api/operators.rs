@@ -274,7 +274,7 @@ async fn consumers_and_a_missing_broker_are_shown() {
     memory.stop();
     let seen = operator.until(EVENTS, |answer| answer.body["broker"] == "away").await.body;
     assert!(seen["trouble"].is_string() && seen["relay"].is_object(), "{seen}");
-    browser.get(PAGE).await.is(200).has("The broker does not answer");
+    browser.get(PAGE).await.is(200).has("The broker is unreachable");
 }
 
 #[tokio::test]

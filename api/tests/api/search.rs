@@ -48,5 +48,5 @@ async fn texts_are_counted_in_letters() {
     assert_eq!(seller.post("/api/tickets", venue(201)).await.is(400).body["errors"][0]["field"], "venue");
     let id = |letters: usize| json!({"title": "x", "price": 5, "externalId": "Ж".repeat(letters)});
     seller.post("/api/tickets", id(100)).await.is(201);
-    seller.post("/api/tickets", id(101)).await.fails(400, "Use at most 100 letters", Some("externalId"));
+    seller.post("/api/tickets", id(101)).await.fails(400, "Use at most 100 characters", Some("externalId"));
 }

@@ -136,7 +136,7 @@ async fn a_price_is_watched_and_no_longer() {
     let here = format!("/tickets/{ticket}");
     let (browser, _) = Browser::signed_up().await;
     let watching = browser.submit(&here, &format!("{here}/watch"), &[]).await.is(303);
-    browser.get(&watching.location).await.is(200).has("We will mail you").has("Stop telling me");
+    browser.get(&watching.location).await.is(200).has("We will email you").has("Stop telling me");
     browser.submit(&here, &format!("{here}/unwatch"), &[]).await.is(303);
     browser.get(&here).await.is(200).has("Tell me when its price changes");
 }

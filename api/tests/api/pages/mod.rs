@@ -65,7 +65,7 @@ async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     for tab in tabs {
         operator.get(&format!("/operator{tab}")).await.is(200).has("aria-current=\"page\"").has("<h1");
     }
-    operator.get("/operator").await.is(200).has("The only node answers");
+    operator.get("/operator").await.is(200).has("The only node is up");
     // A completed check is shown to every operator.
     let mut api = Client::operator().await;
     api.post("/api/operator/invariants", json!({})).await;

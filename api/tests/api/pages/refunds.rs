@@ -90,7 +90,7 @@ async fn operators_see_admissions_before_they_refund() {
 async fn an_operator_refunds_or_keeps_a_charge_that_a_restore_has_lost() {
     let operator = Browser::operator().await;
     for (charge, decision, notice) in
-        [("pi_a", "refund", "The refund is under way"), ("pi_b", "keep", "The money is kept")]
+        [("pi_a", "refund", "The refund is in progress"), ("pi_b", "keep", "The money is kept")]
     {
         let (order, currency) = (crate::client::NO_SUCH_ID.parse().unwrap(), "USD".parse().unwrap());
         let lost = Command::RecordLostCharge { intent_id: charge.into(), order, amount_minor: 4_250, currency };
