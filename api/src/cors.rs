@@ -1,6 +1,5 @@
-//! Lets scripts of other sites read answers (the Fetch standard's CORS protocol). The operator lists their origins. A
-//! listed origin may also use the cookie, so there is no `*`. Browsers keep a cookie for pages of another site only if
-//! it is partitioned.
+//! CORS (the Fetch standard): lets scripts of other sites read responses. The operator lists their origins. A listed
+//! origin may also use the cookie, so there is no `*`. Browsers keep a third-party cookie only if it is partitioned.
 
 use axum::response::{IntoResponse, Response};
 use http::header::Entry;
@@ -9,11 +8,11 @@ use http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 
 use crate::app::App;
 
-/// Answer headers that a script of a listed origin may read.
+/// Response headers that a script of a listed origin may read.
 const EXPOSED: &str = "ETag, Link, Location, Log-Index, Idempotency-Replayed, RateLimit, RateLimit-Policy, Retry-After, \
                        X-Next-Cursor, X-Request-Id";
 const METHODS: &str = "GET, POST, PUT, PATCH, DELETE";
-/// Time for which a browser may remember the answer to a preflight request, in seconds.
+/// Time for which a browser may cache the response to a preflight request, in seconds.
 const MAX_AGE_S: &str = "600";
 
 /// Returns the origin of a request, if it is listed. Other sites may use the API, but not the pages.
@@ -30,7 +29,7 @@ pub fn is_of_other_site(headers: &HeaderMap) -> bool {
     headers.get("sec-fetch-site").is_some_and(|site| site == "cross-site")
 }
 
-/// Lets a browser keep the cookies of an answer to a page of another site. It keeps them apart from those of visitors
+/// Lets a browser keep the cookies of a response to a page of another site. It keeps them apart from those of visitors
 /// who come here directly, and returns them to pages of that site only.
 pub fn keep_cookies(headers: &mut HeaderMap) {
     let Entry::Occupied(mut cookies) = headers.entry(header::SET_COOKIE) else { return };
@@ -41,13 +40,13 @@ pub fn keep_cookies(headers: &mut HeaderMap) {
     }
 }
 
-/// Returns a cookie of this service for pages of another site. Browsers take it by HTTPS, and on the same machine.
+/// Returns a cookie of this service for pages of another site. Browsers accept it over HTTPS, and from localhost.
 fn partitioned(cookie: &HeaderValue) -> Option<HeaderValue> {
     let (start, _) = cookie.to_str().ok()?.split_once("; SameSite=Lax")?;
     HeaderValue::try_from(format!("{start}; SameSite=None; Secure; Partitioned")).ok()
 }
 
-/// Answers a preflight request, by which a browser asks whether it may send the actual one.
+/// Responds to a preflight request, with which a browser asks whether it may send the actual one.
 pub fn preflight(parts: &Parts) -> Option<Response> {
     let asks = parts.method == Method::OPTIONS && parts.headers.contains_key("access-control-request-method");
     asks.then(|| {
@@ -62,7 +61,7 @@ pub fn preflight(parts: &Parts) -> Option<Response> {
     })
 }
 
-/// Lets `origin` read an answer.
+/// Lets `origin` read a response.
 pub fn allow(origin: HeaderValue, headers: &mut HeaderMap) {
     headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
     headers.insert(header::ACCESS_CONTROL_ALLOW_CREDENTIALS, HeaderValue::from_static("true"));

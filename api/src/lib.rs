@@ -1,11 +1,11 @@
-//! The HTTP interface: routes, bodies and status codes, over one node of the cluster.
+//! The HTTP API: routes, bodies and status codes, on top of one node of the cluster.
 //!
-//! A handler checks the shape and the caller of a request, turns it into a command or a query, and answers with the
-//! ledger's result. [`router`] opens no sockets and reads no clock, so the simulator uses the same routes that
-//! [`server`] serves on a port. Routes, bodies, messages and status codes are those of the original application (see
+//! A handler validates and authenticates a request, turns it into a command or a query, and responds with the ledger's
+//! result. [`router()`] opens no sockets and reads no clock, so the simulator uses the same routes that [`server`]
+//! serves on a port. Routes, bodies, messages and status codes are those of the original application (see
 //! `docs/COMPATIBILITY.md`). The member `code` distinguishes the cases that the original could not.
 //!
-//! The rooms, from the bottom up: `wire` has headers, errors and values, and `app` the shared state. `extract` has the
+//! The layers, from the bottom up: `wire` has headers, errors and values, and `app` the shared state. `extract` has the
 //! parts of a request that handlers need. Above them are `routes`, `services`, `operator`, `openapi` and `pages`. Each
 //! imports only from those before it.
 //!

@@ -1,5 +1,5 @@
-//! The outermost layer: gives a request its id, its caller and its budget, and turns errors into responses. Before it,
-//! [`admit_arrival`] refuses newcomers whom an overloaded node cannot serve.
+//! The outermost middleware: assigns a request id, authenticates the caller, applies rate limits, and renders errors.
+//! Before it, [`admit_arrival`] sheds load by rejecting new requests that an overloaded node cannot serve.
 
 use axum::body::HttpBody;
 use axum::extract::{MatchedPath, Request, State};
@@ -22,13 +22,13 @@ use crate::wire::cards;
 use crate::wire::error::{ApiError, Asked};
 use crate::wire::headers::{LOG_INDEX, REQUEST_ID, RESOURCE_POLICY};
 
-/// The longest request id of a client's own that is taken over, in bytes.
+/// The maximum length of a client-supplied request id, in bytes.
 const REQUEST_ID_BYTES_MAX: usize = 64;
 const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
-/// The route of refused newcomers in metrics, so that they are counted together.
+/// The route label under which all shed requests are counted in metrics.
 const OVERLOADED: &str = "overloaded";
 
-/// Lets a request pass, or refuses it if it begins something new and this node is overloaded. Services always pass.
+/// Admission control: rejects a request that starts new work if this node is overloaded. Services always pass.
 pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next) -> Response {
     if let Some(response) = answer_check(&app, &request) {
         return response;
@@ -41,7 +41,8 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
                 Arrival::Stream | Arrival::Look => request,
             };
             let response = next.run(request).await;
-            // A node without a leader answers 503, and its processor may be idle.
+            // A node without a leader returns 503 while its CPU may be idle, so server errors do not count as
+            // throughput.
             if !response.status().is_server_error() {
                 under_way.answered();
             }
@@ -49,7 +50,7 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
         }
         Err(retry_after_s) => {
             let (parts, body) = request.into_parts();
-            // Notifications read tickets by the public route. Without them, buyers get their mails too late.
+            // The notifications service reads tickets through the public route. Shedding it would delay buyers' emails.
             if session::service(&app, &parts.headers).await.is_some() {
                 return next.run(Request::from_parts(parts, body)).await;
             }
@@ -58,8 +59,8 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
     }
 }
 
-/// Answers a load balancer that checks this node by `OPTIONS`. HAProxy does so if its configuration names no method.
-/// It sends no requests to a node that answers 404.
+/// Responds to a load balancer's health check by `OPTIONS`, which is HAProxy's default method. HAProxy sends no
+/// requests to a node that returns 404.
 fn answer_check(app: &App, request: &Request) -> Option<Response> {
     if request.method() != Method::OPTIONS {
         return None;
@@ -73,7 +74,7 @@ fn answer_check(app: &App, request: &Request) -> Option<Response> {
     Some(response)
 }
 
-/// Refuses a newcomer by the shortest way: without a session, a limit, or a look at the state.
+/// Sheds a request as cheaply as possible: without a session lookup, rate limiting or a read of the state.
 fn refuse_arrival(app: &App, parts: &Parts, retry_after_s: u64) -> Response {
     let begun = Instant::now();
     let (path, request_id) = (parts.uri.path(), request_id(app, &parts.headers));
@@ -89,8 +90,8 @@ fn refuse_arrival(app: &App, parts: &Parts, retry_after_s: u64) -> Response {
     response
 }
 
-/// Returns a page that needs no other file. It opens the wanted page by itself; a form has to be sent again. The pages'
-/// script knows it by `#main`, and shows the words in `.failure` beside a form.
+/// Returns a self-contained page. It reloads the requested page automatically; a form must be resubmitted. The pages'
+/// script recognises it by `#main`, and shows the text in `.failure` next to a form.
 fn overloaded_page(is_safe: bool, retry_after_s: u64) -> Response {
     let (refresh, next) = match is_safe {
         true => {
@@ -114,7 +115,7 @@ fn overloaded_page(is_safe: bool, retry_after_s: u64) -> Response {
     (StatusCode::SERVICE_UNAVAILABLE, headers, page).into_response()
 }
 
-/// Counts a request and its answer by route: the number of paths is unbounded.
+/// Records request metrics by route, because the number of paths is unbounded.
 pub async fn outermost(State(app): State<App>, request: Request, next: Next) -> Response {
     let begun = Instant::now();
     let matched = request.extensions().get::<MatchedPath>().cloned();
@@ -207,7 +208,7 @@ async fn run(app: &App, charged: Option<Peer>, request: Request, next: Next) -> 
     response
 }
 
-/// Adds the headers that every answer has. `origin`: the other site whose script may read it.
+/// Adds the headers that every response has. `origin`: the other site whose script may read it.
 fn complete(app: &App, headers: &mut HeaderMap, request_id: HeaderValue, origin: Option<HeaderValue>) {
     headers.insert(REQUEST_ID, request_id);
     secure(app, headers);
@@ -219,7 +220,7 @@ fn complete(app: &App, headers: &mut HeaderMap, request_id: HeaderValue, origin:
     }
 }
 
-/// Returns whether a shared cache may store an answer, and return it with its cookies to other clients.
+/// Returns whether a shared cache may store a response, and return it with its cookies to other clients.
 fn is_public(headers: &HeaderMap) -> bool {
     let caching = headers.get(header::CACHE_CONTROL).and_then(|value| value.to_str().ok());
     caching.is_some_and(|caching| caching.split(',').any(|part| part.trim().eq_ignore_ascii_case("public")))
@@ -245,13 +246,13 @@ fn secure(app: &App, headers: &mut HeaderMap) {
 /// A request that passed all checks.
 struct Admitted {
     budget: Option<Budget>,
-    /// The address whose budget pays for the processing; `None` for services and unlimited addresses.
+    /// The IP address that is charged for the processing time; `None` for services and unlimited addresses.
     charged: Option<Peer>,
-    /// A cookie with a fresh token, if the present one is past half of its life.
+    /// A cookie with a fresh token, if the current one is past half of its lifetime.
     renewed: Option<HeaderValue>,
 }
 
-/// Counts the request, finds its caller, and adds the caller to its extensions.
+/// Applies the rate limits, authenticates the request, and adds the caller to its extensions.
 async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Option<Budget>)> {
     let peer = see_through_proxies(app, parts);
     let limited = peer.filter(|_| app.limiter.applies_to(peer));
@@ -287,7 +288,7 @@ async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Opti
         if !parts.method.is_safe() && limited.is_some() {
             count(app.limiter.account(caller.signed_in.user))?;
         }
-        // Programs may keep an old token, and a signature costs more than most requests.
+        // API clients may keep using an old token, and signing costs more than most requests.
         if is_old(app, caller) && app.renewals.is_due(caller.signed_in.session, app.now_s()) {
             app.prolong(caller.signed_in);
             if caller.by_cookie {
@@ -297,14 +298,14 @@ async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Opti
             }
         }
     }
-    // A request without an identity is nobody's.
+    // A request without an identity is anonymous.
     if !matches!(identity, Identity::Anonymous) {
         parts.extensions.insert(identity);
     }
     Ok(Admitted { budget, charged: limited.filter(|_| service.is_none()), renewed })
 }
 
-/// Puts the visitor and the host that a trusted proxy names in the place of the proxy's own. Returns the visitor.
+/// Replaces the peer address and the host with those that a trusted proxy forwards. Returns the client's address.
 fn see_through_proxies(app: &App, parts: &mut Parts) -> Option<Peer> {
     let Peer(peer) = parts.extensions.get::<Peer>().copied()?;
     let proxies = &app.settings.trusted_proxies;
@@ -332,7 +333,7 @@ fn takes_credentials(path: &str) -> bool {
     )
 }
 
-/// Returns the client's request id if it is harmless, else a new one.
+/// Returns the client's request id if it is safe to echo, otherwise a new one.
 fn request_id(app: &App, headers: &HeaderMap) -> HeaderValue {
     let is_harmless = |text: &str| {
         (1..=REQUEST_ID_BYTES_MAX).contains(&text.len())

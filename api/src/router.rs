@@ -1,4 +1,4 @@
-//! The routes of the interface and the pages around them.
+//! The routes of the API and the pages around them.
 
 use axum::Router;
 use axum::middleware::from_fn_with_state;
@@ -48,7 +48,7 @@ fn routes() -> OpenApiRouter<App> {
         .merge(openapi::routes())
 }
 
-/// Returns the router, ready to serve. It accepts paths with and without a slash at the end, and opens no sockets.
+/// Returns the router, ready to serve. It accepts paths with and without a trailing slash, and opens no sockets.
 pub fn router(app: App) -> Router {
     openapi::describe_with(|| routes().into_openapi());
     let (router, described) = routes().split_for_parts();
@@ -69,29 +69,29 @@ pub fn router(app: App) -> Router {
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
         .with_state(app.clone());
-    // One table for the interface and the pages: a request is looked up once.
+    // One table for the API and the pages: a request is looked up once.
     #[cfg(not(madsim))]
     let site = crate::pages::around(api.clone(), app.clone()).merge(api.reset_fallback());
     #[cfg(madsim)]
     let site = api;
-    // A path that is not in it is looked up again without the slash at its end.
+    // A path that is not in it is looked up again without its trailing slash.
     let trimmed = NormalizePathLayer::trim_trailing_slash().layer(site.clone());
     let site = site.reset_fallback().fallback_service(trimmed);
-    // The simulator's time does not depend on the processor, so its waits are no overload.
+    // Simulated time does not depend on the CPU, so latency there does not indicate overload.
     if cfg!(madsim) {
         return site;
     }
-    // A refusal must cost next to nothing, so only the look-up of the route comes before it.
+    // Shedding a request must cost next to nothing, so only routing comes before it.
     site.layer(from_fn_with_state(app, middleware::admit_arrival))
 }
 
-/// Answers requests for an unknown path.
+/// Handles requests for an unknown path.
 async fn no_route() -> ApiError {
     ApiError::not_found("not_found")
 }
 
-/// Answers methods that a known path does not take. The status is that of the original application, which has no 405.
-/// The code distinguishes the case, and axum adds `Allow` with the path's methods.
+/// Handles methods that a known path does not support. The status is that of the original application, which has
+/// no 405. The code distinguishes the case, and axum adds `Allow` with the path's methods.
 async fn no_method() -> ApiError {
     ApiError::not_found("method_not_allowed")
         .detail("This path does not support this method; Allow lists those that it does")

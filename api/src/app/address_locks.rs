@@ -1,9 +1,9 @@
-//! The limit on the unpaid tickets that guests and unverified accounts hold from one address. They cost nothing, so
-//! each would otherwise bring a new limit of its own.
+//! The limit on unpaid tickets that guests and unverified accounts hold from one IP address. Such users are free to
+//! create, so a per-user limit alone would not bound them.
 //!
-//! The ledger knows no addresses. A node remembers which users have ordered from an address, with an upper bound of the
-//! tickets that each holds. When the bounds reach the limit, it reads the true numbers. So paid and released tickets
-//! make room at once, and a crowd behind one address is limited only in what it holds at one time.
+//! The ledger stores no IP addresses. A node remembers which users have ordered from an address, with an upper bound on
+//! the tickets that each holds. When the bounds reach the limit, it reads the true numbers. So paid and released
+//! tickets free up the quota immediately, and a crowd behind one address is limited only in what it holds at one time.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -17,11 +17,11 @@ use tokio::time::Instant;
 
 use super::limits::Peer;
 
-/// A user without locks is remembered this long after their last order, which may still be on its way into the log.
+/// A user without locks is remembered this long after their last order, which may still be in flight.
 const IN_FLIGHT_MAX: Duration = Duration::from_secs(30);
 /// An address is forgotten this long after its last order.
 const REMEMBERED: Duration = Duration::from_secs(3_600);
-/// The least number of addresses at which old ones are forgotten.
+/// The minimum number of addresses at which old ones are evicted.
 const SWEEP_MIN: usize = 1_024;
 
 type Network = [u8; 8];

@@ -1,17 +1,18 @@
-//! Newcomers to an overloaded node: a part of them is refused at once, so that the others are served.
+//! Load shedding: an overloaded node immediately rejects a share of new requests, so that it can serve the rest.
 //!
-//! A node can answer a limited number of requests a second, and the rest waits. If everybody waits for longer than
-//! people do, nobody buys anything. So a node counts the newcomers under way and those that it answers a second. Their
-//! quotient is the time that the next one will wait (Little's law).
+//! A node's throughput is limited, and excess requests queue. If everybody waits longer than people are willing to,
+//! nobody buys anything. So a node measures the new requests in flight and its throughput. Their quotient is the
+//! expected latency of the next one (Little's law).
 //!
-//! A node is overloaded once this time has been longer than a second for a whole second. It then refuses a part of the
-//! newcomers. The part grows with the number under way, so the pace of purchases stays.
+//! A node is overloaded once that latency has exceeded one second for a whole second. It then rejects a share of the
+//! new requests. The share grows with the number in flight, so purchase throughput is sustained.
 //!
-//! Few requests under way are no overload, however slow the machine is. Neither is the wait for a leader: nothing is
-//! answered then, and the node learns nothing about its pace.
+//! A small number of requests in flight is never overload, however slow the machine is. Neither is waiting for a
+//! leader: no request completes then, so the node takes no throughput sample.
 //!
-//! Requests that begin nothing new are no [`Arrival`] and always pass. These are payments, releases, everything about
-//! an order, checks at the door, and the routes of operators, services and the bank. Services pass on every route.
+//! Requests that start no new work are not an [`Arrival`] and always pass. These are payments, releases, everything
+//! about an existing order, checks at the door, and the routes of operators, services and the payment provider.
+//! Services pass on every route.
 
 use std::future::poll_fn;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -24,26 +25,26 @@ use http::{HeaderMap, Method};
 use http_body_util::BodyExt;
 use tokio::time::Instant;
 
-/// A newcomer may wait this long for an answer.
+/// The latency target for a new request.
 const WAIT_MAX: Duration = Duration::from_secs(1);
-/// A node with at most this number of newcomers under way is never overloaded.
+/// A node with at most this many new requests in flight is never overloaded.
 const UNDER_WAY_MIN: f64 = 400.0;
-/// The wait must have been too long for this time before anybody is refused.
+/// The latency must exceed the target for this long before any request is shed.
 const SLOW_MIN: Duration = Duration::from_secs(1);
-/// The limit of this time.
+/// The cap on the accumulated time above the target.
 const SLOW_MAX: Duration = Duration::from_secs(3);
-/// The pace is measured over at least this time and this number of answers.
+/// Throughput is sampled over at least this time and this number of responses.
 const SPAN_MIN: Duration = Duration::from_millis(250);
 const ANSWERS_MIN: usize = 10;
-/// A longer span counts as this long, because an election may lie in it.
+/// A longer sample counts as this long, because it may contain an election.
 const SPAN_COUNTED_MAX: Duration = Duration::from_millis(500);
-/// The part of the room that is filled between the first refusal of a kind and the refusal of all of it.
+/// The increase in load, as a fraction of capacity, over which shedding of one kind ramps from none to all.
 const GROWTH: f64 = 0.5;
-/// The mean time after which a refused newcomer may come back, if few are refused, and its limit.
+/// The mean `Retry-After` when few requests are shed, and the cap on that mean, in seconds.
 const RETURN_S: f64 = 4.0;
 const RETURN_S_MAX: f64 = 20.0;
 
-/// Something new that a visitor begins.
+/// The kind of new work that a request starts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Arrival {
     /// A live stream of tickets.
@@ -55,7 +56,7 @@ pub enum Arrival {
 }
 
 impl Arrival {
-    /// Returns what a request begins; `None` if it always passes.
+    /// Classifies a request; `None` if it always passes.
     pub fn of(method: &Method, path: &str) -> Option<Arrival> {
         let mut rest = path.trim_matches('/').split('/');
         let steps: [&str; 5] = std::array::from_fn(|_| rest.next().unwrap_or_default());
@@ -85,8 +86,8 @@ impl Arrival {
         }
     }
 
-    /// Returns how full the room is when the first one of this kind is refused. Streams come first, because pages work
-    /// without them. Orders come last, because most buyers were admitted to a page before.
+    /// Returns the load, as a multiple of capacity, at which shedding of this kind starts. Streams are shed first,
+    /// because pages work without them. Orders are shed last, because most buyers were already admitted to a page.
     fn refused_from(self) -> f64 {
         match self {
             Arrival::Stream => 0.5,
@@ -96,7 +97,7 @@ impl Arrival {
     }
 }
 
-/// Returns whether a POST to this path begins something new.
+/// Returns whether a POST to this path starts new work.
 fn begins(steps: [&str; 5]) -> bool {
     matches!(
         steps,
@@ -117,7 +118,7 @@ fn begins(steps: [&str; 5]) -> bool {
     )
 }
 
-/// How fast a node answers newcomers, and for how long they have waited too long.
+/// A node's throughput of new requests, and for how long their latency has exceeded the target.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 struct Pace {
     answers_a_second: f64,
@@ -125,7 +126,8 @@ struct Pace {
 }
 
 impl Pace {
-    /// Returns the pace after another span with this number of answers. At its end, `under_way` newcomers had none.
+    /// Returns the estimate after another sample with this number of responses, at whose end `in_flight` requests were
+    /// still waiting.
     fn after(self, span: Duration, answers: usize, under_way: usize) -> Pace {
         let answers_a_second = (self.answers_a_second + answers as f64 / span.as_secs_f64()) / 2.0;
         let pace = Pace { answers_a_second, ..self };
@@ -136,12 +138,12 @@ impl Pace {
         Pace { slow_for, ..pace }
     }
 
-    /// Returns how many newcomers may be under way, so that each is answered in time.
+    /// Returns the capacity: how many new requests may be in flight within the latency target.
     fn room(self) -> f64 {
         (self.answers_a_second * WAIT_MAX.as_secs_f64()).max(UNDER_WAY_MIN)
     }
 
-    /// Returns the part of the newcomers of this kind that is refused, from 0 to 1.
+    /// Returns the share of the requests of this kind that is shed, from 0 to 1.
     fn refused_part(self, arrival: Arrival, under_way: usize) -> f64 {
         if self.slow_for < SLOW_MIN {
             return 0.0;
@@ -150,18 +152,18 @@ impl Pace {
     }
 }
 
-/// Returns the seconds after which a refused newcomer may come back. The more are refused, the longer it is. `chance`,
-/// from 0 to 1, spreads those who were refused together.
+/// Returns the `Retry-After` of a shed request, in seconds. It grows with the share that is shed. `chance`, from 0 to
+/// 1, adds jitter, so that clients do not retry together.
 fn return_after_s(refused_part: f64, chance: f64) -> u64 {
     let mean_s = (RETURN_S / (1.0 - refused_part)).min(RETURN_S_MAX);
     (mean_s * (0.5 + chance)).ceil() as u64
 }
 
-/// The newcomers of one node.
+/// The load shedder of one node.
 #[derive(Default)]
 pub struct Arrivals {
     under_way: AtomicUsize,
-    /// Those of them whose request has not arrived as a whole.
+    /// The number of in-flight requests whose body is still being received.
     sending: Arc<AtomicUsize>,
     measured: Mutex<Measured>,
 }
@@ -169,15 +171,15 @@ pub struct Arrivals {
 #[derive(Default)]
 struct Measured {
     pace: Pace,
-    /// The beginning of the present span, and the answers in it.
+    /// The start of the current sample, and the number of responses in it.
     since: Option<Instant>,
     answers: usize,
 }
 
-/// A newcomer who was admitted, until this is dropped.
+/// An admitted request, which is in flight until this is dropped.
 pub struct UnderWay<'a>(&'a Arrivals);
 
-/// A newcomer who is still sending, until this is dropped.
+/// A request whose body is being received, until this is dropped.
 struct Sending(Arc<AtomicUsize>);
 
 impl Drop for Sending {
@@ -187,7 +189,7 @@ impl Drop for Sending {
 }
 
 impl Arrivals {
-    /// Admits a newcomer, or returns the seconds after which they may come back.
+    /// Admits a new request, or returns the seconds after which the client may retry.
     pub fn admit(&self, arrival: Arrival) -> Result<UnderWay<'_>, u64> {
         let pace = self.measured().pace;
         let refused_part = pace.refused_part(arrival, self.waiting());
@@ -198,8 +200,8 @@ impl Arrivals {
         Ok(UnderWay(self))
     }
 
-    /// Leaves an admitted newcomer out of the count until the whole body of their request has arrived. Otherwise some
-    /// hundred slow senders would shut everybody else out of an idle node.
+    /// Excludes an admitted request from the count until its whole body has arrived. Otherwise a few hundred slow
+    /// senders would lock everybody else out of an idle node.
     pub fn count_once_sent(&self, body: Body) -> Body {
         self.sending.fetch_add(1, Ordering::Relaxed);
         let mut sending = Some(Sending(self.sending.clone()));
@@ -210,7 +212,7 @@ impl Arrivals {
         Body::new(body.with_trailers(sent))
     }
 
-    /// Returns how many newcomers wait for this node.
+    /// Returns how many new requests are waiting for this node.
     fn waiting(&self) -> usize {
         self.under_way.load(Ordering::Relaxed).saturating_sub(self.sending.load(Ordering::Relaxed))
     }
@@ -231,7 +233,7 @@ impl Arrivals {
 }
 
 impl UnderWay<'_> {
-    /// Counts the answer to a newcomer. Without this call, their request does not count for the node's pace.
+    /// Records the response. Without this call, the request does not count towards the node's throughput.
     pub fn answered(self) {
         self.0.count_answer();
     }
@@ -251,7 +253,7 @@ mod tests {
 
     const SPAN: Duration = SPAN_MIN;
 
-    /// Returns the pace after this number of spans. In each, 250 newcomers are answered, which is 1,000 a second.
+    /// Returns the estimate after this number of samples. Each has 250 responses, which is 1,000 per second.
     fn after(spans: usize, under_way: usize) -> Pace {
         (0..spans).fold(Pace::default(), |pace, _| pace.after(SPAN, 250, under_way))
     }
@@ -293,7 +295,7 @@ mod tests {
 
     #[test]
     fn the_wait_for_a_leader_is_no_overload() {
-        // Nothing is answered for three seconds, then everything.
+        // No request completes for three seconds, then all do.
         let pace = after(20, 100).after(Duration::from_secs(3), 50, 3_000).after(SPAN, 1_500, 1_500);
         assert_eq!(pace.refused_part(Arrival::Look, 3_000), 0.0);
         assert_eq!(pace.slow_for, SPAN_COUNTED_MAX - SPAN);

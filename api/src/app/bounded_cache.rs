@@ -1,4 +1,4 @@
-//! A cache of bounded size, with texts as keys.
+//! A cache of bounded size, with strings as keys.
 //!
 //! It consists of two tables. When the newer one is full, it becomes the older one, and the older one is dropped. So
 //! nothing has to be sorted by age.
@@ -15,7 +15,7 @@ pub struct BoundedCache<V> {
 }
 
 impl<V: Clone> BoundedCache<V> {
-    /// Makes a cache for `texts_max` texts in each of its two tables.
+    /// Creates a cache for `texts_max` keys in each of its two tables.
     pub fn new(texts_max: usize) -> BoundedCache<V> {
         BoundedCache { texts_max, tables: Mutex::default() }
     }

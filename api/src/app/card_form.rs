@@ -1,20 +1,20 @@
 //! The provider's own card form on the order's page: Stripe's payment element.
 //!
-//! The card number goes from the provider's frame to the provider. The page gets a token, which the interface accepts.
-//! So the page allows that one script and its frames, and no other page does. Without a publishable key the page offers
-//! the sandbox's cards.
+//! The card number goes from the provider's frame to the provider. The page gets a token, which the API accepts. So the
+//! page allows that one script and its frames, and no other page does. Without a publishable key the page offers the
+//! sandbox's cards.
 //!
 //! This server sends nothing to the provider for it, and never receives a card number.
 
 use http::HeaderValue;
 
-/// The address of Stripe's script.
+/// The URL of Stripe's script.
 pub const STRIPE_SCRIPT: &str = "https://js.stripe.com/v3/";
-/// The other addresses that Stripe's script needs: its own frames, those of banks, and its interface.
+/// The other origins that Stripe's script needs: its own frames, those of 3-D Secure, and its API.
 const STRIPE_FRAMES: &str = "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
 const STRIPE_INTERFACE: &str = "https://api.stripe.com";
 const STRIPE_SCRIPTS: &str = "https://*.js.stripe.com";
-/// The addresses of Link, Stripe's wallet: <https://docs.stripe.com/security/guide#content-security-policy>.
+/// The origins of Link, Stripe's wallet: <https://docs.stripe.com/security/guide#content-security-policy>.
 const LINK: &str = "https://link.com https://*.link.com";
 
 /// A publishable key, and the script that uses it.
@@ -55,7 +55,7 @@ impl CardForm {
         &self.script
     }
 
-    /// Returns the policy of the page: that of all pages, with the addresses that the form needs.
+    /// Returns the policy of the page: that of all pages, with the origins that the form needs.
     pub fn policy(&self) -> Policy {
         let origin = &self.origin;
         let text = format!(

@@ -1,8 +1,8 @@
 //! Two clocks: the node's wall clock, for tokens, and an estimate of ledger time, for countdowns.
 //!
-//! Ledger time moves only when entries are applied. So on an idle ledger it does not move while a buyer's lock runs
-//! down. A countdown therefore adds the time that this node's monotonic clock measured since it first saw the current
-//! ledger time. The node's wall clock has no part in it: a wrong one cannot make a lock look expired.
+//! Ledger time advances only when entries are applied, so on an idle ledger it stands still while a buyer's lock runs
+//! down. A countdown therefore adds the time that this node's monotonic clock has measured since it first saw the
+//! current ledger time. The wall clock is not used, so clock skew cannot make a lock look expired.
 
 use std::sync::{Arc, Mutex};
 
@@ -19,7 +19,7 @@ pub fn system() -> WallClock {
     })
 }
 
-/// Ledger time, continued by a monotonic clock.
+/// Ledger time, extrapolated with a monotonic clock.
 pub struct LedgerClock(Mutex<Observed>);
 
 #[derive(Clone, Copy)]
@@ -35,7 +35,7 @@ impl Default for LedgerClock {
 }
 
 impl LedgerClock {
-    /// Records a ledger time that was just read, and estimates the present one. The result is never less than any
+    /// Records a ledger time that was just read, and estimates the current one. The result is never less than any
     /// ledger time seen so far.
     pub fn observe(&self, ledger_ms: u64) -> u64 {
         let mut seen = self.0.lock().expect("no panic while the clock is held");

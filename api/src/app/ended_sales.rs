@@ -1,9 +1,9 @@
 //! The tickets in the index of available tickets that nobody can buy any more, because their events have begun.
 //!
-//! An unsold ticket stays in the ledger's index after its event. Lists would read all of these again and again to find
-//! the few that can be bought. So a node remembers the runs of the index in which it found none, and lists continue
-//! behind them. Ledger time only moves forward, so only a change of a ticket or of its seller can bring a ticket back.
-//! Both are events, and end the runs that they concern.
+//! An unsold ticket stays in the ledger's index after its event. Every list would scan all of these to find the few
+//! that can be bought. So a node caches the runs of the index in which it found none, and lists skip them. Ledger time
+//! only moves forward, so only a change to a ticket or its seller can make a ticket available again. Both emit events,
+//! which invalidate the affected runs.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -16,9 +16,9 @@ use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page, TicketFilter};
 use holdfast_ledger::storage::store::{Read, StoreError};
 
-/// Maximum number of runs. Each passes over up to 2,000 tickets.
+/// Maximum number of runs. Each skips up to 2,000 tickets.
 const RUNS_MAX: usize = 500;
-/// Maximum number of events between two lists. After more of them, the runs are found again.
+/// Maximum number of events between two lists. After more of them, the runs are rebuilt.
 const BACKLOG_EVENTS_MAX: u64 = 25_000;
 /// Number of events that are read at once, because no entry is applied meanwhile. A list reads several pages.
 const EVENTS_AT_ONCE: u64 = 1_000;
@@ -36,7 +36,7 @@ struct Runs {
 }
 
 impl EndedSales {
-    /// Returns the page of [`query::tickets_available`] that begins behind the known runs.
+    /// Returns the page of [`query::tickets_available`] that begins after the known runs.
     pub fn available<S: Read>(
         &self,
         state: &State<S>,
@@ -55,7 +55,7 @@ impl EndedSales {
         };
         let cursor = (start != before).then(|| cursor_at(start));
         let page = query::tickets_available(state, filter, cursor.as_ref().or(after), limit)?;
-        // A page that is short and not the last one has passed over many tickets.
+        // A page that is short and not the last one has skipped many tickets.
         if *filter == TicketFilter::default()
             && page.rows.len() < limit
             && let Some(next) = &page.next
@@ -75,14 +75,14 @@ impl EndedSales {
     }
 }
 
-/// Returns the cursor of a list of available tickets that continues behind `ticket`.
+/// Returns the cursor of a list of available tickets that continues after `ticket`.
 fn cursor_at(ticket: TicketId) -> Cursor {
     ticket.to_string().parse().expect("the index has the ids as its keys")
 }
 
 impl Runs {
-    /// Ends the runs that newer events concern. Returns whether the runs are right for `state`, which they are once all
-    /// events were read.
+    /// Invalidates the runs that newer events affect. Returns whether the runs are valid for `state`, which they are
+    /// once all events were read.
     fn follow<S: Read>(&mut self, state: &State<S>) -> Result<bool, StoreError> {
         let meta = state.meta();
         let is_missed = self.seq + 1 < meta.outbox_first || meta.event_seq > self.seq + BACKLOG_EVENTS_MAX;
@@ -101,7 +101,7 @@ impl Runs {
         Ok(self.seq == meta.event_seq)
     }
 
-    /// Ends the runs with tickets that can perhaps be bought since `event`.
+    /// Invalidates the runs with tickets that `event` may have made available.
     fn hear<S: Read>(&mut self, state: &State<S>, event: &Event) -> Result<(), StoreError> {
         let is_seller = match &event.body {
             EventBody::Ticket { holding: Holding::Free, withdrawn: false, .. } => {
@@ -137,7 +137,7 @@ impl Runs {
         }
     }
 
-    /// Ends the runs that `ticket` is in.
+    /// Invalidates the runs that contain `ticket`.
     fn end_at(&mut self, ticket: TicketId) {
         self.ends.retain(|before, end| ticket <= *before || ticket > *end);
     }

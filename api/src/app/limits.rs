@@ -1,10 +1,10 @@
-//! Rate limits: how many requests one address or one account may send.
+//! Rate limits: how many requests one IP address or one account may send.
 //!
 //! Requests are counted per fixed window in a table of fixed size, indexed by a keyed hash. So memory does not grow
-//! with the number of addresses, and nobody can aim at another client's slot. In return, clients whose hashes share a
+//! with the number of addresses, and nobody can target another client's slot. In return, clients whose hashes share a
 //! slot share its budget. Each service has a separate budget, so that neither many clients behind one address nor one
-//! service can use up another's. Loopback is not limited by default, because demos, imports and benchmarks use it.
-//! Only guesses are counted there.
+//! service can use up another's. Loopback is not limited by default, because demos, imports and benchmarks use it. Only
+//! guesses are counted there.
 
 use std::hash::{BuildHasher, Hash, RandomState};
 use std::net::IpAddr;
@@ -20,7 +20,7 @@ use crate::wire::headers::{RATE_LIMIT, RATE_LIMIT_POLICY};
 /// Number of slots in each table, which takes 512 KiB.
 const SLOTS: usize = 1 << 16;
 
-/// The least processing time of an address in one window, so that a low limit on requests allows a few heavy ones.
+/// The minimum processing time of an address per window, so that a low request limit still allows a few heavy ones.
 const PROCESSING_MS_MIN: u32 = 5_000;
 
 /// The address that a connection came from. The server adds it to requests. A request without one is not limited by
@@ -29,7 +29,7 @@ const PROCESSING_MS_MIN: u32 = 5_000;
 pub struct Peer(pub IpAddr);
 
 impl Peer {
-    /// Returns the part of the address that belongs to one customer of a provider.
+    /// Returns the prefix of the address that belongs to one ISP customer.
     pub fn network(&self) -> [u8; 8] {
         network(self.0)
     }
@@ -49,7 +49,7 @@ pub struct RateLimits {
     pub per_address: Quota,
     /// Writes of one account.
     pub per_account: Quota,
-    /// Sign-ups, sign-ins and requests for mails of one address.
+    /// Sign-ups, sign-ins and requests for emails of one address.
     pub credentials: Quota,
     /// Wrong passwords for one account from all addresses, and as many emails requested for it.
     pub guesses: Quota,
@@ -78,7 +78,7 @@ impl Default for RateLimits {
     }
 }
 
-/// The rest of a budget.
+/// What remains of a budget.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Budget {
     name: &'static str,
@@ -113,7 +113,7 @@ impl Budget {
 /// One kind of budget: a window number and a count in each slot.
 struct Table {
     name: &'static str,
-    /// The unit of the quota, for people.
+    /// The unit of the quota, for messages.
     counted: &'static str,
     quota: Quota,
     slots: Box<[AtomicU64]>,
@@ -225,7 +225,7 @@ impl Limiter {
     }
 }
 
-/// Returns the part of an address that belongs to one customer of a provider.
+/// Returns the prefix of an address that belongs to one ISP customer.
 fn network(address: IpAddr) -> [u8; 8] {
     match address.to_canonical() {
         IpAddr::V4(v4) => u64::from(v4.to_bits()).to_be_bytes(),

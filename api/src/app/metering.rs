@@ -27,7 +27,8 @@ impl Drop for Metering {
     }
 }
 
-/// Runs `work`, and returns the time spent in its polls. Waiting for the log, the bank or the client costs nothing.
+/// Runs `work`, and returns the time spent in its polls. Waiting for the log, the payment provider or the client costs
+/// nothing.
 pub async fn metered<T>(work: impl Future<Output = T>) -> (T, Duration) {
     let (mut work, mut busy) = (pin!(work), Duration::ZERO);
     let output = poll_fn(|context| {

@@ -65,43 +65,43 @@ use crate::wire::headers::MIN_INDEX_WAIT;
 /// The state that queries read.
 pub type Ledger = State<StateStore>;
 
-/// Time that a write's answer may wait until this node has applied it.
+/// The timeout for this node to apply a committed write before it responds.
 const OWN_WRITE_WAIT: Duration = Duration::from_secs(5);
 
 /// Interval at which waiting requests and streams check whether this node is still a member of its cluster.
 const MEMBERSHIP_POLL: Duration = Duration::from_secs(1);
 
-/// Maximum number of sessions that are prolonged at the same time. Any other is prolonged at its next use.
+/// The maximum number of sessions that are refreshed concurrently. Any other is refreshed at its next use.
 const PROLONGED_MAX: usize = 64;
 
-/// The settings of an operator. The defaults are for development on one machine.
+/// The operator's settings. The defaults are for development on one machine.
 #[derive(Clone)]
 pub struct Settings {
     /// The URL at which browsers reach this cluster, without a path. With `https`, cookies are `Secure`.
     pub public_url: String,
     /// The `iss` and `aud` of tokens.
     pub issuer: String,
-    /// Time for which other services may trust a token without asking, in seconds. On this service the session decides,
-    /// not the token.
+    /// How long other services may trust a token offline, in seconds. This service checks the session, not the token's
+    /// expiry.
     pub token_ttl_s: u64,
     pub password_cost: PasswordCost,
     pub rate_limits: RateLimits,
-    /// Proxies that may name the visitor of a request.
+    /// Proxies that are trusted to forward the client's address.
     pub trusted_proxies: TrustedProxies,
-    /// Time that `POST /api/payments` waits for a decision before it answers 202.
+    /// How long `POST /api/payments` waits for the result before it returns 202.
     pub payment_wait: Duration,
     /// Origins of other sites whose scripts may use the API with the caller's cookie, such as `https://shop.example`.
     pub cors_origins: Vec<String>,
-    /// An e-mail address, or the `https://` address of a page, where buyers reach a person.
+    /// An email address, or the `https://` URL of a page, where buyers reach a person.
     pub help_address: Option<String>,
-    /// The `https://` address of the terms of the sale.
+    /// The `https://` URL of the terms of sale.
     pub terms_url: Option<String>,
     pub wall_clock: WallClock,
     /// The state of the event relay, for operators; `None` if this node relays to no broker.
     pub events: Option<Arc<Overview>>,
     /// The provider's own card form, on the order's page; `None`: the sandbox's cards.
     pub card_form: Option<CardForm>,
-    /// Whether tickets are paid by card with Stripe. Then a price that Stripe cannot charge is refused.
+    /// Whether tickets are paid by card with Stripe. Then a price that Stripe cannot charge is rejected.
     pub charges_cards: bool,
 }
 
@@ -147,7 +147,7 @@ pub struct Shared {
     pub checks: Checks,
     pub request_metrics: RequestMetrics,
     pub ended_sales: EndedSales,
-    /// Sessions whose age was looked at.
+    /// Limits the refresh check of each session to once a minute.
     pub renewals: EachOnceAMinute,
     prolonging: Arc<Semaphore>,
     request_prefix: u32,
@@ -171,11 +171,11 @@ pub struct Reading<T> {
     pub now_ms: u64,
     /// How often a lock may be extended, by the state's policy.
     pub extensions_max: u32,
-    /// Of the cluster: its rules decide when a sale ends.
+    /// The cluster version, whose rules decide when a sale ends.
     pub version: Version,
 }
 
-/// A command that was carried out.
+/// A command that was applied successfully.
 pub struct Done {
     pub reply: Reply,
     /// The log index of the deciding entry: an earlier one if a key was replayed.
@@ -185,11 +185,11 @@ pub struct Done {
     /// Ledger time after the command.
     pub now_ms: u64,
     pub replayed: bool,
-    /// The entity that it made or changed, if another node has answered.
+    /// The entity that the command created or changed, if the proposal was forwarded to another node.
     pub shown: Option<Box<Shown>>,
 }
 
-/// A command that the ledger refused.
+/// A command that the ledger rejected.
 pub struct RefusedCommand {
     pub refusal: Refusal,
     /// Ledger time at the decision.
@@ -218,7 +218,7 @@ impl From<RefusedCommand> for ApiError {
 }
 
 impl App {
-    /// Makes the application. The public half of `signing_key` must be registered in the ledger
+    /// Creates the application. The public key of `signing_key` must be registered in the ledger
     /// ([`SigningKey::register`]) before its tokens are accepted.
     pub fn new(node: Node, signing_key: SigningKey, settings: Settings) -> App {
         App(Arc::new(Shared {
@@ -267,7 +267,8 @@ impl App {
         self.node.cluster_version()
     }
 
-    /// Resolves soon after this node is removed from its cluster. It gets no more entries then, so waiting is in vain.
+    /// Resolves soon after this node is removed from its cluster. It gets no more entries then, so waiting is
+    /// pointless.
     pub async fn removed(&self) {
         loop {
             sleep(MEMBERSHIP_POLL).await;
@@ -277,7 +278,7 @@ impl App {
         }
     }
 
-    /// Reads with the requested freshness.
+    /// Reads with the requested consistency.
     pub async fn read<T>(
         &self,
         consistency: Consistency,
@@ -301,8 +302,8 @@ impl App {
         }
     }
 
-    /// Returns the entity that a command made or changed, from the node that carried it out or from this node's state.
-    /// `take` picks it from the former, `query` reads it from the latter.
+    /// Returns the entity that a command created or changed: from the reply to a forwarded proposal, or from this
+    /// node's state. `take` extracts it from the former, `query` reads it from the latter.
     pub async fn result_of<T>(
         &self,
         done: &Done,
@@ -322,8 +323,8 @@ impl App {
         self.read_own(done.index, query).await
     }
 
-    /// Reads the result of a write of ours, once this node has applied `index`. It asks no leader, because an election
-    /// does not undo the write, and must not delay its answer.
+    /// Reads our own write, once this node has applied `index`. It does not contact the leader: an election does not
+    /// undo a committed write, and must not delay its response.
     pub async fn read_own<T>(
         &self,
         index: u64,
@@ -387,8 +388,8 @@ impl App {
         Reading { now_ms: self.ledger_clock.observe(seen.now_ms), ..seen }
     }
 
-    /// Records in the ledger that a session is in use, at most once in half of a token's life. It runs in the
-    /// background: the request neither waits for it nor fails with it.
+    /// Records in the ledger that a session is in use, at most once per half token lifetime. It runs in the background:
+    /// the request neither waits for it nor fails with it.
     pub fn prolong(&self, signed_in: SignedIn) {
         let Ok(permit) = self.prolonging.clone().try_acquire_owned() else { return };
         let app = self.clone();
@@ -405,13 +406,14 @@ impl App {
         });
     }
 
-    /// Signs with `key` from now on. Its public half must be registered, and known to all services that check tokens
+    /// Signs with `key` from now on. Its public key must be registered, and known to all services that verify tokens
     /// themselves.
     pub fn use_key(&self, key: SigningKey) {
         self.tokens.use_key(key);
     }
 
-    /// Proposes `command`. The inner error is the ledger's refusal, the outer one means that there is no answer.
+    /// Proposes `command`. The inner error is the ledger's refusal. The outer one means that the cluster was
+    /// unavailable, and the outcome may be unknown.
     pub async fn propose(
         &self,
         actor: Actor,

@@ -1,4 +1,4 @@
-//! Limits work that requests cause to once in a minute, however many requests there are.
+//! Throttles request-triggered work to once a minute, however many requests there are.
 
 use std::hash::{BuildHasher, Hash, RandomState};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -26,7 +26,7 @@ impl OnceAMinute {
 /// Returns true once a minute for each key. Keys that share a slot get it more often.
 pub struct EachOnceAMinute {
     keys: RandomState,
-    /// The hash of a key and of the last minute in which it came.
+    /// The hash of a key and of the last minute in which it was seen.
     slots: Box<[AtomicU64]>,
 }
 
@@ -37,7 +37,7 @@ impl Default for EachOnceAMinute {
 }
 
 impl EachOnceAMinute {
-    /// Returns whether `key` has not come yet in this minute. `now_s`: seconds since the Unix epoch.
+    /// Returns whether `key` has not been seen yet in this minute. `now_s`: seconds since the Unix epoch.
     pub fn is_due(&self, key: impl Hash, now_s: u64) -> bool {
         let now = self.keys.hash_one((&key, now_s / MINUTE_S));
         let slot = &self.slots[self.keys.hash_one(&key) as usize % SLOTS];

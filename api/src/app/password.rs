@@ -27,7 +27,7 @@ impl PasswordCost {
     /// The lowest cost that argon2 allows, for tests and simulation.
     pub const LOWEST: PasswordCost = PasswordCost { memory_kib: 8, passes: 1 };
 
-    /// Costs outside of argon2's bounds are brought to the nearest bound.
+    /// Costs outside argon2's bounds are clamped.
     fn argon2(&self) -> Argon2<'static> {
         let memory_kib = self.memory_kib.clamp(Params::MIN_M_COST, 4 << 20);
         let passes = self.passes.clamp(Params::MIN_T_COST, 1_000);
@@ -40,8 +40,7 @@ impl PasswordCost {
 pub struct Passwords {
     cost: PasswordCost,
     pool: WorkerPool,
-    /// The hash of no password. Passwords for unknown accounts are checked against it, so that the answer takes as
-    /// long.
+    /// A dummy hash. Passwords for unknown accounts are checked against it, so that the response time reveals nothing.
     nobody: String,
 }
 
@@ -56,8 +55,8 @@ impl Passwords {
         self.pool.run(None, move || hash(cost, password.as_bytes())).await
     }
 
-    /// Returns whether `password` belongs to `phc`, in any form in which keyboards type it. Without a `phc` the answer
-    /// is no, after the same work.
+    /// Returns whether `password` matches `phc`, in any form in which keyboards type it. Without a `phc` it returns
+    /// `false`, after the same amount of work.
     pub async fn matches(&self, password: String, phc: Option<String>) -> Result<bool, ApiError> {
         let (known, phc) = (phc.is_some(), phc.unwrap_or_else(|| self.nobody.clone()));
         let cost = self.cost;

@@ -38,7 +38,7 @@ impl Handles {
 }
 
 impl RequestMetrics {
-    /// Lets the counters of a route's failures begin at 0, so that an alert sees the first failure as an increase.
+    /// Initialises a route's failure counters to 0, so that an alert sees the first failure as an increase.
     pub fn begin(method: &'static str, route: &str) {
         for status in ["500", "503"] {
             metrics::counter!(
@@ -48,7 +48,7 @@ impl RequestMetrics {
         }
     }
 
-    /// Counts an answered request. `route` is a pattern, because the number of paths is unbounded.
+    /// Counts a completed request. `route` is a pattern, because the number of paths is unbounded.
     pub fn count(&self, method: &'static str, route: &str, status: u16, taken: Duration) {
         let routes = self.0.read().expect("no panic while the handles are held");
         if let Some(handles) = routes.get(route).and_then(|answers| answers.get(&(method, status))) {

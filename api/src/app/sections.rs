@@ -37,7 +37,7 @@ impl Sections {
     }
 }
 
-/// The sections of the shows that were read last.
+/// The sections of the most recently read shows.
 pub struct SectionCache(BoundedCache<Arc<Sections>>);
 
 impl Default for SectionCache {
@@ -55,7 +55,7 @@ impl SectionCache {
             return Ok(sections);
         }
         let Sections { segments: read, by_name } = Arc::make_mut(&mut sections);
-        // One read for each page, so that no entry waits long to be applied.
+        // One read per page, so that a long read does not delay applying entries.
         for first in (*read..segments).step_by(PAGE_ROWS_MAX) {
             let numbers = first..segments.min(first + PAGE_ROWS_MAX as u32);
             let page = node.read(Consistency::Stale, |state| {

@@ -1,7 +1,7 @@
-//! The tokens of services: JWTs of at most five minutes, signed with a key whose public half the ledger has.
+//! Service tokens: JWTs that are valid for at most five minutes, signed with a key that is registered in the ledger.
 //!
 //! The type in its header (RFC 8725, section 3.11) distinguishes it from a session's token before anything is looked
-//! up. The key decides which service it is, and the token must name the same one. Tokens with a good signature are
+//! up. The key decides which service it is, and the token must name the same one. Tokens with a valid signature are
 //! cached. Their key and expiry are checked at each use.
 
 use std::sync::Arc;
@@ -31,7 +31,7 @@ struct Claims {
     exp: u64,
 }
 
-/// A token whose signature, issuer and audience are right, and the public key that it was checked with.
+/// A token whose signature, issuer and audience are valid, and the public key that it was checked with.
 #[derive(Clone)]
 struct Checked {
     public_key: Arc<[u8]>,

@@ -1,6 +1,6 @@
-//! A node's signing key: Ed25519, derived from a seed that never leaves the node's folder.
+//! A node's signing key: Ed25519, derived from a seed that never leaves the node's data directory.
 //!
-//! The ledger stores its public half under its RFC 7638 thumbprint, which is the `kid` of the tokens that it signs.
+//! The ledger stores its public key under its RFC 7638 thumbprint, which is the `kid` of the tokens that it signs.
 
 use holdfast_ledger::command::Command;
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk, ThumbprintHash};

@@ -12,7 +12,7 @@ const STREAMS_MAX: usize = 2_000;
 /// Maximum number of streams of one address.
 const STREAMS_PER_ADDRESS_MAX: usize = 50;
 
-/// Maximum number of looks at the state that all streams together take in a second.
+/// The maximum number of state polls per second, for all streams together.
 const LOOKS_A_SECOND_MAX: u32 = 5_000;
 
 /// The number of open streams.
@@ -65,8 +65,8 @@ impl Slots {
         Ok(Slot { slots: self.clone(), address })
     }
 
-    /// Returns the shortest time between two looks of one stream. Every entry wakes every stream, so many streams would
-    /// take the processor from those who buy.
+    /// Returns the minimum interval between two polls of one stream. Every entry wakes every stream, so many streams
+    /// would otherwise take the CPU from buyers.
     pub fn rest(&self) -> Duration {
         let streams = self.taken.lock().expect("nothing panics while it holds the slots").streams;
         Duration::from_secs(1) * streams as u32 / LOOKS_A_SECOND_MAX

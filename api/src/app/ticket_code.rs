@@ -1,11 +1,11 @@
 //! The code of a ticket: its signature in a short form, for QR codes.
 //!
-//! A phone reads a code of few squares from afar and in the dark. So this form has only the ids of the order and the
-//! ticket, the issue, and a signature. The ledger has the rest.
-//! The text is base32 (RFC 4648), whose letters a QR code packs.
+//! A phone reads a QR code with few modules from further away and in poor light. So this form has only the ids of the
+//! order and the ticket, the issue, and a signature. The ledger has the rest. It is encoded in base32 (RFC 4648), which
+//! fits a QR code's compact alphanumeric mode.
 //!
 //! Its bytes, in this order:
-//! - 3: the beginning of the id of the key that has signed it.
+//! - 3: a prefix of the id of the key that has signed it.
 //! - 64: the Ed25519 signature of the issuer, the two ids and the issue.
 //! - 3: one bit for each byte of the two ids, set if the byte is not zero.
 //! - those bytes that are not zero.
@@ -18,13 +18,13 @@ use jsonwebtoken::{Algorithm, DecodingKey, crypto};
 
 use crate::app::signing_key::{SigningKey, base64url_decode, base64url_encode};
 
-/// The length of the beginning of a key's id, in letters of base64url. They are 3 bytes.
+/// The length of the key id's prefix, in base64url characters, which is 3 bytes.
 const KEY_LETTERS: usize = 4;
-/// The length of that beginning and the signature, in bytes.
+/// The length of that prefix and the signature, in bytes.
 const SEAL_BYTES: usize = 3 + 64;
 /// The length of the two ids, in bytes.
 const IDS_BYTES: usize = 2 * ID_BYTES;
-/// The length of the longest code, in letters.
+/// The length of the longest code, in characters.
 const LETTERS_MAX: usize = ((SEAL_BYTES + 3 + IDS_BYTES + size_of::<u32>()) * 8).div_ceil(5);
 
 /// A code that was read. Its signature is not checked yet.
@@ -33,7 +33,7 @@ pub struct TicketCode {
     pub order: OrderId,
     pub ticket: TicketId,
     pub issue: u32,
-    /// The beginning of the key's id, and the signature, in base64url.
+    /// The prefix of the key's id, and the signature, in base64url.
     seal: String,
 }
 
@@ -50,7 +50,7 @@ pub fn sign(key: &SigningKey, issuer: &str, code: Code) -> String {
 }
 
 impl TicketCode {
-    /// Reads a code; `None` if the text is not one. Upper and lower case are the same.
+    /// Parses a code, ignoring case; `None` if the string is not one.
     pub fn read(text: &str) -> Option<TicketCode> {
         if text.len() > LETTERS_MAX {
             return None;
@@ -89,7 +89,7 @@ impl TicketCode {
     }
 }
 
-/// Returns the text that is signed. No token has a NUL, so no token's signature fits a code.
+/// Returns the signed message. No JWT contains a NUL, so a token's signature is never valid for a code.
 fn signed_text(issuer: &str, Code { ticket, order, issue }: Code) -> Vec<u8> {
     [b"holdfast ticket code\0".as_slice(), issuer.as_bytes(), b"\0", &ids(order, ticket), &issue_bytes(issue)].concat()
 }

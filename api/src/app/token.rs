@@ -1,9 +1,8 @@
-//! The tokens that this cluster signs: for sessions, forms, mailed links and tickets. All are compact JWTs.
+//! The tokens that this cluster signs: for sessions, forms, emailed links and tickets. All are compact JWTs.
 //!
-//! A node signs them with its own Ed25519 key. Any node and any other service can check them. The audience names the
-//! purpose, so a token for one purpose is refused for another, and the algorithm is fixed. Session tokens with a good
-//! signature are cached. Each request checks whether the session still exists (see
-//! [`session`](crate::extract::session)).
+//! A node signs them with its own Ed25519 key. Any node and any other service can verify them. The audience names the
+//! purpose, so a token for one purpose is rejected for another, and the algorithm is fixed. Session tokens with a valid
+//! signature are cached. Each request checks whether the session still exists (see `extract::session`).
 
 use std::sync::{Arc, RwLock};
 
@@ -16,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::app::bounded_cache::BoundedCache;
 use crate::app::signing_key::SigningKey;
 
-/// The maximum difference between clocks, in seconds.
+/// The maximum clock skew, in seconds.
 pub const LEEWAY_S: u64 = 5;
 /// The length limit of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 4_096;
@@ -28,19 +27,19 @@ const REMEMBERED_MAX: usize = 16_384;
 pub enum Purpose {
     /// Identifies the caller. Its audience is the issuer itself, so that other services need only one name.
     Session,
-    /// Is in a form, and proves that this service made the form for this browser.
+    /// In a form. Proves that this service rendered the form for this browser.
     Form,
-    /// Is in a mailed link that lets the reader choose a new password.
+    /// In an emailed password reset link.
     Reset,
-    /// Is in a mailed link that proves that the reader gets mail at the address.
+    /// In an emailed link that verifies an email address.
     Verification,
     /// A bought ticket.
     Ticket,
-    /// Is in a lasting cookie, and proves that a user has signed in with this browser before.
+    /// In a persistent cookie. Proves that a user has signed in with this browser before.
     Browser,
-    /// Is in an emailed link that opens a guest's orders.
+    /// In an emailed link that opens a guest's orders.
     Guest,
-    /// Is in the link with which anybody can accept a transfer of tickets.
+    /// In the link with which anybody can accept a transfer of tickets.
     Transfer,
 }
 
@@ -72,7 +71,7 @@ struct Signed<T> {
     claims: T,
 }
 
-/// The further claims of a session token. They contain no personal data.
+/// The additional claims of a session token. They contain no personal data.
 #[derive(Serialize, Deserialize)]
 struct SessionClaims {
     sub: UserId,
@@ -80,7 +79,7 @@ struct SessionClaims {
     epoch: u32,
 }
 
-/// A token whose signature, issuer and audience are right.
+/// A token whose signature, issuer and audience are valid.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Verified {
     pub signed_in: SignedIn,
@@ -101,7 +100,7 @@ fn is_expired(expires_s: u64, now_s: u64) -> bool {
     now_s > expires_s.saturating_add(LEEWAY_S)
 }
 
-/// Makes and checks tokens.
+/// Issues and verifies tokens.
 pub struct Tokens {
     /// Replaced when the node's key is rotated.
     key: RwLock<Arc<SigningKey>>,
@@ -115,18 +114,18 @@ impl Tokens {
         Tokens { key: RwLock::new(Arc::new(key)), issuer: issuer.into(), remembered }
     }
 
-    /// Returns the key that signs at present.
+    /// Returns the current signing key.
     pub fn key(&self) -> Arc<SigningKey> {
         self.key.read().expect("no panic while the key is held").clone()
     }
 
-    /// Signs with `key` from now on. Its public half must be registered.
+    /// Signs with `key` from now on. Its public key must be registered.
     pub fn use_key(&self, key: SigningKey) {
         *self.key.write().expect("no panic while the key is held") = Arc::new(key);
     }
 
-    /// Makes a token for a session, valid from `now_s` on for `ttl_s` seconds. It is remembered, because to check its
-    /// signature takes long.
+    /// Issues a session token, valid for `ttl_s` seconds from `now_s`. It is cached, because verifying its signature is
+    /// expensive.
     pub fn issue(&self, signed_in: SignedIn, now_s: u64, ttl_s: u64) -> String {
         let claims = SessionClaims { sub: signed_in.user, sid: signed_in.session, epoch: signed_in.epoch };
         let (key, expires_s) = (self.key(), now_s.saturating_add(ttl_s));
@@ -162,7 +161,7 @@ impl Tokens {
         self.remembered.get(token)
     }
 
-    /// Returns the id of the key that a token names; `None` if it is no token.
+    /// Returns the id of the key that a token names; `None` if it is malformed.
     pub fn key_id(&self, token: &str) -> Option<String> {
         if token.len() > TOKEN_BYTES_MAX {
             return None;
@@ -176,7 +175,7 @@ impl Tokens {
         signed.exp.is_none_or(|expires_s| !is_expired(expires_s, now_s)).then_some(signed.claims)
     }
 
-    /// Checks a session token's signature, issuer and audience under the key `key_id`, and remembers a good one.
+    /// Checks a session token's signature, issuer and audience under the key `key_id`, and caches a valid one.
     pub fn verify(&self, token: &str, key_id: &str, public_key: &[u8]) -> Option<Verified> {
         let Signed { claims, iat, exp, .. }: Signed<SessionClaims> =
             self.decode(Purpose::Session, token, public_key)?;

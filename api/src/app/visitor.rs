@@ -1,8 +1,8 @@
-//! Finds the visitor who sent a request through a proxy.
+//! Determines the client address of a request that came through a proxy.
 //!
-//! A proxy names the visitor in `Forwarded` (RFC 7239) or `X-Forwarded-For`. Anybody can send these headers, so they
-//! count only where they come from an address that the operator trusts. Each proxy appends the address that it was
-//! connected to, so the visitor is the last address in the list that is no trusted proxy.
+//! A proxy forwards the client's address in `Forwarded` (RFC 7239) or `X-Forwarded-For`. Anybody can send these
+//! headers, so they are honoured only from an address that the operator trusts. Each proxy appends the address of its
+//! peer, so the client is the last address in the list that is not a trusted proxy.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -18,14 +18,14 @@ pub const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for")
 const FORWARDED_HOST: HeaderName = HeaderName::from_static("x-forwarded-host");
 /// Maximum number of addresses in one header that are read.
 const HOPS_MAX: usize = 32;
-/// Stands for all visitors whose address a trusted proxy does not name clearly, so that they share one budget. The
-/// proxy's own address would free them from all limits if the proxy is on this machine.
+/// Stands for all visitors whose address a trusted proxy does not forward unambiguously, so that they share one budget.
+/// The proxy's own address would exempt them from all limits if the proxy is on this machine.
 const UNNAMED: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 
-/// Limits that many visitors have reached together, in the log.
+/// Rate-limits the log line about a limit that many clients share.
 static SHARED_LIMIT: OnceAMinute = OnceAMinute::new();
 
-/// Addresses that may name the visitor of a request.
+/// Addresses that are trusted to forward the client's address.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TrustedProxies(Vec<IpNet>);
 
@@ -81,8 +81,7 @@ impl TrustedProxies {
         })
     }
 
-    /// Names the remedy in the log if `peer` has reached a limit that many visitors share. `now_s`: seconds since the
-    /// Unix epoch.
+    /// Logs the remedy if `peer` has reached a limit that many visitors share. `now_s`: seconds since the Unix epoch.
     pub fn report_limit(&self, peer: IpAddr, headers: &HeaderMap, now_s: u64) {
         let is_unnamed = peer == UNNAMED;
         let is_shared = is_unnamed || self.is_unknown_proxy(peer, headers);
@@ -102,7 +101,7 @@ impl TrustedProxies {
         }
     }
 
-    /// Returns whether `peer` passes on the requests of others, but is not trusted to name them.
+    /// Returns whether `peer` forwards requests, but is not a trusted proxy.
     fn is_unknown_proxy(&self, peer: IpAddr, headers: &HeaderMap) -> bool {
         let mut named = forwarded_for(headers).chain(forwarded(headers)).flatten();
         // A page sends its own requests as the visitor, with the headers that name them.
@@ -110,8 +109,8 @@ impl TrustedProxies {
         is_forwarded(headers) && !self.contains(peer) && !is_visitor
     }
 
-    /// Returns the last of `hops` that is not trusted. An unreadable one ends the search, because the entries before it
-    /// may be made up.
+    /// Returns the last of `hops` that is not trusted. An unparsable one ends the search, because the entries before it
+    /// may be forged.
     fn last_unknown(&self, hops: impl DoubleEndedIterator<Item = Option<IpAddr>>) -> IpAddr {
         let mut last = UNNAMED;
         for hop in hops.rev().take(HOPS_MAX) {
@@ -125,7 +124,7 @@ impl TrustedProxies {
     }
 }
 
-/// Returns whether a proxy has passed this request on, as far as its headers show.
+/// Returns whether a proxy has forwarded this request, as far as its headers show.
 fn is_forwarded(headers: &HeaderMap) -> bool {
     headers.contains_key(FORWARDED) || headers.contains_key(FORWARDED_FOR)
 }

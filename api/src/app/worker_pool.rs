@@ -1,7 +1,7 @@
 //! CPU-heavy work, such as hashing a password, parsing a file or decoding a picture.
 //!
 //! It runs off the threads that serve requests, a few jobs at a time. The queue is bounded, and so is one account's
-//! share of it. A job that finds no room is rejected at once.
+//! share of it. A job that does not fit is rejected immediately.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -1,4 +1,4 @@
-//! Request bodies: read whole, with limits on size and time, and only as JSON objects.
+//! Request bodies: buffered completely, with size limits and a timeout, and accepted only as JSON.
 
 use std::borrow::Cow;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -20,19 +20,18 @@ use crate::wire::fields::{self, BoundedArray, Members};
 pub const BODY_BYTES_MAX: usize = 64 << 10;
 /// Size limit of bulk imports, in bytes.
 pub const BULK_BODY_BYTES_MAX: usize = 4 << 20;
-/// Maximum size of the part beyond the limit that is read and dropped, in bytes.
+/// The maximum number of bytes beyond the limit that are read and discarded.
 const DROPPED_BYTES_MAX: usize = 8 << 20;
 /// Size limit of all large bodies that this process holds at one time, in bytes.
 const BUFFERED_BYTES_MAX: usize = 256 << 20;
-/// A body of up to this size is not counted, so that uploads never keep a buyer's request out.
+/// Bodies up to this size are not counted, so that uploads never block a buyer's request.
 const SMALL_BYTES_MAX: usize = 16 << 10;
-/// Time limit for the arrival of a body.
+/// The timeout for receiving a body.
 const BODY_WAIT: Duration = Duration::from_secs(20);
-/// The byte order mark, with which programs on Windows begin a file in UTF-8. A reader may ignore it (RFC 8259, section
-/// 8.1).
+/// The UTF-8 byte order mark, which Windows programs write. A parser may ignore it (RFC 8259, section 8.1).
 const MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// A whole body of at most `MAX` bytes, sent as JSON. An empty one counts as `{}`.
+/// A whole body of at most `MAX` bytes, sent as JSON. An empty one is treated as `{}`.
 pub struct JsonBody<const MAX: usize = BODY_BYTES_MAX>(Bytes);
 
 impl<const MAX: usize> JsonBody<MAX> {
@@ -139,8 +138,8 @@ impl Drop for Buffer {
     }
 }
 
-/// Reads a whole body. The rest of a body that is too long is read and dropped for a while. Otherwise a client that is
-/// still sending would not see the answer when the connection closes.
+/// Reads a whole body. The excess of an oversized body is drained up to a limit. Otherwise a client that is still
+/// sending would miss the response when the connection closes.
 pub async fn read(mut body: Body, bytes_max: usize) -> Result<Bytes, ApiError> {
     let read = async {
         let (mut buffer, mut length) = (Ok(Buffer::default()), 0usize);

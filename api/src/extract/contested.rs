@@ -1,7 +1,7 @@
-//! Orders for a ticket that somebody has already, or for a party that a show cannot seat. They are refused without a log entry.
+//! Early rejection, without a log entry, of orders for a ticket that is taken or for a party that a show cannot seat.
 //!
-//! When everybody wants the same ticket, all but one lose. A linearizable read answers them, so that they do not delay
-//! those who buy other tickets.
+//! When everybody wants the same ticket, all but one lose. A linearizable read is enough to reject them, so they do not
+//! delay buyers of other tickets.
 
 use holdfast_ledger::command::{Command, IdempotencyKey};
 use holdfast_ledger::query;
@@ -33,7 +33,7 @@ pub async fn refusal(
             }
         }
     };
-    // This node's own state costs nothing to read, and usually shows that the ticket is free.
+    // A local read is cheap, and usually shows that the ticket is free.
     let here = app.read(Consistency::Stale, look(0)).await.ok()?;
     here.value?;
     let read = app.read(Consistency::Linearizable, look(here.now_ms)).await.ok()?;

@@ -1,10 +1,10 @@
-//! Protection against requests that other sites forge in a visitor's name (CSRF).
+//! Protection against cross-site request forgery (CSRF).
 //!
 //! A browser adds this site's cookies to requests that another site starts. So a write without a bearer token is
-//! refused if `Sec-Fetch-Site` or `Origin` names another site. The API also accepts JSON bodies only, which no form can
-//! send. Forms of the pages carry a token as well (the signed double submit of OWASP's cheat sheet). A node signs it,
+//! rejected if `Sec-Fetch-Site` or `Origin` names another site. The API also accepts JSON bodies only, which no form
+//! can send. HTML forms also carry a token (the signed double-submit cookie of OWASP's cheat sheet). A node signs it,
 //! and it is bound to the session and to a random cookie. So neither a planted cookie nor another session's token is
-//! accepted. It also protects forms before the sign-in. Any node can check it.
+//! accepted. It also protects forms before sign-in. Any node can check it.
 
 use holdfast_ledger::id::SessionId;
 use http::request::Parts;
@@ -20,7 +20,7 @@ use crate::wire::error::ApiError;
 
 /// The name of a form's hidden field.
 pub const FIELD: &str = "csrf";
-/// Time for which an open form is valid, in seconds.
+/// The lifetime of a form token, in seconds.
 const FORM_TTL_S: u64 = 12 * 3_600;
 const COOKIE: &str = "csrf";
 const COOKIE_HTTPS: &str = "__Host-csrf";
@@ -28,7 +28,7 @@ const COOKIE_HTTPS: &str = "__Host-csrf";
 const NONCE_BYTES: usize = 16;
 const NONCE_CHARACTERS: usize = 22;
 
-/// Writes that were refused for their address, in the log.
+/// Rate-limits the log line about writes that were rejected for their origin.
 static REFUSED: OnceAMinute = OnceAMinute::new();
 
 /// The claims of a form token.
@@ -43,11 +43,11 @@ struct Form {
 pub struct FormToken {
     /// The value of a hidden field named [`FIELD`].
     pub token: String,
-    /// The cookie for the page's answer, if the browser has none yet.
+    /// The cookie for the page's response, if the browser has none yet.
     pub set_cookie: Option<HeaderValue>,
 }
 
-/// Issues a token for the forms of a page that answers a request with these headers.
+/// Issues a token for the forms of the page that is rendered for a request with these headers.
 pub fn issue(app: &App, identity: &Identity, headers: &HeaderMap) -> FormToken {
     let known = nonce(app, headers).map(str::to_string);
     let is_new = known.is_none();
@@ -62,7 +62,7 @@ pub fn issue(app: &App, identity: &Identity, headers: &HeaderMap) -> FormToken {
     FormToken { token: app.tokens.sign(Purpose::Form, form, now_s, Some(now_s + FORM_TTL_S)), set_cookie }
 }
 
-/// Checks that `token` was issued to this browser and for its present session; otherwise 403.
+/// Checks that `token` was issued to this browser and for its current session; otherwise 403.
 pub async fn check(app: &App, identity: &Identity, headers: &HeaderMap, token: &str) -> Result<(), ApiError> {
     if let Identity::Unknown(error) = identity {
         return Err(error.clone());
@@ -89,7 +89,7 @@ pub async fn check(app: &App, identity: &Identity, headers: &HeaderMap, token: &
     }
 }
 
-/// Refuses a write from a page of another site with 403. Browsers never add a bearer token by themselves, so that is
+/// Rejects a cross-site write with 403. Browsers never add a bearer token automatically, so a request with one is
 /// accepted.
 pub fn same_site(app: &App, parts: &Parts) -> Result<(), ApiError> {
     if parts.method.is_safe() || session::bearer_token(&parts.headers).is_some() {
@@ -125,7 +125,7 @@ pub fn same_site(app: &App, parts: &Parts) -> Result<(), ApiError> {
     refused()
 }
 
-/// Returns whether the browser used another host than that of an HTTPS public URL.
+/// Returns whether the public URL is HTTPS and the browser used a different host.
 fn is_elsewhere(app: &App, headers: &HeaderMap) -> bool {
     let own = app.settings.public_url.strip_prefix("https://").map(|own| own.trim_end_matches('/'));
     let asked = headers.get(header::HOST).and_then(|host| host.to_str().ok());

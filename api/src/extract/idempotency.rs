@@ -1,7 +1,7 @@
 //! The `Idempotency-Key` header (draft-ietf-httpapi-idempotency-key-header-07).
 //!
-//! The ledger stores the key with a hash of its command and with the answer, for each user. So a retry gets the first
-//! answer from every node and under every leader.
+//! For each user, the ledger stores the key with a hash of its command and with the result. So a retry gets the
+//! original response from any node, even after a failover.
 
 use holdfast_ledger::command::{Command, IdempotencyKey};
 use holdfast_ledger::limits::IDEMPOTENCY_KEY_BYTES_MAX;
@@ -18,7 +18,7 @@ use crate::wire::error::ApiError;
 
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 
-/// Proposes `command`. Requests with the same key are carried out once.
+/// Proposes `command`. Requests with the same key are executed once.
 pub async fn once(
     app: &App,
     caller: &Caller,
@@ -33,8 +33,8 @@ pub async fn once(
     if let Some(refused) = contested::refusal(app, caller, key.as_ref(), &command).await {
         return Ok(Err(refused));
     }
-    // Before version 4 of the cluster, the ledger repeats the refusal of a closed line as long as it knows the key. But
-    // a line is closed for moments only. Neither command is carried out twice without the key.
+    // Below cluster version 4, the ledger replays the refusal of a closed line for as long as it stores the key,
+    // although a line is closed only briefly. Both commands are idempotent without the key.
     let anew = match &command {
         Command::JoinLine { .. } | Command::RelistTicket { .. } if key.is_some() => Some(command.clone()),
         _ => None,
@@ -47,7 +47,7 @@ pub async fn once(
     }
 }
 
-/// Returns the key of a request, if it has one. A repeat must have the same `request`. 400 if the key is malformed.
+/// Returns the key of a request, if it has one. A retry must have the same `request`. 400 if the key is malformed.
 pub fn key(headers: &HeaderMap, request: &[u8]) -> Result<Option<IdempotencyKey>, ApiError> {
     let mut values = headers.get_all(IDEMPOTENCY_KEY).iter();
     let Some(value) = values.next() else { return Ok(None) };

@@ -30,7 +30,7 @@ pub mod precondition;
 pub mod roles;
 pub mod session;
 
-/// The one variable part of a path. It is empty if it is not UTF-8, which no id is either.
+/// The one variable part of a path. It is empty if it is not UTF-8, and then matches no id.
 pub struct PathText(pub String);
 
 impl FromRequestParts<App> for PathText {
@@ -66,7 +66,7 @@ impl<T: DeserializeOwned> FromRequestParts<App> for QueryOf<T> {
     }
 }
 
-/// The length limit of a reason that repeats a part of the query, in bytes.
+/// The maximum length of an error message that echoes part of the query, in bytes.
 const REASON_BYTES_MAX: usize = 300;
 
 /// Returns 400 with the reason, which names the wrong parameter.
@@ -77,7 +77,7 @@ fn malformed(rejection: &QueryRejection) -> ApiError {
     if is_shown { error.detail(reason) } else { error }
 }
 
-/// The freshness that a read of one entity asks for.
+/// The consistency that a read of one entity requests.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ReadQuery {
@@ -89,7 +89,7 @@ pub struct ReadQuery {
     pub min_index: Option<String>,
 }
 
-/// The freshness of a read of one entity.
+/// The consistency of a read of one entity.
 pub struct Fresh(pub Consistency);
 
 impl FromRequestParts<App> for Fresh {
@@ -101,7 +101,7 @@ impl FromRequestParts<App> for Fresh {
     }
 }
 
-/// The page of a list, and its freshness.
+/// The pagination and consistency parameters of a list.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct PageQuery {
@@ -117,7 +117,7 @@ pub struct PageQuery {
     pub min_index: Option<String>,
 }
 
-/// The client's address, if limits apply to it.
+/// The client's IP address, if rate limits apply to it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limited(pub Option<Peer>);
 
@@ -137,7 +137,7 @@ impl FromRequestParts<App> for Limited {
     }
 }
 
-/// Reads the freshness from `consistency` and `min-index`. Default: linearizable.
+/// Parses the read consistency from `consistency` and `min-index`. Default: linearizable.
 pub fn freshness(
     headers: &HeaderMap,
     consistency: Option<&str>,

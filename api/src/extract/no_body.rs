@@ -1,5 +1,5 @@
-//! Rejects a body that is sent to a changing route which takes none. `{"amount": 10}` must not be dropped on its way to
-//! a route that refunds everything.
+//! Rejects a body on a mutating route that takes none. A route that refunds everything must not silently ignore
+//! `{"amount": 10}`.
 //!
 //! The routes are taken from the OpenAPI description, so a new one is covered without any code.
 
@@ -19,7 +19,7 @@ use super::session::Identity;
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
 
-/// The changing operations that take no body, by route.
+/// The mutating operations that take no body, by route.
 #[derive(Clone)]
 pub struct Bodiless(Arc<HashMap<String, Vec<Operation>>>);
 
@@ -53,7 +53,7 @@ impl Bodiless {
         Bodiless(Arc::new(routes.collect()))
     }
 
-    /// Returns whether the request must have no body. A request without the caller that it needs gets its 401 first.
+    /// Returns whether the request must have no body. An unauthenticated request gets its 401 first.
     fn covers(&self, request: &Request) -> bool {
         let extensions = request.extensions();
         let has_caller = matches!(extensions.get(), Some(Identity::SignedIn(_) | Identity::Service(_)));

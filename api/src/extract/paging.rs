@@ -1,8 +1,7 @@
-//! Lists in pages: `limit` and `cursor` in the query, the next page in `Link` and `X-Next-Cursor`. Bodies stay bare
-//! arrays.
+//! Pagination: `limit` and `cursor` in the query, the next page in `Link` and `X-Next-Cursor`. Bodies stay bare arrays.
 //!
-//! Each handler of a list takes a [`Listing`] from the request and reads a page with it. It answers with the rows and
-//! the address of the next page.
+//! Each handler of a list takes a [`Listing`] from the request and reads a page with it. It responds with the rows and
+//! the URL of the next page.
 
 use axum::extract::{FromRequestParts, OriginalUri};
 use axum::response::Response;
@@ -24,15 +23,15 @@ use crate::wire::headers::{NEXT_CURSOR, json};
 const PAGE_ROWS_DEFAULT: usize = 50;
 /// Maximum number of rows in a list that is requested without `limit` and `cursor`.
 const WHOLE_ROWS_MAX: usize = 1_000;
-/// Maximum number of pages of the index that are read for one answer. A page has few rows if its filter leaves out most
-/// of them, such as tickets whose events have begun.
+/// The maximum number of index pages that are read for one response. A page has few rows if the filter excludes most of
+/// them, such as tickets whose events have begun.
 const PAGES_MAX: usize = 25;
 
 /// The requested page of a list.
 pub struct Listing {
     /// 1 to 100 rows.
     pub limit: usize,
-    /// The row before the page's first.
+    /// The last row of the previous page.
     pub after: Option<Cursor>,
     /// Whether neither `limit` nor `cursor` is given.
     is_whole: bool,
@@ -59,7 +58,7 @@ impl FromRequestParts<App> for Listing {
 }
 
 impl Listing {
-    /// Reads with the requested freshness. `find` returns a page, or a page with other values that the handler needs.
+    /// Reads with the requested consistency. `find` returns a page, or a page with other values that the handler needs.
     pub async fn read<T: Send>(
         &self,
         app: &App,
@@ -68,8 +67,8 @@ impl Listing {
         app.read(self.freshness, |state| find(state, self.after.as_ref(), self.limit)).await
     }
 
-    /// Reads something that the list depends on, with the requested freshness. This node's state only moves forward, so
-    /// the pages are then read without asking the leader again.
+    /// Reads something that the list depends on, with the requested consistency. This node's state only moves forward,
+    /// so the pages are then read without another round trip to the leader.
     pub async fn read_first<T: Send>(
         &mut self,
         app: &App,
@@ -102,7 +101,7 @@ impl Listing {
         let rows_max = if self.is_whole { WHOLE_ROWS_MAX } else { self.limit };
         let limit = rows_max.min(PAGE_ROWS_MAX);
         let mut seen = app.read(self.freshness, |state| find(state, self.after.as_ref(), limit)).await?;
-        // One read for each page, so that no entry waits long to be applied. This node's state only moves forward.
+        // One read per page, so that a long read does not delay applying entries. This node's state only moves forward.
         for _ in 1..PAGES_MAX {
             let left = (rows_max - seen.value.rows.len()).min(PAGE_ROWS_MAX);
             if left == 0 {
@@ -117,12 +116,12 @@ impl Listing {
         Ok(seen)
     }
 
-    /// Returns the answer: `view` of each row, and the address of the next page.
+    /// Returns the response: `view` of each row, and the URL of the next page.
     pub fn answer<'r, R: 'r, V: Serialize>(&self, seen: &'r Reading<Page<R>>, view: impl Fn(&'r R) -> V) -> Response {
         self.answer_page(&seen.value, seen.index, view)
     }
 
-    /// Returns the answer of [`Listing::answer`] for a page that was read together with other values.
+    /// Returns the response of [`Listing::answer`] for a page that was read together with other values.
     pub fn answer_page<'r, R: 'r, V: Serialize>(
         &self,
         page: &'r Page<R>,
@@ -137,7 +136,7 @@ impl Listing {
         response
     }
 
-    /// Adds the address of the next page, which is the same address with another cursor.
+    /// Adds the URL of the next page, which is the same URL with another cursor.
     fn link(&self, response: &mut Response, next: &Cursor) {
         let pairs = self.uri.query().unwrap_or_default().split('&');
         let kept = pairs.filter(|pair| !pair.is_empty() && !pair.starts_with("cursor="));

@@ -1,8 +1,7 @@
-//! `If-Match` (RFC 9110, section 13.1.1): a change is made only if its entity is still the one that the client has
-//! read.
+//! `If-Match` (RFC 9110, section 13.1.1): a change is applied only if the entity is unchanged since the client read it.
 //!
-//! The ledger itself checks the versions of edits and cancellations, in the entry that decides. For all other changes
-//! the version is compared here, right before the command is proposed.
+//! The ledger checks the versions of edits and cancellations atomically, when it applies the entry. For all other
+//! changes the version is compared here, just before the command is proposed.
 
 use holdfast_ledger::command::{Command, IdempotencyKey, Target};
 use holdfast_ledger::id::{PaymentId, UserId};
@@ -27,8 +26,8 @@ pub async fn propose(
     app.propose(caller.actor(), None, command).await
 }
 
-/// Refuses a command with 412 if `If-Match` names another version than the present one. A repeat of an answered request
-/// passes, because the ledger has its answer under `key`.
+/// Rejects a command with 412 if `If-Match` does not match the current version. A retry of a completed request passes,
+/// because the ledger stores its result under `key`.
 pub async fn check(
     app: &App,
     caller: &Caller,
@@ -53,14 +52,14 @@ pub async fn check(
     compare(&seen, wanted)
 }
 
-/// Refuses a change of an account with 412 if `If-Match` names another version than the present one. For callers who
-/// are not signed in: a mailed link names the user.
+/// Rejects a change to an account with 412 if `If-Match` does not match the current version. For callers who are not
+/// signed in, but are identified by an emailed link.
 pub async fn check_account(app: &App, headers: &HeaderMap, user: UserId) -> Result<(), ApiError> {
     check_version(app, headers, Target::User(user)).await
 }
 
-/// Refuses a change of a payment with 412 if `If-Match` names another version than the present one. For services, which
-/// are not users.
+/// Rejects a change to a payment with 412 if `If-Match` does not match the current version. For services, which are not
+/// users.
 pub async fn check_payment(app: &App, headers: &HeaderMap, payment: PaymentId) -> Result<(), ApiError> {
     check_version(app, headers, Target::Payment(payment)).await
 }
@@ -71,7 +70,7 @@ async fn check_version(app: &App, headers: &HeaderMap, entity: Target) -> Result
     compare(&app.read(Consistency::Linearizable, find).await?, wanted)
 }
 
-/// Refuses a change of something that has no entity tag with 412 if `If-Match` names one. No tag matches.
+/// Rejects a change to a resource without an entity tag with 412 if `If-Match` has a tag, since none can match.
 pub fn check_untagged(headers: &HeaderMap) -> Result<(), ApiError> {
     match if_match(headers)? {
         Some(_) => Err(refused(&Refusal::VersionMismatch { version: 0 }, 0)),
@@ -109,7 +108,7 @@ fn is_entitled(state: &Ledger, user: UserId, command: &Command, entity: &Target)
         || query::user(state, user)?.is_some_and(|user| user.roles.operator_admin))
 }
 
-/// Returns the present version of an entity; `None` if it does not exist, for which the ledger refuses the command.
+/// Returns the current version of an entity; `None` if it does not exist, for which the ledger rejects the command.
 fn version(state: &Ledger, entity: &Target, wanted: u64) -> Result<Option<u64>, StoreError> {
     Ok(match entity {
         Target::Ticket(id) => query::ticket(state, *id)?.map(|ticket| ticket.version),
@@ -126,8 +125,8 @@ fn version(state: &Ledger, entity: &Target, wanted: u64) -> Result<Option<u64>, 
 /// Returns the version in `If-Match`; `None` for `*` and without the header. Tags that this service never sent match no
 /// version.
 ///
-/// A tag begins with the version. The rest of it depends on other values in the answer, and is ignored here. Weak tags
-/// are accepted too: the answer counts seconds down, or a proxy such as nginx has compressed it.
+/// A tag begins with the version. The rest of it depends on other values in the response, and is ignored here. Weak
+/// tags are accepted too: the response contains a countdown, or a proxy such as nginx has compressed it.
 pub fn if_match(headers: &HeaderMap) -> Result<Option<u64>, ApiError> {
     let Some(value) = headers.get(header::IF_MATCH) else { return Ok(None) };
     let text = value.to_str().unwrap_or_default().trim();
@@ -141,7 +140,7 @@ pub fn if_match(headers: &HeaderMap) -> Result<Option<u64>, ApiError> {
     };
     let version = tag.split_once('-').map_or(tag, |(version, _)| version);
     let is_ours = !version.is_empty() && version.bytes().all(|byte| byte.is_ascii_digit());
-    // A number beyond every version still is a tag that does not match.
+    // A number too large for a version is still a well-formed tag, which does not match.
     Ok(Some(if is_ours { version.parse().unwrap_or(u64::MAX) } else { u64::MAX }))
 }
 

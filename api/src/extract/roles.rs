@@ -41,8 +41,8 @@ impl FromRequestParts<App> for Operator {
     }
 }
 
-/// Reads the caller's roles from this node's state. A change of roles ends all earlier sessions, so the state is new
-/// enough for a session that holds.
+/// Reads the caller's roles from this node's state. A change of roles ends all earlier sessions, so the state is recent
+/// enough for any valid session.
 async fn caller_and_roles(parts: &mut Parts, app: &App) -> Result<(Caller, Roles), ApiError> {
     let caller = Caller::from_request_parts(parts, app).await?;
     if caller.is_program() {

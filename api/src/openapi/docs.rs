@@ -1,8 +1,7 @@
-//! A page for reading the interface and trying it: made from the document, rendered once, and complete without
-//! JavaScript.
+//! Interactive API documentation: generated from the OpenAPI document, rendered once, and readable without JavaScript.
 //!
-//! One small script of ours sends the content of a form and shows the answer. There is no framework. The whole page is
-//! a tenth of the size of the usual viewers, and follows the strictest Content-Security-Policy.
+//! One small script of ours sends the content of a form and shows the response. There is no framework. The whole page
+//! is a tenth of the size of the usual viewers, and follows the strictest Content-Security-Policy.
 
 use std::sync::OnceLock;
 
@@ -159,7 +158,7 @@ fn allowed_callers(operation: &Value) -> String {
     }
 }
 
-/// Returns the part of the document that a reference names.
+/// Resolves a reference within the document.
 fn referred<'a>(document: &'a Value, reference: &Value) -> Option<&'a Value> {
     document.pointer(reference["$ref"].as_str()?.trim_start_matches('#'))
 }

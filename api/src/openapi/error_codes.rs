@@ -220,7 +220,7 @@ const UNTRANSFERABLE: &str = "not_holder show_cancelled ticket_admitted ticket_l
     ticket_resold ticket_transferred too_many_offers transfer_closed";
 const OUT_OF_STOCK: &str = "ticket_is_listing ticket_resold";
 const GATES: &str = "gate_not_found gate_revoked";
-/// Further operations that a cancelled show rejects.
+/// Additional operations that a cancelled show rejects.
 const CLOSED_BY_CANCELLATION: &[&str] = &[
     "patch /api/shows/{id}",
     "post /api/shows/{id}/publish",
@@ -239,7 +239,7 @@ const CLOSED_BY_CANCELLATION: &[&str] = &[
 ];
 const ENDED_ORDERS: &str = "order_cancelled order_complete order_expired order_refunded payment_in_progress";
 
-/// The further codes of each operation.
+/// The additional codes of each operation.
 const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("post /api/users/signup", &["email_in_use"]),
     ("post /api/users/signin", &["invalid_credentials"]),

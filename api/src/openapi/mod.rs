@@ -1,11 +1,11 @@
-//! The OpenAPI 3.1 document: the requests and answers of every route, generated from the routes themselves.
+//! The OpenAPI 3.1 document: the requests and responses of every route, generated from the routes themselves.
 //!
 //! A handler is registered with its description in one step ([`utoipa_axum::routes!`]), so every route has one. This
-//! file adds what all operations have in common: an id, the parts of the path, headers, failures, and both ways to sign
-//! in. A test compares the document in the repository with this one, so that a change of the interface shows as a diff.
-//! Another compares each answer in the tests with its description.
+//! file adds what all operations have in common: an id, path parameters, headers, error responses, and the security
+//! schemes. A test compares the document in the repository with this one, so that a change of the API shows as a diff.
+//! Another compares each response in the tests with its description.
 //!
-//! Nothing here checks requests. The handlers do.
+//! Nothing here validates requests. The handlers do.
 
 mod docs;
 mod error_codes;
@@ -29,10 +29,10 @@ use crate::wire::error::Complaint;
 use crate::wire::shapes::Problem;
 
 const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
-/// Schemas of entities that are answered with an entity tag.
+/// Schemas of entities whose responses have an entity tag.
 const TAGGED: [&str; 8] =
     ["/Show", "/Ticket", "/Order", "/Payment", "/OpenPayment", "/ServicePayment", "/OwnAccount", "/AccountReport"];
-/// The parts of paths that are entity ids. Others are texts.
+/// The path parameters that are entity ids. Others are strings.
 const ID_PARTS: [&str; 2] = ["id", "categoryId"];
 
 pub fn routes() -> OpenApiRouter<App> {
@@ -73,7 +73,7 @@ fn document(session_cookie: &'static str) -> Bytes {
     documents.entry(session_cookie).or_insert_with(encode).clone()
 }
 
-/// The headers that answers of many operations have: name, type and description.
+/// Response headers that many operations share: name, type and description.
 const HEADERS: [(&str, &str, &str); 8] = [
     ("X-Request-Id", "string", "The id of the request, for support and log correlation"),
     ("Log-Index", "integer", "The log index that the response reflects: send it as Min-Index to read your writes"),
@@ -133,7 +133,7 @@ fn complete(document: &mut Value) {
     document["components"]["responses"] = Value::Object(shared);
 }
 
-/// Completes one operation. Answers that many operations have go to `shared`, and the operation refers to them.
+/// Completes one operation. Responses that many operations have go to `shared`, and the operation refers to them.
 fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &mut Map<String, Value>) {
     operation["operationId"] = json!(operation_id(method, path));
     operation["x-error-codes"] = json!(error_codes::of_operation(method, path));
@@ -159,7 +159,7 @@ fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &
         let reference = json!({"$ref": format!("#/components/responses/{name}")});
         shared.insert(name, std::mem::replace(&mut responses[status], reference));
     }
-    // The cookie and the token allow the same. Both name the required role. An API key needs a scope.
+    // The cookie and the bearer token grant the same access. Both name the required role. An API key needs a scope.
     let ways = operation["security"].as_array().cloned().unwrap_or_default();
     let (open, ways): (Vec<Value>, Vec<Value>) = ways.into_iter().partition(is_open);
     if let Some(roles) = ways.first().and_then(|way| way.get("session")).cloned() {
@@ -171,13 +171,14 @@ fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &
     }
 }
 
-/// Returns whether a way to call an operation needs no sign-in. Operations that know their caller have it beside the
-/// others, because generated clients send a token only where the document asks for it.
+/// Returns whether a security requirement is the empty one, which needs no sign-in. Operations with optional
+/// authentication list it alongside the others, because generated clients send a token only where the document asks for
+/// it.
 fn is_open(way: &Value) -> bool {
     way.as_object().is_some_and(Map::is_empty)
 }
 
-/// Returns the failures that all operations of a kind have, as statuses and descriptions.
+/// Returns the error responses that all operations of a kind share, as statuses and descriptions.
 fn common_failures(method: &str, path: &str, operation: &Value) -> Vec<(&'static str, &'static str)> {
     let is_secured = operation["security"].get(0).is_some_and(|way| !is_open(way));
     let has_body = operation.get("requestBody").is_some();
@@ -210,7 +211,7 @@ fn takes_header(operation: &Value, name: &str) -> bool {
     parameters.into_iter().any(|parameter| parameter["in"] == "header" && parameter["name"] == name)
 }
 
-/// Adds the headers that all answers of a kind have, beside those that a handler has described itself.
+/// Adds the headers that all responses of a kind have, in addition to those that a handler has described itself.
 fn describe_headers(responses: &mut Value, takes_key: bool) {
     for (status, response) in responses.as_object_mut().into_iter().flatten() {
         let is_list = response.pointer("/content/application~1json/schema/type").is_some_and(|kind| kind == "array");
@@ -253,11 +254,11 @@ fn operation_id(method: &str, path: &str) -> String {
     capitalised.fold(method.to_string(), |id, part| id + &part)
 }
 
-/// Makes the handler's comment the description, without the address at its beginning. Its first clause is the summary.
+/// Makes the handler's comment the description, without the leading method and path. Its first clause is the summary.
 fn describe(operation: &mut Value) {
     let text_of = |name: &str| operation[name].as_str().unwrap_or_default().replace('\n', " ");
     let text = [text_of("summary"), text_of("description")].join(" ");
-    // The comment begins with the address in backticks, and perhaps the body.
+    // The comment begins with the method and path in backticks, and perhaps the body.
     let mut text = text.trim();
     while let Some((_, rest)) = text.strip_prefix('`').and_then(|rest| rest.split_once('`')) {
         text = rest.trim_start_matches([':', ',', ' ']);
@@ -269,7 +270,7 @@ fn describe(operation: &mut Value) {
     operation["description"] = json!(text);
 }
 
-/// Declares the variable parts of the path.
+/// Declares the path parameters.
 fn name_parts(path: &str, operation: &mut Value) {
     let parts = path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
     for part in parts {
@@ -287,7 +288,7 @@ fn name_parts(path: &str, operation: &mut Value) {
     }
 }
 
-/// Returns a member that is an object, and makes it if it is missing.
+/// Returns a member that is an object, and creates it if it is missing.
 fn member<'a>(value: &'a mut Value, name: &str) -> &'a mut Value {
     let object = value.as_object_mut().expect("only objects of the document are completed");
     object.entry(name).or_insert_with(|| Value::Object(Map::new()))

@@ -1,4 +1,4 @@
-//! The audit log of operators. Each row contains the hash of the row before it, so a changed or missing row is noticed.
+//! The operators' audit log. It is a hash chain, so a changed or missing row is detected.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -100,7 +100,7 @@ impl LedgerView {
     }
 }
 
-/// Returns whether most of the voters answer the leader.
+/// Returns whether a majority of the voters responds to the leader.
 fn answers(progress: &Progress, members: &[(u64, NodeRecord, bool)]) -> bool {
     let voters = members.iter().filter(|(_, _, votes)| *votes);
     let live = voters.clone().filter(|(node_id, _, _)| progress.live.contains(node_id)).count();

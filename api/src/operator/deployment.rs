@@ -1,4 +1,4 @@
-//! Decisions that hold for all nodes and services: the payment provider, and whether events go to a broker.
+//! Cluster-wide settings for all nodes and services: the payment provider, and whether events are relayed to a broker.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -117,7 +117,7 @@ impl EventsView {
         }
     }
 
-    /// Returns the view of a broker that does not answer.
+    /// Returns the view of an unreachable broker.
     fn silent(broker: &'static str, trouble: Option<String>) -> EventsView {
         EventsView { broker, trouble, relay: None, stream: None, consumers: Vec::new(), dead_letters: 0 }
     }

@@ -1,4 +1,4 @@
-//! The routes of operators: the cluster, locks and orders, accounts, payments, the outbox, invariants, the audit log.
+//! Endpoints for operators: the cluster, locks and orders, accounts, payments, the outbox, invariants, the audit log.
 //!
 //! The role operator-read allows reading, operator-admin also allows changes. The extractors in
 //! [`roles`](crate::extract::roles) check the role in this node's state. The ledger checks it again when it applies a

@@ -138,7 +138,7 @@ pub async fn search(
     .await
 }
 
-/// Responds with the orders of the accounts and guests whose address has `part` in it.
+/// Responds with the orders of the accounts and guests whose email address contains `part`.
 async fn with_part(app: &App, listing: &Listing, part: &str, wanted: Wanted) -> Result<Response, ApiError> {
     let part = holdfast_intake::text::nfc(part);
     let search = query::EmailPart { part: &part, shown: email::shown };
@@ -151,7 +151,7 @@ async fn with_part(app: &App, listing: &Listing, part: &str, wanted: Wanted) -> 
     Ok(respond_page(app, listing, &seen).await)
 }
 
-/// Answers with the page of orders that `find` returns.
+/// Responds with the page of orders that `find` returns.
 async fn list(
     app: &App,
     listing: &Listing,
@@ -189,7 +189,7 @@ pub async fn refund_requests(State(app): State<App>, _: Onlooker, listing: Listi
     Ok(respond_page(&app, &listing, &seen).await)
 }
 
-/// Returns the orders whose buyers wait for an answer.
+/// Returns the orders with an undecided refund request.
 fn requested(state: &Ledger, after: Option<&Cursor>, limit: usize) -> Result<Found, StoreError> {
     let requests = query::refund_requests_open(state, after, limit)?;
     let mut rows = Vec::with_capacity(requests.rows.len());
@@ -336,7 +336,7 @@ pub async fn refuse_refund(
     act(&app, operator, &headers, order, Command::RefuseRefund { order, reason }, StatusCode::OK).await
 }
 
-/// Proposes a change of an order, and answers with the changed order.
+/// Proposes a change of an order, and responds with the changed order.
 async fn act(
     app: &App,
     Operator(caller): Operator,

@@ -1,4 +1,4 @@
-//! The outbox: the events that wait for the stream.
+//! The outbox: the events that wait to be published.
 
 use axum::extract::State;
 use axum::response::Response;

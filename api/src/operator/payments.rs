@@ -1,4 +1,4 @@
-//! Payments for operators: those that are open for longer than a bank usually takes, and those that need an operator.
+//! Payments for operators: those that have been open for unusually long, and those that need manual action.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -25,9 +25,9 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, IfNoneMatchParam, Problem, Time};
 
-/// Seconds after which an open payment counts as stuck, unless the caller gives another number.
+/// Seconds after which an open payment is treated as stuck, unless the caller gives another number.
 const STUCK_S: u64 = 60;
-/// The longest time that a caller can give: a year.
+/// The maximum that a caller can specify: a year.
 const STUCK_S_MAX: u64 = 366 * 86_400;
 
 /// A payment, with what an operator has to know to act on it.
@@ -164,7 +164,7 @@ pub async fn show(
     known.map_or_else(|| answer(StatusCode::OK, id, &seen), Ok)
 }
 
-/// Returns the entity tag of a payment. It is weak, because the answer counts seconds.
+/// Returns the entity tag of a payment. It is weak, because the response contains an elapsed time.
 fn tag(payment: &Payment) -> Tag {
     Tag::of(payment.version).with(&[payment.changed_ms]).weak()
 }

@@ -1,4 +1,4 @@
-//! Shows for operators: who may organise them, and the seats that were listed twice before the ledger knew seats.
+//! Shows for operators: who may organise them, and the seats that were listed twice before the ledger tracked seats.
 
 use axum::extract::State;
 use axum::response::Response;

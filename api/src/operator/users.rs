@@ -1,4 +1,4 @@
-//! All users' accounts: searching, banning, changing roles, and correcting addresses.
+//! All users' accounts: searching, banning, changing roles, and correcting email addresses.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -119,7 +119,7 @@ pub async fn search(
     Ok(listing.answer(&seen, |(id, user, personal)| AccountView::new(*id, user, personal.as_ref())))
 }
 
-/// Responds with the accounts and guests whose address has `part` in it.
+/// Responds with the accounts and guests whose email address contains `part`.
 async fn with_part(app: &App, listing: &Listing, part: &str) -> Result<Response, ApiError> {
     let part = nfc(part);
     let search = query::EmailPart { part: &part, shown: email::shown };
@@ -149,7 +149,7 @@ pub async fn show(
     known.map_or_else(|| answer(id, &seen), Ok)
 }
 
-/// Returns the entity tag of an account. Its numbers change without a new version.
+/// Returns the entity tag of an account. Its counters change without a new version.
 fn tag(user: &User) -> Tag {
     Tag::of(user.version).with(&[user.locks_live, user.sessions, user.expiries_in_row].map(u64::from))
 }
@@ -269,7 +269,7 @@ async fn act(
     changed(app, user, &done).await
 }
 
-/// Returns the answer with the account that a command has changed.
+/// Responds with the account that a command has changed.
 async fn changed(app: &App, id: UserId, done: &Done) -> Result<Response, ApiError> {
     let seen = app.read_own(done.index, |state| account(state, id)).await?;
     Ok(marked(answer(id, &seen)?, done.replayed))

@@ -1,5 +1,5 @@
-//! Admissions at the door. A ticket counts once: a second admission is refused with the time and the gate of the first.
-//! Since version 3 of the cluster.
+//! Admissions at the door. A ticket is valid once: a second admission is rejected with the time and the gate of the
+//! first. Requires cluster version 3.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -84,8 +84,7 @@ struct AdmissionView<'a> {
     gate: Option<&'a str>,
 }
 
-/// Refuses a ticket whose buyer has the money again after a dispute. The ledger itself refuses refunded orders, and
-/// callers who may not let anybody in.
+/// Rejects a ticket whose order was charged back. The ledger itself rejects refunded orders and unauthorised callers.
 async fn check_dispute(app: &App, caller: &Caller, ticket: TicketId, order: OrderId) -> Result<(), ApiError> {
     let user = caller.signed_in.user;
     let find = |state: &Ledger| {

@@ -1,6 +1,6 @@
-//! Data that answers show beside an order. These are its tickets as they are now, the admissions at the door, the
-//! buyer's request for a refund, and a lost dispute. The order itself has only the titles and prices of its tickets at
-//! the lock.
+//! Related data that responses include with an order: the current state of its tickets, their admissions, the buyer's
+//! refund request, and a chargeback. The order itself stores only the titles and prices that its tickets had when they
+//! were locked.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +71,7 @@ impl<'a> RefundRequestView<'a> {
     }
 }
 
-/// The tickets, the admissions, the requests and the lost disputes of some orders.
+/// The tickets, admissions, refund requests and chargebacks of a set of orders.
 #[derive(Default)]
 pub struct Beside {
     tickets: BTreeMap<TicketId, Ticket>,
@@ -87,10 +87,10 @@ pub struct Beside {
 }
 
 impl Beside {
-    /// Reads the data beside `orders` from this node's state. If that fails, the answer is sent without it.
+    /// Reads the related data of `orders` from this node's state. If that fails, the response is sent without it.
     pub async fn of(app: &App, orders: &[(OrderId, &Order)]) -> Beside {
         let mut beside = Beside::default();
-        // One read for each page, so that no entry waits long to be applied.
+        // One read per page, so that a long read does not delay applying entries.
         for page in orders.chunks(PAGE_ROWS_MAX) {
             let read = app.node.read(Consistency::Stale, |state| Beside::read(state, page)).await.unwrap_or_default();
             beside.tickets.extend(read.tickets);
@@ -165,7 +165,7 @@ impl Beside {
         self.tickets.get(&ticket).is_some_and(|it| it.changed_after_sale && it.holding == Holding::Sold { order })
     }
 
-    /// Returns how the payer of an order has passed one of its tickets on, if they have.
+    /// Returns whether the payer has transferred, listed or resold a ticket of the order.
     pub fn custody(
         &self,
         order: OrderId,
@@ -185,22 +185,22 @@ impl Beside {
         self.changes.get(&(order, ticket)).copied()
     }
 
-    /// Returns the admission with a ticket of this order, if its holder was admitted.
+    /// Returns the admission of one of this order's tickets, if there is one.
     pub fn admission(&self, order: OrderId, ticket: TicketId) -> Option<&Admission> {
         self.admissions.get(&ticket).filter(|admission| admission.order == order)
     }
 
-    /// Returns the buyer's request for the money of an order, if there is one.
+    /// Returns the order's refund request, if there is one.
     pub fn refund_request(&self, order: OrderId) -> Option<RefundRequestView<'_>> {
         self.requests.get(&order).map(RefundRequestView::new)
     }
 
-    /// Returns whether the buyer's bank has returned the money of an order.
+    /// Returns whether the order was charged back.
     pub fn is_charged_back(&self, order: OrderId) -> bool {
         self.charged_back.contains(&order)
     }
 
-    /// Returns a hash of all that is shown, which is equal on all nodes.
+    /// Returns a hash of the data that responses include. It is the same on all nodes.
     pub fn digest(&self) -> u64 {
         let seats: Vec<SeatView> = self.tickets.values().map(SeatView::new).collect();
         let mut shown = serde_json::to_vec(&seats).expect("our views have a JSON form");

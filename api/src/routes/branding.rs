@@ -1,4 +1,4 @@
-//! The shop's name, colour and logo. Everybody reads them, and operators set them. Since version 6 of the cluster.
+//! The shop's name, colour and logo. Everybody reads them, and operators set them. Requires cluster version 6.
 
 use axum::body::Body;
 use axum::extract::State;
@@ -114,7 +114,7 @@ async fn logo(State(app): State<App>, QueryOf(asked): QueryOf<LogoQuery>) -> Res
         Ok((query::logo(state)?, is_current))
     };
     let (mut picture, mut is_current) = app.read(Consistency::Stale, read).await?.value;
-    // A logo never changes under its version, so only a node that lacks this version asks the leader.
+    // A version of the logo is immutable, so only a node that lacks this version contacts the leader.
     if !is_current {
         (picture, is_current) = app.read(Consistency::Linearizable, read).await?.value;
     }

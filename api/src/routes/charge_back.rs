@@ -1,4 +1,4 @@
-//! Orders whose money the buyer's bank has taken back.
+//! Chargebacks: orders whose payment was reversed by a lost dispute.
 
 use holdfast_ledger::entities::{Dispute, Order};
 use holdfast_ledger::query;
@@ -6,8 +6,7 @@ use holdfast_ledger::storage::store::StoreError;
 
 use crate::app::Ledger;
 
-/// Returns whether the buyer's bank has returned the money of an order after a dispute. Only the last payment of an
-/// order has taken money.
+/// Returns whether an order was charged back. Only the last payment of an order can have been captured.
 pub fn is_charged_back(state: &Ledger, order: &Order) -> Result<bool, StoreError> {
     let payment = match order.payments.last() {
         Some(last) if !order.status.holds_tickets() => query::payment(state, *last)?,

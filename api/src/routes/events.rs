@@ -1,8 +1,8 @@
 //! The feed of all events, for operators and services. It has the same events as the broker's stream.
 //!
 //! Events have consecutive numbers. A reader sends the last number that it has, and gets the following events: as a
-//! page of JSON, or as server-sent events. If retention has removed some of them, the answer is 410 and contains the
-//! first number that is kept. The reader then has to load its entities again.
+//! page of JSON, or as server-sent events. If retention has removed some of them, the response is 410 and contains the
+//! first retained number. The reader then has to reload its entities.
 
 use axum::extract::{FromRequestParts, Request, State};
 use axum::response::{IntoResponse, Response};
@@ -103,7 +103,7 @@ async fn feed(
     if wants_stream(&headers) {
         let (mut parts, _) = request.into_parts();
         let reader = Reader::from_request_parts(&mut parts, &app).await?;
-        // The id of a broken connection is newer than the number in its address.
+        // On a reconnect, `Last-Event-ID` is newer than the number in the URL.
         let after = reader.resumes_at().or(after);
         let seen = app.read(Consistency::Linearizable, |state| page(state, after, 1)).await?;
         let told = start(&seen.value, after)?;
@@ -157,7 +157,7 @@ impl Watched for Feed {
     fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let first_kept = state.meta().outbox_first;
         if self.told < first_kept - 1 {
-            // The reader is slower than the retention, which has removed events that it lacks.
+            // The reader has fallen behind: retention has removed events that it lacks.
             self.told = first_kept - 1;
             let data = json!({ "firstKept": first_kept.to_string() });
             return Ok(vec![Frame::new("gone", Some(self.told), &data)]);

@@ -36,7 +36,7 @@ pub async fn live() -> Response {
     liveness()
 }
 
-/// Returns the answer of `/livez`.
+/// Returns the response of `/livez`.
 pub fn liveness() -> Response {
     axum::Json(Health { status: "ok", checks: Vec::new() }).into_response()
 }
@@ -56,8 +56,8 @@ pub async fn ready(State(app): State<App>, RawQuery(query): RawQuery) -> Respons
     readiness(&app.node, true, query.as_deref())
 }
 
-/// Returns the answer of `/readyz` for a node. `serves`: whether its public listener accepts requests. `query` may ask
-/// for `verbose`.
+/// Returns the response of `/readyz` for a node. `serves`: whether its public listener accepts requests. `query` may
+/// ask for `verbose`.
 pub fn readiness(node: &Node, serves: bool, query: Option<&str>) -> Response {
     let has = node.readiness();
     let verbose =

@@ -1,4 +1,4 @@
-//! The history of an entity: its changes, each with the log index that decided it.
+//! The history of an entity: its changes, each with the index of the log entry that made it.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,4 +1,4 @@
-//! What has happened to the show of an order's line since the lock: it is cancelled, or it has moved.
+//! Changes to the show of an order line since the lock: a cancellation or a move.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;

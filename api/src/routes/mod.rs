@@ -1,4 +1,4 @@
-//! The handlers for buyers, sellers and programs, one file for each resource.
+//! The handlers for buyers, sellers and API clients, one file per resource.
 
 pub mod admission;
 pub mod beside;

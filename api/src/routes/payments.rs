@@ -1,8 +1,10 @@
-//! Payments: one request starts the whole payment, from authorisation to capture, and waits a while for the decision.
+//! Payments: one request starts the whole payment, from authorisation to capture, and waits a limited time for the
+//! result.
 //!
-//! The request only begins the payment; the payments service carries it through, by the routes in
-//! [`services`](crate::services). The handler waits for the ledger's decision, so a repeated request finds the same
-//! payment on any node. If the bank wants to ask the buyer, it answers at once, because only the buyer can continue.
+//! The request only begins the payment; the payments service drives it through the routes in
+//! [`services`](crate::services). The handler waits for the result in the ledger, so a retry finds the same payment on
+//! any node. If the issuer requires a 3-D Secure challenge, the handler responds immediately, because only the buyer
+//! can continue.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -42,11 +44,11 @@ use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, IfNoneMatchParam, Problem, Time};
 use crate::wire::statuses;
 
-/// The shortest time between two reads of an awaited payment. Under load every entry would wake every waiter.
+/// The minimum interval between two polls of a pending payment. Without it, every entry would wake every waiter.
 const LOOK_AGAIN: Duration = Duration::from_millis(2);
-/// When a client whose payment is undecided should ask again, in seconds.
+/// The `Retry-After` of a pending payment, in seconds.
 const ASK_AGAIN_S: u64 = 2;
-/// The original's words.
+/// The original application's message.
 const BAD_VALUE: &str = "Invalid value";
 
 #[derive(Deserialize, ToSchema)]
@@ -148,10 +150,11 @@ impl<'a> PaymentView<'a> {
     }
 }
 
-/// The provider's codes for a price that it does not charge.
+/// The provider's error codes for an amount that it cannot charge.
 pub const PRICE_FAULTS: [&str; 3] = ["amount_too_small", "amount_too_large", "invalid_charge_amount"];
 
-/// Returns the provider's code if it does not charge the payment's price. No card helps, and the buyer learns why.
+/// Returns the provider's error code if it cannot charge this amount. Another card would not help, so the buyer is
+/// told.
 fn price_fault(payment: &Payment) -> Option<&str> {
     payment.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault))
 }
@@ -173,7 +176,7 @@ pub fn dispute_status(dispute: Dispute) -> types::DisputeStatus {
     }
 }
 
-/// Returns how many more payments may be tried for an order.
+/// Returns the number of payment attempts left for an order.
 fn attempts_left(order: &Order, policy: &Policy) -> u32 {
     let tried = order.payments.len() as u32;
     match order.status {
@@ -185,11 +188,11 @@ fn attempts_left(order: &Order, policy: &Policy) -> u32 {
 /// The state of a payment for the waiting buyer.
 enum Decision {
     Open,
-    /// The buyer has to know at once: the bank wants to ask them, or no card can pay this price.
+    /// Respond immediately: a 3-D Secure challenge is required, or no card can be charged this amount.
     Asks,
     Complete,
     Declined(String),
-    /// The money is released, because the lock expired or the buyer was banned while the bank was asked.
+    /// The authorisation is voided, because the lock expired or the buyer was banned while it was pending.
     TooLate(OrderStatus),
 }
 
@@ -256,7 +259,7 @@ pub async fn pay(
     let command = token.map_or(Command::ConfirmOrder { order }, |token| Command::BeginPayment { order, token });
     let done = match idempotency::once(&app, &caller, &headers, command).await? {
         Ok(done) => done,
-        // This node did not know the order yet.
+        // The order is free, but this node had not applied it yet when `free_order` read it.
         Err(refused) if matches!(refused.refusal, Refusal::NothingToPay { .. }) => {
             app.propose(caller.actor(), None, Command::ConfirmOrder { order }).await??
         }
@@ -279,7 +282,7 @@ async fn free_order(
     has_token: bool,
 ) -> Result<Option<Reading<Option<Order>>>, ApiError> {
     let mut seen = app.read(Consistency::Stale, |state| query::order(state, id)).await?;
-    // The order may have been placed through another node a moment ago. Its id has the log index that created it.
+    // The order may have been placed through another node a moment ago. Its id contains the log index that created it.
     if !has_token && seen.value.is_none() && seen.index < id.0.log_index() {
         seen = app.read(Consistency::Linearizable, |state| query::order(state, id)).await?;
     }
@@ -287,7 +290,7 @@ async fn free_order(
     Ok(seen.value.as_ref().is_some_and(is_free).then_some(seen))
 }
 
-/// Reads a provider's token. A card number is refused before anything can store it.
+/// Parses a provider's token. A card number is rejected before anything can store it.
 fn token(raw: Raw, complaints: &mut Complaints) -> Option<String> {
     let token = fields::text(raw).filter(|token| !token.trim().is_empty() && token.len() <= PROVIDER_TEXT_BYTES_MAX);
     let token = complaints.require(token, "token", BAD_VALUE)?;
@@ -300,7 +303,7 @@ fn token(raw: Raw, complaints: &mut Complaints) -> Option<String> {
     complaints.require(is_token(&token).then(|| token.into_owned()), "token", BAD_VALUE)
 }
 
-/// Waits until the ledger has decided about a payment, at most as long as the settings say.
+/// Waits until the ledger has the result of a payment, for at most the configured `payment_wait`.
 async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Response, ApiError> {
     let deadline = Instant::now() + app.settings.payment_wait;
     let take = |subject| match subject {
@@ -325,8 +328,8 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
         }
         let undecided = || Ok(undecided(id, &payment, &order, index));
         let left = deadline.saturating_duration_since(Instant::now());
-        // Entries without commands, such as a change of the members, raise the applied index but not the state's.
-        // While one is the last, the wait below ends at once, so its timers alone would never fire.
+        // Entries without commands, such as membership changes, raise the node's applied index but not the ledger's.
+        // While such an entry is the last, the wait below returns immediately, so its timers alone would never fire.
         if left.is_zero() || app.node.is_removed() {
             return undecided();
         }
@@ -352,8 +355,8 @@ fn too_late(status: OrderStatus) -> ApiError {
     }
 }
 
-/// Returns the answer with a payment that has begun. Its tag is not that of a read, which also shows the attempts that
-/// are left.
+/// Returns the response for a payment that has begun. Its entity tag differs from that of a `GET`, which also includes
+/// `attemptsLeft`.
 fn begun(status: StatusCode, id: PaymentId, payment: &Payment, order: &Order, log_index: u64) -> Response {
     let response = json(status, &PaymentView::new(id, payment, order), log_index);
     let mut response = located(response, &format!("/api/payments/{id}"));
@@ -361,7 +364,7 @@ fn begun(status: StatusCode, id: PaymentId, payment: &Payment, order: &Order, lo
     response
 }
 
-/// Returns 202: the bank has not answered yet.
+/// Returns 202: the authorisation is pending.
 fn undecided(id: PaymentId, payment: &Payment, order: &Order, log_index: u64) -> Response {
     let mut response = begun(StatusCode::ACCEPTED, id, payment, order, log_index);
     response.headers_mut().insert(header::RETRY_AFTER, ASK_AGAIN_S.into());

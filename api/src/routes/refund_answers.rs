@@ -1,4 +1,4 @@
-//! Sellers answer requests for a refund, each for their own tickets. Since version 6 of the cluster.
+//! Sellers' decisions on refund requests, each for their own tickets. Requires cluster version 6.
 
 use axum::extract::State;
 use axum::response::Response;

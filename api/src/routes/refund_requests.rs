@@ -1,7 +1,7 @@
-//! Buyers' requests for a refund. Since version 3 of the cluster.
+//! Buyers' refund requests. Requires cluster version 3.
 //!
-//! An operator grants a request by the refund itself, and refuses it with a reason that the buyer reads. Since version
-//! 6 a request names tickets, and [their sellers](super::refund_answers) answer too.
+//! An operator grants a request by refunding the order, or refuses it with a reason that the buyer sees. Since cluster
+//! version 6 a request lists tickets, and [their sellers](super::refund_answers) can decide too.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -131,7 +131,7 @@ async fn ask(
         tickets => Command::AskTicketRefund { order, tickets, reason },
     };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    // The request is read from this node's state, so this node must have it.
+    // The refund request is read from this node's state, so this node must have applied it.
     let seen = app.read_own(done.index, |state| query::order(state, order)).await?;
     Ok(marked(respond(&app, StatusCode::CREATED, order, seen, None).await?, done.replayed))
 }

@@ -1,4 +1,4 @@
-//! The refunds of an order, as its buyer and operators see them. Since version 6 of the cluster.
+//! The refunds of an order, as its buyer and operators see them. Requires cluster version 6.
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::{RefundReason, RefundState};
@@ -81,7 +81,7 @@ impl RefundView {
 #[derive(Clone, Copy, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum TicketRefund {
-    /// The ticket is void, and goes back to its seller when the money has arrived.
+    /// The ticket is void, and returns to its seller when the refund completes.
     InProgress,
     Returned,
 }
@@ -95,16 +95,16 @@ impl TicketRefund {
     }
 }
 
-/// The money of an order that has gone back or is owed.
+/// The completed and pending refunds of an order.
 #[derive(Serialize)]
 pub struct MoneyBack {
     pub refunds: Vec<RefundView>,
-    /// For each line, what is left of its price.
+    /// For each line, the amount that can still be refunded.
     pub refundable_minor: Vec<(TicketId, u64)>,
 }
 
 impl MoneyBack {
-    /// Returns `None` for an order of which nothing has gone back or is owed.
+    /// Returns `None` for an order without completed or pending refunds.
     pub fn read(state: &Ledger, id: OrderId, order: &Order) -> Result<Option<MoneyBack>, StoreError> {
         let is_partly_refunded = order.status == OrderStatus::Complete && order.refunded_minor > 0;
         if order.refunds.count == 0 && !is_partly_refunded {

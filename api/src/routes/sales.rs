@@ -1,7 +1,7 @@
 //! A seller's statement: each sale as it was made, with its refunds.
 //!
 //! Until a cluster has reached version 6 and recorded its old sales, the statement is derived from the tickets as they
-//! are now. There a refunded sale leaves it when its ticket is put on sale again.
+//! are now. A refunded sale then disappears from it when its ticket is put on sale again.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -189,7 +189,7 @@ fn statement(
     Ok(Page { rows, next: page.next })
 }
 
-/// Returns the sale that a ticket shows, in a cluster that has no records. Its time is 0 if it is not known.
+/// Derives a sale from a ticket, in a cluster that has no sales records. Its time is 0 if unknown.
 fn derived(state: &Ledger, id: TicketId, ticket: Ticket) -> Result<Option<SaleRecord>, StoreError> {
     let order_id = match ticket.holding {
         Holding::Sold { order } => Some(order),
@@ -212,7 +212,7 @@ fn derived(state: &Ledger, id: TicketId, ticket: Ticket) -> Result<Option<SaleRe
     Ok(Some(SaleRecord { order: order_id, ticket: id, sale, refunds: Vec::new() }))
 }
 
-/// Returns the change that completed an order, if it is still kept.
+/// Returns the change that completed an order, if it is still retained.
 fn completion(state: &Ledger, id: OrderId, order: &Order) -> Result<Option<Change>, StoreError> {
     for version in (0..=order.version).rev().take(LATER_CHANGES_MAX) {
         let change = query::change(state, id.0, version)?;

@@ -153,7 +153,7 @@ impl RefundSumsView {
     }
 }
 
-/// Runs a query, unless the ledger lacks sales.
+/// Runs a query, unless the ledger has not recorded its earlier sales yet.
 fn recorded<T>(state: &Ledger, read: impl FnOnce() -> Result<T, StoreError>) -> Result<Option<T>, StoreError> {
     query::sales_are_recorded(state).then(read).transpose()
 }
@@ -312,7 +312,7 @@ async fn of_shop(
     let since_ms = since_ms.ok_or_else(|| ApiError::bad_field("since", "invalid", message))?;
     let (mut sums, mut after) = (BTreeMap::<String, TakingsRow>::new(), None::<Cursor>);
     loop {
-        // One read for each page, so that no entry waits long to be applied.
+        // One read per page, so that a long read does not delay applying entries.
         let read = |state: &Ledger| query::takings_of_shop(state, since_ms, after.as_ref(), PAGE_ROWS_MAX);
         let page = app.read(Consistency::Stale, read).await?.value;
         for row in page.rows {

@@ -76,7 +76,7 @@ struct PlaceView<'a> {
 struct TicketLine {
     ticket: Ticket,
     position: Option<Position>,
-    /// The end of the present lock or offer.
+    /// The end of the current lock or offer.
     held_until_ms: Option<u64>,
 }
 

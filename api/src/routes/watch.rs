@@ -1,4 +1,4 @@
-//! Watching a ticket: its watchers get a mail when the price changes.
+//! Watching a ticket: its watchers get an email when the price changes.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,8 +1,8 @@
-//! A connection that ends if the client does not read the answer within a bounded time.
+//! A write timeout for connections: one is closed if the client does not read the response in time.
 //!
-//! A client can send a request and never read the answer. TCP waits as long as the client's machine answers probes. All
-//! that time, the connection keeps its place and a stream its slot. So this limits the time that one write waits. Every
-//! byte that the client accepts restarts the time.
+//! A client can send a request and never read the response. TCP waits as long as the client's machine acknowledges
+//! probes. All that time, the connection and any stream keep their slots. So this limits how long one write may block.
+//! Every byte that the client accepts resets the timer.
 
 use std::io;
 use std::pin::Pin;
@@ -21,7 +21,7 @@ pub struct BoundedWrite<T> {
     wait: Duration,
     /// Runs while a write waits.
     until: Option<Pin<Box<Sleep>>>,
-    /// Records when bytes were sent. Received bytes do not count, so that a slow sender gives way like an idle one.
+    /// Records when bytes were sent. Received bytes do not count, so that a slow sender is evicted like an idle one.
     activity: Arc<Activity>,
 }
 

@@ -1,4 +1,4 @@
-//! The certificate for visitors, which is read again when its files change.
+//! The public listener's certificate, which is reloaded when its files change.
 
 use std::fmt::Display;
 use std::io;
@@ -27,7 +27,7 @@ pub struct CertificateFiles {
     pub key: PathBuf,
 }
 
-/// A certificate for visitors. Clones share it.
+/// The public listener's certificate. Clones share it.
 #[derive(Clone)]
 pub struct Certificate(Arc<Shared>);
 
@@ -42,7 +42,7 @@ struct Loaded {
     stamps: FileStamps,
 }
 
-/// Times of change and lengths of both files when they were read.
+/// The modification times and lengths of both files when they were read.
 type FileStamps = [Option<(SystemTime, u64)>; 2];
 
 impl Certificate {
@@ -64,7 +64,7 @@ impl Certificate {
         Ok(true)
     }
 
-    /// Checks the files once a second. Never ends.
+    /// Checks the files once a second. Never returns.
     pub async fn watch(self) {
         let mut told = String::new();
         loop {
@@ -75,7 +75,7 @@ impl Certificate {
                     told.clear();
                     tracing::info!(not_after_s = self.not_after_s(), "reloaded the public listener's certificate");
                 }
-                // While the files are being written, they do not match. A lasting error is reported once.
+                // While the files are being written, they do not match. A persistent error is reported once.
                 Ok(Err(error)) if error != told => {
                     tracing::warn!(%error, "could not reload the public listener's certificate; keeping the old one");
                     told = error;
@@ -90,7 +90,7 @@ impl Certificate {
         self.loaded().not_after_s
     }
 
-    /// Makes the TLS handshake with a visitor. The caller limits the time.
+    /// Performs the TLS handshake with a client. The caller applies the timeout.
     pub async fn accept(&self, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
         TlsAcceptor::from(self.loaded().config.clone()).accept(stream).await
     }

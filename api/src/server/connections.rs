@@ -1,6 +1,6 @@
-//! The open connections of one listener. Their number is limited: if no place is free, the connection that has been
-//! idle for longest is closed for the new one. A connection that waits for its client counts as idle, however the
-//! client trickles its bytes. One address has at most a quarter of the places.
+//! The open connections of one listener. Their number is limited: if no slot is free, the connection that has been idle
+//! longest is evicted. A connection that waits for its client is treated as idle, however the client trickles its
+//! bytes. One IP address gets at most a quarter of the slots.
 
 use std::collections::BTreeMap;
 use std::pin::Pin;
@@ -15,17 +15,17 @@ use hyper::body::{Frame, Incoming, SizeHint};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep, timeout};
 
-/// A connection that was used within this time is never closed for another one.
+/// A connection that was used within this time is never evicted.
 const IDLE_MIN: Duration = Duration::from_secs(1);
 /// Interval between two searches for an idle connection while a new one waits.
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The least share of an address, in connections. A browser opens six.
+/// The minimum share of an address, in connections. A browser opens six.
 const SHARE_MIN: usize = 16;
 /// The number of its oldest connections among which an address with a full share looks for an idle one.
 const REPLACEABLE_MAX: usize = 64;
 
-/// The part of an address that belongs to one customer of a provider; `None` for addresses without a limit.
+/// The prefix of an address that belongs to one ISP customer; `None` for addresses without a limit.
 pub type Network = Option<[u8; 8]>;
 
 /// The activity of one connection.
@@ -81,7 +81,7 @@ impl Activity {
         self.opened.elapsed().saturating_sub(Duration::from_millis(self.used_ms.load(Ordering::Relaxed)))
     }
 
-    /// Resolves when the connection must close for another one.
+    /// Resolves when the connection is evicted.
     pub async fn unwanted(&self) {
         loop {
             self.close.notified().await;
@@ -169,7 +169,7 @@ pub struct Connections {
     opened: AtomicU64,
 }
 
-/// The place of one connection, which is free again when this is dropped.
+/// The slot of one connection, which is released when this is dropped.
 pub struct Place {
     connections: Arc<Connections>,
     network: Network,
@@ -179,7 +179,7 @@ pub struct Place {
 }
 
 impl Connections {
-    /// Makes room for at most `max` connections.
+    /// Creates a table for at most `max` connections.
     pub fn new(max: usize) -> Arc<Connections> {
         Arc::new(Connections {
             places: Arc::new(Semaphore::new(max)),
@@ -189,7 +189,7 @@ impl Connections {
         })
     }
 
-    /// Waits for a place, and closes idle connections until there is one. Returns `None` at once if the address has
+    /// Waits for a slot, and evicts idle connections until there is one. Returns `None` immediately if the address has
     /// used up its share.
     pub async fn place(self: &Arc<Connections>, network: Network) -> Option<Place> {
         if !self.make_room_in_share(network) {

@@ -1,11 +1,10 @@
-//! Serves the router on a port: an accept loop with limits on the time and the number of connections.
+//! Serves the router on a port: an accept loop with timeouts and connection limits.
 //!
-//! A connection has a limited time to send the head of its first and of each further request, and to accept written
-//! data. This limits slow and idle clients alike. If all places are taken, the connection that has been idle for
-//! longest is closed for a new one. Busy connections are not closed, and new ones wait in the kernel's queue. One
-//! address has a bounded share, unless it is a trusted proxy or this machine. A
-//! stopping server accepts requests for a moment longer, each as the last one on its connection. It lets running
-//! requests finish within a time limit, and ends answers that would never end ([`Stopping`]).
+//! A connection has a timeout for sending each request head, and one for accepting written data. These limit slow and
+//! idle clients alike. If all slots are taken, the connection that has been idle longest is evicted. Busy connections
+//! are not closed, and new ones wait in the kernel's backlog. One IP address has a bounded share, unless it is a
+//! trusted proxy or this machine. During shutdown the server briefly keeps accepting requests, each as the last on its
+//! connection. It drains running requests within a timeout, and ends streaming responses ([`Stopping`]).
 
 mod bounded_write;
 mod certificate;
@@ -49,14 +48,14 @@ use connections::{Activity, Connections, Network, Place};
 
 /// Size limit of the head of a request and the data buffered with it, in bytes.
 const HEAD_BYTES_MAX: usize = 32 << 10;
-/// Minimum size of an answer that is compressed, in bytes. Compressing an answer that fits into one packet gains
+/// Minimum size of a response that is compressed, in bytes. Compressing a response that fits into one packet gains
 /// nothing.
 const COMPRESSED_BYTES_MIN: u16 = 1_400;
-/// Maximum number of requests under way on one HTTP/2 connection.
+/// Maximum number of requests in progress on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 100;
-/// Time limit for a TLS handshake.
+/// The timeout for a TLS handshake.
 const HANDSHAKE_WAIT: Duration = Duration::from_secs(5);
-/// Pause after a failed accept. Usually there are no file descriptors left.
+/// The backoff after a failed accept, which usually means that file descriptors are exhausted.
 const ACCEPT_REST: Duration = Duration::from_millis(50);
 
 /// The SHA-256 of the client's certificate. Each request on a listener for members carries it.
@@ -66,18 +65,18 @@ pub struct Shown(pub [u8; 32]);
 /// The limits of connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
-    /// Time limit for the head of a request, which includes the idle time before it. Load balancers keep idle
-    /// connections for 60 seconds, and must be the first to close them.
+    /// The timeout for a request head, which includes the idle time before it. Load balancers keep idle connections for
+    /// 60 seconds, and must be the first to close them.
     pub head_wait: Duration,
-    /// Time limit for the client to accept a part of the written data.
+    /// The timeout for the client to accept any written data.
     pub write_wait: Duration,
     /// Maximum number of open connections.
     pub connections_max: usize,
-    /// Whether this machine, too, has only an address's share of them.
+    /// Whether the per-address share also applies to loopback.
     pub limit_loopback: bool,
     /// Time for which a stopping server still accepts requests, which clients may have sent before they could know.
     pub linger: Duration,
-    /// Time limit for running requests when the server stops.
+    /// The timeout for draining running requests at shutdown.
     pub stop_wait: Duration,
 }
 
@@ -98,9 +97,9 @@ impl Default for Limits {
 #[derive(Clone)]
 enum Security {
     None,
-    /// Certificates on both sides.
+    /// Mutual TLS.
     Members(Tls),
-    /// A certificate of the server.
+    /// TLS with a server certificate only.
     Visitors(Certificate),
 }
 
@@ -128,7 +127,7 @@ pub async fn serve_visitors(
     router: Router,
     stop: impl Future<Output = ()>,
 ) -> io::Result<()> {
-    // An answer with an entity tag is small, and would need a separate tag for each encoding.
+    // A response with an entity tag is small, and would need a separate tag for each encoding.
     let is_untagged =
         |_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions| !headers.contains_key(header::ETAG);
     let predicate = DefaultPredicate::new().and(SizeAbove::new(COMPRESSED_BYTES_MIN)).and(is_untagged);
@@ -140,8 +139,8 @@ pub async fn serve_visitors(
     accept(limits, certificate.map_or(Security::None, Security::Visitors), network_of, listener, router, stop).await
 }
 
-/// Does the same as [`serve_within`] only for members of the cluster, which show a certificate. Each request carries
-/// its [`Principal`](holdfast_raft::transport::principal::Principal).
+/// Does the same as [`serve_within`] only for members of the cluster, which present a client certificate. Each request
+/// carries its [`Principal`](holdfast_raft::transport::principal::Principal).
 pub async fn serve_members(
     limits: Limits,
     tls: Option<Tls>,
@@ -166,7 +165,7 @@ async fn accept(
     let (stopping, stopping_seen) = watch::channel(false);
     let end = async {
         stop.await;
-        // From now on each answer is the last one on its connection.
+        // From now on each response is the last one on its connection.
         stopping.send_replace(true);
         tokio::time::sleep(limits.linger).await;
     };
@@ -230,11 +229,11 @@ fn reject(stream: TcpStream, peer: SocketAddr, share: usize, security: &Security
     let body = body.to_string();
     let head =
         "HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\nretry-after: 1\r\ncontent-type: application/json";
-    // The socket does not block, and its buffer is empty. The connection ends whether or not this succeeds.
+    // The socket is non-blocking, and its buffer is empty. The connection ends whether or not this succeeds.
     let _ = stream.write_all(format!("{head}\r\ncontent-length: {}\r\n\r\n{body}", body.len()).as_bytes());
 }
 
-/// Runs a connection until it ends, or until its place is needed for another one.
+/// Runs a connection until it ends or is evicted.
 async fn hold(place: Place, connection: impl Future<Output = ()>) {
     tokio::select! {
         biased;
@@ -258,7 +257,7 @@ struct Client {
 /// Secures a connection if required, and serves it until it ends.
 async fn open(limits: Limits, security: Security, stream: TcpStream, mut client: Client, watcher: Watcher) {
     let peer = client.peer;
-    // Answers are small and written whole. Waiting to fill a segment would only delay them.
+    // Responses are small and written whole, so Nagle's algorithm would only delay them.
     if let Err(error) = stream.set_nodelay(true) {
         debug!(%peer, %error, "could not set TCP_NODELAY");
     }
@@ -335,7 +334,7 @@ async fn serve_http2(
 }
 
 impl Client {
-    /// Answers requests by the routes, and adds to each request what is known of the client.
+    /// Returns the service that routes requests, and adds to each what is known about the client.
     fn service(self) -> impl HttpService<Incoming, ResBody = Body, Error = Infallible, Future: Send + 'static> {
         service_fn(move |request: http::Request<Incoming>| {
             let version = request.version();

@@ -1,4 +1,5 @@
-//! The routes by which the payments service reads and records the cluster's provider, and reconciles after a restore.
+//! Endpoints for the payments service: reading and recording the cluster's provider, and reconciliation after a
+//! restore.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -19,9 +20,9 @@ use crate::extract::{Fresh, ReadQuery, precondition};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
-/// The newest payments, among which the last charge is sought.
+/// The number of recent payments that are searched for the last charge.
 const RECENT_PAYMENTS: usize = 100;
-/// Where the ledger records no reconciliation, every start of the service compares charges of at most this age.
+/// If the ledger cannot record a reconciliation, the service reconciles charges up to this age at every start.
 const UNRECORDED_WINDOW_MS: u64 = 30 * 86_400_000;
 
 /// The payment provider of a cluster.

@@ -1,4 +1,4 @@
-//! The routes by which services look up orders, mail addresses, the watchers of a price, and webhooks.
+//! Endpoints for services to look up orders, email addresses, price watchers and webhooks.
 
 use axum::extract::State;
 use axum::response::Response;

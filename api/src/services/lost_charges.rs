@@ -1,4 +1,4 @@
-//! The routes by which the payments service reports and refunds charges that a restored ledger has lost.
+//! Endpoints for the payments service to report and refund charges that a restored ledger has lost.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,7 +1,7 @@
-//! The routes of services: programs that carry out the ledger's requests, each with its own signing key.
+//! Endpoints for services: the processes that perform the ledger's side effects, each with its own signing key.
 //!
-//! They return data that only these programs may see, such as a payment's token or an account's address, and turn their
-//! results into commands. Each handler checks which service may call it.
+//! The endpoints return data that only services may see, such as a card token or an email address, and turn the
+//! services' results into commands. Each handler checks which service may call it.
 
 pub mod deployment;
 mod directory;
@@ -43,7 +43,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(directory::disable_webhook))
 }
 
-/// Rejects a command that the cluster's version does not have yet.
+/// Rejects a command that needs a higher cluster version.
 fn check_version(app: &App, command: &Command) -> Result<(), ApiError> {
     let needs = command.needs();
     if needs == FIRST {

@@ -1,4 +1,4 @@
-//! The route by which the notifications service reads what the notices of a show's job say.
+//! The endpoint from which the notifications service reads the content of a show job's notices.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,10 +1,10 @@
-//! The routes by which the payments service reads payments and records its steps.
+//! Endpoints for the payments service to read payments and record their steps.
 //!
-//! Each record is a command that is idempotent by the payment's state, so it needs no key. A repeated record changes
-//! nothing. A late one is refused with a code that names the payment's present state.
+//! Each step is a command that the payment's state makes idempotent, so it needs no idempotency key. A duplicate
+//! changes nothing. A stale one is rejected with a code that names the payment's current state.
 //!
-//! Steps of refunds, disputes and faults need version 2 of the cluster. The service reads the version from each
-//! payment, and does without them before.
+//! The steps for refunds, disputes and faults require cluster version 2. The service reads the version from each
+//! payment, and skips these steps below it.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -134,13 +134,13 @@ impl PaymentAndOrder {
         })
     }
 
-    /// Returns whether the next step refunds less than the provider still holds.
+    /// Returns whether the next step is a partial refund of the remaining amount.
     fn refunds_a_part(&self) -> bool {
         let held_minor = self.payment.amount_minor - self.payment.refunded_minor;
         self.refunds.iter().any(|(_, refund)| refund.status.is_at_provider() && refund.amount_minor() != held_minor)
     }
 
-    /// Returns the entity tag of the payment. It is weak, because the answer counts milliseconds.
+    /// Returns the entity tag of the payment. It is weak, because the response contains elapsed times.
     fn tag(&self) -> Tag {
         let refunds = self.refunds.iter().map(|(_, refund)| refund.version).sum();
         let others = [self.order.version, self.cluster_version.into(), self.provider as u64, refunds];

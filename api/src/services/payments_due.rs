@@ -1,4 +1,4 @@
-//! Notifies a payments service in the same process when there may be open payments.
+//! Notifies an in-process payments service when there may be open payments.
 
 use std::time::Duration;
 
@@ -11,8 +11,8 @@ use crate::app::App;
 const REST: Duration = Duration::from_millis(500);
 
 impl App {
-    /// Resolves when this node leads, payments are open, and it has applied more than `seen` or the interval is over.
-    /// Returns the applied index. It is for a service in the same process. Others read the events.
+    /// Resolves when this node is the leader, payments are open, and either it has applied entries beyond `seen` or the
+    /// interval has elapsed. Returns the applied index. For an in-process service; others consume the events.
     pub async fn payments_due(&self, seen: u64) -> u64 {
         loop {
             let status = self.node.status();
@@ -23,7 +23,7 @@ impl App {
                 }
                 return self.node.status().applied_index;
             }
-            // A node can learn that it leads after its last entry.
+            // A node may learn that it is the leader only after it has applied its last entry.
             let _ = timeout(REST, self.node.applied_beyond(applied)).await;
         }
     }

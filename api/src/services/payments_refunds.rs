@@ -1,4 +1,4 @@
-//! Refunds of single tickets or of an amount, as the payments service reads and records them.
+//! Partial refunds, by ticket or by amount, as the payments service reads and records them.
 
 use holdfast_events::wire::refunds::{RefundReason, RefundState};
 use holdfast_ledger::command::{Command, RefundResult};

@@ -1,4 +1,4 @@
-//! The route by which the notifications service reads a seller's daily summary.
+//! The endpoint from which the notifications service reads a seller's daily summary.
 
 use axum::extract::State;
 use axum::response::Response;

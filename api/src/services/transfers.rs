@@ -1,4 +1,4 @@
-//! The route by which the notifications service gets the link of a transfer, which no event contains.
+//! The endpoint from which the notifications service gets a transfer's link, which no event contains.
 
 use axum::extract::State;
 use axum::response::Response;

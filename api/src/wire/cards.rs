@@ -1,17 +1,17 @@
-//! Recognises card numbers, so that none reaches the ledger, a log or an answer.
+//! Recognises card numbers, so that none reaches the ledger, a log or a response.
 
 /// The possible lengths of card numbers (ISO/IEC 7812-1), in digits.
 const LENGTHS: std::ops::RangeInclusive<usize> = 12..=19;
 
-/// Returns whether a text contains 12 to 19 digits, grouped or not, that pass Luhn's check (ISO/IEC 7812-1).
+/// Returns whether a string contains 12 to 19 digits, grouped or not, that pass the Luhn check (ISO/IEC 7812-1).
 pub fn has_number(text: &str) -> bool {
     let groups = text.split(|c: char| !c.is_ascii_digit() && !is_grouping(c));
     groups.map(digits).any(|digits| LENGTHS.contains(&digits.len()) && passes_luhn(&digits))
 }
 
-/// Returns whether a text as a whole is a card number, as people and programs write it. This is for texts that clients
-/// choose freely, in which a part may look like one by chance. No issuer's number begins with 0, 1, 7, 8 or 9, and a
-/// time in milliseconds begins with 1.
+/// Returns whether a whole string is a card number, in any common notation. Use it for strings that clients choose
+/// freely, where a substring may match by chance. No issuer's number begins with 0, 1, 7, 8 or 9, and a timestamp in
+/// milliseconds begins with 1.
 pub fn is_number(text: &str) -> bool {
     let digits = digits(text);
     text.chars().all(|c| c.is_ascii_digit() || is_grouping(c))

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// The least contrast ratio of text.
+/// The minimum contrast ratio of text.
 const CONTRAST_MIN: f64 = 4.5;
 /// The darkest background of the light stylesheet, and the lightest of the dark one.
 const LIGHT_GROUND: Colour = Colour([0xf2, 0xf0, 0xea]);
@@ -17,12 +17,12 @@ impl Colour {
     pub const BLACK: Colour = Colour([0; 3]);
     pub const WHITE: Colour = Colour([u8::MAX; 3]);
 
-    /// Returns the colour, darkened as little as text on a light background needs.
+    /// Returns the colour, darkened just enough for text on a light background.
     pub fn on_light(self) -> Colour {
         self.legible(LIGHT_GROUND, Colour::BLACK)
     }
 
-    /// Returns the colour, lightened as little as text on a dark background needs.
+    /// Returns the colour, lightened just enough for text on a dark background.
     pub fn on_dark(self) -> Colour {
         self.legible(DARK_GROUND, Colour::WHITE)
     }

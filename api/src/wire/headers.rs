@@ -1,4 +1,4 @@
-//! The service's own headers, entity tags, and JSON answers.
+//! Custom headers, entity tags and JSON responses.
 
 use std::time::Duration;
 
@@ -8,26 +8,26 @@ use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use serde::Serialize;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// The log index that an answer reflects.
+/// The log index that a response reflects.
 pub const LOG_INDEX: HeaderName = HeaderName::from_static("log-index");
-/// On a read: the log index that the node must have applied before it answers.
+/// On a read: the log index that the node must have applied before it responds.
 pub const MIN_INDEX: HeaderName = HeaderName::from_static("min-index");
 pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 /// The cursor of the next page of a list.
 pub const NEXT_CURSOR: HeaderName = HeaderName::from_static("x-next-cursor");
-/// Set if this is the answer to an earlier request with the same key.
+/// Set if the response is a replay of an earlier request with the same idempotency key.
 pub const IDEMPOTENCY_REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 pub const RATE_LIMIT: HeaderName = HeaderName::from_static("ratelimit");
 pub const RATE_LIMIT_POLICY: HeaderName = HeaderName::from_static("ratelimit-policy");
 pub const RESOURCE_POLICY: HeaderName = HeaderName::from_static("cross-origin-resource-policy");
 
-/// A size that most answers fit in, in bytes.
+/// A size that most responses fit in, in bytes.
 const JSON_BYTES_USUAL: usize = 1_024;
 
-/// Time that a read waits for the index in `min-index`.
+/// The timeout for a read to reach the index in `min-index`.
 pub const MIN_INDEX_WAIT: Duration = Duration::from_secs(2);
 
-/// Returns a JSON answer with the log index that it reflects.
+/// Returns a JSON respond with the log index that it reflects.
 pub fn json(status: StatusCode, body: &impl Serialize, log_index: u64) -> Response {
     let mut bytes = Vec::with_capacity(JSON_BYTES_USUAL);
     serde_json::to_writer(&mut bytes, body).expect("our views have a JSON form");
@@ -45,7 +45,7 @@ pub fn no_content(log_index: u64) -> Response {
     (StatusCode::NO_CONTENT, [(LOG_INDEX, HeaderValue::from(log_index))]).into_response()
 }
 
-/// Marks the answer to an earlier request with the same idempotency key, if it is one.
+/// Sets `Idempotency-Replayed` if the response is a replay.
 pub fn marked(mut response: Response, is_replay: bool) -> Response {
     if is_replay {
         response.headers_mut().insert(IDEMPOTENCY_REPLAYED, HeaderValue::from_static("true"));
@@ -53,19 +53,19 @@ pub fn marked(mut response: Response, is_replay: bool) -> Response {
     response
 }
 
-/// Adds the address of the entity that an answer is about.
+/// Adds the `Location` header.
 pub fn located(mut response: Response, path: &str) -> Response {
     let location = HeaderValue::try_from(path).expect("a path with an id is a header value");
     response.headers_mut().insert(header::LOCATION, location);
     response
 }
 
-/// An entity tag (RFC 9110, section 8.8.3). It begins with the entity's version, and changes with all other shown
-/// values.
+/// An entity tag (RFC 9110, section 8.8.3). It begins with the entity's version, and changes with every other value in
+/// the response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Tag {
     version: u64,
-    /// A hash of the shown values that change without a new version.
+    /// A hash of the values in the response that change without a new version.
     rest: Option<u32>,
     is_weak: bool,
 }
@@ -75,14 +75,14 @@ impl Tag {
         Tag { version, rest: None, is_weak: false }
     }
 
-    /// Returns the tag of an answer that also shows `values`.
+    /// Returns the tag of a response that also contains `values`.
     pub fn with(self, values: &[u64]) -> Tag {
         let bytes: Vec<u8> = values.iter().flat_map(|value| value.to_be_bytes()).collect();
         // The hash is equal on all nodes. Half of it is enough to distinguish two states of one entity.
         Tag { rest: Some(xxh3_64(&bytes) as u32), ..self }
     }
 
-    /// Returns the tag of an answer that counts seconds down, so that its bytes differ while nothing has changed.
+    /// Returns a weak tag, for a response with a countdown, whose bytes differ although nothing has changed.
     pub fn weak(self) -> Tag {
         Tag { is_weak: true, ..self }
     }
@@ -97,7 +97,7 @@ impl Tag {
         self.rest.map_or_else(|| format!("\"{version}\""), |rest| format!("\"{version}-{rest:08x}\""))
     }
 
-    /// Returns 304 if the client has this answer already, else `None`.
+    /// Returns 304 if `If-None-Match` matches this tag, otherwise `None`.
     pub fn not_modified(self, headers: &HeaderMap, log_index: u64) -> Option<Response> {
         let known = headers.get(header::IF_NONE_MATCH)?.to_str().ok()?;
         let own = self.opaque();

@@ -1,4 +1,4 @@
-//! The vocabulary of the interface: headers, errors, and the encoding of values. It does not depend on the application.
+//! The wire format of the API: headers, errors and the encoding of values. It does not depend on the application.
 
 pub mod cards;
 pub mod colour;

@@ -1,11 +1,11 @@
-//! API keys: a seller's or partner's program acts for a user, within the scopes of its key.
+//! API keys, with which a seller's or partner's software acts for a user, within the key's scopes.
 //!
 //! A token consists of the user's id and a secret. The ledger stores the SHA-256 of the whole token. Each request looks
-//! up the key in this node's state, so a revoked key ends at once. The ledger checks it again when it applies a
-//! command.
+//! up the key in this node's state, so revocation takes effect immediately. The ledger checks it again when it applies
+//! a command.
 //!
 //! [`Need::of`] alone decides what a key may do. [`identify`](super::identify) calls it for every request, and it
-//! refuses the routes that it does not name.
+//! rejects the routes that it does not name.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use holdfast_ledger::entities::{KeyHolder, Scopes};
@@ -19,13 +19,12 @@ use crate::app::signing_key::base64url_encode;
 use crate::app::{App, Ledger};
 use crate::wire::error::ApiError;
 
-/// The beginning of each token. It distinguishes keys from sessions, and lets scanners for leaked secrets recognise
-/// them.
+/// The prefix of every token. It distinguishes keys from sessions, and lets secret scanners recognise leaked ones.
 const PREFIX: &str = "hfk_";
 /// The size of a secret, in bytes.
 const SECRET_BYTES: usize = 33;
-/// The size of the secrets of keys that were made before version 6 of the cluster. Their scope `read` includes door
-/// codes. The ledger stores the hash of the whole token, so nobody can give a token the other length.
+/// The size of the secrets of keys that were made before cluster version 6. Their scope `read` includes door codes. The
+/// ledger stores the hash of the whole token, so nobody can give a token the other length.
 const LEGACY_SECRET_BYTES: usize = 32;
 /// The length of an id in a token.
 const ID_CHARACTERS: usize = 24;
@@ -37,13 +36,13 @@ pub enum Need {
     Nothing,
     /// The scope `read`.
     Read,
-    /// The scopes `read` and `buy`: the response has codes that open the door.
+    /// The scopes `read` and `buy`: the response contains codes that are valid at the door.
     DoorCodes,
     /// The scope `sell`.
     Sell,
     /// The scope `buy`.
     Buy,
-    /// No key may send it: it is for people who have signed in, or for services.
+    /// No API key may send it: it needs a session or a service token.
     SignIn,
 }
 
@@ -59,7 +58,7 @@ impl Need {
             // A transfer's link yields the codes of its tickets.
             (_, ["api", "transfers", ..]) => Need::DoorCodes,
             (false, ["api", "tickets", _, "resale"]) => Need::Buy,
-            // These have the links of gates, or the addresses of guests.
+            // These responses contain gate links or guests' email addresses.
             (true, ["api", "shows", _, "gates" | "guests" | "door-list" | "conflicts"]) => Need::Sell,
             (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
             (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
@@ -110,7 +109,7 @@ fn is_legacy(token: &str) -> bool {
     token.len() == PREFIX.len() + ID_CHARACTERS + (LEGACY_SECRET_BYTES * 4).div_ceil(3)
 }
 
-/// Returns whether a token has the form of an API key's.
+/// Returns whether a token has the format of an API key.
 pub fn is_token(token: &str) -> bool {
     token.starts_with(PREFIX)
 }
@@ -125,21 +124,20 @@ fn owner(token: &str) -> Option<UserId> {
     token.strip_prefix(PREFIX)?.get(..ID_CHARACTERS)?.parse().ok()
 }
 
-/// Returns the holder of the key that a token belongs to, if the key is valid. Returns 403 if it does not allow a
-/// request that needs this.
+/// Returns the holder of a token's key, if the key is valid. Returns 403 if the key's scopes do not satisfy `need`.
 pub(super) async fn look_up(app: &App, token: &str, need: Need) -> Result<Option<KeyHolder>, ApiError> {
     let Some(user) = owner(token) else { return Ok(None) };
     let hash = hash_of(token);
     let find = |state: &Ledger| -> Result<Option<(KeyHolder, Scopes)>, StoreError> {
         let is_good = query::user(state, user)?.is_some_and(|user| user.in_good_standing());
         let keys = if is_good { query::api_keys_of_user(state, user)? } else { Vec::new() };
-        // Both sides are hashes of random secrets, so the time of a comparison reveals nothing.
+        // Both sides are hashes of random secrets, so the comparison need not be constant-time.
         let found = keys.into_iter().find(|(_, key)| key.token_hash == hash);
         Ok(found.map(|(key, row)| (KeyHolder { user, key }, row.scopes)))
     };
     let found = match app.read(Consistency::Stale, find).await?.value {
         Some(found) => Some(found),
-        // A key that was made a moment ago may not have arrived here.
+        // A key that was just created may not be replicated to this node yet.
         None => app.read(Consistency::Linearizable, find).await?.value,
     };
     let Some((holder, scopes)) = found else { return Ok(None) };

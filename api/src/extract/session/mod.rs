@@ -1,4 +1,4 @@
-//! The caller of a request: the token in a cookie or in `Authorization: Bearer`, and its session or API key.
+//! Authentication: the token in a cookie or in `Authorization: Bearer`, and its session or API key.
 //!
 //! A valid signature is not enough. Each request looks up the session, the user's epoch and a ban in this node's state.
 //! The id of a session contains the log index that created it. If this node has not applied that index yet, the request
@@ -30,20 +30,20 @@ use crate::wire::error::ApiError;
 /// The cookie's name over plain HTTP, and over HTTPS, where browsers bind the prefix to this host.
 const COOKIE: &str = "session";
 const COOKIE_HTTPS: &str = "__Host-session";
-/// How long a request waits for the entry that made its session to arrive here.
+/// The timeout for this node to apply the entry that created a request's session.
 const SESSION_WAIT: Duration = Duration::from_secs(2);
 
-/// A signed-in caller, or a program that acts for a user by an API key.
+/// A signed-in user, or a client that acts for a user with an API key.
 #[derive(Debug, Clone, Copy)]
 pub struct Caller {
-    /// For a program, the id of its key is in the place of a session's.
+    /// For an API key, the key's id takes the place of the session's id.
     pub signed_in: SignedIn,
-    /// When the token was issued, seconds since the Unix epoch. For an API key, which never grows old, the present
+    /// When the token was issued, in seconds since the Unix epoch. For an API key, which does not expire, the current
     /// time.
     pub issued_s: u64,
-    /// The token came in a cookie, which browsers add by themselves.
+    /// The token came in a cookie, which browsers add automatically.
     pub by_cookie: bool,
-    /// The API key of a program.
+    /// The API key, if the caller used one.
     key: Option<KeyHolder>,
 }
 
@@ -61,13 +61,13 @@ impl Caller {
         self.key.map_or(Actor::User(self.signed_in), Actor::ApiKey)
     }
 
-    /// Returns whether the caller is a program with an API key.
+    /// Returns whether the caller used an API key.
     pub fn is_program(&self) -> bool {
         self.key.is_some()
     }
 }
 
-/// The result of looking for the caller. The outermost layer adds it to every request.
+/// The result of authentication. The outermost middleware adds it to every request.
 #[derive(Debug, Clone)]
 pub enum Identity {
     /// No token, or none that is valid.
@@ -92,11 +92,11 @@ impl Identity {
 enum Standing {
     Holds,
     Over,
-    /// The state is older than the session.
+    /// This node has not applied the entry that created the session yet.
     NotYetHere,
 }
 
-/// Finds the caller of a request. Every request passes here, so no route can forget to check the scopes of an API key.
+/// Authenticates a request. Every request passes through here, so no route can forget to check an API key's scopes.
 pub async fn identify(app: &App, parts: &Parts) -> Identity {
     let headers = &parts.headers;
     let Some((token, by_cookie)) = token_of(app, headers) else { return Identity::Anonymous };
@@ -119,11 +119,11 @@ pub async fn identify(app: &App, parts: &Parts) -> Identity {
     }
 }
 
-/// Returns the service that has signed a request, by the keys that this node knows. It runs before rate limits are
-/// counted, so it checks one signature and asks no other node.
+/// Returns the service that signed a request, using the keys that this node knows. It runs before rate limiting, so it
+/// verifies one signature and contacts no other node.
 pub async fn service(app: &App, headers: &HeaderMap) -> Option<Service> {
     let (token, by_cookie) = token_of(app, headers)?;
-    // A token that is remembered is a user's.
+    // Only users' tokens are cached.
     if by_cookie || app.tokens.remembered(token).is_some() || !is_service_token(token) {
         return None;
     }
@@ -136,7 +136,7 @@ async fn verify_service(app: &App, token: &str) -> Result<Option<Service>, ApiEr
     let find = |state: &Ledger| query::service_key(state, &key_id);
     let key = match app.read(Consistency::Stale, find).await?.value {
         Some(key) => Some(key),
-        // A key that was registered a moment ago may not have arrived here.
+        // A key that was just registered may not be replicated to this node yet.
         None => app.read(Consistency::Linearizable, find).await?.value,
     };
     Ok(key.and_then(|key| app.service_tokens.signed_by(token, &key, &app.settings.issuer, app.now_s())))
@@ -149,8 +149,8 @@ async fn verify_service_here(app: &App, token: &str) -> Option<Service> {
     app.service_tokens.signed_by(token, &key, &app.settings.issuer, app.now_s())
 }
 
-/// Returns the token of a request if it is valid and its session holds. The token may have expired: its expiry bounds
-/// how long other services trust it without asking, but this node looks up the session each time.
+/// Returns a request's token if its signature and its session are valid. The token may have expired: the expiry bounds
+/// how long other services trust it offline, but this node looks up the session each time.
 pub async fn look_up(app: &App, headers: &HeaderMap) -> Result<Option<Verified>, ApiError> {
     let Some((token, _)) = token_of(app, headers) else { return Ok(None) };
     let Some(verified) = verify(app, token).await? else { return Ok(None) };
@@ -158,7 +158,7 @@ pub async fn look_up(app: &App, headers: &HeaderMap) -> Result<Option<Verified>,
 }
 
 /// Returns the caller of a request whose token is valid except for its epoch. The ledger accepts the request only if it
-/// is a repeat of the one that began the present epoch.
+/// is a retry of the one that started the current epoch.
 pub async fn superseded(app: &App, headers: &HeaderMap) -> Result<Option<Caller>, ApiError> {
     let Some((token, by_cookie)) = token_of(app, headers) else { return Ok(None) };
     let Some(verified) = verify(app, token).await? else { return Ok(None) };
@@ -182,7 +182,7 @@ async fn verify(app: &App, token: &str) -> Result<Option<Verified>, ApiError> {
     Ok(app.tokens.verify(token, &key_id, &key))
 }
 
-/// Returns the claims of a token for `purpose`; `None` if it is forged, expired, for another purpose, or no token.
+/// Returns the claims of a token for `purpose`; `None` if it is forged, expired, for another purpose, or malformed.
 pub async fn read_token<T: DeserializeOwned>(app: &App, purpose: Purpose, token: &str) -> Result<Option<T>, ApiError> {
     let Some((_, key)) = key_of(app, token).await? else { return Ok(None) };
     Ok(app.tokens.read(purpose, token, &key, app.now_s()))
@@ -194,7 +194,7 @@ async fn key_of(app: &App, token: &str) -> Result<Option<(String, Vec<u8>)>, Api
     let find = |state: &Ledger| query::node_key(state, &key_id);
     let key = match app.read(Consistency::Stale, find).await?.value {
         Some(key) => Some(key),
-        // The key of a node that has just joined may not have arrived here.
+        // The key of a node that has just joined may not be replicated to this node yet.
         None => app.read(Consistency::Linearizable, find).await?.value,
     };
     Ok(key.map(|key| (key_id, key.public_key)))
@@ -204,7 +204,7 @@ async fn key_of(app: &App, token: &str) -> Result<Option<(String, Vec<u8>)>, Api
 async fn counts(app: &App, verified: &Verified) -> Result<bool, ApiError> {
     let find = |state: &Ledger| match standing(state, verified.signed_in)? {
         Standing::Holds => {
-            // A key that has not arrived here is not retired: the token was checked under it.
+            // A key that this node has not applied yet is not retired: it has just verified the token.
             let key = query::node_key(state, &verified.key_id)?;
             Ok(if key.is_none_or(|key| key.retired_ms.is_none()) { Standing::Holds } else { Standing::Over })
         }
@@ -218,7 +218,7 @@ pub async fn holds(app: &App, signed_in: SignedIn) -> Result<bool, ApiError> {
     settled(app, signed_in, |state| standing(state, signed_in)).await
 }
 
-/// Looks up the standing of a session. If the session has not arrived here yet, waits for it.
+/// Looks up the state of a session. If this node has not applied the session yet, waits for it.
 async fn settled(
     app: &App,
     signed_in: SignedIn,
@@ -238,8 +238,8 @@ async fn settled(
 
 fn standing(state: &Ledger, signed_in: SignedIn) -> Result<Standing, StoreError> {
     let Some(session) = query::session(state, signed_in.user, signed_in.session)? else {
-        // Ids are unique, so no session has the id of a key. The row of a key ends with the key, and with its user's
-        // account.
+        // Ids are unique, so no session has the id of a key. A key's row is deleted when the key is revoked or its
+        // account is erased.
         if query::api_key(state, signed_in.user, ApiKeyId(signed_in.session.0))?.is_some() {
             return Ok(Standing::Holds);
         }
@@ -252,8 +252,8 @@ fn standing(state: &Ledger, signed_in: SignedIn) -> Result<Standing, StoreError>
     Ok(if good { Standing::Holds } else { Standing::Over })
 }
 
-/// Returns the token of a request, and whether it came in a cookie. A bearer token has priority. Over HTTPS only a
-/// cookie counts that no other host of the domain can set.
+/// Returns the token of a request, and whether it came in a cookie. A bearer token has priority. Over HTTPS only the
+/// `__Host-` cookie is accepted, which no other host of the domain can set.
 fn token_of<'a>(app: &App, headers: &'a HeaderMap) -> Option<(&'a str, bool)> {
     if let Some(token) = bearer_token(headers) {
         return Some((token, false));
@@ -281,7 +281,7 @@ fn is_session_cookie(name: &str) -> bool {
     name == COOKIE || name == COOKIE_HTTPS
 }
 
-/// Returns whether an answer sets or clears the session's cookie.
+/// Returns whether a response sets or clears the session's cookie.
 pub fn is_set_in(headers: &HeaderMap) -> bool {
     let set = headers.get_all(header::SET_COOKIE).iter().filter_map(|value| value.to_str().ok());
     set.filter_map(|cookie| cookie.split_once('=')).any(|(name, _)| is_session_cookie(name))
@@ -337,7 +337,7 @@ impl FromRequestParts<App> for Identity {
 impl FromRequestParts<App> for Caller {
     type Rejection = ApiError;
 
-    /// Returns 401 for callers who are not signed in, and 403 for programs whose key does not allow the request.
+    /// Returns 401 for callers who are not signed in, and 403 for an API key that does not allow the request.
     async fn from_request_parts(parts: &mut Parts, _app: &App) -> Result<Caller, ApiError> {
         match parts.extensions.get() {
             Some(Identity::SignedIn(caller)) => Ok(*caller),

@@ -1,8 +1,8 @@
-//! The deliveries to webhooks, as the broker knows them: the receivers' last answers, the events that wait, and those
-//! that were not taken in time.
+//! Webhook deliveries, as the broker records them: each receiver's last response, the pending events, and those that
+//! were not accepted in time.
 //!
-//! Each copy of the notifications service keeps one message with the answers that it got, in a separate stream. So
-//! every node can show them, whichever copy posted.
+//! Each instance of the notifications service keeps one message with the responses that it received, in a separate
+//! stream. So every node can show them, whichever instance delivered.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -20,13 +20,13 @@ use utoipa::ToSchema;
 use crate::app::App;
 use crate::wire::shapes::Time;
 
-/// The stream with the answers. Its messages are objects with an answer for each webhook's id.
+/// The stream with the responses. Its messages are objects with a response for each webhook's id.
 const ANSWERS: &str = "WEBHOOK_ANSWERS";
-/// Maximum number of messages that are read. Each copy of the service keeps one, also after it has ended.
+/// The maximum number of messages that are read. Each instance of the service keeps one, even after it has exited.
 const COPIES_MAX: usize = 200;
-/// Time limit for the messages of that stream.
+/// The timeout for reading the messages of that stream.
 const ANSWERS_WAIT: Duration = Duration::from_millis(200);
-/// Time limit for connecting to the broker and reading all answers.
+/// The timeout for connecting to the broker and reading all responses.
 const LOOK_WAIT: Duration = Duration::from_secs(4);
 /// Number of dead letters that are read at a time.
 const LETTERS_READ: usize = 500;
@@ -51,13 +51,13 @@ pub struct LastAnswer {
 #[derive(Debug, Clone, Default)]
 pub struct Delivery {
     pub last_answer: Option<LastAnswer>,
-    /// Events that are not taken yet.
+    /// The number of events that the receiver has not accepted yet.
     pub waiting: Option<u64>,
-    /// Events that were not taken in time, and can be sent again.
+    /// The number of events that were not accepted in time, and can be redelivered.
     pub missed: Option<u64>,
 }
 
-/// The deliveries to all webhooks. It is empty without a broker, and while the broker does not answer.
+/// The deliveries to all webhooks. It is empty without a broker, and while the broker is unreachable.
 #[derive(Default)]
 pub struct Deliveries {
     following: Following,
@@ -84,12 +84,12 @@ impl Deliveries {
     }
 }
 
-/// Returns the name under which the notifications service follows the events for a webhook.
+/// Returns the name of the consumer through which the notifications service reads a webhook's events.
 fn consumer(webhook: WebhookId) -> String {
     format!("webhook-{webhook}")
 }
 
-/// Reads the newest answer of each receiver.
+/// Reads the latest response of each receiver.
 async fn answers(events: &Overview) -> Result<BTreeMap<String, LastAnswer>, BrokerError> {
     let connection = events.connect().await?;
     let settings = PullSettings {
@@ -112,7 +112,8 @@ async fn answers(events: &Overview) -> Result<BTreeMap<String, LastAnswer>, Brok
     Ok(newest)
 }
 
-/// Sends the events of a webhook that were not taken in time once more. Returns how many, at most [`RESENT_MAX`].
+/// Redelivers the events that a webhook's receiver did not accept in time. Returns their number, at most
+/// [`RESENT_MAX`].
 pub async fn resend(events: &Overview, webhook: WebhookId) -> Result<u64, BrokerError> {
     let connection = events.connect().await?;
     let (consumer, mut after, mut sent) = (consumer(webhook), 0, 0);

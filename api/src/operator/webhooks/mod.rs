@@ -1,4 +1,4 @@
-//! Webhooks: addresses to which events are posted.
+//! Webhooks: URLs that events are delivered to.
 
 mod deliveries;
 mod masking;
@@ -136,7 +136,7 @@ impl Members for WebhookBody<'_> {
 }
 
 impl WebhookBody<'_> {
-    /// Returns the address and the events.
+    /// Returns the URL and the event types.
     fn read(&self) -> Result<(String, Vec<EventType>), ApiError> {
         let mut complaints = Complaints::default();
         let url = fields::text(self.url).map(|url| url.trim().to_string());
@@ -153,7 +153,7 @@ impl WebhookBody<'_> {
     }
 }
 
-/// Returns a new secret in the form of Standard Webhooks.
+/// Returns a new secret in the format of Standard Webhooks.
 fn new_secret() -> String {
     use base64::Engine;
     let bytes: [u8; SECRET_BYTES] = rand::random();
@@ -190,7 +190,7 @@ pub async fn create(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    // This takes no idempotency key, because a repeat has another secret and so is another request.
+    // This takes no idempotency key, because a retry has another secret and so is another request.
     let (url, event_types) = body.parse_known::<WebhookBody>()?.read()?;
     let url = unmasked(&app, None, url).await?;
     let secret = new_secret();
@@ -237,7 +237,7 @@ pub async fn change(
     };
     let done = precondition::propose(&app, &caller, &headers, command).await??;
     let seen = match app.read_own(done.index, query::webhooks).await {
-        // This node is behind. No other answer has the new secret, and an older row has everything else.
+        // This node is behind. No other response has the new secret, and an older row has everything else.
         Err(_) if secret.is_some() => app.read(Consistency::Stale, query::webhooks).await?,
         seen => seen?,
     };

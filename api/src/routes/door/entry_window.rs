@@ -1,5 +1,5 @@
-//! The time in which one scan admits a ticket. Outside it, staff have to confirm that they use up a ticket for another
-//! day.
+//! The time window in which a scan admits a ticket. Outside it, staff must confirm that they are using up a ticket for
+//! another day.
 
 use std::ops::RangeInclusive;
 
@@ -11,8 +11,8 @@ const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
 /// The time before and after the start that is always included, because events run past midnight.
 const NEAR_MS: u64 = 6 * 60 * MINUTE_MS;
 
-/// Returns the day of a start by the venue's clocks, with the hours around the start. On a day on which the clocks
-/// change, an end of the day can be off by that change.
+/// Returns the local day of the start at the venue, extended by the hours around the start. On the day of a daylight
+/// saving change, one end can be off by that change.
 pub fn around(starts_ms: u64, zone: &Zone) -> RangeInclusive<u64> {
     let minutes = |clock: &str| {
         let (hours, minutes) = clock.split_once(':')?;
@@ -28,7 +28,7 @@ pub fn of_show(show: &ShowDetails) -> RangeInclusive<u64> {
     show.doors_ms.map_or(from_ms, |doors_ms| doors_ms.min(from_ms))..=until_ms
 }
 
-/// Returns the zone of a show's venue: the one that the seller named, or that of the city in its name, or UTC.
+/// Returns the time zone of a show's venue: the one that the seller named, or that of the city in its name, or UTC.
 pub fn zone_of(show: &ShowDetails) -> Zone {
     let named = show.zone.as_deref().and_then(|name| Zone::read(name).ok());
     named.or_else(|| Zone::of_venue(&show.venue)).unwrap_or_else(Zone::utc)

@@ -98,7 +98,7 @@ pub async fn create(
     let name = complaints.line(body.parse_known::<GateBody>()?.name, "name", GATE_LETTERS_MAX);
     let (name, show): (String, ShowId) = (complaints.settle(name)?, path_id(&id, "id")?);
     precondition::check_untagged(&headers)?;
-    // A retry draws another secret, so the secret is no part of the request's hash.
+    // A retry generates another secret, so the secret is not part of the request's hash.
     let key = idempotency::key(&headers, format!("gate {show} {name}").as_bytes())?;
     let command = Command::CreateGate { show, name, secret: GateSecret(rand::random()) };
     let done = app.propose(caller.actor(), key, command).await??;

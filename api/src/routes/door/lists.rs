@@ -1,4 +1,4 @@
-//! What staff read: the counts of a door, the list for scanning offline, and the guests.
+//! Reads for door staff: the counts, the list for offline scanning, and the guest list.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -26,11 +26,11 @@ use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, Time};
 
-/// The rows of a response to a request without `limit`.
+/// The number of rows in the response to a request without `limit`.
 const ROWS_DEFAULT: usize = 1_000;
-/// The pages of a guest list that one request reads. They cover the seats of the largest show.
+/// The maximum number of guest list pages that one request reads. It covers the seats of the largest show.
 const PAGES_MAX: usize = 100;
-/// The characters that a gate's lookup needs.
+/// The minimum length of a gate's search string.
 const LOOKUP_CHARACTERS_MIN: usize = 3;
 
 /// The door of a show, with what a gate needs to scan offline.
@@ -114,7 +114,8 @@ pub async fn door(
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 
-/// Reads a guest list until the response is full. Each page is a read of its own, so that no entry waits long.
+/// Reads a guest list until the response is full. Each page is a separate read, so that applying entries is not
+/// delayed.
 async fn collect<T: Send>(
     app: &App,
     listing: &Listing,
@@ -189,7 +190,7 @@ fn guest_views(state: &Ledger, guests: Vec<DoorGuest>) -> Result<Vec<GuestView>,
     guests.into_iter().map(view).collect()
 }
 
-/// Returns the order that a lookup names. Many names can be read as a number, but have no digit.
+/// Returns the order that a search string names. Many names parse as an order number, but contain no digit.
 fn named_order(search: &str) -> Option<OrderId> {
     let number = Some(search.trim_start_matches('#')).filter(|text| text.contains(|c: char| c.is_ascii_digit()))?;
     number.parse().ok().or_else(|| order_id(number)?.parse().ok())

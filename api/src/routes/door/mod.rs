@@ -1,7 +1,7 @@
-//! The door of a show: its gates, their scans, and the lists that staff read. Since version 6 of the cluster.
+//! The door of a show: its gates, their scans, and the lists that staff read. Requires cluster version 6.
 //!
-//! A door has one seller's tickets of one show. That seller uses it with their session, and staff with the token of a
-//! gate, which allows nothing else.
+//! A door covers one seller's tickets of one show. That seller uses it with their session, and staff with the token of
+//! a gate, which allows nothing else.
 
 pub mod entry_window;
 mod gates;

@@ -1,4 +1,4 @@
-//! Scans that a gate made without a network, and the conflicts that their upload reveals.
+//! Offline scans, and the conflicts that their upload reveals.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,7 +1,7 @@
 //! Scans at a door, and their undo.
 //!
-//! A rejected ticket is no error: the response is 200, and says why nobody was admitted. The scanner names each scan, so
-//! that the ledger can tell its retry from a second entry.
+//! A rejected ticket is not an error: the response is 200, with the reason. The scanner gives each scan an id, so that
+//! the ledger can tell a retry from a second entry.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -146,7 +146,7 @@ fn would_admit(state: &Ledger, staff: &Staff, code: Code) -> Result<bool, StoreE
     Ok(is_doors && query::validity(state, code)?.is_ok() && query::admission(state, code.ticket)?.is_none())
 }
 
-/// Admits the holder of a code. Returns why not, and the log index that a read of the result needs.
+/// Admits the holder of a code. Returns the rejection, if any, and the log index at which the result can be read.
 async fn admit(
     app: &App,
     staff: &Staff,

@@ -1,7 +1,7 @@
-//! Who uses a door: its seller, or staff with the token of one of its gates.
+//! Authorisation at a door: the seller, or staff with the token of one of its gates.
 //!
-//! A token is the gate's id followed by its secret. Each request reads the gate, so a revoked link ends at once. The
-//! ledger checks the revocation again when it applies a scan.
+//! A token is the gate's id followed by its secret. Each request reads the gate, so revocation takes effect
+//! immediately. The ledger checks the revocation again when it applies a scan.
 
 use std::convert::Infallible;
 
@@ -30,7 +30,7 @@ pub fn token(id: GateId, gate: &Gate) -> String {
     format!("{id}{}", HEXLOWER.encode(&gate.secret.0))
 }
 
-/// What a request offers to be let at a door. A token has priority over a session.
+/// The credentials of a door request. A gate token has priority over a session.
 pub enum Credentials {
     Token(String),
     Session(Result<Caller, ApiError>),
@@ -67,7 +67,7 @@ impl Staff {
 
 impl Credentials {
     /// Checks the credentials for the show whose id is in the path. The read is linearizable, so later reads of the
-    /// request need not ask the leader.
+    /// request need not contact the leader.
     pub async fn check(self, app: &App, show: &str) -> Result<Staff, ApiError> {
         let seen = match self {
             Credentials::Token(token) => {

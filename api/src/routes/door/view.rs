@@ -1,4 +1,4 @@
-//! What all responses of the door say about a ticket.
+//! The representation of a ticket in all door responses.
 
 use holdfast_events::order_number::order_number;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};

@@ -1,5 +1,4 @@
-//! The stream of all tickets, with every change of whether they can be bought. It follows the outbox, which has the
-//! changes in order.
+//! The stream of availability changes of all tickets. It tails the outbox, which has the changes in order.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -20,7 +19,7 @@ use crate::app::{App, Ledger};
 use crate::wire::error::ApiError;
 use crate::wire::shapes::Problem;
 
-/// A reader that is further behind than this many events has to load the list again.
+/// A client that lags by more than this many events must reload the list.
 const BACKLOG_EVENTS_MAX: u64 = 2_000;
 
 /// A ticket in the stream.

@@ -9,7 +9,7 @@ use serde::Serialize;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Frame {
     name: &'static str,
-    /// The log index up to which the reader then knows everything; `None` in the middle of an entry.
+    /// The log index up to which the client is current after this event; `None` in the middle of an entry.
     index: Option<u64>,
     /// JSON in one line.
     data: String,

@@ -2,13 +2,13 @@
 //!
 //! Each stream follows this node's own state. It waits until the node has applied more entries, reads the watched
 //! entity, and sends what is new, with the log index of that state. A client that reconnects, to any node, sends the
-//! last index that it got (`Last-Event-ID`) and receives only later changes.
+//! last index that it received (`Last-Event-ID`) and receives only later changes.
 //!
-//! There is no queue for a reader. A stream reads the state when its connection can take more, so a slow reader skips
-//! states but never gets old ones. The server's bound on writes ends the stream of a reader that takes nothing. Streams
-//! are bounded in number, for the node and for an address.
+//! There is no per-client queue. A stream reads the state when its connection is writable, so a slow client skips
+//! states but never gets stale ones. The server's write timeout ends the stream of a client that stops reading. The
+//! number of streams is limited per node and per IP address.
 //!
-//! A stream may skip states in between. Clients that need each change read the events instead.
+//! A stream may skip intermediate states. Clients that need every change consume the events instead.
 
 mod availability;
 mod frame;
@@ -42,21 +42,21 @@ use crate::extract::QueryOf;
 use crate::extract::session::{self, Caller, Identity};
 use crate::wire::error::ApiError;
 
-/// The interval at which an idle stream sends a comment, so that proxies keep its connection.
+/// The interval at which an idle stream sends a comment, so that proxies keep the connection open.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
-/// The usual time between two reads of the state.
+/// The default interval between two polls of the state.
 const LOOK_AGAIN: Duration = Duration::from_millis(100);
-/// The time after which a browser reconnects a broken stream, in milliseconds.
+/// The delay before a browser reconnects a broken stream, in milliseconds.
 const RETRY_MS: u64 = 2_000;
 
-/// The signal that the server stops, which ends all streams. The server adds it to each request. Without it, a stream
-/// ends when its reader disconnects.
+/// The shutdown signal, which ends all streams. The server adds it to each request. Without it, a stream ends when its
+/// client disconnects.
 #[derive(Clone)]
 pub struct Stopping(pub Arc<watch::Receiver<bool>>);
 
 /// An entity that a stream watches.
 pub trait Watched: Send + Sync + 'static {
-    /// Prepares the next [`Watched::look`], for example by asking other nodes.
+    /// Prepares the next [`Watched::look`], for example by querying other nodes.
     fn prepare(&mut self, _app: &App) -> impl Future<Output = ()> + Send {
         async {}
     }
@@ -64,12 +64,12 @@ pub trait Watched: Send + Sync + 'static {
     /// Returns what is new since the last call. It must be fast, because no entry is applied meanwhile.
     fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError>;
 
-    /// Returns the longest time between two looks, if no entry is applied.
+    /// Returns the maximum interval between two polls, which applies while no entry is applied.
     fn look_every(&self) -> Duration {
         KEEP_ALIVE
     }
 
-    /// Returns the shortest time between two looks. Under load every entry would wake every stream.
+    /// Returns the minimum interval between two polls. Without it, every entry would wake every stream.
     fn rest(&self) -> Duration {
         LOOK_AGAIN
     }
@@ -84,7 +84,7 @@ pub struct ResumeQuery {
     last_event_id: Option<String>,
 }
 
-/// The reader of a stream: its caller, the last index that it has seen, and its slot.
+/// The client of a stream: its caller, the last index that it has seen, and its slot.
 pub struct Reader {
     caller: Option<Caller>,
     /// The id of the key with which a service has signed its request.
@@ -148,7 +148,7 @@ impl FromRequestParts<App> for Reader {
     }
 }
 
-/// Returns an answer that continues until the reader disconnects.
+/// Returns a response that continues until the reader disconnects.
 pub fn respond(app: App, reader: Reader, watched: impl Watched) -> Response {
     let Reader { caller, service_key, stopping, slot, .. } = reader;
     let running = Running {
@@ -169,7 +169,7 @@ pub fn respond(app: App, reader: Reader, watched: impl Watched) -> Response {
     let mut response = Response::new(Body::from_stream(frames.fuse()));
     let headers = response.headers_mut();
     headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("text/event-stream"));
-    // A proxy must not buffer the answer, because it has no end. Some buffer what they compress.
+    // A proxy must not buffer the response, because it never ends. Some proxies buffer what they compress.
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store, no-transform"));
     headers.insert("x-accel-buffering", HeaderValue::from_static("no"));
     response
@@ -184,7 +184,7 @@ struct Running<W> {
     service_key: Option<String>,
     stopping: Option<watch::Receiver<bool>>,
     watched: W,
-    /// The time of the last bytes that were sent.
+    /// When bytes were last sent.
     said_at: Instant,
     began: bool,
     ended: bool,
@@ -230,7 +230,7 @@ impl<W: Watched> Running<W> {
         }
     }
 
-    /// Waits until the node has applied more than `index`, the next look or comment is due, or the server stops.
+    /// Waits until the node has applied more than `index`, the next poll or keep-alive is due, or the server stops.
     async fn wait(&mut self, index: u64) -> Woken {
         let silent = KEEP_ALIVE.saturating_sub(self.said_at.elapsed());
         let applied = timeout(silent.min(self.watched.look_every()), self.app.node.applied_beyond(index));

@@ -84,7 +84,7 @@ async fn of_order(
     Ok(respond(app, reader, OrderWatched { id, known, sent: None }))
 }
 
-/// Returns the log index of the last change of an order and of its last payment; `None` if it is no longer kept.
+/// Returns the log index of the last change of an order and of its last payment; `None` if it is no longer retained.
 fn changed_at(state: &Ledger, id: OrderId, order: &Order) -> Result<Option<u64>, StoreError> {
     let Some(change) = query::change(state, id.0, order.version)? else { return Ok(None) };
     let (Some(payment_id), Some(payment)) = (order.payments.last(), last_payment(state, order)?) else {
@@ -101,7 +101,7 @@ fn last_payment(state: &Ledger, order: &Order) -> Result<Option<Payment>, StoreE
     }
 }
 
-/// Returns the version that the client already has: the present one if it has not changed since `resumes_at`, else
+/// Returns the version that the client already has: the current one if it has not changed since `resumes_at`, else
 /// `None`.
 fn known_version(last: Option<(u64, u64)>, resumes_at: Option<u64>) -> Option<u64> {
     let (version, changed_at) = last?;
@@ -149,7 +149,7 @@ struct OrderWatched {
 #[derive(PartialEq, Eq)]
 struct OrderSent {
     version: u64,
-    /// The page on which the bank asks the buyer.
+    /// The URL of the 3-D Secure challenge.
     action_url: Option<String>,
     refund: Option<Refund>,
 }

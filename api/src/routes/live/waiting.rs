@@ -26,7 +26,7 @@ use crate::wire::shapes::Problem;
     )
 )]
 pub(super) async fn waiting(State(app): State<App>, caller: Caller, reader: Reader) -> Result<Response, ApiError> {
-    // The first event is not older than what the caller has done.
+    // The first event must reflect the caller's earlier writes.
     reader.read(&app, |_| Ok(())).await?;
     Ok(respond(app, reader, WaitsWatched { user: caller.signed_in.user, sent: None }))
 }

@@ -1,4 +1,4 @@
-//! The tickets that a buyer orders by their ids.
+//! The request body of an order for specific tickets.
 
 use holdfast_intake::price;
 use holdfast_ledger::command::{Command, Seen, Wanted, WantedSeat};
@@ -12,7 +12,7 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Members, Raw};
 use crate::wire::shapes::{Amount, EntityId};
 
-/// The original's words.
+/// The original application's message.
 const BAD_TICKET_ID: &str = "TicketId must be provided";
 
 /// The tickets to order: either `ticketId` with the price or version that the buyer saw, or a list of such objects in
@@ -72,7 +72,7 @@ impl Members for PlaceLine<'_> {
 }
 
 impl PlaceLine<'_> {
-    /// Reads one of several tickets.
+    /// Parses one element of `tickets`.
     fn read(line: &RawValue) -> Result<PlaceLine<'_>, ApiError> {
         let unknown = fields::unknown_members::<PlaceLine>(line.get().as_bytes());
         if !unknown.is_empty() {
@@ -106,7 +106,7 @@ impl PlaceLine<'_> {
     }
 }
 
-/// Reads the price that a buyer saw: a number, or a text as people write prices, such as `45,50`.
+/// Parses the price that the buyer saw: a number, or a string in an everyday notation such as `45,50`.
 pub fn seen_price(raw: Raw, field: &'static str, complaints: &mut Complaints) -> Option<Decimal> {
     if let Some(price) = fields::decimal(raw) {
         return Some(price);

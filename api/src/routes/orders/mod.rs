@@ -33,7 +33,7 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Problem};
 
-/// The tickets that guests may hold from one address while the cluster has no limit of its own.
+/// The maximum number of tickets that guests at one IP address may hold, unless the cluster sets its own limit.
 const GUEST_LOCKS_PER_ADDRESS_MAX: u32 = 200;
 
 pub fn routes() -> OpenApiRouter<App> {
@@ -66,7 +66,7 @@ pub async fn place(
     lock(&app, &caller, limited, &headers, command, tickets).await
 }
 
-/// Proposes a command that locks this number of tickets, and responds with the new order.
+/// Proposes a command that locks `tickets` tickets, and responds with the new order.
 pub async fn lock(
     app: &App,
     caller: &Caller,
@@ -81,7 +81,8 @@ pub async fn lock(
     let (id, mut seen) = result_of(app, &done).await?;
     let is_free =
         seen.value.as_ref().is_some_and(|order| order.status == OrderStatus::Created && order.total_minor() == 0);
-    // If this fails, as for a guest without an address, the order stays locked and `POST /api/payments` completes it.
+    // If this fails, as for a guest without an email address, the order stays locked and `POST /api/payments` completes
+    // it.
     if is_free && let Ok(Ok(confirmed)) = app.propose(caller.actor(), None, Command::ConfirmOrder { order: id }).await {
         (_, seen) = result_of(app, &confirmed).await?;
     }
@@ -89,7 +90,7 @@ pub async fn lock(
     Ok(located(response, &format!("/api/orders/{id}")))
 }
 
-/// Counts the tickets of a guest or an unverified account against their address. Returns 429 beyond its limit.
+/// Counts the tickets of a guest or an unverified account against their IP address. Returns 429 above the limit.
 async fn reserve<'a>(
     app: &'a App,
     caller: &Caller,
@@ -107,7 +108,7 @@ async fn reserve<'a>(
     if reservation.is_some() {
         return Ok(reservation);
     }
-    // A retry locks nothing new, and must get its first response.
+    // A retry locks nothing new, and must get the original response.
     if let Some(key) = idempotency::key(headers, &[])?
         && app.read(Consistency::Linearizable, |state| query::is_remembered(state, user, &key.key)).await?.value
     {
@@ -167,13 +168,13 @@ pub async fn cancel(
     Ok(marked(no_content(decided_at), replayed))
 }
 
-/// Returns the entity tag of an order with its seats. Neither a corrected seat nor another policy gives the order a new
-/// version. The tag is weak, because the answer counts seconds down.
+/// Returns the entity tag of an order. It covers the seats and the policy, which can change without a new order
+/// version. The tag is weak, because the response contains a countdown.
 fn tag(order: &Order, beside: &Beside, extensions_max: u32) -> Tag {
     Tag::of(order.version).with(&[order.deadline_ms, beside.digest(), extensions_max.into()]).weak()
 }
 
-/// Answers with an order. `read`: the headers of a request that only reads, and may know this answer.
+/// Responds with an order. For a read, `read` has the request's headers, so that `If-None-Match` can yield 304.
 pub async fn respond(
     app: &App,
     status: StatusCode,
@@ -193,14 +194,14 @@ pub async fn respond(
     Ok(response)
 }
 
-/// Answers with a page of orders.
+/// Responds with a page of orders.
 pub async fn respond_page(app: &App, listing: &Listing, seen: &Reading<Page<(OrderId, Order)>>) -> Response {
     let orders: Vec<(OrderId, &Order)> = seen.value.rows.iter().map(|(id, order)| (*id, order)).collect();
     let beside = Beside::of(app, &orders).await;
     listing.answer(seen, |(id, order)| OrderView::new(*id, order, seen.now_ms, seen.extensions_max).with(&beside))
 }
 
-/// Answers with the order that a command has created or changed, in its present state.
+/// Responds with the order that a command has created or changed, in its current state.
 pub async fn answer(app: &App, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
     let (id, seen) = result_of(app, done).await?;
     Ok(marked(respond(app, status, id, seen, None).await?, done.replayed))

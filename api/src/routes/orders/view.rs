@@ -1,4 +1,4 @@
-//! An order as clients see it.
+//! The JSON representation of an order.
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_events::wire::{Price, convert, types};
@@ -178,8 +178,7 @@ impl<'a> OrderView<'a> {
         }
     }
 
-    /// Adds the seat, the event and the admission of each ticket, the request for the money, and the bank's return of
-    /// it.
+    /// Adds each ticket's seat, event and admission, and the order's refund request and chargeback.
     pub fn with(mut self, beside: &'a Beside) -> OrderView<'a> {
         for line in self.tickets.iter_mut().chain(&mut self.ticket) {
             line.seat = beside.seat(line.id);

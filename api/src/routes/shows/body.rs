@@ -1,4 +1,4 @@
-//! The details of a show as its organiser sends them. Members that are left out stay, and `null` removes one.
+//! The request body with a show's details. Omitted members are unchanged, and `null` removes one.
 
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
@@ -12,7 +12,7 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Members, Raw, filled};
 use crate::wire::shapes::{CurrencyCode, Time};
 
-/// The highest limit for one buyer.
+/// The maximum of the per-buyer ticket limit.
 const TICKETS_PER_BUYER_MAX: u32 = 10_000;
 
 /// The details of a show. A new show needs `name`, `venue`, `timeZone`, `startsAt` and `currency`.

@@ -1,4 +1,4 @@
-//! Changes that concern all buyers of a show: moving it, cancelling it, and writing to them. Each begins a job.
+//! Changes that affect all buyers of a show: a move, a cancellation, or a message. Each starts a job.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -210,7 +210,8 @@ pub async fn relocate(
         let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Move).await?;
         return Ok(json(StatusCode::OK, &DryRun { refunds_end_at, ..found }, index));
     }
-    // The command depends on the show's state, which a retry finds changed. So the key covers the request instead.
+    // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
+    // instead.
     let key = idempotency::key(&headers, &codec::encode(&("move", id, expected, body.bytes())))?;
     let (details, version) = (Box::new(details), expected.or(Some(show.version)));
     let command = Command::MoveShow { show: id, details, version, refunds_end_ms, message };

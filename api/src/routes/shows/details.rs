@@ -116,7 +116,8 @@ pub async fn revise(
     let (change, id, expected) = (body.parse_known::<ShowBody>()?, path_id(&id, "id")?, if_match(&headers)?);
     let show = own_show(&app, &caller, id).await?;
     let details = Box::new(change.revised(show.details, show.currency)?);
-    // The command depends on the show's state, which a retry finds changed. So the key covers the request instead.
+    // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
+    // instead.
     let key = idempotency::key(&headers, &codec::encode(&(id, expected, body.bytes())))?;
     let command = Command::ReviseShow { show: id, details, version: expected.or(Some(show.version)) };
     let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;

@@ -1,7 +1,7 @@
 //! The dry run of a cancellation or a move: the orders, the people and the sums that its job would find.
 //!
-//! It reads one page of tickets at a time, so that no entry waits long to be applied. Each ticket is counted as it
-//! was when its page was read.
+//! It reads one page of tickets at a time, so that applying entries is not delayed. Each ticket is counted as it was
+//! when its page was read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +71,7 @@ struct Tally {
 }
 
 impl Tally {
-    /// A move does not concern a reseller, and refunds only tickets that their payer still holds.
+    /// A move does not affect a reseller, and refunds only tickets that their payer still holds.
     fn add(&mut self, stake: &Stake, kind: JobKind) {
         let is_cancellation = kind == JobKind::Cancellation;
         if !is_cancellation && stake.holder.is_none() {

@@ -165,7 +165,7 @@ pub async fn managed_show(app: &App, caller: &Caller, id: ShowId, role: Role) ->
     if is_allowed { Ok(show) } else { Err(ApiError::not_owner().log_index(seen.index)) }
 }
 
-/// Responds with the job that a command has begun. After a repeated cancellation, it is the show's last job.
+/// Responds with the job that a command has started. After a repeated cancellation, it is the show's last job.
 pub async fn accepted(app: &App, show: ShowId, done: &Done) -> Result<Response, ApiError> {
     let begun = if let Reply::ShowJob { job, .. } = done.reply { Some(job) } else { None };
     let find = |state: &Ledger| {

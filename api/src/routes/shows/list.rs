@@ -1,7 +1,7 @@
-//! The list of shows: searched, filtered and in pages.
+//! The list of shows, with search, filters and pagination.
 //!
-//! A search with a word that some show has is read from the index of words. Any other, such as one for a date or with
-//! a typo, reads the shows by their start. One request reads a bounded number of them, and returns a cursor behind.
+//! A search for a word that occurs in some show uses the word index. Any other, such as one for a date or with a typo,
+//! scans the shows by start time. One request scans a bounded number of them, and returns a cursor to continue.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -36,8 +36,8 @@ const SEARCHED_CATEGORIES_MAX: usize = 8;
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct ShowsQuery {
-    /// Words of the name or the venue, with a typo at most in each; their initials; parts of the date; or words of
-    /// the first 8 categories.
+    /// Words of the name or the venue, with at most one typo each; their initials; parts of the date; or words of the
+    /// first 8 categories.
     q: Option<String>,
     /// An exact name, case-insensitive. Returns all its dates and venues, including past ones.
     name: Option<String>,
@@ -66,7 +66,7 @@ enum Source {
     OfSeller(UserId),
 }
 
-/// The shows that a request wants.
+/// The filter of a request.
 struct Wanted {
     search: Option<Search>,
     from_ms: Option<u64>,
@@ -162,7 +162,7 @@ impl Position {
     }
 }
 
-/// Reads the wanted shows page by page.
+/// Reads the matching shows page by page.
 struct Scan<'a> {
     app: &'a App,
     wanted: &'a Wanted,
@@ -182,7 +182,7 @@ impl Scan<'_> {
         }
     }
 
-    /// Returns at most `limit` wanted shows of the next page of an index.
+    /// Returns at most `limit` matching shows of the next page of an index.
     fn page(&mut self, state: &Ledger, source: &Source, after: Option<&Cursor>, limit: usize) -> Rows<StockedShow> {
         let page = self.rows(state, source, after, if self.wanted.is_filtered() { PAGE_ROWS_MAX } else { limit })?;
         let (mut rows, count) = (Vec::new(), page.rows.len());
@@ -198,7 +198,7 @@ impl Scan<'_> {
                 rows.push(stocked);
             }
             if rows.len() == limit && at + 1 < count {
-                // The cursor behind this show is that of a page which ends with it.
+                // The cursor after this show is that of a page which ends with it.
                 return Ok(Page { rows, next: self.rows(state, source, after, at + 1)?.next });
             }
         }
@@ -237,7 +237,7 @@ pub async fn list(
     };
     let mut scan = Scan { app: &app, wanted: &wanted, now_ms: seen.now_ms, zones: Zones::default() };
     let (mut rows, mut position) = (Vec::new(), listing.after.as_ref().map(Position::of).unwrap_or_default());
-    // One read for each page, so that no entry waits long to be applied.
+    // One read per page, so that a long read does not delay applying entries.
     for _ in 0..PAGES_MAX {
         let Some(source) = sources.get(position.source).filter(|_| rows.len() < listing.limit) else { break };
         let (after, left) = (position.after.take(), listing.limit - rows.len());

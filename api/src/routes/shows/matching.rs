@@ -9,7 +9,7 @@ use holdfast_intake::moment::Zone;
 use holdfast_ledger::entities::ShowDetails;
 use holdfast_ledger::identity::normalised;
 
-/// Words that say nothing about a show.
+/// Stop words, which say nothing about a show.
 const FILLERS: [&str; 14] =
     ["a", "and", "at", "for", "game", "in", "of", "on", "the", "ticket", "tickets", "v", "versus", "vs"];
 const MONTHS: [&str; 12] = [
@@ -27,7 +27,7 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
-/// Maximum number of words of a search that count.
+/// The maximum number of words of a search that are used.
 const WORDS_MAX: usize = 8;
 /// In shorter words, a wrong letter makes another word.
 const TYPO_CHARACTERS_MIN: usize = 4;
@@ -43,7 +43,8 @@ pub struct Search {
 pub struct Zones(BTreeMap<Option<String>, Zone>);
 
 impl Search {
-    /// Returns `None` for a text without words. Fillers count only if there are no other words, as in "The The".
+    /// Returns `None` for a string without words. Stop words are used only if there are no other words, as in "The
+    /// The".
     pub fn new(text: &str) -> Option<Search> {
         let (fillers, telling): (Vec<_>, Vec<_>) = words(text).into_iter().partition(|word| FILLERS.contains(&&**word));
         let mut words = if telling.is_empty() { fillers } else { telling };
@@ -59,7 +60,7 @@ impl Search {
         words
     }
 
-    /// Returns whether every word fits the show, or begins a word in `categories`, the names of its categories.
+    /// Returns whether every word matches the show, or begins a word in `categories`, the names of its categories.
     pub fn finds(&self, show: &ShowDetails, categories: &str, zones: &mut Zones) -> bool {
         let names = [words(&show.name), words(&show.venue), words(&show.city)].concat();
         let initials: String = names.iter().filter_map(|name| name.chars().next()).collect();
@@ -99,7 +100,7 @@ impl Zones {
     }
 }
 
-/// Returns the words of a text, without case and accents.
+/// Returns the words of a string, without case and accents.
 fn words(text: &str) -> Vec<String> {
     let text = normalised(text);
     text.split(|character: char| !character.is_alphanumeric())
@@ -117,7 +118,7 @@ fn may_be_date(word: &str) -> bool {
     number(word).is_some() || word.len() >= 3 && MONTHS.iter().chain(&WEEKDAYS).any(|name| name.starts_with(word))
 }
 
-/// Returns whether two words differ in at most one character, or in two that changed places.
+/// Returns whether two words differ in at most one character, or by one transposition.
 fn is_almost(one: &str, other: &str) -> bool {
     let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
     if one.len().min(other.len()) < TYPO_CHARACTERS_MIN || one.iter().all(char::is_ascii_digit) {
@@ -132,7 +133,7 @@ fn is_almost(one: &str, other: &str) -> bool {
     }
 }
 
-/// Returns whether only the first two characters of two words have changed places.
+/// Returns whether two words differ only by a transposition of their first two characters.
 fn is_swapped(one: &[char], other: &[char]) -> bool {
     match (one, other) {
         ([first, second, rest @ ..], [other_first, other_second, other_rest @ ..]) => {

@@ -23,7 +23,7 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::RESOURCE_POLICY;
 use crate::wire::shapes::{File, IdempotencyParam};
 
-/// A picture counts as this many tickets sent in bulk, which take about as much room in the log.
+/// A picture counts as this many tickets sent in bulk, which take about as much space in the log.
 const ROWS_PER_PICTURE: usize = 2_000;
 
 /// `PUT /api/shows/:id/picture`: sets the show's picture from a file of up to 5 MiB and 25 megapixels. It is
@@ -97,7 +97,7 @@ pub async fn show(
         Ok(Some((query::picture(state, id, size)?, show)))
     };
     let mut seen = app.read(Consistency::Stale, read).await?;
-    // A picture never changes under its version, so only a node that lacks this version asks the leader.
+    // A version of a picture is immutable, so only a node that lacks this version contacts the leader.
     if !seen.value.as_ref().is_some_and(|(_, show)| query.v.is_some() && show.picture_version == query.v) {
         seen = app.read(Consistency::Linearizable, read).await?;
     }

@@ -1,7 +1,7 @@
 //! Adds seats to the plan of an organised show.
 //!
-//! A request is checked as a whole, and then proposed in commands of up to 1,000 seats. The ledger skips segments that
-//! the show already has, so a request that broke off is simply sent again.
+//! A request is validated as a whole, and then proposed in commands of up to 1,000 seats. The ledger skips segments
+//! that the show already has, so an interrupted request can simply be retried.
 
 use std::collections::BTreeSet;
 
@@ -102,7 +102,7 @@ impl SegmentBody<'_> {
     }
 }
 
-/// Reads the segments of a request. The error names the first faulty one.
+/// Reads the segments of a request. The error names the first invalid one.
 fn segments_of(body: &JsonBody<BULK_BODY_BYTES_MAX>, seated: &[CategoryId]) -> Result<Vec<NewSegment>, ApiError> {
     let too_many =
         || ApiError::bad_field("segments", "invalid", format!("Send segments with 1 to {SEATS_PER_SHOW_MAX} seats"));

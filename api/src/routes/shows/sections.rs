@@ -73,7 +73,7 @@ pub async fn list(
     let (mut rows, mut read) = (Vec::new(), 0);
     for name in names.iter().skip(first).take(listing.limit) {
         let mut section = SectionStock { name, categories: Vec::new() };
-        // One read for each chunk, so that no entry waits long to be applied.
+        // One read per chunk, so that a long read does not delay applying entries.
         for numbers in sections.segments(name).chunks(PAGE_ROWS_MAX) {
             let segments = app.node.read(Consistency::Stale, |state| {
                 numbers.iter().map(|number| query::segment_stock(state, id, *number)).collect::<Result<Vec<_>, _>>()

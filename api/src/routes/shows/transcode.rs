@@ -1,4 +1,4 @@
-//! Decodes an uploaded picture within limits, and encodes it again: in two sizes for a show, or as the logo.
+//! Decodes an uploaded picture within limits, and re-encodes it: in two sizes for a show, or as the logo.
 //!
 //! Only the new bytes are stored, so neither the upload's metadata nor anything hidden in it reaches a browser.
 
@@ -19,17 +19,17 @@ pub const UPLOAD_BYTES_MAX: usize = 5 << 20;
 const PIXELS_MAX: u64 = 25_000_000;
 /// Maximum size of the decoded upload, in bytes.
 const DECODED_BYTES_MAX: u64 = 100_000_000;
-/// The least width and height of a show's picture and of a logo, in pixels.
+/// The minimum width and height of a show's picture and of a logo, in pixels.
 const SIDE_MIN: u32 = 160;
 const LOGO_SIDE_MIN: u32 = 32;
-/// The most width and height of a stored logo, in pixels.
+/// The maximum width and height of a stored logo, in pixels.
 const LOGO_SIZE_MAX: (u32, u32) = (480, 96);
 const LARGE_WIDTH: u32 = 1_280;
 const SMALL_WIDTH: u32 = 640;
 /// JPEG qualities, which are tried until the result is small enough.
 const QUALITIES: [u8; 5] = [80, 60, 40, 20, 5];
 
-/// Returns the middle of a JPEG, PNG or WebP picture, cropped to 16:9. It takes up to a second of CPU time.
+/// Returns the centre of a JPEG, PNG or WebP picture, cropped to 16:9. It takes up to a second of CPU time.
 pub fn transcode(upload: &[u8]) -> Result<NewPicture, ApiError> {
     let (width, height, picture) =
         decode(upload, SIDE_MIN).map(|picture| (picture.width(), picture.height(), picture))?;
@@ -84,7 +84,7 @@ fn scaled(picture: &DynamicImage, width: u32) -> DynamicImage {
 }
 
 fn encode(picture: &DynamicImage, bytes_max: usize) -> Result<Picture, ApiError> {
-    // JPEG has no transparency, so the picture is laid on white.
+    // JPEG has no transparency, so the picture is composited onto white.
     let pixels = picture.to_rgba8();
     let opaque = RgbImage::from_fn(pixels.width(), pixels.height(), |x, y| {
         let [red, green, blue, alpha] = pixels.get_pixel(x, y).0.map(u16::from);

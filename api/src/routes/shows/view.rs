@@ -1,4 +1,4 @@
-//! Shows and their categories as clients see them.
+//! The JSON representation of shows and their categories.
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
@@ -19,7 +19,7 @@ pub struct StockedShow {
     pub id: ShowId,
     pub show: Show,
     pub availability: Availability,
-    /// The reader's own tickets in an open show, if they were requested.
+    /// The caller's own tickets in an open show, if they were requested.
     pub own: Option<Stock>,
 }
 

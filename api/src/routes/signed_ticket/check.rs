@@ -1,7 +1,7 @@
-//! The check of a signed ticket at the door. Anybody may ask, and it changes nothing.
+//! Verification of a signed ticket at the door. It needs no authentication and changes nothing.
 //!
-//! It accepts the ticket as a JWS and as a [code](crate::app::ticket_code), both alone or within the address that a QR
-//! code holds. So QR codes that were printed before codes existed stay valid.
+//! It accepts the ticket as a JWS and as a [code](crate::app::ticket_code), either bare or inside the URL of a QR code.
+//! So QR codes that were printed before codes existed stay valid.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -35,7 +35,7 @@ use crate::wire::shapes::{EntityId, Time};
 #[schema(as = TicketRejection)]
 #[serde(rename_all = "snake_case")]
 pub enum Rejection {
-    /// The text is no signed ticket.
+    /// The string is not a signed ticket.
     Malformed,
     /// No node of this cluster has signed it.
     Forged,
@@ -146,7 +146,7 @@ struct VerifyBody<'a> {
     token: Raw<'a>,
 }
 
-/// The complaint about a request without a ticket. It must not look like the answer for a bad ticket.
+/// The error for a request without a ticket. It must not look like the response for an invalid ticket.
 const NO_TOKEN: &str = "Send the signed ticket as token";
 
 /// `GET /api/tickets/verify`: verifies a signed ticket. It is valid if a node of this cluster has signed it, its order
@@ -177,13 +177,13 @@ pub async fn verify_sent(State(app): State<App>, body: JsonBody) -> Result<Respo
     check(&app, &token).await
 }
 
-/// Returns the signed ticket in a scanned text. A QR code holds an address that has it as `token`.
+/// Returns the signed ticket in a scanned string. A QR code holds a URL with the ticket in `token`.
 fn scanned(text: &str) -> &str {
     let token = text.rsplit_once("token=").map_or(text, |(_, token)| token);
     token.split(['&', '#']).next().unwrap_or_default().trim()
 }
 
-/// The ticket that a good signature names.
+/// The ticket that a valid signature identifies.
 struct Signed {
     order: OrderId,
     ticket: TicketId,
@@ -221,7 +221,7 @@ async fn signed(app: &App, token: &str) -> Result<Result<Signed, Rejection>, Api
     Ok(claims.map(Signed::from).ok_or(Rejection::Forged))
 }
 
-/// Returns what a scanned text signs, or why it is no ticket of this cluster. The code may be void by now.
+/// Returns what a scanned string signs, or why it is not a ticket of this cluster. The code may be void by now.
 pub async fn signed_code(app: &App, text: &str) -> Result<Result<Code, Rejection>, ApiError> {
     Ok(signed(app, scanned(text)).await?.map(|Signed { ticket, order, issue, .. }| Code { ticket, order, issue }))
 }
@@ -234,7 +234,7 @@ async fn is_ours(app: &App, code: &TicketCode) -> Result<bool, ApiError> {
     };
     let mut keys = app.read(Consistency::Stale, named).await?.value;
     if keys.is_empty() {
-        // The key of a node that has just joined may not have arrived here.
+        // The key of a node that has just joined may not be replicated to this node yet.
         keys = app.read(Consistency::Linearizable, named).await?.value;
     }
     Ok(keys.iter().any(|key| code.is_signed_by(&key.public_key, &app.settings.issuer)))

@@ -1,4 +1,5 @@
-//! The codes that the notifications service puts into an email. It asks when it writes one, so no event has a code.
+//! The codes that the notifications service puts into emails. It fetches them when it renders one, so no event contains
+//! a code.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -177,8 +177,8 @@ impl HeldOrder {
     }
 }
 
-/// Returns the tickets of an order that the caller holds, and the log index that was read. Without any, the caller
-/// must have paid for the order, and must not have all the money back.
+/// Returns the tickets of an order that the caller holds, and the log index that was read. If they hold none, they must
+/// be the order's payer, and it must not be fully refunded.
 pub(super) async fn held_of_order(
     app: &App,
     caller: &Caller,

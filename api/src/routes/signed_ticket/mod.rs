@@ -7,10 +7,10 @@
 //! The ledger keeps retired keys. Tickets that were signed with one stay valid; sessions under it end.
 //!
 //! A QR code holds the ticket's [code](crate::app::ticket_code), which is much shorter. While the cluster is at version
-//! 1, it can have nodes that do not know codes, so it holds the whole JWS.
+//! 1, it can have nodes that do not support codes, so it holds the whole JWS.
 //!
-//! A node signs the same ticket as the same text each time, because the time in it is the order's and Ed25519 uses no
-//! randomness.
+//! Signing is deterministic: a node always produces the same string for a ticket, because the time in it is the order's
+//! and Ed25519 uses no randomness.
 
 pub mod check;
 mod emailed;
@@ -46,7 +46,7 @@ use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
 
-/// The side of a QR code, in pixels at least.
+/// The minimum side length of a QR code, in pixels.
 const QR_PIXELS_MIN: u32 = 320;
 
 pub fn routes() -> OpenApiRouter<App> {
@@ -103,7 +103,7 @@ impl Completion {
     }
 }
 
-/// Returns the short form of a signed ticket, if all nodes of the cluster know it.
+/// Returns the short form of a signed ticket, if all nodes of the cluster support it.
 pub fn code(app: &App, code: Code) -> Option<String> {
     let is_known = Feature::ShortTicketCodes.enabled(app.cluster_version());
     is_known.then(|| ticket_code::sign(&app.tokens.key(), &app.settings.issuer, code))
@@ -159,7 +159,7 @@ fn svg(app: &App, code: &str) -> Result<String, ApiError> {
     Ok(qr.render::<Color>().min_dimensions(QR_PIXELS_MIN, QR_PIXELS_MIN).build())
 }
 
-/// Returns a QR code of the address at which the ticket can be checked.
+/// Returns a QR code of the URL at which the ticket can be verified.
 fn qr(public_url: &str, code: &str) -> QrResult<QrCode> {
     let address = format!("{}/verify?token={code}", public_url.trim_end_matches('/'));
     QrCode::with_error_correction_level(address, EcLevel::L)
@@ -171,7 +171,7 @@ mod tests {
     use crate::app::signing_key::SigningKey;
     use holdfast_ledger::id::Id;
 
-    /// A phone at a dark door reads few squares more easily than many.
+    /// In poor light, a phone reads a QR code with fewer modules more easily.
     #[test]
     fn a_qr_code_has_few_squares() {
         let (order, ticket) = (OrderId(Id::mint(1, 12_345_678, 0)), TicketId(Id::mint(1, 1_234_567, 399)));

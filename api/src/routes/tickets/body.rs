@@ -1,4 +1,4 @@
-//! A ticket as clients send it.
+//! The request body of a ticket.
 
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::NewTicket;
@@ -88,7 +88,7 @@ impl Members for TicketBody<'_> {
         "saleEndsAt",
         "timeZone",
         "sellsAfterStart",
-        // Of a ticket that was read, changed and sent back.
+        // Read-only members of a ticket that was read, changed and sent back.
         "id",
         "userId",
         "version",
@@ -179,7 +179,7 @@ impl TicketBody<'_> {
 
 const BAD_TEXT: &str = "Must be a string, neither empty nor too long";
 
-/// Reads an optional text for people.
+/// Reads an optional human-readable string.
 fn short_text(complaints: &mut Complaints, raw: Raw, field: &'static str) -> Option<String> {
     let fits = |text: &String| (1..=TEXT_LETTERS_MAX).contains(&text.chars().count());
     complaints.optional(raw, |raw| fields::text(raw).map(|text| tidy(&text)).filter(fits), field, BAD_TEXT)

@@ -1,6 +1,6 @@
-//! Many tickets at once: created, only checked, or changed to match the request.
+//! Bulk requests: many tickets are created, only validated, or updated to match the request.
 //!
-//! A known ticket is found by the seller's own id. Members that the request leaves out are no difference.
+//! An existing ticket is found by its external id. Members that the request omits are not compared.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -36,9 +36,9 @@ use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam};
 use crate::wire::statuses;
 
-/// A body counts as at least one ticket for each this many bytes.
+/// A body counts as at least one ticket per this many bytes.
 const BYTES_PER_ROW: usize = 512;
-/// Changes of tickets that are asked for at the same time.
+/// The number of ticket updates that are in flight at the same time.
 const EDITS_AT_ONCE: usize = 32;
 
 /// The result for one ticket of a bulk request.
@@ -85,8 +85,8 @@ enum Line {
     },
 }
 
-/// Whether the request changes tickets that are known already, and whether it changes anything. Other parameters are
-/// refused, because a misspelt `check` would create the tickets.
+/// Whether the request updates existing tickets, and whether it is a dry run. Other parameters are rejected, because a
+/// misspelt `check` would create the tickets.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
@@ -123,7 +123,7 @@ pub async fn create_many(
     let Answered { lines, index, replayed } = if query.check == Some(true) {
         checked(&app, &caller, &good).await?
     } else if good.is_empty() && !rows.is_empty() {
-        // There is nothing to ask the ledger for, and each line still has its answer.
+        // There is nothing to propose, but each line still gets its result.
         Answered { lines: Vec::new(), index: app.node.status().applied_index, replayed: false }
     } else {
         created(&app, &caller, &headers, good, query.update == Some(true)).await?
@@ -136,7 +136,7 @@ pub async fn create_many(
     Ok(marked(json(StatusCode::OK, &lines.collect::<Vec<_>>(), index), replayed))
 }
 
-/// The results of all good tickets.
+/// The results of all valid tickets.
 struct Answered {
     lines: Vec<Line>,
     /// Log index of the newest state that they show.
@@ -205,7 +205,7 @@ fn creation(good: &[NewListing]) -> Versioned {
     }
 }
 
-/// Creates the tickets that are new, and looks at those that were there.
+/// Creates the new tickets, and compares or updates the existing ones.
 async fn created(
     app: &App,
     caller: &Caller,
@@ -213,7 +213,7 @@ async fn created(
     good: Vec<NewListing>,
     is_update: bool,
 ) -> Result<Answered, ApiError> {
-    // The version is read first. Once the tickets are made, a missing leader must not fail the request.
+    // The version is read first. Once the tickets are created, a missing leader must not fail the request.
     let is_second = versioned::is_second(app).await?;
     let done = creation(&good).once(app, caller, headers).await??;
     let Reply::Tickets(results) = done.reply else { unreachable!("a bulk creation replies line by line") };
@@ -243,7 +243,7 @@ async fn created(
             (Ok((id, _)), Some(ticket)) => update.line(id, &listing, &ticket).await,
         }
     });
-    // Gathered first: a stream of a closure's futures is bound to one lifetime.
+    // Collected first: a stream of a closure's futures is bound to one lifetime.
     let lines: Vec<_> = lines.collect();
     let lines: Vec<(Line, u64)> = stream::iter(lines).buffered(EDITS_AT_ONCE).collect().await;
     let index = lines.iter().map(|(_, changed_at)| *changed_at).fold(index, u64::max);
@@ -251,7 +251,7 @@ async fn created(
     Ok(Answered { lines, index, replayed: done.replayed })
 }
 
-/// Answers for tickets that were there already.
+/// Produces the results for tickets that already existed.
 #[derive(Clone, Copy)]
 struct Update<'a> {
     app: &'a App,
@@ -264,7 +264,7 @@ struct Update<'a> {
 }
 
 impl Update<'_> {
-    /// Updates an existing ticket if the request wants this. Returns the line's answer, and the log index of the
+    /// Updates an existing ticket if the request asks for it. Returns the line's result, and the log index of the
     /// change.
     async fn line(&self, id: TicketId, listing: &NewListing, ticket: &Ticket) -> (Line, u64) {
         let wanted = Wanted::new(listing, ticket, self.is_second);

@@ -1,6 +1,6 @@
 //! Checks whether cards can be charged the price of a ticket.
 //!
-//! Otherwise a buyer would lock a ticket that they cannot pay. So the price is refused when the seller sets it.
+//! Otherwise a buyer would lock a ticket that they cannot pay. So the price is rejected when the seller sets it.
 
 use holdfast_ledger::card_amounts;
 use holdfast_ledger::id::TicketId;
@@ -13,7 +13,7 @@ use crate::app::App;
 use crate::wire::error::{ApiError, Complaint};
 use crate::wire::fields::Complaints;
 
-/// Refuses a new ticket whose price cards cannot be charged.
+/// Rejects a new ticket whose price cards cannot be charged.
 pub(super) fn new_listing(app: &App, listing: NewListing) -> Result<NewListing, Complaints> {
     match complaint(app, listing.new.price, listing.new.currency) {
         Some(complaint) => Err(Complaints::one(complaint)),
@@ -21,17 +21,17 @@ pub(super) fn new_listing(app: &App, listing: NewListing) -> Result<NewListing, 
     }
 }
 
-/// Refuses another price of a ticket that is there.
+/// Rejects a new price for an existing ticket if cards cannot be charged it.
 pub(super) async fn new_price(app: &App, ticket: TicketId, price: Option<Decimal>) -> Result<(), ApiError> {
     let Some(price) = price.filter(|_| app.settings.charges_cards) else { return Ok(()) };
     let seen = app.read(Consistency::Stale, |state| query::ticket(state, ticket)).await?;
-    // The ledger refuses a ticket that is not there.
+    // The ledger rejects a ticket that does not exist.
     let complaint = seen.value.and_then(|ticket| complaint(app, price, ticket.currency));
     complaint.map_or(Ok(()), |complaint| Err(Complaints::one(complaint).into_error()))
 }
 
 pub fn complaint(app: &App, price: Decimal, currency: Currency) -> Option<Complaint> {
-    // The ledger refuses a price that its currency does not have.
+    // The ledger rejects a price that its currency cannot represent.
     let minor = price.to_minor(currency).ok().filter(|_| app.settings.charges_cards)?;
     let reason = card_amounts::check(currency, minor).err()?;
     let field = if matches!(reason, card_amounts::NotChargeable::Currency(_)) { "currency" } else { "price" };

@@ -1,4 +1,4 @@
-//! An edit of a ticket. Since version 2 of the cluster its title, place and time can be corrected while a buyer has it.
+//! An edit of a ticket. Since cluster version 2 its title, place and time can be corrected while a buyer has it.
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails};
@@ -31,14 +31,14 @@ impl Edit {
         Ok(Edit { title, price, details, timing, version })
     }
 
-    /// Returns 400 if the edit brings the event forward and leaves the end of the sale behind.
+    /// Returns 400 if the edit moves the event to before the unchanged end of the sale.
     pub fn check_sale_end(&self, ticket: &Ticket) -> Result<(), ApiError> {
         let timing = self.timing.applied(&ticket.timing, false);
         let complaint = self.details.as_ref().and_then(|details| outdated_sale_end(&ticket.details, details, &timing));
         complaint.map_or(Ok(()), |complaint| Err(Complaints::one(complaint).into_error()))
     }
 
-    /// Returns the command that every cluster knows.
+    /// Returns the command that every cluster version supports.
     pub fn command(&self, ticket: TicketId) -> Command {
         let Edit { title, price, details, version, .. } = self;
         Command::EditTicket { ticket, title: title.clone(), price: *price, version: *version, details: details.clone() }

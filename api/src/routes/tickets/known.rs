@@ -1,5 +1,5 @@
-//! Compares a ticket that exists under its seller's own id with a request. Members that the request leaves out are no
-//! difference.
+//! Compares a request with the existing ticket that has the same external id. Members that the request omits are not
+//! compared.
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Ticket, TicketDetails, Timing};
@@ -7,7 +7,7 @@ use holdfast_ledger::id::TicketId;
 
 use super::body::NewListing;
 
-/// The state that a request wants for a known ticket.
+/// The requested state of an existing ticket.
 pub struct Wanted<'a> {
     listing: &'a NewListing,
     /// The details of the request, completed by those of the ticket.
@@ -16,7 +16,7 @@ pub struct Wanted<'a> {
 }
 
 impl<'a> Wanted<'a> {
-    /// `is_second`: the cluster is at version 2 or later. Before, it stores no timing, and there is none to differ.
+    /// `is_second`: the cluster version is at least 2. Below that, no timing is stored, so none can differ.
     pub fn new(listing: &'a NewListing, ticket: &Ticket, is_second: bool) -> Wanted<'a> {
         let details = merged(&listing.new.details, &ticket.details);
         let is_moved = details.venue != ticket.details.venue;
@@ -30,7 +30,7 @@ impl<'a> Wanted<'a> {
     /// Returns the members in which the ticket differs from the request.
     pub fn changes(&self, ticket: &Ticket) -> Vec<&'static str> {
         let (new, wanted, has) = (&self.listing.new, &self.details, &ticket.details);
-        // A zone that only follows from a venue or an offset is no wish to change one.
+        // A time zone that is only inferred from a venue or an offset does not request a change.
         let has_other_zone = self.listing.timing.zone.is_some() && self.timing.zone != ticket.timing.zone;
         let members = [
             ("title", new.title != ticket.title),

@@ -1,4 +1,4 @@
-//! The list of tickets: searched, filtered and in pages.
+//! The list of tickets, with search, filters and pagination.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -51,7 +51,7 @@ impl ListQuery {
         let held = held.map_err(|unread| ApiError::bad_field("held", "invalid", unread.message))?;
         Ok(TicketFilter {
             seller,
-            // An event's words lead to its tickets without a look at all the others.
+            // The word index finds an event's tickets without a full scan.
             search: given(&self.q).or_else(|| given(&self.event)),
             event_name: given(&self.event),
             price_min: min,

@@ -206,14 +206,14 @@ pub async fn withdraw(
 }
 
 /// Returns the currency in which the price of a ticket is written. `None` if there is no such ticket, for which the
-/// ledger refuses the request.
+/// ledger rejects the request.
 async fn currency_of(app: &App, id: &str) -> Result<Option<Currency>, ApiError> {
     let Ok(id) = id.parse::<TicketId>() else { return Ok(None) };
     let seen = app.read(Consistency::Stale, |state| query::ticket(state, id)).await?;
     Ok(seen.value.map(|ticket| ticket.currency))
 }
 
-/// Answers with the ticket that a command has created or changed.
+/// Responds with the ticket that a command has created or changed.
 async fn answer(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
     let Reply::Ticket { ticket, .. } = done.reply else {
         unreachable!("a command on a ticket replies with the ticket")
@@ -251,7 +251,7 @@ fn tag(ticket: &Ticket, held_until_ms: Option<u64>, has_ended: bool, is_seller_g
     // No line is that long.
     rest.extend(has_ended.then_some(u64::MAX));
     rest.extend(is_seller_gone.then_some(u64::MAX - 1));
-    // So do the details and the price that a ticket takes from its organised show.
+    // The details and the price that a ticket takes from its organised show also change without a new version.
     rest.extend(ticket.allocation.map(|_| xxh3_64(&codec::encode(&(ticket.listing(), ticket.price_minor)))));
     let tag = Tag::of(ticket.version);
     let tag = if rest.is_empty() { tag } else { tag.with(&rest) };

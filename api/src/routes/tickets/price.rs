@@ -11,7 +11,7 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Members, Raw};
 use crate::wire::shapes::Amount;
 
-/// The original's words, which differ between creating and editing.
+/// The original application's messages, which differ between creating and editing.
 pub const BAD_PRICE: &str = "Price must be greater than 0";
 pub const BAD_PRICE_EDIT: &str = "Price must be provided and must be greater than 0";
 
@@ -48,7 +48,7 @@ fn amount(
         return None;
     }
     let fits = |price: Decimal| currency.is_some_and(|currency| price.to_minor(currency).is_ok());
-    // The text `1.000` can be a thousand, so it is read as people write it. A JSON number has one meaning.
+    // The string `1.000` can mean a thousand, so it is parsed as everyday notation. A JSON number is unambiguous.
     let written = fields::text(raw).filter(|_| plain.is_none_or(fits));
     let price = match written.map(|text| written_in(&text, currency)) {
         None => plain,
@@ -83,7 +83,7 @@ fn written_in(text: &str, currency: Option<Currency>) -> Result<Decimal, ParseEr
     match currency {
         Some(currency) => {
             let price = price::read(text, price::Expected::chosen(currency))?;
-            // The same number as of a plain text or a JSON number: it is a part of the identity of a repeated request.
+            // Normalised like a plain string or a JSON number, because the value is part of the idempotency hash.
             Ok(price.plain().parse().expect("a plain price is a decimal number"))
         }
         None => price::amount(text),
@@ -147,7 +147,7 @@ mod tests {
 
     use super::*;
 
-    /// Requests with a key are compared by their content, also with those that an older build has answered.
+    /// The idempotency hash covers the content, and must match that of requests which an older build has served.
     #[test]
     fn a_price_is_the_same_in_every_notation() {
         let raw = |json: &str| RawValue::from_string(json.to_string()).unwrap();

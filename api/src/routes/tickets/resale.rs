@@ -1,4 +1,4 @@
-//! Resale: a payer lists their ticket as a new one, which others order like any ticket. Since version 6 of the cluster.
+//! Resale: a payer lists their ticket as a new one, which others order like any ticket. Requires cluster version 6.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,4 +1,4 @@
-//! The seat and the event of a ticket, for answers about orders, sales and lines.
+//! The seat and the event of a ticket, for responses about orders, sales and lines.
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::entities::{Ticket, TicketDetails};

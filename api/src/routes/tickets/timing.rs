@@ -1,4 +1,4 @@
-//! Reads the times of an event from a request: its start, its time zone, and whether tickets stay on sale after the
+//! Parses the times of an event from a request: its start, its time zone, and whether tickets stay on sale after the
 //! start.
 
 use holdfast_intake::moment::{self, Zone};
@@ -20,7 +20,7 @@ pub struct TimeMembers<'a> {
 }
 
 impl TimeMembers<'_> {
-    /// Reads a time: RFC 3339, or as people write it, by the clocks of the venue.
+    /// Reads a time: RFC 3339, or an everyday notation in the venue's time zone.
     pub fn time_ms(&self, raw: Raw<'_>, field: &'static str, complaints: &mut Complaints) -> Option<u64> {
         // Looking up the zone costs more than all the rest of a ticket.
         if let Some(ms) = fields::time_ms(Some(raw?)) {
@@ -77,8 +77,8 @@ impl AskedTiming {
         self.zone.is_some() || self.sells_after_start.is_some()
     }
 
-    /// Returns the timing of a ticket that had `has` before. Fields that the request leaves out stay, unless the event
-    /// has moved to another venue whose zone is known.
+    /// Returns the timing of a ticket that had `has` before. Fields that the request omits are unchanged, unless the
+    /// event has moved to another venue whose zone is known.
     pub fn applied(&self, has: &Timing, is_moved: bool) -> Timing {
         let (implied, kept) = (self.implied.clone(), has.zone.clone());
         let zone = match &self.zone {
@@ -96,8 +96,8 @@ impl AskedTiming {
     }
 }
 
-/// Complains if an event is brought forward, and the end of its sale, which was before the start, stays and now lies
-/// after it. Tickets would be sold for an event that is over.
+/// Reports an error if the event is moved to before the unchanged end of its sale, which was no later than the old
+/// start. Otherwise tickets would be sold for an event that is over.
 pub fn outdated_sale_end(old: &TicketDetails, new: &TicketDetails, timing: &Timing) -> Option<Complaint> {
     let (old_start, old_end, start, end) = (old.starts_ms?, old.sale_ends_ms?, new.starts_ms?, new.sale_ends_ms?);
     // A form sends an untouched time back without its seconds.

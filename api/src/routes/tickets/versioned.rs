@@ -1,8 +1,8 @@
-//! Requests for which a cluster has a newer command since its version 2: the time zone of a venue, and corrections of a
-//! sold ticket.
+//! Requests that have a newer command since cluster version 2: the time zone of a venue, and corrections of a sold
+//! ticket.
 //!
 //! A cluster at version 1 gets the older command, which lacks some members of the request. The identity of a request
-//! consists of the older command and of these members. So a repeat is recognised even if the version was raised in
+//! consists of the older command and of these members. So a retry is recognised even if the version was raised in
 //! between.
 
 use holdfast_ledger::command::Command;
@@ -16,7 +16,7 @@ use crate::extract::session::Caller;
 use crate::extract::{idempotency, precondition};
 use crate::wire::error::ApiError;
 
-/// A request, as each version of the cluster carries it out.
+/// A request's command for each cluster version.
 pub(super) struct Versioned {
     /// For every cluster.
     pub first: Command,
@@ -27,7 +27,7 @@ pub(super) struct Versioned {
 }
 
 impl Versioned {
-    /// Proposes the newest command that the cluster knows. Requests with the same key are carried out once.
+    /// Proposes the newest command that the cluster supports. Requests with the same key are executed once.
     pub async fn once(
         self,
         app: &App,
@@ -44,7 +44,7 @@ impl Versioned {
     }
 }
 
-/// Returns whether the cluster has reached version 2. A node that is behind asks the leader.
+/// Returns whether the cluster has reached version 2. If this node's state says no, the leader is consulted.
 pub(super) async fn is_second(app: &App) -> Result<bool, ApiError> {
     let is_second = |state: &Ledger| Ok(Feature::TicketTiming.enabled(state.meta().version));
     let is_here = app.read(Consistency::Stale, is_second).await?.value;

@@ -1,4 +1,4 @@
-//! A ticket as clients see it.
+//! The JSON representation of a ticket.
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_events::wire::types::TicketStatus;
@@ -109,7 +109,7 @@ pub struct TicketView<'a> {
 /// Makes views of the tickets of one state.
 #[derive(Clone, Copy)]
 pub struct Views {
-    /// Of the cluster: its rules decide when a sale ends.
+    /// The cluster version, whose rules decide when a sale ends.
     version: Version,
     /// Ledger time.
     now_ms: u64,
@@ -131,7 +131,7 @@ impl Views {
     pub async fn now(app: &App) -> Views {
         let version = |state: &Ledger| Ok(state.meta().version);
         let seen = app.read(Consistency::Stale, version).await;
-        // This read fails only if the node has stopped, and then the answer does not matter.
+        // This read fails only if the node has stopped, and then the response does not matter.
         seen.map_or(Views::new(FIRST, 0), |seen| Views::new(seen.value, seen.now_ms))
     }
 

@@ -1,4 +1,4 @@
-//! Transfers: a holder gives tickets to the first user who presents a link. Since version 6 of the cluster.
+//! Transfers: a holder gives tickets to the first user who presents a link. Requires cluster version 6.
 
 mod view;
 

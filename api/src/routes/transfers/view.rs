@@ -1,6 +1,6 @@
 //! A transfer as clients see it, and its link.
 //!
-//! The link is a signature of the transfer's id, so it is stored nowhere, and any node can make it again for the
+//! The link is a signature of the transfer's id, so it is stored nowhere, and any node can regenerate it for the
 //! sender. It has no expiry of its own: the ledger decides whether it still works, and names the reason if not.
 
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
@@ -103,7 +103,7 @@ impl Found {
 pub enum Status {
     Offered,
     Accepted,
-    /// The sender took it back, or a refund, the show's cancellation or a ban ended it.
+    /// The sender cancelled it, or a refund, the show's cancellation or a ban ended it.
     Cancelled,
     Expired,
 }

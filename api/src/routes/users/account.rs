@@ -1,6 +1,6 @@
-//! The caller's account: reading it, changing its address or password, and deleting it.
+//! The caller's account: reading it, changing its email address or password, and deleting it.
 //!
-//! Each change that could take the account away from its owner requires the password again.
+//! Each change that could be used to take over the account requires the password again.
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
@@ -60,7 +60,7 @@ pub(super) fn role_names(user: &User) -> Vec<&'static str> {
     roles.into_iter().filter_map(|(has, name)| has.then_some(name)).collect()
 }
 
-/// Returns the answer with the caller's own account. 401 if it was erased since the request was admitted.
+/// Responds with the caller's account. Returns 401 if it was erased after the request was authenticated.
 pub(super) fn account_answer(id: UserId, seen: &Reading<Option<(User, Personal)>>) -> Result<Response, ApiError> {
     let (user, personal) = seen.value.as_ref().ok_or_else(ApiError::not_signed_in)?;
     let view = AccountView {
@@ -170,8 +170,7 @@ pub async fn change_password(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    // The stored hash of the request must not depend on the password. A repeat is compared with the new password
-    // itself.
+    // The stored hash of the request must not depend on the password. A retry is compared with the new password itself.
     let key = idempotency::key(&headers, CHANGE_PASSWORD)?;
     let (caller, is_superseded) = match caller {
         Ok(caller) => (caller, false),
@@ -212,7 +211,7 @@ pub async fn change_password(
     Ok(marked(response, done.replayed))
 }
 
-/// The answer to a client that sends its token as `Authorization: Bearer`.
+/// The response to a client that sends its token as `Authorization: Bearer`.
 #[derive(Serialize, ToSchema)]
 pub(super) struct FreshToken {
     token: String,

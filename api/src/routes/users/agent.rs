@@ -1,11 +1,11 @@
-//! Names the program that signed in, so that users recognise their sessions.
+//! Derives a label for the client that signed in, so that users recognise their sessions.
 //!
-//! Browsers add the names of older browsers to `User-Agent`, so the lists below begin with the newest. Any other
-//! program is named by the first word of the header.
+//! Browsers add the names of older browsers to `User-Agent`, so the lists below begin with the newest. Any other client
+//! is named by the first word of the header.
 
 use http::{HeaderMap, header};
 
-/// The longest name of a program that is no browser, in bytes.
+/// The maximum length of the name of a client that is not a browser, in bytes.
 const PROGRAM_BYTES_MAX: usize = 40;
 
 /// Returns a name such as `Firefox on Linux`, or the part of it that is known. Empty if the header is missing.

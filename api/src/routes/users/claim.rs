@@ -1,4 +1,4 @@
-//! The first operator: a user claims the role with the token that the cluster printed when it began.
+//! The first operator: a user claims the role with the token that the cluster printed at bootstrap.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use axum::extract::State;

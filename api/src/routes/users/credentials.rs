@@ -1,4 +1,4 @@
-//! Reads and checks the email addresses and passwords of requests, and hands out the sessions that they open.
+//! Parses and checks the email addresses and passwords in requests, and issues the sessions that they open.
 
 use axum::response::Response;
 use holdfast_intake as intake;
@@ -17,17 +17,17 @@ use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, Complaints, Raw};
 
-/// The bounds of a password, in characters without the blanks around it.
+/// The bounds of a password, in characters after trimming.
 const PASSWORD_CHARACTERS_MIN: usize = 4;
 const PASSWORD_CHARACTERS_MAX: usize = 128;
 
 pub(super) const BAD_EMAIL: &str = "Email must be valid";
-/// The words of the original application. Passwords of up to [`PASSWORD_CHARACTERS_MAX`] characters are accepted all
-/// the same.
+/// The original application's message. Passwords of up to [`PASSWORD_CHARACTERS_MAX`] characters are accepted
+/// nevertheless.
 const BAD_PASSWORD: &str = "Password must be between 4 and 20 characters";
 const NO_PASSWORD: &str = "You must supply a password";
 
-/// Returns the session that a command has answered with.
+/// Returns the session in a command's reply.
 pub(super) fn session_of(done: &Done) -> SignedIn {
     let Reply::SignedIn { user, session, epoch } = done.reply else {
         unreachable!("a command that opens or continues a session replies with it")
@@ -61,7 +61,7 @@ pub(super) async fn is_password(app: &App, caller: &Caller, password: String) ->
     Guesser::Session(user).try_password(app, password, personal.map(|personal| personal.password_hash)).await
 }
 
-/// Reads the caller's present password, which the body must have.
+/// Reads the caller's current password, which the body must have.
 pub(super) fn present_password(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
     complaints.require(password(raw).filter(|password| !password.is_empty()), "password", NO_PASSWORD)
 }
@@ -74,12 +74,12 @@ pub(super) fn new_password(raw: Raw<'_>, field: &'static str, complaints: &mut C
     complaints.require(chosen.filter(in_bounds), field, BAD_PASSWORD)
 }
 
-/// Reads a password without the blanks around it, like the original application.
+/// Reads a password and trims it, like the original application.
 fn password(raw: Raw<'_>) -> Option<String> {
     Some(fields::text(raw)?.trim().to_string())
 }
 
-/// Reads an address for an account, which every mail server must accept. If the address is refused, the complaint has
+/// Reads an address for an account, which every mail server must accept. If the address is rejected, the complaint has
 /// the reason.
 pub fn new_email(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
     let read = intake::email::read(&fields::text(raw).unwrap_or_default());
@@ -92,7 +92,8 @@ pub fn new_email(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
     None
 }
 
-/// Returns the forms in which the account of an address may be stored. Older accounts can have one that is refused now.
+/// Returns the normalised forms under which the account of an address may be stored. Older accounts can have one that
+/// is now rejected.
 pub(super) fn known_email(raw: Raw<'_>, complaints: &mut Complaints) -> Option<Vec<String>> {
     let forms = intake::email::stored(&fields::text(raw).unwrap_or_default());
     let has_domain = |form: &String| form.len() <= EMAIL_BYTES_MAX && form.split('@').all(|part| !part.is_empty());
@@ -122,7 +123,7 @@ pub async fn check_older_forms(app: &App, email: &str) -> Result<(), ApiError> {
     }
 }
 
-/// Returns the error for a refused change of an address, with the field that is wrong.
+/// Returns the error for a rejected change of an address, with the field that is wrong.
 pub fn email_refused(refused: RefusedCommand) -> ApiError {
     match refused.refusal {
         Refusal::Invalid { field: Field::Email } => ApiError::bad_field("email", "invalid", BAD_EMAIL),

@@ -1,7 +1,7 @@
-//! Links in mails: they let a user choose a new password, or prove that an address is theirs.
+//! Links in emails: they let a user choose a new password, or prove that an address is theirs.
 //!
 //! The ledger stores each request with an id and an expiry. A node signs the link's token when the notifications
-//! service asks for it, so the state, the log and events contain no secret. A link works once, because it uses up its
+//! service fetches it, so the state, the log and events contain no secret. A link works once, because it uses up its
 //! request. The token's audience limits it to one purpose.
 
 use axum::extract::State;
@@ -28,11 +28,11 @@ use crate::wire::fields::{self, Complaints, Members, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::IfMatchParam;
 
-/// The user in a reset for an address without an account. The request goes through the log like any other, so that the
-/// time of its answer reveals nothing.
+/// The user id in a reset for an address without an account. The request goes through the log like any other, so that
+/// its response time reveals nothing.
 const NOBODY: (u16, u64, u32) = (u16::MAX, 0, 0);
 
-/// The claims of a mailed token: the user and the request.
+/// The claims of an emailed token: the user and the request.
 #[derive(Serialize, Deserialize)]
 struct Link {
     sub: UserId,
@@ -47,7 +47,7 @@ pub struct MailedLink {
     pub expires_ms: u64,
 }
 
-/// Returns the link for a user's request; `None` if the request does not exist or is over.
+/// Returns the link for a user's request; `None` if the request does not exist or is used or expired.
 pub async fn mailed_link(app: &App, user: UserId, request: RequestId) -> Result<Option<MailedLink>, ApiError> {
     let find = |state: &_| query::request(state, user, request);
     let Some(row) = app.read(Consistency::Linearizable, find).await?.value else { return Ok(None) };
@@ -91,7 +91,7 @@ pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: Jso
     Guesser::of(&app, &headers, &forms[0], user).await?.count(&app, "reset")?;
     let (lineage, index, ordinal) = NOBODY;
     let user = user.unwrap_or(UserId(Id::mint(lineage, index, ordinal)));
-    // The ledger refuses unknown and banned users, and those with too many mails. The answer does not reveal it.
+    // The ledger rejects unknown and banned users, and those with too many emails. The response does not reveal it.
     let _ = app.propose(Actor::Anonymous, None, Command::RequestReset { user }).await?;
     Ok(accepted())
 }
@@ -182,13 +182,13 @@ pub(super) fn bad_link() -> ApiError {
     ApiError::bad_field("token", "link_invalid", BAD_LINK)
 }
 
-/// Returns the text if it may be a token.
+/// Returns the string if it could be a token.
 pub(super) fn token(raw: Raw<'_>) -> Option<String> {
     fields::text(raw).map(|text| text.trim().to_string()).filter(|text| !text.is_empty())
 }
 
-/// Returns the answer after a link was used. It does not reveal why a link fails: it may be used or old, or the account
-/// deleted.
+/// Returns the response after a link was used. It does not reveal why a link fails: it may be used or expired, or the
+/// account deleted.
 fn used(settled: Result<Done, RefusedCommand>) -> Result<Response, ApiError> {
     match settled {
         Ok(done) => Ok(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at)),

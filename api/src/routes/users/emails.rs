@@ -1,4 +1,4 @@
-//! The emails that a user chooses.
+//! A user's email preferences.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -1,8 +1,9 @@
-//! The limit on wrong passwords and on requests for reset emails. It holds for every address, loopback included.
+//! The rate limit on wrong passwords and on password reset requests. It applies to every IP address, including
+//! loopback.
 //!
-//! Strangers share one budget for an account. Clients in which its owner has signed in before share another, so a
-//! stranger's guesses do not lock the owner out. Such a client shows a session token of the account, even one whose
-//! session has ended, or the lasting cookie that browsers get when they sign in.
+//! Unknown clients share one budget per account. Clients on which the owner has signed in before share another, so an
+//! attacker's guesses do not lock the owner out. Such a client presents a session token of the account, even of an
+//! ended session, or the persistent cookie that browsers get at sign-in.
 
 use holdfast_ledger::id::UserId;
 use http::{HeaderMap, HeaderValue, header};
@@ -37,7 +38,7 @@ struct KnownBrowser {
 impl Guesser {
     /// Returns the sender of a request that names `email`, which belongs to `account` if it has one.
     pub async fn of(app: &App, headers: &HeaderMap, email: &str, account: Option<UserId>) -> Result<Guesser, ApiError> {
-        // Both are read whether or not there is an account, so that the response takes as long.
+        // Both are read whether or not there is an account, so that the response time reveals nothing.
         let of_session = session::token_owner(app, headers).await?;
         let of_cookie = match session::cookies(headers).find(|(name, _)| *name == cookie_shape(app).0) {
             Some((_, token)) => session::read_token::<KnownBrowser>(app, Purpose::Browser, token).await?,
@@ -51,7 +52,7 @@ impl Guesser {
         })
     }
 
-    /// Returns whether `password` belongs to `phc`, or 429 after too many wrong ones. Right ones are not counted.
+    /// Returns whether `password` belongs to `phc`, or 429 after too many wrong ones. Correct ones are not counted.
     pub async fn try_password(&self, app: &App, password: String, phc: Option<String>) -> Result<bool, ApiError> {
         app.limiter.guesses(self, 0).check()?;
         let matches = app.passwords.matches(password, phc).await?;
@@ -60,14 +61,14 @@ impl Guesser {
         Ok(matches)
     }
 
-    /// Counts an attempt that is no password. Each `kind` has its own budget.
+    /// Counts an attempt that is not a password guess. Each `kind` has its own budget.
     pub fn count(&self, app: &App, kind: &str) -> Result<(), ApiError> {
         app.limiter.guesses((kind, self), 1).check()
     }
 }
 
-/// Returns the `Set-Cookie` that marks a browser as known to `user`. Programs get none, because some of them expect
-/// the session's cookie to be the only one.
+/// Returns the `Set-Cookie` that marks a browser as known to `user`. Other clients get none, because some of them
+/// expect the session's cookie to be the only one.
 pub fn known_browser_cookie(app: &App, headers: &HeaderMap, user: UserId) -> Option<HeaderValue> {
     headers.get(header::USER_AGENT).filter(|agent| agent.as_bytes().starts_with(b"Mozilla/"))?;
     let now_s = app.now_s();

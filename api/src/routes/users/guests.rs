@@ -1,7 +1,7 @@
-//! Guests: buyers without a password. Since version 6 of the cluster.
+//! Guests: buyers without a password. Requires cluster version 6.
 //!
-//! A guest locks first, and gives an email address when they pay. It is a contact only. The emailed link opens their
-//! orders again and proves the address, and only that session can turn the guest into an account.
+//! A guest locks first, and gives an email address when they pay. It is only a contact address. The emailed link opens
+//! their orders again and verifies the address, and only that session can turn the guest into an account.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use axum::extract::State;
@@ -39,7 +39,7 @@ const LINK_TTL_S: u64 = 2 * 366 * 24 * 3_600;
 #[derive(Serialize, Deserialize)]
 struct GuestLink {
     sub: UserId,
-    /// A hash of the address to which it was sent. The link ends when the guest gives another.
+    /// A hash of the address to which it was sent. The link becomes invalid when the guest gives another.
     mailbox: String,
 }
 
@@ -165,7 +165,7 @@ pub async fn claim(
     let Some(guest) = user.guest else {
         return Err(ApiError::conflict("not_a_guest", "You have an account already").log_index(seen.index));
     };
-    // The ledger checks this too. Here it keeps an unproven guest from learning whether the address has an account.
+    // The ledger checks this too. Here it keeps an unverified guest from learning whether the address has an account.
     if guest.proven != Some(caller.signed_in.session) && !at_work(Bug::ClaimWithoutProof) {
         return Err(refused(&Refusal::EmailNotProven, seen.now_ms).log_index(seen.index));
     }

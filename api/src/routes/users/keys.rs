@@ -129,7 +129,7 @@ pub async fn create(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    // This takes no idempotency key, because a repeat has another token and so is another request.
+    // This takes no idempotency key, because a retry has another token and so is another request.
     let ((name, scopes), password) = body.parse_known::<NewKey>()?.read()?;
     if let Some(password) = password {
         check_password(&app, &caller, password).await?;

@@ -1,8 +1,9 @@
-//! Accounts: signing up and in, guests, the account itself, its sessions and API keys, links in mails, and the first operator.
+//! Accounts: signing up and in, guests, the account itself, its sessions and API keys, links in emails, and the first
+//! operator.
 //!
-//! A password is hashed and checked here, outside of the ledger, which only ever sees hashes. Answers do not reveal
-//! whether an address has an account, except for the sign-up, whose words are those of the original application.
-//! Guesses are counted for each network address and for each account.
+//! Passwords are hashed and checked here, outside the ledger, which only ever sees hashes. Responses do not reveal
+//! whether an address has an account, except for sign-up, which keeps the original application's message. Guesses are
+//! counted per IP address and per account.
 
 mod account;
 mod agent;

@@ -1,6 +1,6 @@
-//! The public halves of the nodes' signing keys, for services that check tokens and tickets themselves.
+//! The nodes' public signing keys, for services that verify tokens and tickets themselves.
 //!
-//! There are two lists, because a retired key is valid for no session any more, but still for the tickets that it has
+//! There are two lists, because a retired key is no longer valid for sessions, but still is for the tickets that it
 //! signed.
 
 use axum::extract::State;
@@ -17,7 +17,7 @@ use crate::app::signing_key::base64url_encode;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
-/// How long a checker may keep the list, in seconds. A new key is in the list for longer than this before it signs.
+/// How long a verifier may cache the list, in seconds. A new key is published for longer than this before it signs.
 pub const KEYS_MAX_AGE_S: u64 = 60;
 
 /// A public key (RFC 7517, RFC 8037).

@@ -88,7 +88,7 @@ pub async fn revoke_all(State(app): State<App>, caller: Caller, headers: HeaderM
     let SignedIn { user, session: present, .. } = caller.signed_in;
     precondition::check(&app, &caller, &headers, None, &Command::SignOut { session: present }).await?;
     let sessions = app.read(Consistency::Linearizable, |state| query::sessions_of_user(state, user)).await?.value;
-    // The caller's own session ends last, because it authorises the others' ends.
+    // The caller's own session ends last, because it authorises ending the others.
     let (own, others): (Vec<_>, Vec<_>) = sessions.into_iter().map(|(id, _)| id).partition(|id| *id == present);
     let mut has_begun = false;
     for session in others.into_iter().chain(own) {

@@ -27,7 +27,8 @@ use crate::wire::fields::{Complaints, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
 
-// Forms send further members, such as `confirmPassword`. None changes the meaning of the request, so they are ignored.
+// Forms send additional members, such as `confirmPassword`. None changes the meaning of the request, so they are
+// ignored.
 #[derive(Deserialize, ToSchema)]
 #[schema(example = json!({"email": "anna@example.com", "password": "a long sentence"}))]
 pub(super) struct Credentials<'a> {
@@ -54,7 +55,7 @@ pub(super) struct UserView<'a> {
     token: Option<String>,
 }
 
-/// Returns the answer to a sign-up or sign-in. The session's token goes into the body or into a cookie.
+/// Returns the response to a sign-up or sign-in. The session's token goes into the body or into a cookie.
 pub(super) fn signed_in(
     app: &App,
     headers: &HeaderMap,
@@ -138,7 +139,7 @@ pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody)
         Err(RefusedCommand { refusal: Refusal::Banned, .. }) => {
             Err(ApiError::forbidden("banned", "This account is banned"))
         }
-        // The password or the account has just changed: what was checked no longer counts.
+        // The password or the account has just changed, so the check is stale.
         Err(RefusedCommand { refusal: Refusal::NotSignedIn | Refusal::UserNotFound, .. }) => {
             Err(ApiError::invalid_credentials())
         }
@@ -179,7 +180,7 @@ pub async fn sign_out(State(app): State<App>, identity: Identity, headers: Heade
     precondition::check_untagged(&headers)?;
     if let Some(caller) = identity.caller() {
         let command = Command::SignOut { session: caller.signed_in.session };
-        // A refusal means that the session is over already.
+        // A refusal means that the session has already ended.
         let _ = app.propose(caller.actor(), None, command).await.map_err(ApiError::clear_session)?;
     }
     let cookie = [(header::SET_COOKIE, session::cookie_cleared(&app))];

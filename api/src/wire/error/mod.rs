@@ -1,8 +1,8 @@
 //! All errors that clients see, with their status, code and message.
 //!
-//! The body is the original's `errors: [{message, field?}]` inside an RFC 9457 problem. Messages and statuses of the
-//! original's routes are frozen. Programs should use `code`. A handler returns an [`ApiError`]. The outermost layer
-//! renders it, because only that layer knows the request's id, path and `Accept`.
+//! The body is the original application's `errors: [{message, field?}]` inside an RFC 9457 problem. Messages and
+//! statuses of the original application's routes are frozen. Clients should use `code`. A handler returns an
+//! [`ApiError`]. The outermost middleware renders it, because only it knows the request's id, path and `Accept`.
 
 use std::borrow::Cow;
 
@@ -21,7 +21,7 @@ pub use refusals::{complaint, payment_refused, refused};
 pub use transfer_refusals::obstacle_words;
 use utoipa::ToSchema;
 
-/// Seconds after which a request that found no leader may be sent again.
+/// The `Retry-After` of a request that found no leader, in seconds.
 const RETRY_UNAVAILABLE_S: u64 = 1;
 
 const SOMETHING_WRONG: &str = "Something went wrong";
@@ -47,7 +47,7 @@ impl Complaint {
     }
 }
 
-/// The reason why a request was not carried out, for its caller.
+/// An error response: why a request was not executed.
 #[derive(Debug, Clone)]
 pub struct ApiError(Box<ErrorAnswer>);
 
@@ -56,7 +56,7 @@ struct ErrorAnswer {
     status: StatusCode,
     complaints: Vec<Complaint>,
     detail: Option<Cow<'static, str>>,
-    /// Further members of the body.
+    /// Additional members of the body.
     members: Vec<(&'static str, Box<RawValue>)>,
     retry_after_s: Option<u64>,
     log_index: Option<u64>,
@@ -64,7 +64,7 @@ struct ErrorAnswer {
     replayed: bool,
 }
 
-/// The values of the request that an error's body repeats.
+/// The parts of the request that an error response depends on.
 pub struct Asked<'a> {
     pub path: &'a str,
     pub request_id: &'a str,
@@ -73,7 +73,7 @@ pub struct Asked<'a> {
 }
 
 impl ApiError {
-    /// Makes an error with several complaints. The first one's message is the summary.
+    /// Creates an error with several complaints. The first one's message is the summary.
     pub fn new(status: StatusCode, complaints: Vec<Complaint>) -> ApiError {
         assert!(!complaints.is_empty(), "an error has at least one complaint");
         ApiError(Box::new(ErrorAnswer {
@@ -122,7 +122,7 @@ impl ApiError {
         ApiError::one(StatusCode::NOT_FOUND, code, NOT_FOUND)
     }
 
-    /// Returns 400: one answer for an unknown address and a wrong password.
+    /// Returns 400, with the same response for an unknown email address and a wrong password.
     pub fn invalid_credentials() -> ApiError {
         ApiError::one(StatusCode::BAD_REQUEST, "invalid_credentials", "Invalid credentials")
     }
@@ -131,7 +131,7 @@ impl ApiError {
         ApiError::one(StatusCode::FORBIDDEN, code, message)
     }
 
-    /// Returns 409: the request conflicts with the present state.
+    /// Returns 409: the request conflicts with the current state.
     pub fn conflict(code: &'static str, message: &'static str) -> ApiError {
         ApiError::one(StatusCode::CONFLICT, code, message)
     }
@@ -152,7 +152,7 @@ impl ApiError {
         )
     }
 
-    /// Returns 408: the body did not arrive in time, or broke off.
+    /// Returns 408: the body did not arrive in time, or was cut off.
     pub fn body_incomplete() -> ApiError {
         ApiError::one(StatusCode::REQUEST_TIMEOUT, "body_incomplete", "The body did not arrive")
     }
@@ -166,35 +166,35 @@ impl ApiError {
         ApiError::one(StatusCode::TOO_MANY_REQUESTS, code, message).retry_after(retry_after_s)
     }
 
-    /// Returns 500: a bug of ours, which the log reports.
+    /// Returns 500: a bug in this service, which is logged.
     pub fn internal() -> ApiError {
         ApiError::one(StatusCode::INTERNAL_SERVER_ERROR, "internal_error", SOMETHING_WRONG)
     }
 
-    /// Returns 503: the client may try again after a second.
+    /// Returns 503: the client may retry after a second.
     pub fn busy(code: &'static str, message: &'static str) -> ApiError {
         ApiError::one(StatusCode::SERVICE_UNAVAILABLE, code, message).retry_after(RETRY_UNAVAILABLE_S)
     }
 
-    /// Returns 503: nothing was done, and the client may try again after a second.
+    /// Returns 503: nothing was done, and the client may retry after a second.
     pub fn undone(code: &'static str, message: &'static str) -> ApiError {
         ApiError::busy(code, message).member("done", &false)
     }
 
-    /// Returns 503: the write was done, as entry `index` of the log at the latest, but its result cannot be shown yet.
-    /// The answer names no time for a retry, because a repeat without a key would write twice.
+    /// Returns 503: the write was committed at or before log index `index`, but its result cannot be read yet. The
+    /// response has no `Retry-After`, because a retry without an idempotency key would write twice.
     pub fn done_unseen(index: u64) -> ApiError {
         let message = "It was done, but this node has not caught up with it yet";
         ApiError::one(StatusCode::SERVICE_UNAVAILABLE, "not_caught_up", message).member("done", &true).log_index(index)
     }
 
-    /// Returns 402: the provider has declined.
+    /// Returns 402: the payment was declined.
     pub fn declined(failure: &str) -> ApiError {
         ApiError::one(StatusCode::PAYMENT_REQUIRED, "payment_declined", "Your payment was declined")
             .member("declineCode", &failure)
     }
 
-    /// Returns 409: the lock expired while the bank was asked, and nothing was charged.
+    /// Returns 409: the lock expired while the authorisation was pending, and nothing was charged.
     pub fn expired_while_paying() -> ApiError {
         ApiError::one(
             StatusCode::CONFLICT,
@@ -223,7 +223,7 @@ impl ApiError {
         self
     }
 
-    /// Marks the answer to an earlier request with the same idempotency key.
+    /// Marks the response as a replay of an earlier request with the same idempotency key.
     pub fn replayed(mut self, replayed: bool) -> ApiError {
         self.0.replayed = replayed;
         self
@@ -248,7 +248,7 @@ impl ApiError {
         &self.0.complaints[0]
     }
 
-    /// Returns the response for the request that it answers.
+    /// Renders the error as the response to a request.
     pub fn render(self, asked: &Asked) -> Response {
         let problem = *self.0;
         let body = body(&problem, asked);
@@ -275,7 +275,7 @@ impl ApiError {
     }
 }
 
-/// Returns the problem as JSON: members in a fixed order, ours last.
+/// Serialises the problem: members in a fixed order, extension members last.
 fn body(problem: &ErrorAnswer, asked: &Asked) -> Vec<u8> {
     #[derive(Serialize)]
     struct Body<'a> {
@@ -311,7 +311,7 @@ fn body(problem: &ErrorAnswer, asked: &Asked) -> Vec<u8> {
 }
 
 impl IntoResponse for ApiError {
-    /// Returns an empty response that carries the error to the outermost layer, which renders it.
+    /// Returns an empty response that carries the error to the outermost middleware, which renders it.
     fn into_response(self) -> Response {
         let mut response = self.0.status.into_response();
         response.extensions_mut().insert(self);

@@ -112,7 +112,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
     }
 }
 
-/// Returns the answer when a limit is reached. Its message names the way to make room.
+/// Returns the status and message for a limit that was reached. The message says what the caller can do.
 fn too_many(what: Bound) -> (StatusCode, &'static str) {
     match what {
         Bound::ServiceKeys => (StatusCode::CONFLICT, "There are too many service keys; revoke one first"),
@@ -190,7 +190,7 @@ fn field_name(field: Field) -> &'static str {
     }
 }
 
-/// Converts a refusal to a complaint, for an error or for one line of a bulk answer.
+/// Converts a refusal to a complaint, for an error or for one line of a bulk response.
 pub fn complaint(refusal: &Refusal) -> Complaint {
     let field = match refusal {
         Refusal::Invalid { field } => Some(field_name(*field).into()),
@@ -206,8 +206,8 @@ pub fn complaint(refusal: &Refusal) -> Complaint {
     Complaint { message: message.into(), field, code: refusal.code() }
 }
 
-/// Converts a refusal to an error, with the values that the caller needs next: the time to try again, the order, both
-/// prices. `now_ms` is ledger time.
+/// Converts a refusal to an error, with the values that the caller needs next: the retry time, the order, both prices.
+/// `now_ms` is ledger time.
 pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
     let error = ApiError::new(words(refusal).0, vec![complaint(refusal)]);
     let until = |error: ApiError, name: &'static str, at_ms: u64| {
@@ -274,8 +274,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
     }
 }
 
-/// Converts the refusal of a payment, in the original's words. In the original, an order whose lock ran out is a
-/// cancelled one.
+/// Converts the refusal of a payment to the original application's message. There, an expired order is a cancelled one.
 pub fn payment_refused(refusal: &Refusal, now_ms: u64) -> ApiError {
     match refusal {
         Refusal::OrderCancelled { order } | Refusal::OrderExpired { order } => ApiError::new(

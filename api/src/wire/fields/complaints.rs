@@ -1,4 +1,4 @@
-//! Collects the faults of a request's members while they are read.
+//! Collects the validation errors of a request's members while they are parsed.
 
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
@@ -41,7 +41,7 @@ impl Complaints {
         self.require(read(raw), field, message)
     }
 
-    /// Reads a required line of text for people.
+    /// Reads a required single line of human-readable text.
     pub fn line(&mut self, raw: Raw<'_>, field: &'static str, characters_max: usize) -> Option<String> {
         let line = text(raw).map(|text| tidy(&text)).filter(|line| !line.is_empty());
         self.require(line, field, "Must be a non-empty string")
@@ -54,7 +54,7 @@ impl Complaints {
         }
     }
 
-    /// Reads a required whole number.
+    /// Reads a required integer.
     pub fn number(&mut self, raw: Raw<'_>, field: &'static str, bounds: RangeInclusive<u32>) -> Option<u32> {
         let number = unsigned(raw).and_then(|number| u32::try_from(number).ok()).filter(|it| bounds.contains(it));
         if number.is_none() {
@@ -68,7 +68,7 @@ impl Complaints {
         self.optional(raw, |raw| raw?.get().parse().ok(), field, "Must be true or false").unwrap_or_default()
     }
 
-    /// Reads an optional time: RFC 3339, or as people write it, by the clocks of `zone`.
+    /// Reads an optional time: RFC 3339, or an everyday notation in the time zone `zone`.
     pub fn time_ms(&mut self, raw: Raw<'_>, field: &'static str, zone: Option<&Zone>) -> Option<u64> {
         raw?;
         if let Some(ms) = time_ms(raw) {

@@ -1,6 +1,6 @@
-//! Reads the members of a JSON body one by one, so that one answer names all bad ones.
+//! Parses the members of a JSON body one by one, so that one response reports all invalid ones.
 //!
-//! Members are borrowed as raw JSON text. So numbers never pass through a float, and a value of the wrong kind is a
+//! Members are borrowed as raw JSON text. So numbers never pass through a float, and a value of the wrong type is a
 //! complaint about that member, not about the whole body.
 
 mod complaints;
@@ -20,10 +20,10 @@ pub use self::complaints::Complaints;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, Complaint};
 
-/// The raw text of a member; `null` counts as missing.
+/// The raw text of a member; `null` is treated as missing.
 pub type Raw<'a> = Option<&'a RawValue>;
 
-/// Reads a member for which `null` has another meaning than its absence.
+/// Reads a member for which `null` and absence have different meanings.
 pub fn given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Raw<'de>, D::Error> {
     <&'de RawValue>::deserialize(deserializer).map(Some)
 }
@@ -33,7 +33,7 @@ pub fn filled(raw: Raw<'_>) -> Raw<'_> {
     raw.filter(|raw| raw.get() != "null")
 }
 
-/// Returns the elements of an array member; `None` if it is missing, no array, or longer than `rows_max`.
+/// Returns the elements of an array member; `None` if it is missing, not an array, or longer than `rows_max`.
 pub fn array(raw: Raw<'_>, rows_max: usize) -> Option<Vec<&RawValue>> {
     serde_json::Deserializer::from_str(raw?.get()).deserialize_seq(BoundedArray { rows_max }).ok()?
 }
@@ -70,16 +70,16 @@ pub fn text(raw: Raw<'_>) -> Option<Cow<'_, str>> {
     if inner.contains('\\') { serde_json::from_str(quoted).ok().map(Cow::Owned) } else { Some(Cow::Borrowed(inner)) }
 }
 
-/// Reads a decimal number: a JSON number, or a string with one, which the original's client sends.
+/// Reads a decimal number: a JSON number, or a string with one, which the original application's client sends.
 pub fn decimal(raw: Raw<'_>) -> Option<Decimal> {
     scalar(raw)?.trim().parse().ok()
 }
 
-/// Returns why a positive number is no [`Decimal`]: it has too many digits, before or after its point.
+/// Returns why a positive number is not a valid [`Decimal`]: it has too many digits, before or after its point.
 pub fn out_of_range(raw: Raw<'_>) -> Option<MoneyError> {
     let error = match scalar(raw) {
         Some(number) => number.trim().parse::<Decimal>().err()?,
-        // Its exponent is beyond those that are read.
+        // The exponent is out of the supported range.
         None => match raw?.get() {
             number if !number.starts_with(|first: char| matches!(first, '1'..='9')) => return None,
             number if number.contains('-') => MoneyError::TooManyDecimals,
@@ -89,7 +89,7 @@ pub fn out_of_range(raw: Raw<'_>) -> Option<MoneyError> {
     matches!(error, MoneyError::TooLarge | MoneyError::TooManyDecimals).then_some(error)
 }
 
-/// Reads a whole number: a JSON number, or a string with one.
+/// Reads an integer: a JSON number, or a string with one.
 pub fn unsigned(raw: Raw<'_>) -> Option<u64> {
     scalar(raw)?.trim().parse().ok()
 }
@@ -135,15 +135,15 @@ pub fn time_ms(raw: Raw<'_>) -> Option<u64> {
 
 /// A body that must not have unknown members, because a misspelt name would silently take a default.
 pub trait Members {
-    /// The names of all members, and of those in answers that a client may send back.
+    /// The names of all members, including read-only ones that a client may copy from a response.
     const KNOWN: &'static [&'static str];
 }
 
-/// Maximum number of unknown members that one answer names, and the length limit of a repeated name, in bytes.
+/// The maximum number of unknown members that one response reports, and the maximum length of an echoed name, in bytes.
 const UNKNOWN_MAX: usize = 10;
 const NAME_BYTES_MAX: usize = 64;
 
-/// Complains about each member of a JSON object that `T` does not have.
+/// Reports each member of a JSON object that `T` does not have.
 pub fn unknown_members<T: Members>(object: &[u8]) -> Complaints {
     let mut json = serde_json::Deserializer::from_slice(object);
     // Malformed JSON has no members.

@@ -1,7 +1,8 @@
 //! Seating plans from files, or from another show.
 //!
-//! Each request checks the whole plan against the show, and then adds a bounded part of what is missing. The show
-//! itself records the progress, so a client repeats one request until nothing is left, at any node and at any time.
+//! Each request validates the whole plan against the show, and then adds a bounded part of what is missing. The show
+//! itself records the progress, so a client repeats the same request, on any node and at any time, until nothing is
+//! left.
 
 mod faults;
 mod source;
@@ -33,7 +34,7 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 use crate::wire::shapes::IfMatchParam;
 
-/// Seats that one request adds.
+/// The maximum number of seats that one request adds.
 const STEP_SEATS: usize = 10_000;
 /// Comparing this many seats counts as one added seat against the account's rate limit.
 const COMPARED_PER_ROW: usize = 100;

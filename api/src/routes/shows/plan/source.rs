@@ -1,4 +1,4 @@
-//! The body of a request for a plan: a file, or the show to copy.
+//! The request body of a plan import: a file, or the show to copy.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -124,7 +124,7 @@ fn decoded(text: &str) -> Option<Vec<u8>> {
 }
 
 impl PlanFile {
-    /// Returns the plan, or 400 with its faults.
+    /// Returns the plan, or 400 with its errors.
     pub fn read(self, currency: Currency) -> Result<Plan, ApiError> {
         let plan = plan::read(&self.bytes, currency, &self.options, Limits::PLAN_UPLOAD).map_err(|error| {
             let code = if error.code == "too_large" { "too_large" } else { "invalid" };

@@ -37,7 +37,7 @@ impl ShowStock {
             if after.is_none() {
                 break;
             }
-            // A stadium has dozens of pages, between which buyers are served.
+            // A stadium has dozens of pages. Yield between them, so that buyers are served.
             tokio::task::yield_now().await;
         }
         let categories = existing.iter().map(|(_, category)| summary(category)).collect();
@@ -49,8 +49,8 @@ impl ShowStock {
         self.stock.segments.iter().map(|segment| segment.seats.len()).sum()
     }
 
-    /// Takes over the categories of another show that this one lacks, and returns that show's plan. A category of the
-    /// same name keeps its own prices.
+    /// Copies the categories of another show that this one lacks, and returns that show's plan. A category of the same
+    /// name keeps its own prices.
     pub fn adopt(&mut self, other: ShowStock) -> Result<Plan, ApiError> {
         let own: Vec<String> = self.stock.categories.iter().map(|category| normalised(&category.name)).collect();
         let lacking = other.existing.iter().map(|(_, category)| category);
