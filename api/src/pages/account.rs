@@ -70,13 +70,13 @@ struct AccountPage {
     /// The visitor has listed tickets, which outlive the account.
     is_seller: bool,
     sessions: Vec<Session>,
-    /// `None`: the cluster's version knows no API keys yet.
+    /// `None`: the cluster version has no API keys yet.
     keys: Option<Vec<Key>>,
     /// The key that was just created, with its token.
     new_key: Option<Key>,
     scopes: &'static [(&'static str, &'static str)],
     notice: &'static str,
-    /// The name of the form that was refused, and its sheet.
+    /// The name of the form that was rejected, and its sheet.
     refused: &'static str,
     sheet: Sheet,
     empty: Sheet,
@@ -135,7 +135,7 @@ async fn found(
     })
 }
 
-/// Returns the answer to a form of this page: the next page, or this one with the reasons why the form was refused.
+/// Returns the response to a form of this page: the next page, or this one with the reasons why the form was rejected.
 async fn settled(
     visit: &Visit,
     form: &Form,
@@ -190,11 +190,11 @@ pub async fn revoke_all(visit: Visit, form: Form) -> Result<Response, PageError>
     settled(&visit, &form, "sessions", done.map(|_| "/auth/signin?done=everywhere")).await
 }
 
-/// `POST /account/keys`: creates an API key, after checking the password. The response is the page itself, because only
-/// now it can show the token.
+/// `POST /account/keys`: creates an API key, after checking the password. The response is the page itself, because the
+/// token can be shown only now.
 pub async fn create_key(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    // The route makes a key without a password, for released clients.
+    // The API route creates a key without a password, for released clients.
     if form.get("password").is_empty() {
         let error = PageError::field("password", "required", "Enter your current password");
         return settled(&visit, &form, "keys", Err(error)).await;

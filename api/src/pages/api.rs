@@ -1,4 +1,4 @@
-//! The interface as pages use it: one request inside the process, and its answer.
+//! The API client of the pages: in-process requests to the router, and their responses.
 
 use std::sync::{Arc, Mutex, OnceLock};
 
@@ -19,7 +19,7 @@ use crate::app::limits::Peer;
 use crate::app::visitor;
 use crate::wire::headers::{NEXT_CURSOR, REQUEST_ID, Tag};
 
-/// The headers of the visitor's request that are sent on. They identify the visitor.
+/// The headers of the visitor's request that are forwarded. They identify the visitor.
 const CARRIED: [HeaderName; 6] = [
     header::COOKIE,
     header::USER_AGENT,
@@ -29,19 +29,19 @@ const CARRIED: [HeaderName; 6] = [
     visitor::FORWARDED_FOR,
 ];
 
-/// A client of the interface that speaks for one visitor.
+/// An API client that acts for one visitor.
 #[derive(Clone)]
 pub struct Api {
     router: Router,
     carried: HeaderMap,
     peer: Option<Peer>,
-    /// Cookies that answers set, to be handed on to the browser.
+    /// Cookies that responses have set, to be forwarded to the browser.
     cookies: Arc<Mutex<Vec<HeaderValue>>>,
     /// The reason why this visitor's form may change nothing.
     barred: Arc<OnceLock<PageError>>,
 }
 
-/// An answer of the interface that is no failure.
+/// A successful API response.
 #[derive(Debug)]
 pub struct Answer {
     pub status: StatusCode,
@@ -50,7 +50,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// Reads the body as `T`. Another shape is a defect of this service, and shown as such.
+    /// Parses the body as `T`. Any other shape is a bug in this service, and is shown as one.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, PageError> {
         serde_json::from_slice(&self.body).map_err(|error| {
             tracing::error!(%error, "a page could not parse an API response");
@@ -62,7 +62,7 @@ impl Answer {
         &self.body
     }
 
-    /// Reads the error of a failed answer.
+    /// Parses the error in a failed response.
     fn error(&self) -> PageError {
         let retry_after = self.headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok());
         PageError::read(self.status, retry_after.and_then(|text| text.parse().ok()), &self.body)
@@ -77,7 +77,7 @@ impl Answer {
 /// Rows of one page, where a list is read whole.
 const ROWS: &str = "100";
 
-/// One request to the interface.
+/// One request to the API.
 pub struct Ask<'a> {
     api: &'a Api,
     method: Method,
@@ -87,7 +87,7 @@ pub struct Ask<'a> {
     key: Option<&'a str>,
     /// The version that the visitor saw.
     version: Option<u64>,
-    /// It counts for the visitor's budget of requests.
+    /// Whether it counts towards the visitor's rate limit.
     is_counted: bool,
 }
 
@@ -104,12 +104,12 @@ impl Api {
         api
     }
 
-    /// Returns a client that speaks for nobody.
+    /// Returns an anonymous client.
     pub fn of_nobody(router: Router) -> Api {
         Api { router, carried: HeaderMap::new(), peer: None, cookies: Arc::default(), barred: Arc::default() }
     }
 
-    /// Returns the same client with a further header in each request.
+    /// Returns the same client with an additional header in each request.
     pub fn with_header(&self, name: HeaderName, value: HeaderValue) -> Api {
         let mut api = self.clone();
         api.carried.insert(name, value);
@@ -167,8 +167,8 @@ impl Api {
         Ok((rows, false))
     }
 
-    /// Writes nothing more for this visitor: each request that could fails with `error`. The page can still show what
-    /// was typed, as after any other refusal.
+    /// Blocks this visitor's writes: every mutating request fails with `error`. The page can still show what was typed,
+    /// as after any other rejection.
     pub fn bar(&self, error: PageError) {
         // The first reason is as good as any later one.
         let _ = self.barred.set(error);
@@ -191,7 +191,7 @@ impl Api {
 }
 
 impl<'a> Ask<'a> {
-    /// Lets the request happen once, however often it is sent with this key.
+    /// Sets the idempotency key, so that the request is executed once however often it is sent.
     pub fn once(mut self, key: &'a str) -> Ask<'a> {
         self.key = (!key.is_empty()).then_some(key);
         self
@@ -203,19 +203,19 @@ impl<'a> Ask<'a> {
         self
     }
 
-    /// Lets the request be refused if the entity has changed since this version.
+    /// Sets `If-Match`, so that the request is rejected if the entity has changed since this version.
     pub fn matching(mut self, version: &str) -> Ask<'a> {
         self.version = version.parse().ok();
         self
     }
 
-    /// Leaves the request out of the visitor's budget. It is one of many that a page sends by itself.
+    /// Exempts the request from the visitor's rate limit. It is one of many that a page sends internally.
     pub fn uncounted(mut self) -> Ask<'a> {
         self.is_counted = false;
         self
     }
 
-    /// Sends it; anything but success is an error.
+    /// Sends the request. Any unsuccessful status is an error.
     pub async fn send(self) -> Result<Answer, PageError> {
         let api = self.api;
         if let Some(error) = api.barred.get().filter(|_| !self.method.is_safe()) {
@@ -240,19 +240,19 @@ impl<'a> Ask<'a> {
         for cookie in parts.headers.get_all(header::SET_COOKIE) {
             api.set_cookie(cookie.clone());
         }
-        // The answer was made in this process: it is whole, and as long as its page bound allows.
+        // The response was produced in this process: it is complete, and bounded by its page size.
         let body = body.collect().await.map_err(|_| PageError::ours())?.to_bytes();
         let answer = Answer { status: parts.status, headers: parts.headers, body };
         if answer.status.is_success() { Ok(answer) } else { Err(answer.error()) }
     }
 
-    /// Sends it and reads the body.
+    /// Sends the request and parses the body.
     pub async fn json<T: DeserializeOwned>(self) -> Result<T, PageError> {
         self.send().await?.json()
     }
 }
 
-/// Reads for certain, or, while nothing can be decided, what this node last knew. The second value tells which.
+/// Makes a linearizable read, or a stale one while the cluster is unavailable. The second value tells which.
 pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Result<Answer, PageError>, bool) {
     match api.get(format!("{path}{}", query(pairs))).send().await {
         Err(error) if error.is_pause() => {

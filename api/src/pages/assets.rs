@@ -1,9 +1,9 @@
-//! The stylesheet, the script and the icon. They are parts of the program. Their addresses are hashes of their content,
-//! so a browser may keep them for ever.
+//! The stylesheet, the script and the icon, embedded in the binary. Their URLs contain content hashes, so a browser may
+//! cache them for ever.
 //!
-//! While a cluster is upgraded, a page of one build may ask a node of another build for its files. That node does not
-//! have them. It sends its own stylesheet, with a mark in it, and a script that asks again, and no browser may cache
-//! these. Both lead to the files of the page's own build as soon as a node that has them answers.
+//! During a rolling upgrade, a page of one build may request its files from a node of another build, which does not
+//! have them. That node sends its own stylesheet with a marker, and a script that retries; neither may be cached. Both
+//! lead to the files of the page's own build as soon as a node that has them responds.
 
 use std::sync::OnceLock;
 
@@ -36,11 +36,10 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/holdfast.js"),
     include_str!("../../assets/import.js"),
 ];
-/// The script that is sent in place of another build's, and the placeholder in it for the address of this build's
-/// script.
+/// The script that is sent in place of another build's, and the placeholder in it for the URL of this build's script.
 const AGAIN: &str = include_str!("../../assets/again.js");
 const OWN: &str = "/assets/own.js";
-/// The mark in a stylesheet that was sent in place of one of another build.
+/// The marker in a stylesheet that was sent in place of one of another build.
 const MARK: &str = ":root{--other-build:1}";
 
 /// The display font, under the licence in `assets/fonts/OFL.txt`. The stylesheet names it, so another font needs another
@@ -65,7 +64,7 @@ pub struct Asset {
 impl Asset {
     fn new(content: String, extension: &str, content_type: &'static str) -> Asset {
         let path = format!("/assets/{:016x}.{extension}", xxh3_64(content.as_bytes()));
-        // Made once a process, for its whole life.
+        // Created once per process, and never freed.
         Asset { path: path.leak(), content: content.leak(), content_type }
     }
 }
@@ -145,7 +144,7 @@ fn without_types(line: &str) -> String {
     left.trim().to_string()
 }
 
-/// Returns a stylesheet without comments and unneeded blanks.
+/// Returns a stylesheet without comments and unneeded whitespace.
 fn small_css(css: &str) -> String {
     let mut small = without_comments(&[css]);
     let blanks =

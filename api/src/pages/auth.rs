@@ -1,5 +1,5 @@
-//! Signing up, in and out, and the pages of mailed links. After the sign-in, visitors return to the page that they came
-//! from. If they were buying or joining a line, that is carried out.
+//! Signing up, in and out, and the pages of emailed links. After the sign-in, visitors return to the page that they
+//! came from. If they were buying or joining a line, that action is completed.
 
 use askama::Template;
 use axum::extract::{Path, Query, State};
@@ -86,7 +86,7 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
     // The API rejects an empty password, together with whatever is wrong with the address.
     let password = Some(form.raw("password")).filter(|password| !(is_new && is_too_short(password)));
     let body = json!({ "email": form.get("email"), "password": password.unwrap_or_default() });
-    // Another site may have made a form without a valid token.
+    // A form without a valid token may have been forged by another site.
     let wish = Wish::carried(form).filter(|_| !visit.api.is_barred());
     match visit.api.post(path, body).send().await {
         Ok(answer) => match wish {
@@ -102,12 +102,12 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
     }
 }
 
-/// Carries out what waited for the sign-in, as if its button had been pressed now.
+/// Performs the action that waited for the sign-in, as if its button had been pressed now.
 async fn carry_out(pages: &Pages, parts: Parts, signed_in: &Answer, wish: Wish) -> Result<Response, PageError> {
     let set_cookie = signed_in.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
     let visit = Visit::after_sign_in(pages, parts, set_cookie, &wish.path()).await?;
     let Wish { origin, button } = wish;
-    // If nothing can be decided now, the failure's page offers to send the button's form again.
+    // If the cluster is unavailable, the error page offers to resubmit the button's form.
     let _ = visit.sent.set(button.fields().clone());
     let made = match origin {
         Origin::Ticket(id) => tickets::lock(visit.clone(), id, button).await,
@@ -152,7 +152,7 @@ pub async fn forgot(visit: Visit) -> Result<Response, PageError> {
     ok(&ForgotPage { chrome: Chrome::new(&visit, "signin"), sheet: Sheet::default(), sent: false })
 }
 
-/// `POST /auth/forgot`: the same answer whether there is such an account or not.
+/// `POST /auth/forgot`: the same response whether there is such an account or not.
 pub async fn forgotten(visit: Visit, form: Form) -> Result<Response, PageError> {
     let chrome = Chrome::new(&visit, "signin");
     match visit.api.post("/api/users/reset", json!({ "email": form.get("email") })).send().await {
@@ -172,7 +172,7 @@ struct ResetPage {
     token: String,
 }
 
-/// `GET /auth/reset?token=`: the page of a mailed link, which asks for a new password.
+/// `GET /auth/reset?token=`: returns the page of an emailed link, which asks for a new password.
 pub async fn reset(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let token = Link::of(&uri).token;
     ok(&ResetPage { chrome: Chrome::new(&visit, "signin"), sheet: Sheet::default(), token })
@@ -201,7 +201,7 @@ struct ConfirmAddressPage {
     done: bool,
 }
 
-/// `GET /auth/verify?token=`: asks for one click, because mail scanners follow every link.
+/// `GET /auth/verify?token=`: asks for one click, because email scanners follow every link.
 pub async fn confirm_address(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let token = Link::of(&uri).token;
     let chrome = Chrome::new(&visit, "account");

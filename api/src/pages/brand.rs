@@ -45,7 +45,7 @@ impl Default for Brand {
 }
 
 impl Brand {
-    /// Returns the brand from this node's cache. No page fails for it: the last one stays if it cannot be read.
+    /// Returns the brand from this node's cache. If it cannot be read, the previous one is used, so no page fails.
     pub async fn current(pages: &Pages) -> Arc<Brand> {
         let read = |last: Option<Arc<Brand>>| async move {
             let api = Api::of_nobody(pages.api.clone());
@@ -66,7 +66,7 @@ pub fn routes() -> Router {
     Router::new().route("/brand/{name}", get(stylesheet))
 }
 
-/// `GET /brand/{light}-{dark}.css`: the path has both colours, so any node can serve it and browsers can keep it.
+/// `GET /brand/{light}-{dark}.css`: the path has both colours, so any node can serve it and browsers can cache it.
 async fn stylesheet(Path(name): Path<String>) -> Response {
     let colours = name.strip_suffix(".css").and_then(|name| name.split_once('-'));
     let Some((Ok(light), Ok(dark))) = colours.map(|(light, dark)| (light.parse::<Colour>(), dark.parse::<Colour>()))

@@ -1,4 +1,5 @@
-//! A value that is the same for all visitors and expensive to read. A node reads it once in a while, however many come.
+//! A cache for a value that is the same for all visitors and expensive to read. A node refreshes it periodically,
+//! however many visitors there are.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -9,7 +10,7 @@ use tokio::time::Instant;
 
 use super::error::PageError;
 
-/// The shortest lifetime of a value.
+/// The minimum lifetime of a value.
 const LIFETIME_MIN: Duration = Duration::from_secs(1);
 /// A value lives this many times as long as it took to read, so reading takes a bounded share of the time.
 const LIFETIME_PER_READ: u32 = 20;
@@ -40,7 +41,7 @@ impl<T> Cached<T> {
         Ok(value)
     }
 
-    /// Lets the value expire, after a change by this node's own visitor.
+    /// Invalidates the value, after a change through this node.
     pub async fn expire(&self) {
         if let Some((expires, _)) = self.0.lock().await.as_mut() {
             *expires = Instant::now();

@@ -1,5 +1,6 @@
 //! All shows that the front page can list. Counts, filters and the dates of a production are exact because they come
-//! from the whole list. A short list is read for each page; a long one is cached, so that it is read once for all.
+//! from the whole list. A short list is read for each page; a long one is cached, so that it is read once for all
+//! visitors.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -17,7 +18,7 @@ const PAGES_MAX: usize = 200;
 /// A show, with what the filters compare.
 pub struct Entry {
     pub show: Show,
-    /// `2027-07-25`, by the calendar of the venue.
+    /// `2027-07-25`, in the venue's time zone.
     pub day: String,
     /// Without case and accents.
     city: String,
@@ -43,12 +44,13 @@ pub struct Catalogue {
     pub entries: Vec<Entry>,
     /// There are more shows than these.
     pub is_cut: bool,
-    /// It may be stale, because the cluster cannot decide anything.
+    /// The list may be stale, because the cluster is unavailable.
     pub paused: bool,
 }
 
 impl Catalogue {
-    /// Returns the shows that the API finds for `search`. `None` in a cluster without shows. `public` speaks for nobody.
+    /// Returns the shows that the API finds for `search`. `None` in a cluster without shows. `public` is an anonymous
+    /// client.
     pub async fn of(
         api: &Api,
         public: &Api,

@@ -1,4 +1,4 @@
-//! What a buyer reads beside the sum before paying: the event once, the seats in one line, the seller and the refund
+//! What a buyer sees next to the total before paying: the event once, the seats in one line, the seller and the refund
 //! rule.
 
 use super::money;

@@ -1,4 +1,4 @@
-//! The frame of every page: the layout's data, the headers that keep a page to itself, and the pages of failures.
+//! The frame of every page: the layout's data, the security headers, and the error pages.
 
 use askama::Template;
 use axum::body::Body;
@@ -19,7 +19,7 @@ use super::{assets, when};
 use crate::app::card_form::Policy;
 use crate::extract::csrf;
 
-/// Allows the files of this site alone, no script or style inside a page, and no frame around it. The page with the
+/// The Content-Security-Policy: only this site's files, no inline script or style, and no framing. The page with the
 /// provider's card form has another policy.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; \
     font-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
@@ -31,7 +31,7 @@ pub struct Chrome {
     visit: Visit,
     /// The entry of the navigation that this page belongs to.
     here: &'static str,
-    /// The ledger cannot decide at the moment. The page may be old, and nothing can be bought.
+    /// The cluster is unavailable. The page may be stale, and nothing can be bought.
     pub paused: bool,
 }
 
@@ -77,7 +77,7 @@ impl Chrome {
         &self.visit.reminders
     }
 
-    /// Returns the address of this page, without its query.
+    /// Returns the URL of this page, without its query.
     pub fn path(&self) -> &str {
         self.visit.page().split('?').next().unwrap_or_default()
     }
@@ -115,29 +115,29 @@ impl Chrome {
         assets::icon().path
     }
 
-    /// Returns whether the page answers a form. A request for its address may bring other content.
+    /// Returns whether the page is the response to a form. A `GET` of its URL may return other content.
     pub fn is_answer(&self) -> bool {
         !self.visit.method.is_safe()
     }
 
-    /// Returns the address of the page, if this answer to a form has another one. There it can be reloaded.
+    /// Returns the page's own URL, at which it can be reloaded, if this response to a form has a different one.
     pub fn moved(&self) -> Option<&str> {
         let page = self.visit.page();
         (page != self.visit.path).then_some(page)
     }
 
-    /// Returns the address of the sign-in that leads back to this page.
+    /// Returns the URL of the sign-in that leads back to this page.
     pub fn sign_in(&self) -> String {
         self.visit.way_back()
     }
 
-    /// Returns the address of the sign-up that leads back to this page.
+    /// Returns the URL of the sign-up that leads back to this page.
     pub fn sign_up(&self) -> String {
         self.visit.way_back().replacen("signin", "signup", 1)
     }
 }
 
-/// Answers with a page and this status.
+/// Responds with a page and this status.
 pub fn page(status: StatusCode, template: &impl Template) -> Result<Response, PageError> {
     let html = template.render().map_err(|error| {
         tracing::error!(%error, "a page could not be rendered");
@@ -152,7 +152,7 @@ pub fn ok(template: &impl Template) -> Result<Response, PageError> {
     page(StatusCode::OK, template)
 }
 
-/// Turns failures into pages, and adds the headers of every page. This is the outermost layer.
+/// Turns errors into pages, and adds the headers of every page. This is the pages' outermost middleware.
 pub async fn finish(State(pages): State<Pages>, request: Request, next: Next) -> Response {
     Locale::of(request.headers()).scope(finished(pages, request, next)).await
 }
@@ -178,19 +178,19 @@ async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("same-origin"));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert("cross-origin-opener-policy", HeaderValue::from_static(opener));
-    // A page shows one visitor's state of this moment.
+    // A page shows one visitor's current state, so it must not be cached.
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     response
 }
 
-/// Returns whether a failure's page keeps this header of the failed answer: cookies, the rate limit, the request's id,
-/// and the time of a retry.
+/// Returns whether an error page keeps this header of the failed response: cookies, the rate limit, the request id, and
+/// `Retry-After`.
 fn is_kept(name: &http::HeaderName) -> bool {
     let name = name.as_str();
     name == "set-cookie" || name == "retry-after" || name == "x-request-id" || name.starts_with("ratelimit")
 }
 
-/// Takes the error out of a response, which carries it or is its JSON.
+/// Extracts the error from a response's extensions or its JSON body.
 async fn take_error(mut response: Response) -> (Response, Option<PageError>) {
     if let Some(error) = response.extensions_mut().remove::<PageError>() {
         return (response, Some(error));
@@ -218,22 +218,22 @@ struct FailurePage<'a> {
     error: &'a PageError,
     title: &'a str,
     lead: String,
-    /// The page comes as soon as the service can answer.
+    /// The page reloads until the service is available.
     waits: bool,
     /// The page of the form that failed.
     back: Option<&'a str>,
-    /// The fields of a form that nobody has decided about. Sent again as they are, they happen at most once.
+    /// The fields of a form whose outcome is unknown. Resubmitted unchanged, it is executed at most once.
     unsent: Vec<(&'a str, &'a str)>,
 }
 
 impl FailurePage<'_> {
-    /// Returns the address that the form was sent to.
+    /// Returns the URL that the form was sent to.
     fn action(&self) -> &str {
         &self.chrome.visit.path
     }
 }
 
-/// Returns the page of a failure, or leads to the sign-in.
+/// Returns the error page, or redirects to the sign-in.
 fn failure(visit: &Visit, error: &PageError) -> Response {
     if error.wants_sign_in() {
         return go(&visit.way_back());
@@ -242,7 +242,7 @@ fn failure(visit: &Visit, error: &PageError) -> Response {
     let waits = error.is_pause() && visit.method.is_safe();
     let back = (!visit.method.is_safe()).then(|| visit.page());
     let unsent = if error.is_passing() { unsent(visit) } else { Vec::new() };
-    // The failure's page already describes the error.
+    // The error page already describes the error.
     let chrome = Chrome { paused: false, ..Chrome::new(visit, "") };
     let page_ = FailurePage { chrome, error, title, lead, waits, back, unsent };
     let mut response = page(status, &page_).unwrap_or_else(|_| status.into_response());
@@ -262,7 +262,7 @@ fn unsent(visit: &Visit) -> Vec<(&str, &str)> {
     fields.map(|(name, value)| (name.as_str(), value.as_str())).collect()
 }
 
-/// Returns the status, the heading and the first sentence of a failure's page.
+/// Returns the status, the heading and the first sentence of an error page.
 fn words(error: &PageError) -> (StatusCode, &'static str, String) {
     let wait = || error.retry_after_s.map_or("a moment".to_string(), when::duration);
     match (error.status, error.code()) {

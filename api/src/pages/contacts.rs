@@ -8,7 +8,7 @@ use crate::app::Settings;
 /// The addresses that an operator has set.
 #[derive(Clone, Default)]
 pub struct Contacts {
-    /// An e-mail address or a page.
+    /// An email address or the URL of a page.
     help_address: Option<String>,
     terms_url: Option<String>,
 }
@@ -22,13 +22,13 @@ impl Contacts {
     pub fn help(&self) -> Option<String> {
         let address = self.help_address.as_ref()?;
         Some(match mailbox(address) {
-            // Some marks that a mailbox may have end the address of a link.
+            // Some characters that are valid in a mailbox would end the address in a `mailto:` link.
             Some((local, domain)) => format!("mailto:{}@{domain}", encoded(local)),
             None => address.clone(),
         })
     }
 
-    /// Returns the same link for an order. A mail that it opens names the order.
+    /// Returns the same link for an order. An email that it opens names the order.
     pub fn help_with(&self, order_number: &str) -> Option<String> {
         let link = self.help()?;
         let is_mail = link.starts_with("mailto:");
@@ -46,7 +46,7 @@ impl Contacts {
     }
 }
 
-/// Returns the two parts of an e-mail address; `None` for a page.
+/// Returns the two parts of an email address; `None` for a page.
 fn mailbox(address: &str) -> Option<(&str, &str)> {
     if address.starts_with("https://") { None } else { address.rsplit_once('@') }
 }

@@ -1,4 +1,4 @@
-//! A failure, for the page that has to report it.
+//! An error, for the page that has to report it.
 
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
@@ -23,7 +23,7 @@ pub struct Complaint {
     pub code: String,
 }
 
-/// A failure of the interface, or of a page.
+/// An error of the API, or of a page.
 #[derive(Debug, Clone)]
 pub struct PageError {
     pub status: StatusCode,
@@ -34,7 +34,7 @@ pub struct PageError {
 }
 
 impl PageError {
-    /// Reads the error from the body of a failed answer.
+    /// Parses the error in the body of a failed response.
     pub fn read(status: StatusCode, retry_after_s: Option<u64>, body: &[u8]) -> PageError {
         let members: Map<String, Value> = serde_json::from_slice(body).unwrap_or_default();
         let errors = members.get("errors").cloned().unwrap_or_default();
@@ -54,7 +54,7 @@ impl PageError {
         PageError::new(StatusCode::NOT_FOUND, "no_page", "There is no such page")
     }
 
-    /// Returns a 500: a defect of this service.
+    /// Returns a 500: a bug in this service.
     pub fn ours() -> PageError {
         PageError::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Something of ours broke")
     }
@@ -82,7 +82,7 @@ impl PageError {
     }
 
     /// Returns the same error for a browser that sent no cookie. It has lost its cookies, for example by a restart, or
-    /// it refuses them.
+    /// it rejects them.
     pub fn without_cookies() -> PageError {
         let message = "Your browser sent no cookie with this form, so we cannot tell that it comes from you. Nothing was done. Send \
                        it again. If that does not help, allow cookies for this site in your browser's settings.";
@@ -117,7 +117,7 @@ impl PageError {
         self.complaints.first().map_or("", |complaint| &complaint.message)
     }
 
-    /// Returns a further member of the body, as text.
+    /// Returns an extension member of the body, as text.
     pub fn member(&self, name: &str) -> Option<String> {
         match self.members.get(name)? {
             Value::String(text) => Some(text.clone()),
@@ -126,20 +126,20 @@ impl PageError {
         }
     }
 
-    /// Returns a further member of the body, if it is a `T`.
+    /// Returns an extension member of the body, if it is a `T`.
     pub fn member_as<T: DeserializeOwned>(&self, name: &str) -> Option<T> {
         T::deserialize(self.members.get(name)?).ok()
     }
 
-    /// Returns whether the visitor can mend it on the page that they came from. Errors of their account or of this
-    /// service are not of this kind.
+    /// Returns whether the visitor can fix the error on the page that they came from. Errors of their account or of
+    /// this service are not of this kind.
     pub fn is_mendable(&self) -> bool {
         let elsewhere = matches!(self.status.as_u16(), 401 | 403 | 404 | 408 | 413 | 429);
         let is_explained = self.is_out_of_date() || NEEDS_MORE_OF_ACCOUNT.contains(&self.code());
         is_explained || self.status.is_client_error() && !elsewhere && self.code() != "malformed_id"
     }
 
-    /// Returns whether the form was refused only because it is out of date. The form on the new page is accepted.
+    /// Returns whether the form was rejected only because it is out of date. The form on the new page is accepted.
     pub fn is_out_of_date(&self) -> bool {
         self.code() == OUT_OF_DATE
     }
@@ -149,12 +149,12 @@ impl PageError {
         self.status == StatusCode::UNAUTHORIZED && self.code() != "not_owner"
     }
 
-    /// Returns whether the ledger cannot decide at the moment.
+    /// Returns whether the cluster is unavailable.
     pub fn is_pause(&self) -> bool {
         self.status == StatusCode::SERVICE_UNAVAILABLE
     }
 
-    /// Returns whether the same request may succeed in a moment.
+    /// Returns whether the error is transient, so that a retry may succeed.
     pub fn is_passing(&self) -> bool {
         self.is_pause() || self.status == StatusCode::TOO_MANY_REQUESTS
     }
@@ -167,7 +167,7 @@ impl From<&ApiError> for PageError {
 }
 
 impl IntoResponse for PageError {
-    /// Returns an empty response with the error. The layer that knows the visitor turns it into a page.
+    /// Returns an empty response with the error. The middleware that knows the visitor turns it into a page.
     fn into_response(self) -> Response {
         let mut response = self.status.into_response();
         response.extensions_mut().insert(self);

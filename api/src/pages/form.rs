@@ -1,4 +1,4 @@
-//! Forms: the fields that were sent, and the form that is shown again if they were refused.
+//! Forms: the fields that were sent, and the form that is shown again if they were rejected.
 
 use std::sync::Arc;
 
@@ -18,9 +18,9 @@ use crate::extract::body::{self, BODY_BYTES_MAX};
 use crate::extract::csrf;
 use crate::extract::session::Identity;
 
-/// The longest address that carries what was typed, in bytes.
+/// The longest URL that carries what was typed, in bytes.
 const CARRIED_BYTES_MAX: usize = 6_000;
-/// The field by which such an address is recognised.
+/// The field by which such a URL is recognised.
 pub const KEPT: &str = "kept";
 /// Its value if the visitor has typed the others.
 pub const TYPED: &str = "1";
@@ -33,7 +33,7 @@ pub const FILE: &str = "file";
 pub struct Form<const MAX: usize = BODY_BYTES_MAX>(Fields);
 
 impl<const MAX: usize> Form<MAX> {
-    /// Returns the first field of this name without blanks around it; empty if there is none.
+    /// Returns the first field of this name, trimmed; empty if there is none.
     pub fn get(&self, name: &str) -> &str {
         self.raw(name).trim()
     }
@@ -86,8 +86,8 @@ impl<const MAX: usize> Form<MAX> {
         Sheet { complaints: error.complaints.clone(), ..sheet }
     }
 
-    /// Returns the address of `page` with these fields in it, so that they are there again after a sign-in. Leaves them
-    /// out if they are too long for an address.
+    /// Returns the URL of `page` with these fields in it, so that they are there again after a sign-in. Leaves them out
+    /// if they are too long for a URL.
     pub fn carried_to(&self, page: &str, fields: &[&str]) -> String {
         let carried = self.0.iter().filter(|(name, _)| fields.contains(&name.as_str()));
         let mut pairs: Vec<(&str, &str)> = carried.map(|(name, value)| (name.as_str(), value.trim())).collect();
@@ -162,14 +162,14 @@ pub struct Sheet {
 }
 
 impl Sheet {
-    /// Returns the form whose fields are in the page's address; `None` if there are none.
+    /// Returns the form whose fields are in the page's URL; `None` if there are none.
     pub fn carried(uri: &Uri) -> Option<Sheet> {
         let Query(values) = Query::<Vec<(String, String)>>::try_from_uri(uri).ok()?;
         let complaints = Vec::new();
         values.iter().any(|(name, _)| name == KEPT).then_some(Sheet { values, complaints })
     }
 
-    /// Names the saved value beside each field that differs from it.
+    /// Shows the saved value next to each field that differs from it.
     pub fn complain_of_changes(&mut self, saved: &Sheet, fields: &[&str]) {
         for name in fields {
             if self.value(name) == saved.value(name) {
@@ -233,7 +233,7 @@ impl Sheet {
     }
 }
 
-/// Returns a key with which a form's request happens once, however often it is sent.
+/// Returns a new idempotency key for a form.
 pub fn fresh_key() -> String {
     format!("page-{:016x}{:016x}", rand::random::<u64>(), rand::random::<u64>())
 }

@@ -17,7 +17,7 @@ use super::password::{with_new_password, with_our_words};
 use super::visit::{Visit, go, safe_next};
 
 /// Lets `act` handle a form, for a new guest if the visitor is anonymous. They stay anonymous if the cluster has no
-/// guests yet, or if their network address has made too many.
+/// guests yet, or if their IP address has created too many.
 pub async fn if_needed<F>(parts: Parts, visit: Visit, form: Form, act: impl FnOnce(Visit, Form) -> F) -> Response
 where
     F: Future<Output = Result<Response, PageError>>,
@@ -26,7 +26,7 @@ where
         Ok(guest) => guest.unwrap_or(visit),
         Err(error) => return error.into_response(),
     };
-    // If nothing can be decided now, the failure's page offers to send the form again.
+    // If the cluster is unavailable, the error page offers to resubmit the form.
     if !visit.api.is_barred() {
         let _ = visit.sent.set(form.fields().clone());
     }

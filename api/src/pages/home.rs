@@ -35,7 +35,7 @@ struct Search {
     max_price: String,
     currency: String,
     city: String,
-    /// The first and the last day, by the calendar of each venue: `2027-07-25`.
+    /// The first and the last day, in each venue's time zone: `2027-07-25`.
     from: String,
     until: String,
     /// The position in the list of tickets, which follows the shows.

@@ -1,4 +1,4 @@
-//! The visitor's conventions for dates and numbers, from `Accept-Language`. The words of the pages are English for all.
+//! The visitor's conventions for dates and numbers, from `Accept-Language`. The text of the pages is always English.
 //!
 //! The locale belongs to the task that serves the request, so that every time and amount follows it. Values that are
 //! cached for all visitors must therefore hold no formatted text.

@@ -13,7 +13,7 @@ const REQUESTS_MAX: usize = 40;
 
 pub struct LooseTickets {
     pub tickets: Vec<Ticket>,
-    /// Where further ones may be.
+    /// The cursor from which more may be found.
     pub cursor: Option<String>,
 }
 

@@ -1,14 +1,14 @@
 //! The pages: what buyers, sellers and operators see in a browser.
 //!
-//! A page is a client of the interface beside it. Its handler sends requests to the same router that programs use,
-//! inside the process, with the visitor's cookie, and renders the JSON that comes back. So a page can do and is refused
-//! the same as REST. Forms post to routes of pages, which answer with 303, or show the form again with each complaint
-//! beside its field. The address of a form leads to the form's page when it is opened.
+//! A page is an in-process client of the API. Its handler sends requests to the same router that API clients use, with
+//! the visitor's cookie, and renders the JSON responses. So a page has exactly the API's permissions and rejections.
+//! Forms post to page routes, which respond with 303, or show the form again with each error next to its field. A `GET`
+//! of a form's action URL redirects to the form's page.
 //!
-//! Every page is whole without JavaScript. The script adds countdowns, live changes and dialogs; `assets/holdfast.js`
-//! lists the marks by which it knows the templates.
+//! Every page works without JavaScript. The script adds countdowns, live updates and dialogs; `assets/holdfast.js`
+//! lists the markers by which it finds elements in the templates.
 //!
-//! No page asks the ledger anything itself.
+//! No page reads the ledger directly.
 
 mod account;
 mod api;
@@ -70,8 +70,8 @@ use self::state::Pages;
 use crate::app::App;
 use crate::middleware;
 
-/// Returns the pages, in front of the interface that they are clients of. They also answer browsers that ask for an
-/// unknown path.
+/// Returns the pages, in front of the API that they are clients of. They also handle browsers' requests for unknown
+/// paths.
 pub fn around(api: Router, app: App) -> Router {
     let pages = Pages { api: api.clone(), app: app.clone(), caches: Arc::default() };
     let routes = Router::new()
@@ -114,7 +114,7 @@ pub fn around(api: Router, app: App) -> Router {
         .fallback(fallback)
 }
 
-/// Returns whether a request for an unknown path comes from a browser rather than from a program.
+/// Returns whether a request for an unknown path comes from a browser rather than from an API client.
 fn wants_page(request: &Request) -> bool {
     let path = request.uri().path();
     let of_programs = path.starts_with("/api/") || path == "/api" || path.starts_with("/.well-known/");
@@ -197,13 +197,13 @@ fn accounts() -> Router<Pages> {
         .route("/operator/claim", get(account::claim).post(account::claimed))
 }
 
-/// Answers requests for an unknown path.
+/// Handles requests for an unknown path.
 async fn no_page(State(_): State<Pages>) -> PageError {
     PageError::no_page()
 }
 
-/// Answers methods that a path does not take. A path that takes a form alone leads to the form's page. So visitors can
-/// open and reload the address that a form left behind.
+/// Handles methods that a path does not support. A path that only accepts a form redirects to the form's page, so
+/// visitors can open and reload the URL that a submission left in the address bar.
 async fn no_method(State(_): State<Pages>, method: Method, uri: Uri) -> Response {
     let page = visit::form_page(uri.path());
     if [Method::GET, Method::HEAD].contains(&method) && page != uri.path() {

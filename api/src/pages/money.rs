@@ -1,4 +1,4 @@
-//! Amounts and counts as people read them.
+//! Formats amounts and counts for display.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,7 +10,7 @@ use serde_json::Number;
 
 use super::locale::Locale;
 
-/// An amount as the interface writes it: a JSON number with no more decimals than it needs.
+/// An amount as the API writes it: a JSON number with no more decimals than it needs.
 #[derive(Debug, Clone, Deserialize)]
 pub struct Amount(Number);
 
@@ -20,12 +20,12 @@ impl Amount {
         shown(&self.plain(currency), currency)
     }
 
-    /// Returns the exact price, or `None` if this is no amount of the currency.
+    /// Returns the exact price, or `None` if this is not a valid amount in the currency.
     pub fn exact(&self, currency: &str) -> Option<Price> {
         Some(Price { minor: self.minor(currency)?, currency: currency.parse().ok()? })
     }
 
-    /// Returns the amount in the currency's minor units, or `None` if this is no amount of the currency.
+    /// Returns the amount in the currency's minor units, or `None` if this is not a valid amount in the currency.
     pub fn minor(&self, currency: &str) -> Option<u64> {
         self.0.to_string().parse::<Decimal>().ok()?.to_minor(currency.parse().ok()?).ok()
     }
@@ -109,7 +109,7 @@ fn in_groups(digits: &str) -> String {
     grouped
 }
 
-/// A number that people read, not one that names something.
+/// A count that is displayed with digit grouping, unlike an identifier.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 pub struct Count(pub u64);
 

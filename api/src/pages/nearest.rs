@@ -11,7 +11,7 @@ const SHOWN_MAX: usize = 3;
 /// The distance between two rows or seats whose names have no order.
 const FAR: u64 = u64::MAX;
 
-/// Returns the nearest tickets of the same open show that the visitor can buy. Without them, the page is still true.
+/// Returns the nearest tickets of the same open show that the visitor can buy. The page works without them.
 pub async fn found(visit: &Visit, to: &Ticket) -> Vec<Ticket> {
     let Some(stock) = stock(visit, to).await else { return Vec::new() };
     let others = stock.tickets().iter().filter(|ticket| ticket.id != to.id && !visit.is(&ticket.user_id));

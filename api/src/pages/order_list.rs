@@ -86,7 +86,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let further = !cursor.is_empty();
     let places = match further {
         true => Vec::new(),
-        // Without the lines, the page is still true.
+        // The page works without the lines.
         false => visit.api.get("/api/line?consistency=stale").json().await.unwrap_or_default(),
     };
     let waiting = if further { Vec::new() } else { Waiting::all(&visit.api).await };

@@ -21,12 +21,12 @@ use super::views::{Change, Order, Payment, Unchanged, decline_words};
 use super::visit::{Visit, go};
 use crate::app::card_form::CardForm;
 
-/// The query of the order's page that leads on to the bank.
+/// The query that makes the order's page redirect to the 3-D Secure challenge.
 const TO_BANK: &str = "to=bank";
-/// The parameter that Stripe adds to the address when the buyer comes back from their bank.
+/// The parameter that Stripe adds to the URL when the buyer returns from a 3-D Secure challenge.
 const FROM_BANK: &str = "payment_intent=";
 
-/// A card of the sandbox bank, to try with.
+/// A test card of the sandbox provider.
 struct TestCard {
     token: &'static str,
     name: &'static str,
@@ -62,11 +62,11 @@ struct OrderPage {
     key: String,
     /// The number of seconds after which browsers without our script reload the page.
     refresh_s: Option<u64>,
-    /// Whether the page redirects to the bank, even in browsers without our script.
+    /// Whether the page redirects to the 3-D Secure challenge, even in browsers without our script.
     leads_on: bool,
-    /// The buyer has just answered at their bank, and the answer is on its way.
+    /// The buyer has just completed the 3-D Secure challenge, and the result is pending.
     has_answered: bool,
-    /// The cluster keeps requests for refunds.
+    /// The cluster version supports refund requests.
     takes_requests: bool,
     /// The rule for refunds, in words.
     refund_rule: String,
@@ -74,7 +74,7 @@ struct OrderPage {
 }
 
 impl OrderPage {
-    /// Returns the bank's reason for the last decline.
+    /// Returns the reason for the last decline.
     fn decline(&self) -> &'static str {
         let declined = self.payment.as_ref().filter(|payment| payment.status == PaymentStatus::Declined);
         declined.map_or("", Payment::reason)
@@ -92,13 +92,13 @@ impl OrderPage {
         self.payment.as_ref().and_then(|payment| payment.attempts_left).unwrap_or_default()
     }
 
-    /// Returns the page on which the buyer confirms the payment at their bank.
+    /// Returns the URL of the 3-D Secure challenge.
     fn bank_page(&self) -> Option<&str> {
         let action = self.payment.as_ref()?.next_action.as_ref().filter(|_| !self.has_answered);
         action.map(|action| action.url.as_str())
     }
 
-    /// Returns for how many more seconds the bank's answer is not late.
+    /// Returns the seconds until the pending authorisation is treated as late.
     fn bank_has_s(&self) -> u64 {
         self.order.bank_has_s(self.payment.as_ref())
     }
@@ -133,8 +133,8 @@ impl OrderPage {
         self.chrome.contacts().help_with(&self.order.number())
     }
 
-    /// Returns whether all money was refunded. The status of an order that was refunded before version 2 of the cluster
-    /// does not show this, but its payment does.
+    /// Returns whether all money was refunded. The status of an order that was refunded before cluster version 2 does
+    /// not show this, but its payment does.
     fn is_refunded(&self) -> bool {
         self.order.is_refunded() || (self.has_payment(PaymentStatus::Refunded) && self.order.refunds.is_empty())
     }
@@ -157,7 +157,7 @@ impl OrderPage {
         self.refund() == Some(RefundStatus::Failed)
     }
 
-    /// Returns whether the bank ended the payment after the order was complete, and before the money was taken.
+    /// Returns whether the authorisation was cancelled after the order completed and before the capture.
     fn has_lapsed(&self) -> bool {
         self.order.is_declined() && self.has_payment(PaymentStatus::Voided)
     }
@@ -195,7 +195,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
     let (order, paused) = read_or_stale(&visit.api, &path, &[]).await;
     let order: Order = order?.json()?;
     let freshness = if paused { "?consistency=stale" } else { "" };
-    // The rest adds to the page; without it the page is still true.
+    // The rest is optional: the page works without it.
     let payment = match &order.payment_id {
         Some(payment) => visit.api.get(format!("/api/payments/{}{freshness}", encoded(payment))).json().await.ok(),
         None => None,
@@ -249,9 +249,9 @@ struct ChangedTicket {
     before: Unchanged,
 }
 
-/// `POST /orders/{id}/pay`: pays for the order, or confirms a free one. The order's page shows the bank's answer, and
-/// redirects to the bank if it wants to ask the buyer. Some browsers refuse a redirect from a form straight to another
-/// site.
+/// `POST /orders/{id}/pay`: pays for the order, or confirms a free one. The order's page shows the result, and
+/// redirects to the 3-D Secure challenge if there is one. Some browsers block a redirect from a form straight to
+/// another site.
 pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let mut body = json!({ "orderId": id });
     if form.get("free").is_empty() {
@@ -312,7 +312,7 @@ pub async fn cancel(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Res
     settled(&visit, &id, done.map(|_| "cancelled")).await
 }
 
-/// `POST /orders/{id}/refund-request`: asks for the money back.
+/// `POST /orders/{id}/refund-request`: requests a refund.
 pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.buyer()?;
     match super::refund_requests::ask(&visit, &id, &form).await {
@@ -321,7 +321,7 @@ pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Res
         Err(error) if error.is_mendable() => {
             let mut order = found(&visit, &id, "").await?;
             order.sheet = form.refused(&error);
-            // A complaint about the reason stands beside it.
+            // An error about the reason is shown next to that field.
             if order.sheet.error("reason").is_empty() {
                 order.alert = refusal_words(&error);
             }

@@ -1,10 +1,11 @@
-//! New passwords: the pages' rule for them, and the words of their errors.
+//! New passwords: the pages' rule for them, and their error messages.
 
 use super::api::{Answer, Ask};
 use super::error::PageError;
 use super::form::Form;
 
-/// The shortest new password that the pages accept. The API accepts 4 characters, for the original's clients.
+/// The shortest new password that the pages accept. The API accepts 4 characters, for the original application's
+/// clients.
 const PASSWORD_CHARACTERS_MIN: usize = 8;
 const PASSWORD_RULE: &str = "Use 8 to 128 characters.";
 
@@ -20,7 +21,7 @@ pub async fn with_new_password(form: &Form, name: &str, request: Ask<'_>) -> Res
     request.send().await
 }
 
-/// Replaces complaints that have the words of the original application. Its limit for passwords was lower.
+/// Replaces the original application's error messages. Its limit for passwords was lower.
 pub fn with_our_words(mut error: PageError) -> PageError {
     for complaint in &mut error.complaints {
         if complaint.code == "email_in_use" {

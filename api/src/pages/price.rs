@@ -66,7 +66,7 @@ struct Typed {
     currency: String,
 }
 
-/// `GET /sell/price`: a price in words, for the page's script while the seller types it.
+/// `GET /sell/price`: returns a price in words, for the page's script while the seller types it.
 pub async fn say(uri: Uri) -> Response {
     let Query(typed) = Query::<Typed>::try_from_uri(&uri).unwrap_or_default();
     let currency = typed.currency.parse().unwrap_or(Currency::USD);

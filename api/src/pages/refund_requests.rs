@@ -1,4 +1,4 @@
-//! Requests for a refund: what the buyer's form sends, and the page on which a seller answers.
+//! Refund requests: what the buyer's form sends, and the page on which a seller decides.
 
 use askama::Template;
 use axum::Router;

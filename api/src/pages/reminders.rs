@@ -1,8 +1,8 @@
 //! The bars on top of every page: tickets that the visitor has locked, their turn, the lists and lines in which they
 //! wait, and their tickets on the day of a show.
 //!
-//! They are read from this node's own state, so they cost the cluster nothing and are there while nothing can be
-//! decided. Without them, a page is still true.
+//! They are read from this node's own state, so they cost the cluster nothing and are shown even while it is
+//! unavailable. A page works without them.
 
 use std::sync::Arc;
 

@@ -1,8 +1,8 @@
 //! The page on which visitors sign in or up, and the purchase that waits for it.
 //!
 //! Visitors who press "Buy" or "Hold" before they sign in come to the checkout, not back to the button. Those who press
-//! "Join the line" are in line. The form of the sign-in carries the button's form in its body, and that is carried out
-//! as soon as they are signed in. No address carries a purchase, so a link holds nothing.
+//! "Join the line" are in line. The form of the sign-in carries the button's form in its body, and that form is
+//! submitted as soon as they are signed in. No URL carries a purchase, so a link holds nothing.
 
 use askama::Template;
 use axum::response::Response;
@@ -63,7 +63,7 @@ impl Wish {
         fields
     }
 
-    /// Returns the address that the button's form is sent to.
+    /// Returns the URL that the button's form is sent to.
     pub fn path(&self) -> String {
         match &self.origin {
             Origin::Ticket(id) => format!("/tickets/{}/buy", encoded(id)),
@@ -105,7 +105,7 @@ impl SignPage {
         SignPage { chrome, sheet: Sheet::default(), next, is_new, notice: "", wish }
     }
 
-    /// Returns the address of the other one of the two pages, which leads to the same place.
+    /// Returns the URL of the other one of the two pages, which leads to the same place.
     fn other(&self) -> String {
         let path = if self.is_new { "/auth/signin" } else { "/auth/signup" };
         format!("{path}{}", query(&[("next", if self.next == "/" { "" } else { &self.next })]))
@@ -119,7 +119,7 @@ impl SignPage {
 
 /// Asks the visitor to sign in before a purchase. `next`: the page with its button.
 pub fn before(visit: &Visit, next: &str, wish: Wish) -> Result<Response, PageError> {
-    // Another site may have made a form without a valid token.
+    // A form without a valid token may have been forged by another site.
     if visit.api.is_barred() {
         return Ok(go(&sign_in_to(next)));
     }

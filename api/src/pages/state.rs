@@ -14,10 +14,10 @@ use super::shows::plan_cache::PlanCache;
 use super::shows::stock_cache::StockCache;
 use crate::app::App;
 
-/// The state of every page's handler: the interface that it is a client of.
+/// The state of every page's handler: the API that it is a client of.
 #[derive(Clone)]
 pub struct Pages {
-    /// All routes of the interface, as a client outside would meet them.
+    /// All routes of the API, as a client outside would see them.
     pub api: Router,
     pub app: App,
     pub caches: Arc<Caches>,

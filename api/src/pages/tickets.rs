@@ -26,7 +26,7 @@ use super::visit::{Visit, go};
 struct TicketPage {
     chrome: Chrome,
     ticket: Ticket,
-    /// The reason why an action was refused. Empty if nothing was refused.
+    /// The reason why an action was rejected. Empty if nothing was rejected.
     alert: String,
     /// The result of the last form; empty without one.
     notice: &'static str,
@@ -88,7 +88,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
     let (ticket, paused) = read_or_stale(&visit.api, &path, &[]).await;
     let ticket: Ticket = ticket?.json()?;
     let freshness = if paused { "?consistency=stale" } else { "" };
-    // The rest adds to the page; without it the page is still true.
+    // The rest is optional: the page works without it.
     let history = visit.api.get(format!("{path}/history{freshness}")).json().await.unwrap_or_default();
     let signed_in = visit.viewer.is_some();
     let mine = visit.viewer.as_ref().is_some_and(|viewer| viewer.id == ticket.user_id);
@@ -163,13 +163,13 @@ pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, Page
     }
 }
 
-/// Returns a sentence with the reason why an action on a ticket or an order was refused.
+/// Returns a sentence with the reason why an action on a ticket or an order was rejected.
 pub fn refusal_words(error: &PageError) -> String {
     let known = words_of(error.code()).map(str::to_string);
     known.unwrap_or_else(|| format!("{}.", error.message().trim_end_matches('.')))
 }
 
-/// Returns the words for a refusal's code, or `None` if the message is clear enough.
+/// Returns the text for a refusal's code, or `None` if the message is clear enough.
 fn words_of(code: &str) -> Option<&'static str> {
     Some(match code {
         "ticket_reserved" => "Another buyer was a moment faster.",
@@ -240,7 +240,7 @@ pub async fn leave(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Resp
     settled(&visit, &id, left).await
 }
 
-/// `POST /tickets/{id}/watch`: a mail when the price changes.
+/// `POST /tickets/{id}/watch`: an email when the price changes.
 pub async fn watch(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let watched = visit.api.post(format!("/api/tickets/{}/watch", encoded(&id)), Value::Null).send().await;
@@ -254,7 +254,7 @@ pub async fn unwatch(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Re
     settled(&visit, &id, unwatched.map(|_| "unwatched")).await
 }
 
-/// Leads back to the ticket, with the result of the action or the reason why it was refused.
+/// Leads back to the ticket, with the result of the action or the reason why it was rejected.
 pub async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> Result<Response, PageError> {
     match done {
         Ok(done) => Ok(go(&format!("/tickets/{}?done={done}", encoded(id)))),
@@ -272,7 +272,7 @@ pub async fn asked_price(visit: &Visit, id: &str, form: &Form, said: Said) -> Re
     ok(&TicketPage { sheet: form.sheet(), said, ..shown })
 }
 
-/// Returns the ticket's page after an invalid next price, with the complaint beside the field.
+/// Returns the ticket's page after an invalid next price, with the complaint next to the field.
 pub async fn refused_price(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
     let mut shown = found(visit, id, String::new(), "").await?;
     shown.sheet = form.refused(error);

@@ -1,9 +1,9 @@
-//! Checks whether a shown ticket is valid. Anybody may ask. A check by the ticket's seller also admits its holder,
-//! which counts once. The screen is green only if this check admitted somebody.
+//! Checks whether a shown ticket is valid. It needs no sign-in. A check by the ticket's seller also admits its holder,
+//! once. The screen is green only if this check admitted somebody.
 //!
 //! A seller with several shows on one day names the show first, and then admits only its tickets.
 //!
-//! Only a form counts a ticket. A link does not: browsers open links by themselves, and other sites can lead to them.
+//! Only a form submission admits a ticket. A link does not: browsers prefetch links, and other sites can lead to them.
 
 use askama::Template;
 use axum::extract::Query;
@@ -48,7 +48,7 @@ struct OwnShow {
     seat: Seat,
 }
 
-/// The interface's answer about a signed ticket.
+/// The API's response about a signed ticket.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Verdict {
@@ -71,7 +71,7 @@ impl Verdict {
         self.seat.event_name.as_deref().filter(|name| Some(*name) != self.title.as_deref())
     }
 
-    /// Returns whether the event is on another day than `now_ms`, by the venue's clocks.
+    /// Returns whether the event is on another day than `now_ms`, in the venue's time zone.
     fn is_for_another_day(&self, now_ms: u64) -> bool {
         !is_today(&self.seat, now_ms)
     }
@@ -91,7 +91,7 @@ impl Verdict {
         self.seat.starts()
     }
 
-    /// Returns when a holder was admitted with it before, by the clocks of the venue.
+    /// Returns when a holder was admitted with it before, in the venue's time zone.
     fn admitted(&self) -> Option<VenueTime> {
         Some(self.seat.at_venue(self.admitted_at.as_ref()?))
     }
@@ -122,7 +122,7 @@ enum Effect {
     Nothing,
     /// None: the visitor has named a gate, and does not sell it.
     Foreign,
-    /// The visitor sells it, and can let its holder in.
+    /// The visitor sells it, and can admit its holder.
     Offered,
     /// The visitor sells it for another day, and has to decide.
     OtherDay,
@@ -130,7 +130,7 @@ enum Effect {
     OtherShow,
     /// The visitor has several shows today, and has to name one.
     ShowUnnamed,
-    /// Its holder is let in.
+    /// Its holder is admitted.
     Admitted,
 }
 
@@ -145,7 +145,7 @@ struct VerifyPage {
     show: String,
     /// The visitor's shows of today.
     shows: Vec<OwnShow>,
-    /// A check that is sent twice counts once.
+    /// The idempotency key, so that a check that is sent twice admits once.
     key: String,
     answer: Option<Verdict>,
     effect: Effect,
@@ -267,7 +267,7 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
             Err(error) if ["already_admitted", "order_refunded", "ticket_transferred"].contains(&error.code()) => {
                 checked = verdict(&visit, token).await?;
             }
-            // Nobody was let in, so no screen turns green. The ticket stays in its field.
+            // Nobody was admitted, so no screen turns green. The ticket stays in its field.
             Err(error) if error.is_mendable() => {
                 shown.alert = refusal_words(&error);
                 return page(error.status, &shown);
@@ -309,16 +309,16 @@ async fn shows_of_today(visit: &Visit) -> Result<Vec<OwnShow>, PageError> {
     }
 }
 
-/// Asks about a ticket. Changes nothing.
+/// Verifies a ticket. Changes nothing.
 async fn verdict(visit: &Visit, token: &str) -> Result<Verdict, PageError> {
     match visit.api.post("/api/tickets/verify", json!({ "token": token })).json().await {
-        // A text that cannot be read is no ticket.
+        // A string that cannot be parsed is not a ticket.
         Err(error) if error.is_mendable() && !error.is_out_of_date() => Ok(Verdict::default()),
         answer => answer,
     }
 }
 
-/// Returns whether the ticket is valid and the visitor sells it. Before version 3 of the cluster nobody is let in here.
+/// Returns whether the ticket is valid and the visitor sells it. Before cluster version 3 nobody is admitted here.
 async fn sells(visit: &Visit, verdict: &Verdict) -> Result<bool, PageError> {
     let (Some(viewer), Some(ticket)) = (&visit.viewer, &verdict.ticket_id) else { return Ok(false) };
     if !verdict.valid || !Feature::DoorAdmissions.enabled(visit.version) {
@@ -328,7 +328,7 @@ async fn sells(visit: &Visit, verdict: &Verdict) -> Result<bool, PageError> {
     Ok(ticket.user_id == viewer.id)
 }
 
-/// Lets the holder of a ticket in.
+/// Admits the holder of a ticket.
 async fn admit(visit: &Visit, verdict: &Verdict, gate: &str, key: &str) -> Result<(), PageError> {
     let ticket = verdict.ticket_id.as_deref().unwrap_or_default();
     // One page can send several tickets, if the visitor goes back to it.

@@ -1,4 +1,4 @@
-//! One request for a page: the visitor, and the interface on their behalf.
+//! One request for a page: the visitor, and the API on their behalf.
 
 use std::convert::Infallible;
 use std::sync::{Arc, OnceLock};
@@ -25,7 +25,7 @@ use crate::extract::session::{self, Identity};
 const LISTS: [&str; 4] = ["/account", "/operator/payments", "/operator/webhooks", "/refund-requests"];
 /// Pages that take their own form.
 const OWN_FORMS: [&str; 5] = ["/operator/claim", "/operator/invariants", "/sell/import", "/tickets/new", "/verify"];
-/// The last segments of further such pages.
+/// The last segments of more such pages.
 const OWN_FORM_ENDS: [&str; 4] = ["/edit", "/new", "/plan", "/seats"];
 
 /// The fields of a form, in order.
@@ -119,7 +119,7 @@ struct Current {
     current_user: Option<Viewer>,
 }
 
-/// Opens the visit for handlers, and passes it to the layer outside of this one.
+/// Opens the visit for handlers, and passes it to the outer middleware.
 pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> Response {
     let (mut parts, body) = request.into_parts();
     let visit = Visit::new(&pages, &parts).await;
@@ -173,8 +173,8 @@ impl Visit {
         }))
     }
 
-    /// Opens the visit of a form for `path` that is carried out in the same request as the sign-in. `set_cookie` has
-    /// the new session.
+    /// Opens the visit of a form for `path` that is submitted in the same request as the sign-in. `set_cookie` has the
+    /// new session.
     pub async fn after_sign_in(
         pages: &Pages,
         mut parts: Parts,
@@ -234,17 +234,17 @@ impl Visit {
         self.pages.app.now_s() * 1_000
     }
 
-    /// Returns a client that speaks for nobody, for what all visitors share.
+    /// Returns an anonymous client, for data that all visitors share.
     pub fn public_api(&self) -> Api {
         Api::of_nobody(self.pages.api.clone())
     }
 
-    /// Returns the address of the sign-in that leads back here: to this page, or to that of the form.
+    /// Returns the URL of the sign-in that leads back here: to this page, or to that of the form.
     pub fn way_back(&self) -> String {
         sign_in_to(self.page())
     }
 
-    /// Returns the address of this page, or of the page with the form that was sent.
+    /// Returns the URL of this page, or of the page with the form that was sent.
     pub fn page(&self) -> &str {
         if self.method.is_safe() { &self.path } else { form_page(&self.path) }
     }
@@ -281,7 +281,7 @@ impl FromRequestParts<Pages> for Visit {
     }
 }
 
-/// Returns the address of the sign-in that leads on to `page`.
+/// Returns the URL of the sign-in that leads on to `page`.
 pub fn sign_in_to(page: &str) -> String {
     format!("/auth/signin?next={}", encoded(page))
 }

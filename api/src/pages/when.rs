@@ -26,7 +26,7 @@ pub struct VenueTime {
     pub has_zone: bool,
 }
 
-/// An RFC 3339 time of the interface: UTC, to the millisecond.
+/// An RFC 3339 time of the API: UTC, to the millisecond.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct Moment(String);
 
@@ -60,7 +60,7 @@ impl Moment {
         format!("{}, {}", self.day(), self.clock())
     }
 
-    /// `2026-11-22T16:25Z`, as an address names it.
+    /// `2026-11-22T16:25Z`, as a URL names it.
     pub fn minute(&self) -> Option<String> {
         Some(format!("{}Z", self.0.get(..16)?))
     }

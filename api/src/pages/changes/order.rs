@@ -12,7 +12,7 @@ impl Order {
         })
     }
 
-    /// Returns the deadline for a refund after a move, by the clocks of the venue; `None` if the payer has none.
+    /// Returns the deadline for a refund after a move, in the venue's time zone; `None` if the payer has none.
     pub fn move_deadline(&self) -> Option<String> {
         let deadline = self.tickets.iter().find_map(|line| Some(line.seat.at_venue(line.refundable_until.as_ref()?)));
         deadline.map(|time| time.text).filter(|_| !self.is_free())

@@ -123,7 +123,8 @@ impl Progress {
         visit.api.get(format!("/api{}/jobs", show.path())).json().await
     }
 
-    /// Returns whether the figures will change within moments. A bank may take days, so its refunds do not count.
+    /// Returns whether the figures will change within moments. Refunds that are pending at the provider may take days,
+    /// so they do not count.
     fn is_changing(&self) -> bool {
         self.jobs.iter().any(Job::is_running) || self.refunds.iter().any(|sums| sums.owed.refunds.0 > 0)
     }

@@ -1,4 +1,5 @@
-//! The form that moves a show. Sent once, it comes back with the figures of a dry run. Sent again unchanged, it moves.
+//! The form that moves a show. The first submission shows the figures of a dry run. A second, unchanged one makes the
+//! move.
 
 use askama::Template;
 use axum::extract::Path;
@@ -34,7 +35,7 @@ struct Review {
     dry_run: DryRun,
     starts: String,
     refunds_end: String,
-    /// Stands for the reviewed values. The form moves the show only if it still has them.
+    /// A fingerprint of the reviewed values. The form moves the show only if they are unchanged.
     fingerprint: String,
 }
 

@@ -22,7 +22,7 @@ pub fn is_own(visit: &Visit, show: &Show) -> bool {
     show.organiser_id.as_ref().is_some_and(|organiser| visit.is(organiser))
 }
 
-/// Returns the address of the page from which the visitor manages the show. Operators have only its public page.
+/// Returns the URL of the page from which the visitor manages the show. Operators have only its public page.
 pub fn home(visit: &Visit, show: &Show) -> String {
     if is_own(visit, show) { format!("/sell{}", show.path()) } else { show.path() }
 }
@@ -48,7 +48,7 @@ struct Sum {
     amount_minor: u64,
 }
 
-/// What a cancellation or a move would concern.
+/// What a cancellation or a move would affect.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DryRun {

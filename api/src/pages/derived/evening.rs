@@ -16,7 +16,7 @@ const GONE_SHOWN_MS: u64 = 30 * 60_000;
 pub struct Evening {
     /// The seat of one of its tickets, which names the event as its seller does.
     pub seat: Seat,
-    /// The start, and the name in small letters: the order of lists.
+    /// The start, and the name in lower case: the sort key of lists.
     key: (String, String),
     starts_ms: u64,
     /// 0 if the last one was taken a short time ago.

@@ -14,7 +14,7 @@ pub struct Named {
     pub other_dates: Vec<Ticket>,
     /// The name has more tickets than one response.
     pub is_cut: bool,
-    /// They may be stale, because the cluster cannot decide anything.
+    /// They may be stale, because the cluster is unavailable.
     pub paused: bool,
 }
 

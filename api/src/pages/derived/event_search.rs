@@ -1,12 +1,12 @@
-//! A search among the events of the first page, as people type it: `cubs june 26`, `Cubs vs Dodgers`, `LA`. A name can
-//! have a wrong letter.
+//! A search among the events of the first page, as people type it: `cubs june 26`, `Cubs vs Dodgers`, `LA`. A name may
+//! have a typo.
 //!
-//! The interface finds tickets by the beginnings of their words. This also finds events by their date, by the initials
-//! of a name, and by words that are almost right.
+//! The API finds tickets by word prefixes. This also finds events by their date, by the initials of a name, and despite
+//! typos.
 
 use super::evening::Evening;
 
-/// Words that say nothing about an event.
+/// Stop words, which say nothing about an event.
 const FILLERS: [&str; 14] =
     ["a", "and", "at", "for", "game", "in", "of", "on", "the", "ticket", "tickets", "v", "versus", "vs"];
 /// Months and days, which pages write with their first three letters.
@@ -35,7 +35,7 @@ const DATES: [&str; 19] = [
 const TYPO_LETTERS_MIN: usize = 4;
 const INITIALS_MAX: usize = 3;
 
-/// Returns whether every word of a search fits the event. Words that say nothing are passed over.
+/// Returns whether every word of a search matches the event. Stop words are skipped.
 pub fn finds(search: &str, evening: &Evening) -> bool {
     let wanted: Vec<String> = words(search).into_iter().filter(|word| !FILLERS.contains(&word.as_str())).collect();
     let Some(card) = evening.card() else { return false };
@@ -51,7 +51,7 @@ pub fn finds(search: &str, evening: &Evening) -> bool {
     !wanted.is_empty() && wanted.iter().all(fits)
 }
 
-/// Returns the words of a text in small letters.
+/// Returns the words of a string in lower case.
 fn words(text: &str) -> Vec<String> {
     let parts = text.split(|character: char| !character.is_alphanumeric()).filter(|part| !part.is_empty());
     parts.map(str::to_lowercase).collect()
@@ -68,7 +68,7 @@ fn is_in_date(word: &str, date: &[String]) -> bool {
     ["", "st", "nd", "rd", "th"].contains(&&word[number.len()..]) && date.iter().any(|part| part == number)
 }
 
-/// Returns whether two words differ in at most one letter, or in two letters that changed places.
+/// Returns whether two words differ in at most one character, or by one transposition.
 fn is_almost(one: &str, other: &str) -> bool {
     let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
     if one.len().min(other.len()) < TYPO_LETTERS_MIN {
@@ -83,7 +83,7 @@ fn is_almost(one: &str, other: &str) -> bool {
     }
 }
 
-/// Returns whether only the first two letters of two words have changed places.
+/// Returns whether two words differ only by a transposition of their first two characters.
 fn is_swapped(one: &[char], other: &[char]) -> bool {
     match (one, other) {
         ([first, second, rest @ ..], [other_first, other_second, other_rest @ ..]) => {

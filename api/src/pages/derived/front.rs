@@ -1,7 +1,7 @@
 //! The list on the first page: events, soonest first, and then the tickets that belong to none.
 //!
-//! It is the same for all visitors. So a node reads it once in a while, however many come. An event whose last ticket
-//! was taken stays in the list for a while, because held tickets often come back.
+//! It is the same for all visitors. So a node caches it. An event whose last ticket was taken stays in the list for a
+//! while, because held tickets often come back.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,16 +20,16 @@ const GONE_MAX: usize = 100;
 pub struct Front {
     evenings: Vec<Evening>,
     tickets: Vec<Ticket>,
-    /// These are all.
+    /// The list is complete.
     is_whole: bool,
-    /// Nothing can be decided at the moment, and the list may be old.
+    /// The cluster is unavailable, and the list may be stale.
     pub paused: bool,
 }
 
 impl Front {
     /// Reads the list that follows `before`. `now_ms` is the wall clock.
     pub async fn read(api: Api, before: Option<Arc<Front>>, now_ms: u64) -> Result<Front, PageError> {
-        // Whether anything can be decided. The further reads find this state or a newer one.
+        // This read shows whether the cluster is available. Later reads see this state or a newer one.
         let (answer, paused) = read_or_stale(&api, "/api/tickets", &[("limit", "1")]).await;
         answer?;
         let stale = [("consistency", "stale")];
@@ -43,9 +43,9 @@ impl Front {
         Ok(front)
     }
 
-    /// Adds the events of the list before that have no ticket any more.
+    /// Adds the events of the previous list that have no tickets left.
     fn keep_gone(&mut self, before: &Front, now_ms: u64) {
-        // A list that is cut may lack events that have tickets.
+        // A truncated list may lack events that have tickets.
         if !self.is_whole {
             return;
         }

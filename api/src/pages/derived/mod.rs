@@ -1,7 +1,7 @@
 //! Events that are derived from lists of tickets, for clusters below version 6 and those that still assign their tickets
 //! to shows. An event is then a name and a minute, and lists know a bounded number of tickets.
 //!
-//! This directory goes when version 6 is the oldest that a build supports.
+//! This directory can be deleted when version 6 is the oldest that a build supports.
 
 pub mod evening;
 pub mod event;

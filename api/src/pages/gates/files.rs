@@ -1,7 +1,7 @@
 //! The scripts and the stylesheet that only the door's pages load, and the service worker of gates.
 //!
 //! They share a directory whose name is a hash of all of them, so that modules import each other by relative paths. A
-//! page of another build gets this build's files, which no browser may keep.
+//! page of another build gets this build's files, which no browser may cache.
 
 use std::sync::LazyLock;
 
@@ -38,12 +38,12 @@ static HASH: LazyLock<String> = LazyLock::new(|| {
     format!("{:016x}", hasher.digest())
 });
 
-/// Returns the address of a file.
+/// Returns the URL of a file.
 pub fn path(name: &str) -> String {
     format!("/assets/door/{}/{name}", *HASH)
 }
 
-/// Returns the addresses of the modules that the gate's page needs, so that it can save them for offline use.
+/// Returns the URLes of the modules that the gate's page needs, so that it can save them for offline use.
 pub fn gate_modules() -> Vec<String> {
     FILES.iter().filter(|(name, _)| name.ends_with(".js") && *name != "verify.js").map(|(name, _)| path(name)).collect()
 }

@@ -1,4 +1,4 @@
-//! The page of one gate. Its address is the gate's link, and it needs no account.
+//! The page of one gate. Its URL is the gate's link, and it needs no account.
 //!
 //! These handlers are the page without JavaScript. With it, `assets/gate.js` sends the same forms to the API, and checks
 //! tickets itself while there is no network.
@@ -24,7 +24,7 @@ const ROWS: &str = "20";
 #[template(path = "gate.html")]
 struct GatePage {
     chrome: Chrome,
-    /// The page's own address, to which its forms' paths are added.
+    /// The page's own URL, to which its forms' paths are added.
     path: String,
     door: Door,
     key: String,

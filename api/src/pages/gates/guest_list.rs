@@ -34,7 +34,7 @@ struct GuestsPage {
     alert: String,
     search: String,
     guests: Vec<DoorTicket>,
-    /// The address of the next page.
+    /// The URL of the next page.
     next: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! A door, its guests and its conflicts as the API returns them, and the words for a rejected ticket.
+//! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
 
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ use crate::pages::money::Count;
 use crate::pages::views::Seat;
 use crate::pages::when::{Moment, VenueTime};
 
-/// The heading and the explanation of each reason. The gate's script reads them from the page.
+/// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
 pub const REASONS: [(&str, &str, &str); 14] = [
     ("admitted", "Already in", "A ticket counts once."),
     ("refunded", "Refunded", "The money for this ticket went back."),
@@ -54,7 +54,7 @@ impl Door {
         api.get(format!("/api/shows/{}/door", encoded(show))).json().await
     }
 
-    /// Returns the address of one of the door's routes.
+    /// Returns the URL of one of the door's routes.
     pub fn route(&self, rest: &str) -> String {
         format!("/api/shows/{}/{rest}", self.show_id)
     }
@@ -214,7 +214,7 @@ pub async fn undo(api: &Api, show: &str, form: &Form) -> Result<(), PageError> {
     api.post(format!("/api/shows/{}/scans/undo", encoded(show)), body).send().await.map(drop)
 }
 
-/// The lookup in a page's address.
+/// The lookup in a page's URL.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub struct Lookup {

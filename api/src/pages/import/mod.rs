@@ -1,9 +1,9 @@
 //! Import of a file. It is picked or pasted, previewed with the result of each line, and put on sale once the seller
 //! confirms it.
 //!
-//! The preview asks the interface to check the lines and changes nothing. Each line is created once: by the seller's
-//! own id, or by one that follows from its event and place. So a file that is sent twice does no harm. `holdfast
-//! import` reads files by the same code.
+//! The preview asks the API to check the lines and changes nothing. Each line is created once: by the seller's own id,
+//! or by one that follows from its event and place. So importing a file twice is harmless. `holdfast import` reads
+//! files by the same code.
 
 pub mod plan;
 mod preview;
@@ -180,7 +180,7 @@ pub async fn off_thread<T: Send + 'static>(
 /// A file that has every required column.
 struct Upload {
     listing: Listing,
-    /// Its good tickets, as bodies of `POST /api/tickets/bulk`.
+    /// Its valid tickets, as bodies of `POST /api/tickets/bulk`.
     batches: Vec<Vec<Value>>,
 }
 
@@ -232,12 +232,12 @@ async fn send(
     Ok(())
 }
 
-/// Shows the posted file again, with the reason why the interface refused it.
+/// Shows the posted file again, with the reason why the API rejected it.
 fn refused(visit: &Visit, form: &ImportForm, error: &PageError) -> Result<Response, PageError> {
     page(error.status, &ImportPage::new(visit, form, error.message().to_string()))
 }
 
-/// `GET /sell/import/template.csv`: an empty file with the usual columns.
+/// `GET /sell/import/template.csv`: returns an empty file with the usual columns.
 pub async fn template() -> Response {
     let names: Vec<&str> = TEMPLATE.iter().map(|column| column.name()).collect();
     // The first line tells Excel what separates the columns, whatever the country.
@@ -292,7 +292,7 @@ pub async fn confirm(State(pages): State<Pages>, visit: Visit, form: ImportForm)
         Err(error) if error.is_mendable() => return refused(&visit, &form, &error),
         sent => sent?,
     }
-    // The seller knows the lines that the preview has refused.
+    // The seller knows the lines that the preview has rejected.
     let mut done = Report::default();
     for ((line, _), answer) in listing.tickets().zip(&answers) {
         done.add(line, answer);

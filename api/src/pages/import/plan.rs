@@ -54,7 +54,7 @@ struct Show {
 }
 
 impl Show {
-    /// Returns the name with the start on the venue's clock.
+    /// Returns the name with the start in the venue's time zone.
     fn label(&self) -> String {
         let zone = self.time_zone.as_deref().and_then(|zone| Zone::read(zone).ok()).unwrap_or_else(Zone::utc);
         let starts = moment::read(&self.starts_at, moment::Expected { zone: None, order: None })
@@ -120,7 +120,7 @@ impl PlanPage {
         Ok(PlanPage { chrome, show, form, others, faults, preview: None, progress: None, confirmed: None })
     }
 
-    /// Shows the page with the error of its form, if the organiser can correct it or try again.
+    /// Shows the page with the error of its form, if the organiser can correct it or retry.
     fn rejected(mut self, error: PageError) -> Result<Response, PageError> {
         if matches!(error.status, StatusCode::UNAUTHORIZED | StatusCode::NOT_FOUND) {
             return Err(error);

@@ -12,12 +12,12 @@ use serde_json::Value;
 use crate::pages::money;
 use crate::pages::views::seat_words;
 
-/// Good lines that the preview shows.
+/// Valid lines that the preview shows.
 const LINES_SHOWN: usize = 50;
 /// Events that the preview sums up. With more, the lines themselves are clearer.
 const EVENTS_SHOWN: usize = 20;
 
-/// A good line, as the preview shows it.
+/// A valid line, as the preview shows it.
 pub struct LineShown {
     pub number: u64,
     pub title: String,

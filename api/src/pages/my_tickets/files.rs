@@ -144,7 +144,7 @@ struct DoorFile {
     passes: Vec<(Held, String)>,
 }
 
-/// `GET /orders/{id}/door.html`: the file that earlier releases offered in place of the PDF.
+/// `GET /orders/{id}/door.html`: returns the file that earlier releases offered in place of the PDF.
 pub async fn door(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let mut passes = Vec::new();
     for ticket in of_order(&visit, &id).await? {

@@ -60,7 +60,7 @@ impl Held {
         in_section().unwrap_or(kind)
     }
 
-    /// Returns the id in the address of the page that shows it: its show, or else its order.
+    /// Returns the id in the URL of the page that shows it: its show, or else its order.
     pub fn key(&self) -> &str {
         self.seat.show_id.as_deref().unwrap_or(&self.order_id)
     }
@@ -74,7 +74,7 @@ impl Held {
         self.key() == id || self.order_id == id || self.ticket_id == id
     }
 
-    /// Returns when it was used, by the clocks of the venue.
+    /// Returns when it was used, in the venue's time zone.
     pub fn admitted(&self) -> Option<VenueTime> {
         Some(self.seat.at_venue(self.admitted_at.as_ref()?))
     }

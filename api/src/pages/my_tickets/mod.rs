@@ -1,6 +1,6 @@
 //! What a visitor holds: "My tickets", the ticket on the phone, its files, and the receipt.
 //!
-//! A service worker, `assets/tickets-worker.js`, keeps the list and the ticket pages for a door without network.
+//! A service worker, `assets/tickets-worker.js`, caches the list and the ticket pages for offline use at the door.
 
 mod files;
 mod held;
@@ -29,7 +29,7 @@ pub fn routes() -> Router<Pages> {
         .route("/orders/{id}/tickets/{ticket}", get(pass::of_order))
 }
 
-/// Returns the route of the service worker. Its address decides its scope and never changes, so it is no asset.
+/// Returns the route of the service worker. Its URL decides its scope and never changes, so it is not a hashed asset.
 pub fn worker() -> Router {
     let headers = [
         (header::CONTENT_TYPE, "text/javascript; charset=utf-8"),

@@ -30,7 +30,7 @@ struct Pass {
 #[template(path = "my_ticket.html")]
 struct PassPage {
     chrome: Chrome,
-    /// The id in the page's address.
+    /// The id in the page's URL.
     key: String,
     name: String,
     passes: Vec<Pass>,
@@ -39,7 +39,7 @@ struct PassPage {
 }
 
 impl PassPage {
-    /// Returns the address of the ticket with this number, which may be on another page.
+    /// Returns the URL of the ticket with this number, which may be on another page.
     fn link(&self, number: usize) -> String {
         let is_here = self.passes.iter().any(|pass| pass.number == number);
         if is_here { format!("#ticket-{number}") } else { address(&self.key, number - 1) }
@@ -54,7 +54,7 @@ impl PassPage {
     }
 }
 
-/// Returns the address of the ticket at this position in its group.
+/// Returns the URL of the ticket at this position in its group.
 fn address(key: &str, at: usize) -> String {
     match (at / PAGE_TICKETS_MAX, at) {
         (_, 0) => format!("/my/tickets/{key}"),
@@ -71,7 +71,7 @@ struct GonePage {
 }
 
 /// `GET /my/tickets/{id}`. The id of an order or a ticket leads to the page of its show, so that each ticket has one
-/// address under which it is saved.
+/// URL under which it is saved.
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     #[derive(Default, Deserialize)]
     struct Asked {
@@ -97,7 +97,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     render(&visit, &id, &tickets, page, wallet.paused).await
 }
 
-/// Responds with one page of `tickets`, of which there is at least one. `id` names them in the addresses of their files.
+/// Responds with one page of `tickets`, of which there is at least one. `id` names them in the URLes of their files.
 async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused: bool) -> Result<Response, PageError> {
     let first = tickets[0];
     let skipped = (page.clamp(1, tickets.len().div_ceil(PAGE_TICKETS_MAX)) - 1) * PAGE_TICKETS_MAX;
@@ -123,7 +123,7 @@ async fn gone(visit: &Visit, id: &str) -> Result<Response, PageError> {
     page(StatusCode::NOT_FOUND, &GonePage { chrome: Chrome::new(visit, "tickets"), cancelled })
 }
 
-/// `GET /orders/{id}/tickets/{ticket}`: one ticket of an order.
+/// `GET /orders/{id}/tickets/{ticket}`: returns one ticket of an order.
 pub async fn of_order(visit: Visit, Path((order, id)): Path<(String, String)>) -> Result<Response, PageError> {
     visit.buyer()?;
     let (response, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(&order)), &[]).await;

@@ -1,4 +1,4 @@
-//! The receipt of a paid order: who sold, what was paid, and what went back.
+//! The receipt of a paid order: who sold, what was paid, and what was refunded.
 
 use askama::Template;
 use axum::extract::Path;
@@ -14,7 +14,7 @@ use crate::pages::views::Order;
 use crate::pages::visit::Visit;
 use crate::pages::when::Moment;
 
-/// The refunds in an order's JSON. Those from before version 6 of the cluster are only in the order's sum.
+/// The refunds in an order's JSON. Those from before cluster version 6 are only in the order's sum.
 #[derive(Deserialize)]
 struct Refunds {
     #[serde(default)]

@@ -1,6 +1,6 @@
 //! The visitor's next shows, for the bar that leads to a ticket on its day.
 //!
-//! Every page needs them. A few tickets are read for each page; the result for many is kept for a minute.
+//! Every page needs them. A few tickets are read for each page; the result for many is cached for a minute.
 
 use std::sync::Arc;
 

@@ -10,7 +10,7 @@ pub struct Wallet {
     pub groups: Vec<Group>,
     /// `false` if the visitor has older orders than were read.
     pub is_whole: bool,
-    /// The ledger cannot decide at the moment, so these are the tickets that this node last knew.
+    /// The cluster is unavailable, so these tickets may be stale.
     pub paused: bool,
 }
 

@@ -72,8 +72,7 @@ impl Cluster {
         self.leader.is_some() && self.has_quorum
     }
 
-    /// Returns whether the leader has answered, and too few members answer it. `false` if the leader could not be
-    /// asked.
+    /// Returns whether the leader has responded and lacks a quorum. `false` if the leader is unreachable.
     pub fn leader_is_known_to_be_alone(&self) -> bool {
         self.members.iter().any(|member| member.live.is_some())
     }
@@ -88,13 +87,13 @@ impl Cluster {
     }
 }
 
-/// Returns the number of voters that answer the leader, and that of all.
+/// Returns the number of voters that respond to the leader, and the total number of voters.
 fn voters(members: &[Member]) -> (usize, usize) {
     let voters = members.iter().filter(|member| member.voter);
     (voters.clone().filter(|member| member.live == Some(true)).count(), voters.count())
 }
 
-/// Describes how many nodes answer, and the effect of one more failure.
+/// Describes how many nodes respond, and the effect of one more failure.
 fn nodes(members: &[Member]) -> String {
     let (answering, all) = voters(members);
     let future = match answering.saturating_sub(all / 2 + 1) {

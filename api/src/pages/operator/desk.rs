@@ -62,7 +62,7 @@ pub struct Desk {
 }
 
 impl Desk {
-    /// Fails for callers who are no operators: they are sent to sign in, or refused.
+    /// Fails for callers who are not operators: they are sent to sign in, or rejected.
     pub fn new(visit: &Visit, tab: &'static str, uri: &Uri) -> Result<(Chrome, Desk), PageError> {
         let viewer = visit.signed_in()?;
         if !viewer.is_operator() {
@@ -135,7 +135,7 @@ impl Asked {
     }
 }
 
-/// Onwards after something was done.
+/// Redirects after a successful action.
 pub fn done(path: &str, what: &str) -> Result<Response, PageError> {
     Ok(go(&format!("{path}?done={what}")))
 }

@@ -27,7 +27,7 @@ pub struct Outbox {
 }
 
 impl Outbox {
-    /// Returns whether the broker has been away for so long that an operator has to look.
+    /// Returns whether the broker has been unavailable for so long that an operator must act.
     pub fn is_behind(&self) -> bool {
         self.waiting >= self.soft_max
     }
@@ -111,7 +111,7 @@ struct OutboxPage {
     events: Events,
 }
 
-/// `GET /operator/outbox`: the progress of the events, and their consumers.
+/// `GET /operator/outbox`: returns the progress of the events, and their consumers.
 pub async fn outbox(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, desk) = Desk::new(&visit, "outbox", &uri)?;
     let outbox = visit.api.get("/api/operator/outbox").json().await?;
@@ -151,7 +151,7 @@ pub async fn invariants(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&InvariantsPage { chrome, desk, invariants })
 }
 
-/// `POST /operator/invariants`: a full scan, beside the running sale.
+/// `POST /operator/invariants`: a full scan, while the node keeps serving.
 pub async fn check(visit: Visit, uri: Uri, _: Form) -> Result<Response, PageError> {
     let (chrome, mut desk) = Desk::new(&visit, "invariants", &uri)?;
     match visit.api.post("/api/operator/invariants", json!({})).send().await {

@@ -45,7 +45,7 @@ pub struct LostCharges {
     /// The first of those that are neither refunded nor kept.
     pub charges: Vec<LostCharge>,
     pub has_more: bool,
-    /// No charge begins until the payments service has compared the ledger with the provider.
+    /// No charge starts until the payments service has reconciled the ledger with the provider.
     pub awaits_reconciliation: bool,
 }
 

@@ -1,7 +1,7 @@
 //! The operators' pages: an overview, orders and payments, people, and the system.
 //!
-//! An operator who may only read sees the same pages without the forms. The interface refuses what they must not do,
-//! even if a page shows a form for it.
+//! An operator who may only read sees the same pages without the forms. The API rejects what they must not do, even if
+//! a page shows a form for it.
 
 mod branding;
 mod cluster;

@@ -1,5 +1,5 @@
-//! Locks, orders and requests for refunds: what holds tickets now, who wants their money back, and what an operator may
-//! do about it.
+//! Locks, orders and refund requests: what holds tickets now, who has requested a refund, and what an operator may do
+//! about it.
 
 use askama::Template;
 use axum::extract::Path;
@@ -18,7 +18,7 @@ use crate::pages::form::{Form, Sheet};
 use crate::pages::views::Order;
 use crate::pages::visit::Visit;
 
-/// The states that orders are searched by, with the words that the table has for them.
+/// The states that orders are searched by, with their labels.
 const STATUSES: [(&str, &str); 5] = [
     ("created", "Waiting for payment"),
     ("awaiting:payment", "Waiting for the bank"),
@@ -58,7 +58,7 @@ struct RefundsPage {
     next: Option<String>,
 }
 
-/// `GET /operator/refunds`: buyers who wait for an answer about their money, the first one on top.
+/// `GET /operator/refunds`: the undecided refund requests, oldest first.
 pub async fn refund_requests(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, desk) = Desk::new(&visit, "refunds", &uri)?;
     let asked = query(&[("limit", ROWS), ("cursor", &Asked::of(&uri).cursor)]);
@@ -98,13 +98,13 @@ struct OrderPage {
     buyer: String,
     /// The order's last payment.
     payment: Option<Payment>,
-    /// The refusal of a request for a refund, if it has to be mended.
+    /// The form that refuses a refund request, if it has to be corrected.
     sheet: Sheet,
 }
 
 impl OrderPage {
-    /// Returns the label of the refund button, or `None` if there is nothing to refund or a refund is under way. If the
-    /// payment cannot be read, the order decides.
+    /// Returns the label of the refund button, or `None` if there is nothing to refund or a refund is in progress. If
+    /// the payment cannot be read, the order decides.
     fn refund_offer(&self) -> Option<&'static str> {
         match &self.payment {
             // Failed refunds of single tickets have their own button.
@@ -124,7 +124,7 @@ async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageErro
         Some(payment) => visit.api.get(format!("/api/operator/payments/{}", encoded(payment))).json().await.ok(),
         None => None,
     };
-    // Without the address, the page is still true.
+    // The page works without the email address.
     let buyer = visit.api.get(format!("/api/operator/users/{}", encoded(&order.user_id))).json::<Buyer>().await;
     let buyer = buyer.ok().and_then(|buyer| buyer.email).unwrap_or_else(|| order.user_id.clone());
     Ok(OrderPage { chrome, desk, order, buyer, payment, sheet: Sheet::default() })
@@ -150,7 +150,7 @@ pub async fn refuse_refund(visit: Visit, Path(id): Path<String>, uri: Uri, form:
     act(&visit, &id, &uri, "refuse-refund", "refused", Some(&form)).await
 }
 
-/// Sends an action to the interface. `form`: what the operator typed, if the action takes a reason.
+/// Sends an action to the API. `form`: what the operator typed, if the action takes a reason.
 async fn act(
     visit: &Visit,
     id: &str,

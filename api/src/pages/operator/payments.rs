@@ -1,5 +1,4 @@
-//! Payments that need an operator, each with its remedy, and payments that are open for longer than a bank usually
-//! takes.
+//! Payments that need an operator, each with its remedy, and payments that have been open for unusually long.
 
 use askama::Template;
 use axum::extract::Path;
@@ -51,7 +50,7 @@ pub struct Trouble<'a> {
     pub remedy: Option<Remedy>,
 }
 
-/// A form that requests a step again.
+/// A form that retries a step.
 pub struct Remedy {
     pub action: String,
     pub words: &'static str,
@@ -184,7 +183,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&found(&visit, &uri).await?)
 }
 
-/// `POST /operator/payments/{id}/capture`: asks again for the money that the bank holds.
+/// `POST /operator/payments/{id}/capture`: retries a failed capture.
 pub async fn capture(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
     act(&visit, &uri, format!("/api/operator/payments/{}/capture", encoded(&id)), "capture").await
 }

@@ -39,7 +39,7 @@ async fn amount(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> R
     show_result(&visit, &id, &uri, "refund", Some(&form), refund(&visit, &id, &form, body).await).await
 }
 
-/// The form's key makes a double click, or a reload, one refund.
+/// The form's idempotency key turns a double click or a reload into one refund.
 async fn refund(visit: &Visit, id: &str, form: &Form, body: Result<Value, PageError>) -> Result<(), PageError> {
     visit.signed_in()?;
     let (path, key) = (format!("/api/operator/orders/{}/refund", encoded(id)), form.key_for(&["ticket", "amount"]));
@@ -54,7 +54,7 @@ async fn retry_failed(visit: &Visit, id: &str) -> Result<(), PageError> {
     visit.signed_in()?;
     let path = format!("/api/operator/orders/{}", encoded(id));
     let order: Order = visit.api.get(path.clone()).json().await?;
-    // Below version 6 of the cluster, a refund has no id and is for the whole order.
+    // Below cluster version 6, a refund has no id and is for the whole order.
     if order.refunds.is_empty() {
         return visit.api.post(format!("{path}/refund"), json!({})).send().await.map(drop);
     }

@@ -1,4 +1,4 @@
-//! The operator's search: orders, people and shows for one text.
+//! The operator's search: orders, people and shows for one search string.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,7 +28,7 @@ pub struct Found<T> {
     pub next: Option<String>,
 }
 
-/// Reads a list of `/api/operator` by a part of an address or by an id, and passes over empty pages.
+/// Reads a list of `/api/operator` by a part of an address or by an id, and skips empty pages.
 pub async fn find<T: DeserializeOwned>(
     api: &Api,
     list: &str,
@@ -70,7 +70,7 @@ impl OrderRow {
 }
 
 /// Returns orders by number, by the id of an order, a ticket or a user, or by any part of an address. The cursor of the
-/// result is the address of the next page.
+/// result is the URL of the next page.
 pub async fn orders(api: &Api, asked: &Asked) -> Result<Found<OrderRow>, PageError> {
     let Found { mut rows, next } = find::<Order>(api, "orders", asked, ROWS).await?;
     // An address may look like a number, so both are found.

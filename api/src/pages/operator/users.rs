@@ -70,7 +70,7 @@ struct UsersPage {
     next: Option<String>,
 }
 
-/// `GET /operator/users`: all accounts by address, or the accounts and guests that match a search.
+/// `GET /operator/users`: returns all accounts by address, or the accounts and guests that match a search.
 pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, desk) = Desk::new(&visit, "users", &uri)?;
     let asked = Asked::of(&uri);

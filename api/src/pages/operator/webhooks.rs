@@ -1,5 +1,4 @@
-//! Webhooks: the addresses to which events are posted, their receivers' last answers, and the secrets that sign the
-//! posts.
+//! Webhooks: the URLs that events are delivered to, their receivers' last responses, and the signing secrets.
 
 use askama::Template;
 use axum::extract::Path;
@@ -33,7 +32,7 @@ struct Webhook {
     missed: Option<u64>,
 }
 
-/// The last answer of a receiver.
+/// The last response of a receiver.
 #[derive(Deserialize)]
 struct Answer {
     at: Moment,
@@ -46,7 +45,7 @@ impl Answer {
         self.status.is_some_and(|status| (200..300).contains(&status))
     }
 
-    /// Returns the answer in words.
+    /// Returns the response in words.
     fn words(&self) -> String {
         match (self.status, &self.error) {
             (Some(status), _) if self.is_good() => format!("Accepted ({status})"),
@@ -98,7 +97,8 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&found(&visit, &uri).await?)
 }
 
-/// `POST /operator/webhooks`: adds a webhook. The answer is the page itself, because only now it can show the secret.
+/// `POST /operator/webhooks`: adds a webhook. The response is the page itself, because the secret can be shown only
+/// now.
 pub async fn add(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let events: Vec<&str> =

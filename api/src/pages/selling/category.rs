@@ -16,7 +16,7 @@ use crate::pages::tickets::refusal_words;
 use crate::pages::views::{Category, Show};
 use crate::pages::visit::Visit;
 
-/// Empty rows for further named prices.
+/// Empty rows for additional named prices.
 const SPARE_PRICES: usize = 2;
 
 /// Returns the fields of the name and the amount of a named price.

@@ -18,14 +18,14 @@ const RISE_MAX: u64 = 10 * WHOLE;
 pub enum Change {
     /// All cost the same.
     Price(Price),
-    /// The new price in hundredths of a percent of the present one.
+    /// The new price in hundredths of a percent of the current one.
     Part(u64),
     OffSale,
     OnSale,
 }
 
 impl Change {
-    /// Reads the name of the button that was pressed, and the price beside it. A price that names no currency is in
+    /// Reads the name of the button that was pressed, and the price next to it. A price that names no currency is in
     /// `currency`.
     pub fn read(button: &str, typed: &str, currency: &str) -> Result<Change, PageError> {
         match button {
@@ -108,7 +108,7 @@ struct Step {
     currency: String,
 }
 
-/// The effect of a change, for the seller to look over.
+/// The effect of a change, for the seller to review.
 pub struct Preview {
     pub change: Change,
     steps: Vec<Step>,
@@ -160,7 +160,7 @@ impl Preview {
         money::ranges(prices)
     }
 
-    /// Returns the words on the button that makes the change.
+    /// Returns the label of the button that makes the change.
     pub fn button(&self) -> String {
         let tickets = self.tickets();
         match self.change {

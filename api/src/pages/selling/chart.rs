@@ -12,9 +12,9 @@ const DAY_MS: u64 = 24 * HOUR_MS;
 /// The longest sales that are shown by the hour, and by the day.
 const HOURS_MAX: u64 = 48;
 const DAYS_MAX: u64 = 92;
-/// The fewest bars that the width is divided into, so that a first sale is no wall.
+/// The minimum number of bars that the width is divided into, so that a first sale does not fill the chart.
 const SLOTS_MIN: u64 = 24;
-/// The room of a bar and the height of the highest, in units of the drawing.
+/// The width of a bar and the height of the highest, in units of the drawing.
 const SLOT: u64 = 10;
 pub const HEIGHT: u64 = 100;
 

@@ -39,7 +39,7 @@ impl Details {
         moment::read(self.0[name].as_str()?, moment::Expected::default()).ok()
     }
 
-    /// Returns the form as it is saved. A further date leaves the times empty.
+    /// Returns the form as it is saved. An additional date leaves the times empty.
     pub fn sheet(&self, with_times: bool) -> Sheet {
         let zone = Zone::read(self.text("timeZone")).unwrap_or_else(|_| Zone::utc());
         let time = |name| self.ms(name).filter(|_| with_times).and_then(|ms| zone.field(ms)).unwrap_or_default();
@@ -86,7 +86,7 @@ impl Details {
         Ok(Details(body))
     }
 
-    /// Returns the details of a further date. Everything but the start of the sale keeps its distance to the start.
+    /// Returns the details of an additional date. Everything but the start of the sale keeps its distance to the start.
     pub fn on(&self, starts_ms: u64) -> Details {
         let (mut later, first_ms) = (self.clone(), self.ms(STARTS).unwrap_or_default());
         for name in [STARTS, "doorsAt", "saleEndsAt"].into_iter().chain(DEADLINES.map(|deadline| deadline.member)) {

@@ -1,7 +1,7 @@
 //! A seller's tickets for one event. Those that are ticked change together: their price, or whether they are on sale.
 //!
-//! The seller looks each change over before it is made. The form that makes it names the new price of each ticket. So
-//! no price changes by a percentage twice, however often the form is sent.
+//! The seller reviews each change before it is made. The confirming form carries the new price of each ticket, so a
+//! resubmission never applies a percentage twice.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -231,8 +231,8 @@ pub async fn look_over(visit: Visit, Path(address): Path<Address>, form: Form) -
     ok(&EventPage { preview: Some(preview), ..shown })
 }
 
-/// `POST /sell/shows/{id}/tickets/confirm`: makes the change that the seller has looked over. Each ticket has its
-/// own result.
+/// `POST /sell/shows/{id}/tickets/confirm`: makes the change that the seller has reviewed. Each ticket has its own
+/// result.
 pub async fn confirm(visit: Visit, Path(address): Path<Address>, form: Form) -> Result<Response, PageError> {
     if visit.is_signed_out() {
         return Ok(go(&sign_in_to(visit.page())));
@@ -252,7 +252,7 @@ pub async fn confirm(visit: Visit, Path(address): Path<Address>, form: Form) -> 
             .collect();
         results.extend(join_all(asked).await);
     }
-    // While nothing can be decided, the page of the outage offers the form again.
+    // If the cluster is unavailable, the error page offers to resubmit the form.
     if results.iter().all(Result::is_err)
         && let Some(Err(error)) = results.iter().find(|result| result.as_ref().is_err_and(PageError::is_passing))
     {

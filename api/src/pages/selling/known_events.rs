@@ -17,7 +17,7 @@ pub struct KnownEvent {
     pub name: String,
     /// Its start and venue.
     pub details: String,
-    /// The address of its form. `None` if an organiser sells its tickets.
+    /// The URL of its form. `None` if an organiser sells its tickets.
     pub form: Option<String>,
 }
 
@@ -62,8 +62,8 @@ impl KnownEvents {
     }
 }
 
-/// Returns the address of the form for more tickets of an event, with the event filled in. Tickets that name an event
-/// alike are on one page. `currency` is that of its other tickets.
+/// Returns the URL of the form for more tickets of an event, with the event filled in. Tickets that name an event alike
+/// are on one page. `currency` is that of its other tickets.
 pub fn form_for(seat: &Seat, currency: &str) -> String {
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
     let (name, venue, zone) = (text(&seat.event_name), text(&seat.venue), seat.zone());

@@ -103,7 +103,7 @@ impl FormResult {
     }
 }
 
-/// `GET /sell`: the visitor's shows, and their tickets that belong to none.
+/// `GET /sell`: returns the visitor's shows, and their tickets that belong to none.
 pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);

@@ -1,7 +1,7 @@
 //! The seller's sales: their totals by event, each of them, and all as a file.
 //!
-//! Money that went back to a buyer is not earned. Since version 6 of the cluster, the totals are the ledger's counters.
-//! Before, they are added up from the sales, and an order's refund is taken from its tickets in turn.
+//! Refunded amounts do not count as earnings. Since cluster version 6, the totals are the ledger's counters. Before,
+//! they are added up from the sales, and an order's refund is taken from its tickets in turn.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ use crate::pages::when::Moment;
 
 /// Rows of one page.
 const ROWS: &str = "50";
-/// Pages of 100 sales that the totals are made of, below version 6 of the cluster.
+/// Pages of 100 sales that the totals are made of, below cluster version 6.
 const PAGES_MAX: usize = 50;
 /// Excel needs the byte order mark to read a file as UTF-8.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
@@ -53,7 +53,7 @@ struct Sale {
     /// A refund has taken this ticket back.
     #[serde(default)]
     returned: bool,
-    /// The buyer's bank has returned the money after a dispute.
+    /// The order was charged back.
     #[serde(default)]
     charged_back: bool,
     #[serde(flatten)]
@@ -99,13 +99,13 @@ impl Sale {
         self.is_free() || self.charged_back
     }
 
-    /// Returns whether the seller can put the ticket on sale again. Before version 4 of the cluster, a lost dispute
-    /// does not free it.
+    /// Returns whether the seller can put the ticket on sale again. Before cluster version 4, a lost dispute does not
+    /// free it.
     fn is_free(&self) -> bool {
         self.order_status == OrderStatus::Refunded || self.returned
     }
 
-    /// Returns whether the bank ended the payment before the money was taken.
+    /// Returns whether the authorisation was cancelled before the capture.
     fn has_lapsed(&self) -> bool {
         self.order_status == OrderStatus::Cancelled
     }
@@ -161,7 +161,7 @@ impl CsvFile {
 
     /// Returns the lines of the page at `cursor`, and the cursor of the next one.
     async fn page(&mut self, api: &Api, cursor: &str) -> Result<(Vec<u8>, Option<String>), PageError> {
-        // This node's state only moves forward, so only the first page asks the leader.
+        // This node's state only moves forward, so only the first page needs a linearizable read.
         let consistency = if self.has_header { "stale" } else { "" };
         let asked = query(&[("limit", "100"), ("cursor", cursor), ("consistency", consistency)]);
         let response = api.get(format!("/api/sales{asked}")).uncounted().send().await?;
@@ -178,7 +178,7 @@ struct Earning {
     is_free: bool,
 }
 
-/// Tells what each sale brought, one after the other.
+/// Computes the earnings of each sale, in order.
 #[derive(Default)]
 struct Earnings {
     /// For sales that the ledger has not recorded: the part of each order's refund that no ticket has taken yet.
@@ -189,7 +189,7 @@ impl Earnings {
     fn of(&mut self, sale: &Sale) -> Earning {
         let price_minor = sale.minor(&sale.price);
         let (paid_minor, refunded_minor) = match (sale.order_status, &sale.earned, &sale.refunded) {
-            // The bank ended the payment before the money was taken.
+            // The authorisation was cancelled before the capture.
             (OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled, ..) => (0, 0),
             (_, Some(earned), _) => (price_minor, price_minor.saturating_sub(sale.minor(earned))),
             _ if sale.is_refunded() => (price_minor, price_minor),
@@ -294,8 +294,8 @@ async fn added_up(api: &Api) -> Result<Totals, PageError> {
     Ok(Totals { lacks_sales: !is_whole, ..Totals::new(all, by_event(&sales), by_month(&sales)) })
 }
 
-/// `GET /sell/sales.csv`: a line for each sale, for a spreadsheet. It is streamed, so it may have any length. If a
-/// later page cannot be read, the response breaks off, and the browser reports a failed download.
+/// `GET /sell/sales.csv`: returns a line for each sale, for a spreadsheet. It is streamed, so it may have any length.
+/// If a later page cannot be read, the response is aborted, and the browser reports a failed download.
 pub async fn file(visit: Visit) -> Result<Response, PageError> {
     visit.signed_in()?;
     let (api, mut file) = (visit.api.clone(), CsvFile::default());

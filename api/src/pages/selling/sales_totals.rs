@@ -21,7 +21,7 @@ pub(super) struct Total {
     pub name: String,
     pub starts: Option<VenueTime>,
     pub currency: String,
-    /// Without those whose whole price went back.
+    /// Excluding those that were fully refunded.
     pub tickets: i64,
     pub earned_minor: i64,
     pub refunded_minor: i64,
@@ -71,7 +71,7 @@ pub(super) struct Totals {
     pub all: Vec<Total>,
     pub events: Vec<Total>,
     pub months: Vec<Total>,
-    /// Further events have sales.
+    /// More events than these have sales.
     pub lacks_events: bool,
     /// The totals were added up from only some of the sales.
     pub lacks_sales: bool,

@@ -16,7 +16,7 @@ use crate::pages::upload::{PictureForm, picked};
 use crate::pages::views::{Closed, Show};
 use crate::pages::visit::{Visit, go};
 
-/// Pages of 100 shows in which further dates are looked for.
+/// Pages of 100 shows in which other dates are searched for.
 const DATE_PAGES_MAX: usize = 10;
 /// Pages of 100 kept seats that are counted.
 const KEPT_PAGES_MAX: usize = 10;

@@ -22,7 +22,7 @@ use crate::pages::views::Ticket;
 use crate::pages::visit::{Visit, go, sign_in_to};
 use crate::pages::when::Moment;
 
-/// Fields that are optional texts of a ticket.
+/// Fields that are optional strings of a ticket.
 const TEXTS: [&str; 5] = ["eventName", "venue", "section", "row", "seat"];
 /// The box that keeps a ticket on sale after its event has begun.
 const SELLS_AFTER_START: &str = "sellsAfterStart";
@@ -126,14 +126,14 @@ struct Search {
     q: String,
 }
 
-/// `GET /tickets/new`: an empty form, one for a known event, or the typed values if the visitor had to sign in after
-/// typing them.
+/// `GET /tickets/new`: returns an empty form, one for a known event, or the typed values if the visitor had to sign in
+/// after typing them.
 pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let sheet = Sheet::carried(&uri).unwrap_or_else(|| Sheet::of(&[("currency", "USD")]));
     let kept = sheet.is(KEPT, TYPED);
     let Query(Search { q }) = Query::try_from_uri(&uri).unwrap_or_default();
-    // Without the events, the form is still whole.
+    // The form works without the events.
     let known = if sheet.is("eventName", "") { KnownEvents::read(&visit, q.trim()).await.ok() } else { None };
     let others = known_events::cheapest(&visit, sheet.value("show")).await;
     ok(&TicketFormPage { kept, known: known.unwrap_or_default(), others, ..TicketFormPage::new(&visit, sheet, None) })

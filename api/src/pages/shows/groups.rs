@@ -87,7 +87,7 @@ pub fn seat_number(ticket: &Ticket) -> Option<(&str, u32)> {
     (number > 0 || !letters.is_empty()).then_some((letters, number))
 }
 
-/// Returns the words of the button that locks tickets: `Hold 2 seats`.
+/// Returns the label of the button that locks tickets: `Hold 2 seats`.
 pub fn hold_words(quantity: usize, is_seated: bool) -> String {
     let noun = if is_seated { "seat" } else { "ticket" };
     format!("Hold {quantity} {noun}{}", if quantity == 1 { "" } else { "s" })

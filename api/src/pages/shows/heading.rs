@@ -40,7 +40,7 @@ impl Heading {
         };
         let now = moment::rfc3339(visit.now_ms()).unwrap_or_default();
         let asked = query(&[("name", &show.name), ("from", &now), ("limit", DATES), ("consistency", "stale")]);
-        // Without the other dates, the page is still true.
+        // The page works without the other dates.
         if let Ok(response) = visit.api.get(format!("/api/shows{asked}")).uncounted().send().await {
             let dates: Vec<Show> = response.json().unwrap_or_default();
             let others = dates.iter().filter(|date| date.id != show.id && !date.is_deserted());
@@ -71,7 +71,7 @@ impl Heading {
         in_one_line(&[card.starts.text.clone(), card.venue.clone(), price])
     }
 
-    /// Returns the address of a map that shows the venue.
+    /// Returns the URL of a map that shows the venue.
     pub fn map(&self) -> String {
         format!("https://www.openstreetmap.org/search?query={}", encoded(&self.card.venue))
     }

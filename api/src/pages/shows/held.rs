@@ -23,7 +23,7 @@ pub struct OwnPage {
 #[derive(Default)]
 pub struct Held {
     pub all: Count,
-    /// Some of them, the one that is free soonest first. The page's script looks again when its time is over.
+    /// Some of them, the one that is free soonest first. The page's script polls again when its time is over.
     pub tickets: Vec<Ticket>,
     /// By the ids of tickets.
     own: BTreeMap<String, OwnPage>,

@@ -10,7 +10,7 @@ use super::map::View;
 use crate::pages::api::Api;
 use crate::pages::state::Pages;
 
-/// `GET /shows/{id}/seats/free`: the fingerprint of the page's seats, a space, and `1` or `0` for each.
+/// `GET /shows/{id}/seats/free`: returns the fingerprint of the page's seats, a space, and `1` or `0` for each.
 pub async fn free_seats(State(pages): State<Pages>, Path(id): Path<String>, uri: Uri) -> Response {
     let Query(view) = Query::<View>::try_from_uri(&uri).unwrap_or_default();
     let api = Api::of_nobody(pages.api.clone());

@@ -22,7 +22,7 @@ pub struct BestSeats {
 }
 
 impl BestSeats {
-    /// Returns those of all categories. Without them the page is still true, so a failure gives none.
+    /// Returns those of all categories. The page works without them, so a failure gives none.
     pub async fn read(visit: &Visit, show: &Show, quantity: usize) -> Vec<BestSeats> {
         if show.seats() == 0 || show.closed.is_some() {
             return Vec::new();

@@ -43,7 +43,7 @@ pub async fn shows_at(visit: &Visit, name: &str, start: &str) -> Result<Option<V
     let mut shows = match ShowList::read(&visit.api, &[("name", name), ("startsAt", start), ("limit", SHOWS)]).await {
         Ok(Some(list)) => list.shows,
         Ok(None) => return Ok(None),
-        // The start is no time.
+        // The start is not a valid time.
         Err(error) if error.is_mendable() => return Err(PageError::no_page()),
         Err(error) => return Err(error),
     };

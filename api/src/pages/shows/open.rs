@@ -27,7 +27,7 @@ use crate::pages::tickets::refusal_words;
 use crate::pages::views::{Order, Seat, Show, Ticket};
 use crate::pages::visit::{Visit, go, sign_in_to};
 
-/// Further groups of the same kind that are tried if other buyers were faster.
+/// Additional groups of the same kind that are tried if other buyers were faster.
 const RETRIES_MAX: usize = 8;
 /// Rejections because a ticket is no longer on sale as it was shown.
 const LOST: [&str; 4] = ["ticket_reserved", "ticket_sold", "ticket_withdrawn", "price_changed"];
@@ -72,7 +72,7 @@ impl Listing {
     }
 }
 
-/// The visitor's choice, in the page's address.
+/// The visitor's choice, in the page's URL.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Asked {
@@ -81,7 +81,7 @@ pub struct Asked {
     section: String,
     /// The highest price of one ticket, as it was typed.
     max_price: String,
-    /// They came by the address of a show whose tickets have moved here.
+    /// They came by the URL of a show whose tickets have moved here.
     moved: bool,
 }
 
@@ -152,7 +152,7 @@ impl OpenPage {
         self.groups.len() == GROUPS_MAX
     }
 
-    /// Returns the words of the button. They name a total only if it is the same for every choice.
+    /// Returns the label of the button. It names a total only if it is the same for every choice.
     fn button(&self) -> String {
         match self.groups.as_slice() {
             [first, rest @ ..] if rest.iter().all(|group| group.button() == first.button()) => first.button(),

@@ -112,7 +112,7 @@ impl OrganisedPage {
         self.show.requires_verified_account && self.chrome.account().is_none()
     }
 
-    /// Returns the words of the button, if the party fits anywhere. They name a total only if there is one choice.
+    /// Returns the label of the button, if the party fits anywhere. It names a total only if there is one choice.
     fn button(&self) -> Option<String> {
         match self.offers.iter().filter(|offer| offer.shortage.is_none()).collect::<Vec<_>>().as_slice() {
             [] => None,

@@ -31,7 +31,7 @@ pub struct Tile {
     /// `None` if no seat is free.
     pub colour: Option<usize>,
     pub outline: String,
-    /// Moves and turns a text to the tile's centre.
+    /// The transform that moves and rotates a label to the tile's centre.
     pub transform: String,
 }
 

@@ -1,4 +1,4 @@
-//! The address of a show, which outlives a move and a sell-out.
+//! The URL of a show, which outlives a move and a sell-out.
 
 use axum::extract::{Path, Query};
 use axum::response::Response;

@@ -1,4 +1,4 @@
-//! The seats and sections of organised shows. A node reads them about once a second, however many visitors look.
+//! The seats and sections of organised shows. A node reads them about once a second, however many visitors there are.
 
 use std::sync::Arc;
 
@@ -38,12 +38,12 @@ pub struct PlanCache {
 }
 
 impl PlanCache {
-    /// Returns the seats of a section, or all of a small show. `api` speaks for nobody.
+    /// Returns the seats of a section, or all of a small show. `api` is an anonymous client.
     pub async fn plan(&self, api: &Api, show: &str, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
         self.plans.entry(&format!("{show} {section:?}")).get(|_| read_plan(api, show, section)).await
     }
 
-    /// Returns the sections of a show. `api` speaks for nobody.
+    /// Returns the sections of a show. `api` is an anonymous client.
     pub async fn sections(&self, api: &Api, show: &str) -> Result<Arc<Vec<SectionStock>>, PageError> {
         self.sections.entry(show).get(|_| read_sections(api, show)).await
     }

@@ -33,7 +33,7 @@ impl SeatMapPage {
         money::pattern(&self.show.currency)
     }
 
-    /// Ticks the seats that are nearest to the ticked ones, of which `lost` is taken. Returns the words for that.
+    /// Ticks the seats that are nearest to the ticked ones, of which `lost` is taken. Returns the message that says so.
     fn replace_lost(&mut self, lost: &str) -> String {
         const LOST: &str = "Another buyer was faster, so nothing is held yet.";
         let Some(block) = self.map.part().and_then(|part| part.nearest(&self.map.ticked, lost)) else {

@@ -21,7 +21,7 @@ const SHOWS_MAX: usize = 32;
 pub struct StockCache(KeyedCache<Stock, SHOWS_MAX>);
 
 impl StockCache {
-    /// Returns the stock of a show that has just been read. `api` speaks for nobody.
+    /// Returns the stock of a show that has just been read. `api` is an anonymous client.
     pub async fn get(&self, api: Api, show: &Show) -> Result<Arc<Stock>, PageError> {
         if show.counts.free.0 <= UNCACHED_MAX {
             return read(api, &show.id).await.map(Arc::new);

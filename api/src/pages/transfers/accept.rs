@@ -38,7 +38,7 @@ impl AcceptPage {
     }
 }
 
-/// Returns the address of the sign-in that leads back to the link.
+/// Returns the URL of the sign-in that leads back to the link.
 fn sign_in_with(token: &str) -> String {
     sign_in_to(&format!("/transfers/accept?token={}", encoded(token)))
 }

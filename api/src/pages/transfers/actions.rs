@@ -72,7 +72,7 @@ impl Actions {
         self.cannot_resell.as_deref().is_none_or(|code| code == Obstacle::NotCaptured.code())
     }
 
-    /// Returns the sentence that stands in place of a missing link, unless the reason is plain to see.
+    /// Returns the sentence that stands in place of a missing link, unless the reason is obvious.
     pub fn note(&self) -> Option<String> {
         let is_plain = |code: &str| {
             [Obstacle::Admitted.code(), Obstacle::NothingPaid.code(), "version_too_low"].contains(&code)

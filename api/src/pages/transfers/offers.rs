@@ -28,7 +28,7 @@ pub struct ResaleOffers {
     /// The page of the show.
     pub show: String,
     pub tickets: Vec<Ticket>,
-    /// The page with further offers.
+    /// The page with more offers.
     pub more: Option<String>,
     pub key: String,
 }

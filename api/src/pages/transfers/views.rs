@@ -92,7 +92,7 @@ impl Transfer {
         if self.tickets.len() == 1 { "ticket".into() } else { format!("{} tickets", self.tickets.len()) }
     }
 
-    /// Returns the end by the clocks of the first ticket's venue.
+    /// Returns the expiry in the time zone of the first ticket's venue.
     pub fn expires(&self) -> VenueTime {
         self.tickets.first().map(|first| first.seat.clone()).unwrap_or_default().at_venue(&self.expires_at)
     }

@@ -8,7 +8,7 @@ use crate::pages::when::VenueTime;
 
 /// The colour schemes of posters in the stylesheet, and as many motifs.
 const POSTERS: u64 = 8;
-/// The further dates that a card in a list names.
+/// The additional dates that a card in a list names.
 const DATES_MAX: usize = 3;
 
 /// A state that buyers should know of.
@@ -29,7 +29,7 @@ pub struct Card {
     /// `from $45.00`; empty if no ticket is free.
     pub price: String,
     pub tag: Option<Tag>,
-    /// Further dates of the same production.
+    /// Additional dates of the same production.
     pub dates: Vec<Card>,
     /// The number of dates beyond those.
     pub more_dates: usize,

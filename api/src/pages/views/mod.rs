@@ -1,4 +1,4 @@
-//! The API's answers, as far as pages read them.
+//! The API's responses, as far as pages read them.
 
 mod card;
 mod order;
@@ -183,13 +183,13 @@ fn place_beside(title: &str, mut parts: Vec<String>) -> String {
     listed(parts)
 }
 
-/// Returns the words of a text, in lower case and without the marks between them.
+/// Returns the words of a string, in lower case and without punctuation.
 fn words(text: &str) -> Vec<String> {
     let text = text.to_lowercase();
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_string).collect()
 }
 
-/// Names the event and its venue beside a ticket's title. Parts that the title already contains are left out.
+/// Names the event and its venue next to a ticket's title. Parts that the title already contains are left out.
 fn event_words(title: &str, event: &Option<String>, venue: &Option<String>) -> String {
     let given = [event, venue].into_iter().flatten().map(String::as_str);
     let is_in_title =

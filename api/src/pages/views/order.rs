@@ -1,4 +1,4 @@
-//! Orders and payments, as the API answers them.
+//! Orders and payments, as the API returns them.
 
 use holdfast_events::wire::types::{CancelReason, OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_ledger::card_amounts;
@@ -8,7 +8,7 @@ use super::{Seat, in_one_line, order_number};
 use crate::pages::money::{self, Amount};
 use crate::pages::when::{self, Moment};
 
-/// The time in which a bank usually answers, in seconds.
+/// The usual maximum duration of an authorisation, in seconds.
 const BANK_ANSWERS_S: u64 = 30;
 
 /// One ticket of an order, as it was locked.
@@ -24,7 +24,7 @@ pub struct Line {
     /// When its holder was admitted.
     #[serde(rename = "admittedAt")]
     pub admitted_at: Option<Moment>,
-    /// The gate at which they were let in, if it has a name.
+    /// The gate that admitted the holder, if it has a name.
     pub gate: Option<String>,
     /// The ticket as the buyer locked it, if its show, date or seat has changed since.
     pub was: Option<Unchanged>,
@@ -68,16 +68,16 @@ impl Line {
     }
 }
 
-/// The buyer's request for the money of an order.
+/// The buyer's refund request.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RefundRequest {
     pub asked_at: Moment,
-    /// The buyer's words.
+    /// The reason that the buyer gave.
     pub reason: Option<String>,
     /// `granted` or `refused`. `None`: nobody has decided yet.
     answer: Option<String>,
-    /// The operator's words to the buyer.
+    /// The reason given to the buyer for a refusal.
     pub answer_reason: Option<String>,
     #[serde(default)]
     pub open_ticket_ids: Vec<String>,
@@ -109,8 +109,7 @@ pub struct Order {
     pub currency: String,
     /// The amount refunded so far.
     pub refunded: Option<Amount>,
-    /// The buyer's bank has returned the money after a dispute. Before version 4 of the cluster, such an order stays
-    /// complete.
+    /// The order was charged back. Below cluster version 4, such an order stays complete.
     #[serde(default)]
     pub charged_back: bool,
     /// The ledger has placed it, because the buyer's turn on a waiting list has come.
@@ -149,17 +148,17 @@ impl Order {
         Some(self.refunded.as_ref()?.shown(&self.currency))
     }
 
-    /// Returns the buyer's request for the money, if nobody has answered it yet.
+    /// Returns the buyer's refund request, if it is undecided.
     pub fn open_request(&self) -> Option<&RefundRequest> {
         self.refund_request.as_ref().filter(|request| request.is_open())
     }
 
-    /// Returns the buyer's request for the money, if it was refused.
+    /// Returns the buyer's refund request, if it was refused.
     pub fn refused_request(&self) -> Option<&RefundRequest> {
         self.refund_request.as_ref().filter(|request| request.is_refused())
     }
 
-    /// Returns the state of the buyer's request for the money, for lists. `None` if the order's own state is enough.
+    /// Returns the state of the buyer's refund request, for lists. `None` if the order's own state is enough.
     pub fn request_words(&self) -> Option<&'static str> {
         let request = self.refund_request.as_ref().filter(|_| self.is_complete())?;
         match request.answer.as_deref() {
@@ -224,12 +223,12 @@ impl Order {
         places.join(" · ")
     }
 
-    /// Returns whether its tickets are locked, and no payment is under way.
+    /// Returns whether its tickets are locked, and no payment is in progress.
     pub fn is_open(&self) -> bool {
         self.status == OrderStatus::Created
     }
 
-    /// Returns whether the bank is being asked.
+    /// Returns whether an authorisation is pending.
     pub fn is_with_bank(&self) -> bool {
         self.status == OrderStatus::AwaitingPayment
     }
@@ -243,7 +242,7 @@ impl Order {
         self.status == OrderStatus::Refunded || self.charged_back
     }
 
-    /// Returns whether the bank's answer ended it.
+    /// Returns whether a declined payment ended it.
     pub fn is_declined(&self) -> bool {
         self.reason == Some(CancelReason::PaymentFailed)
     }
@@ -258,9 +257,9 @@ impl Order {
         self.is_open() && self.expires_in_seconds == 0 || self.reason == Some(CancelReason::Expired)
     }
 
-    /// Returns for how many more seconds the bank's answer to a payment is not late.
+    /// Returns the seconds until a pending authorisation is treated as late.
     pub fn bank_has_s(&self, payment: Option<&Payment>) -> u64 {
-        // Buyers take their time when the bank asks them.
+        // Buyers take their time over a 3-D Secure challenge.
         let Some(payment) = payment.filter(|payment| payment.next_action.is_none()) else { return BANK_ANSWERS_S };
         let ms = |time: &Option<Moment>| time.as_ref().and_then(Moment::ms);
         let times = ms(&self.server_time).zip(ms(&payment.created_at));
@@ -330,20 +329,20 @@ pub struct Payment {
     pub created_at: Option<Moment>,
 }
 
-/// The step that the buyer has to take before the bank answers.
+/// The 3-D Secure challenge that the buyer must complete.
 #[derive(Debug, Clone, Deserialize)]
 pub struct NextAction {
     pub url: String,
 }
 
 impl Payment {
-    /// Returns the bank's reason for a decline, in words.
+    /// Returns the reason for a decline, as text for the buyer.
     pub fn reason(&self) -> &'static str {
         decline_words(self.failure.as_deref().unwrap_or_default())
     }
 }
 
-/// Returns the words for a provider's decline code. Lost, stolen and fraudulent cards read like a generic decline, as
+/// Returns the text for a provider's decline code. Lost, stolen and fraudulent cards read like a generic decline, as
 /// <https://docs.stripe.com/declines/codes> asks.
 pub fn decline_words(code: &str) -> &'static str {
     match code {

@@ -32,7 +32,7 @@ struct RefundLine {
 pub struct LineRefund {
     /// `in_progress` or `returned`.
     refund: Option<String>,
-    /// What is left of the price, if money of the order has gone back or is owed.
+    /// The part of the price that can still be refunded, if the order has a completed or pending refund.
     refundable: Option<Amount>,
     /// `transferred`, `resold` or `listed`.
     custody: Option<String>,
@@ -109,7 +109,7 @@ impl Order {
         self.tickets.iter().filter(|line| line.money_back.refund.is_none()).collect()
     }
 
-    /// Returns the tickets whose money the buyer can ask for. A change of the show overrules an earlier refusal.
+    /// Returns the tickets for which the buyer can request a refund. A change of the show overrules an earlier refusal.
     pub fn requestable_tickets(&self) -> Vec<&Line> {
         let is_refused = |line: &Line| {
             self.refund_request.as_ref().is_some_and(|request| match request.refused_ticket_ids.as_slice() {
@@ -152,7 +152,7 @@ impl Order {
         self.refundable(&[line])
     }
 
-    /// Returns the part of the total that has neither gone back nor is owed.
+    /// Returns the part of the total that can still be refunded.
     pub fn refundable_total(&self) -> String {
         self.refundable(&self.tickets.iter().collect::<Vec<_>>())
     }

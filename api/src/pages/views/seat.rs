@@ -1,4 +1,4 @@
-//! The seat that a ticket is for. The API's answers about tickets, orders, lines and sales have it beside their own
+//! The seat that a ticket is for. API responses about tickets, orders, lines and sales include it alongside their own
 //! members.
 
 use holdfast_intake::moment::Zone;
@@ -8,7 +8,7 @@ use super::{event_words, in_one_line, place_beside, seat_parts, seat_words};
 use crate::pages::api::encoded;
 use crate::pages::when::{Moment, VenueTime, venue_zone};
 
-/// A seat and its event. Members that an answer leaves out are `None`.
+/// A seat and its event. Members that a response leaves out are `None`.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Seat {
@@ -81,7 +81,7 @@ impl Seat {
         self.zone_name().and_then(|name| Zone::read(&name).ok()).unwrap_or_else(Zone::utc)
     }
 
-    /// Returns a moment by the clocks of the venue.
+    /// Returns a moment in the venue's time zone.
     pub fn at_venue(&self, moment: &Moment) -> VenueTime {
         moment.at_venue(self.zone_name().as_deref())
     }
@@ -95,7 +95,7 @@ impl Seat {
         self.starts_at.as_ref()?.ms()
     }
 
-    /// Returns the start by the venue's clocks, as spreadsheets read it: `2027-07-25 19:10`.
+    /// Returns the start in the venue's time zone, as spreadsheets read it: `2027-07-25 19:10`.
     pub fn starts_plain(&self) -> Option<String> {
         Some(self.zone().field(self.starts_ms()?)?.replace('T', " "))
     }

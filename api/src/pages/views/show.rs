@@ -135,7 +135,7 @@ pub struct Show {
 }
 
 impl Show {
-    /// Reads a show. The second value tells whether it may be stale, because the cluster cannot decide anything.
+    /// Reads a show. The second value tells whether it may be stale, because the cluster is unavailable.
     pub async fn read(api: &Api, id: &str) -> Result<(Show, bool), PageError> {
         let (response, paused) = read_or_stale(api, &format!("/api/shows/{}", encoded(id)), &[]).await;
         Ok((response?.json()?, paused))
@@ -213,7 +213,7 @@ impl Show {
         }
     }
 
-    /// Returns a moment by the clocks of the venue.
+    /// Returns a moment in the venue's time zone.
     pub fn at_venue(&self, moment: &Moment) -> VenueTime {
         self.as_seat().at_venue(moment)
     }
@@ -257,7 +257,7 @@ impl Show {
 pub struct ShowList {
     pub shows: Vec<Show>,
     pub next: Option<String>,
-    /// It may be stale, because the cluster cannot decide anything.
+    /// It may be stale, because the cluster is unavailable.
     pub paused: bool,
 }
 

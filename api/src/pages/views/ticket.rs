@@ -1,4 +1,4 @@
-//! Tickets, as the API answers them.
+//! Tickets, as the API returns them.
 
 use holdfast_events::wire::types::TicketStatus;
 use serde::Deserialize;
@@ -35,7 +35,7 @@ pub struct Ticket {
     pub category_id: Option<String>,
     /// The reseller's ticket, if this one was listed in a resale.
     pub resale_of: Option<String>,
-    /// It is off sale because its buyer got the money back.
+    /// It is off sale because it was refunded.
     #[serde(default)]
     pub refunded: bool,
     pub order_id: Option<String>,
@@ -88,7 +88,7 @@ impl Ticket {
         self.sale_ended && self.sale_ends_at.is_none()
     }
 
-    /// Its seller can set a price: at once, or for the time after the present buyer's.
+    /// Its seller can set a price: immediately, or for the time after the current buyer's.
     pub fn can_be_priced(&self) -> bool {
         match self.status {
             TicketStatus::Available | TicketStatus::Locked | TicketStatus::Offered => true,

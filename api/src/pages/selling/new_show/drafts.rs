@@ -1,6 +1,6 @@
 //! Creates the drafts of a form, and gives each its picture and tickets.
 //!
-//! Every step can be repeated, so a form that was interrupted continues where it stopped.
+//! Every step is idempotent, so an interrupted form continues where it stopped.
 
 use serde::Deserialize;
 use serde_json::Value;

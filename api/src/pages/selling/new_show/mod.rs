@@ -1,7 +1,7 @@
 //! The one form that creates a show: its details, its dates, and its tickets. Each date becomes a draft.
 //!
-//! The form comes back for a further line, for an error, and with the preview of its seats. A browser does not keep a
-//! picked file meanwhile, so the page carries the picture.
+//! The form comes back for an additional line, for an error, and with the preview of its seats. A browser does not keep
+//! a picked file meanwhile, so the page carries the picture.
 
 mod drafts;
 mod lines;
@@ -47,7 +47,7 @@ const SEATS_MAX: usize = 100_000;
 struct NewPage {
     chrome: Chrome,
     sheet: Sheet,
-    /// The show that gets a further date.
+    /// The show that gets an additional date.
     like: Option<Show>,
     /// The picked picture, in base64.
     picture: String,
@@ -86,7 +86,7 @@ fn fields() -> Vec<String> {
     single.chain(DATES.field_names()).chain(KINDS.field_names()).chain(BLOCKS.field_names()).collect()
 }
 
-/// `GET /sell/shows/new`. With `like=ID`, it is filled in for further dates of that show.
+/// `GET /sell/shows/new`. With `like=ID`, it is filled in for additional dates of that show.
 pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let carried = Sheet::carried(&uri);

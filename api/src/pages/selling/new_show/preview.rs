@@ -23,7 +23,7 @@ pub struct PriceClass {
     pub path: String,
 }
 
-/// A text in the drawing.
+/// A label in the drawing.
 pub struct Label {
     pub x: usize,
     pub y: usize,
