@@ -30,12 +30,12 @@ const OVERLOADED: &str = "overloaded";
 
 /// Admission control: rejects a request that starts new work if this node is overloaded. Services always pass.
 pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next) -> Response {
-    if let Some(response) = answer_check(&app, &request) {
+    if let Some(response) = options_health_check(&app, &request) {
         return response;
     }
     let Some(arrival) = Arrival::of(request.method(), request.uri().path()) else { return next.run(request).await };
     match app.arrivals.admit(arrival) {
-        Ok(under_way) => {
+        Ok(in_flight) => {
             let request = match arrival {
                 Arrival::Begin => request.map(|body| app.arrivals.count_once_sent(body)),
                 Arrival::Stream | Arrival::Look => request,
@@ -44,7 +44,7 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
             // A node without a leader returns 503 while its CPU may be idle, so server errors do not count as
             // throughput.
             if !response.status().is_server_error() {
-                under_way.answered();
+                in_flight.answered();
             }
             response
         }
@@ -54,14 +54,14 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
             if session::service(&app, &parts.headers).await.is_some() {
                 return next.run(Request::from_parts(parts, body)).await;
             }
-            refuse_arrival(&app, &parts, retry_after_s)
+            shed(&app, &parts, retry_after_s)
         }
     }
 }
 
 /// Responds to a load balancer's health check by `OPTIONS`, which is HAProxy's default method. HAProxy sends no
 /// requests to a node that returns 404.
-fn answer_check(app: &App, request: &Request) -> Option<Response> {
+fn options_health_check(app: &App, request: &Request) -> Option<Response> {
     if request.method() != Method::OPTIONS {
         return None;
     }
@@ -75,7 +75,7 @@ fn answer_check(app: &App, request: &Request) -> Option<Response> {
 }
 
 /// Sheds a request as cheaply as possible: without a session lookup, rate limiting or a read of the state.
-fn refuse_arrival(app: &App, parts: &Parts, retry_after_s: u64) -> Response {
+fn shed(app: &App, parts: &Parts, retry_after_s: u64) -> Response {
     let begun = Instant::now();
     let (path, request_id) = (parts.uri.path(), request_id(app, &parts.headers));
     let mut response = if path.starts_with("/api/") {
@@ -123,7 +123,7 @@ pub async fn outermost(State(app): State<App>, request: Request, next: Next) -> 
     let method = known(request.method());
     let is_safe = request.method().is_safe();
     let caller = request.headers().get(TRACEPARENT).cloned();
-    let response = answered(&app, request, next).await;
+    let response = admit_and_run(&app, request, next).await;
     let (status, taken) = (response.status().as_u16(), begun.elapsed());
     app.request_metrics.count(method, route, status, taken);
     // The values are computed only if spans are collected.
@@ -153,7 +153,7 @@ fn known(method: &Method) -> &'static str {
 }
 
 /// Admits a request, runs it, and renders an error.
-async fn answered(app: &App, request: Request, next: Next) -> Response {
+async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
     let (mut parts, body) = request.into_parts();
     let uri = parts.uri.clone();
     let request_id = request_id(app, &parts.headers);

@@ -28,21 +28,21 @@ use tokio::time::Instant;
 /// The latency target for a new request.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 /// A node with at most this many new requests in flight is never overloaded.
-const UNDER_WAY_MIN: f64 = 400.0;
+const IN_FLIGHT_MIN: f64 = 400.0;
 /// The latency must exceed the target for this long before any request is shed.
 const SLOW_MIN: Duration = Duration::from_secs(1);
 /// The cap on the accumulated time above the target.
 const SLOW_MAX: Duration = Duration::from_secs(3);
 /// Throughput is sampled over at least this time and this number of responses.
 const SPAN_MIN: Duration = Duration::from_millis(250);
-const ANSWERS_MIN: usize = 10;
+const RESPONSES_MIN: usize = 10;
 /// A longer sample counts as this long, because it may contain an election.
 const SPAN_COUNTED_MAX: Duration = Duration::from_millis(500);
 /// The increase in load, as a fraction of capacity, over which shedding of one kind ramps from none to all.
 const GROWTH: f64 = 0.5;
 /// The mean `Retry-After` when few requests are shed, and the cap on that mean, in seconds.
-const RETURN_S: f64 = 4.0;
-const RETURN_S_MAX: f64 = 20.0;
+const RETRY_AFTER_S: f64 = 4.0;
+const RETRY_AFTER_S_MAX: f64 = 20.0;
 
 /// The kind of new work that a request starts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -88,7 +88,7 @@ impl Arrival {
 
     /// Returns the load, as a multiple of capacity, at which shedding of this kind starts. Streams are shed first,
     /// because pages work without them. Orders are shed last, because most buyers were already admitted to a page.
-    fn refused_from(self) -> f64 {
+    fn shed_from(self) -> f64 {
         match self {
             Arrival::Stream => 0.5,
             Arrival::Look => 1.0,
@@ -121,17 +121,17 @@ fn begins(steps: [&str; 5]) -> bool {
 /// A node's throughput of new requests, and for how long their latency has exceeded the target.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 struct Pace {
-    answers_a_second: f64,
+    responses_per_s: f64,
     slow_for: Duration,
 }
 
 impl Pace {
     /// Returns the estimate after another sample with this number of responses, at whose end `in_flight` requests were
     /// still waiting.
-    fn after(self, span: Duration, answers: usize, under_way: usize) -> Pace {
-        let answers_a_second = (self.answers_a_second + answers as f64 / span.as_secs_f64()) / 2.0;
-        let pace = Pace { answers_a_second, ..self };
-        let slow_for = match under_way as f64 > pace.room() {
+    fn after(self, span: Duration, responses: usize, in_flight: usize) -> Pace {
+        let responses_per_s = (self.responses_per_s + responses as f64 / span.as_secs_f64()) / 2.0;
+        let pace = Pace { responses_per_s, ..self };
+        let slow_for = match in_flight as f64 > pace.capacity() {
             true => (self.slow_for + span.min(SPAN_COUNTED_MAX)).min(SLOW_MAX),
             false => self.slow_for.saturating_sub(span),
         };
@@ -139,30 +139,30 @@ impl Pace {
     }
 
     /// Returns the capacity: how many new requests may be in flight within the latency target.
-    fn room(self) -> f64 {
-        (self.answers_a_second * WAIT_MAX.as_secs_f64()).max(UNDER_WAY_MIN)
+    fn capacity(self) -> f64 {
+        (self.responses_per_s * WAIT_MAX.as_secs_f64()).max(IN_FLIGHT_MIN)
     }
 
     /// Returns the share of the requests of this kind that is shed, from 0 to 1.
-    fn refused_part(self, arrival: Arrival, under_way: usize) -> f64 {
+    fn shed_share(self, arrival: Arrival, in_flight: usize) -> f64 {
         if self.slow_for < SLOW_MIN {
             return 0.0;
         }
-        ((under_way as f64 / self.room() - arrival.refused_from()) / GROWTH).clamp(0.0, 1.0)
+        ((in_flight as f64 / self.capacity() - arrival.shed_from()) / GROWTH).clamp(0.0, 1.0)
     }
 }
 
 /// Returns the `Retry-After` of a shed request, in seconds. It grows with the share that is shed. `chance`, from 0 to
 /// 1, adds jitter, so that clients do not retry together.
-fn return_after_s(refused_part: f64, chance: f64) -> u64 {
-    let mean_s = (RETURN_S / (1.0 - refused_part)).min(RETURN_S_MAX);
+fn retry_after_s(shed_share: f64, chance: f64) -> u64 {
+    let mean_s = (RETRY_AFTER_S / (1.0 - shed_share)).min(RETRY_AFTER_S_MAX);
     (mean_s * (0.5 + chance)).ceil() as u64
 }
 
 /// The load shedder of one node.
 #[derive(Default)]
 pub struct Arrivals {
-    under_way: AtomicUsize,
+    in_flight: AtomicUsize,
     /// The number of in-flight requests whose body is still being received.
     sending: Arc<AtomicUsize>,
     measured: Mutex<Measured>,
@@ -173,7 +173,7 @@ struct Measured {
     pace: Pace,
     /// The start of the current sample, and the number of responses in it.
     since: Option<Instant>,
-    answers: usize,
+    responses: usize,
 }
 
 /// An admitted request, which is in flight until this is dropped.
@@ -192,11 +192,11 @@ impl Arrivals {
     /// Admits a new request, or returns the seconds after which the client may retry.
     pub fn admit(&self, arrival: Arrival) -> Result<UnderWay<'_>, u64> {
         let pace = self.measured().pace;
-        let refused_part = pace.refused_part(arrival, self.waiting());
-        if refused_part > 0.0 && rand::random::<f64>() < refused_part {
-            return Err(return_after_s(refused_part, rand::random()));
+        let shed_share = pace.shed_share(arrival, self.waiting());
+        if shed_share > 0.0 && rand::random::<f64>() < shed_share {
+            return Err(retry_after_s(shed_share, rand::random()));
         }
-        self.under_way.fetch_add(1, Ordering::Relaxed);
+        self.in_flight.fetch_add(1, Ordering::Relaxed);
         Ok(UnderWay(self))
     }
 
@@ -214,16 +214,16 @@ impl Arrivals {
 
     /// Returns how many new requests are waiting for this node.
     fn waiting(&self) -> usize {
-        self.under_way.load(Ordering::Relaxed).saturating_sub(self.sending.load(Ordering::Relaxed))
+        self.in_flight.load(Ordering::Relaxed).saturating_sub(self.sending.load(Ordering::Relaxed))
     }
 
-    fn count_answer(&self) {
+    fn count_response(&self) {
         let mut measured = self.measured();
-        measured.answers += 1;
+        measured.responses += 1;
         let span = measured.since.get_or_insert_with(Instant::now).elapsed();
-        if span >= SPAN_MIN && measured.answers >= ANSWERS_MIN {
-            let pace = measured.pace.after(span, measured.answers, self.waiting());
-            *measured = Measured { pace, since: Some(Instant::now()), answers: 0 };
+        if span >= SPAN_MIN && measured.responses >= RESPONSES_MIN {
+            let pace = measured.pace.after(span, measured.responses, self.waiting());
+            *measured = Measured { pace, since: Some(Instant::now()), responses: 0 };
         }
     }
 
@@ -235,13 +235,13 @@ impl Arrivals {
 impl UnderWay<'_> {
     /// Records the response. Without this call, the request does not count towards the node's throughput.
     pub fn answered(self) {
-        self.0.count_answer();
+        self.0.count_response();
     }
 }
 
 impl Drop for UnderWay<'_> {
     fn drop(&mut self) {
-        self.0.under_way.fetch_sub(1, Ordering::Relaxed);
+        self.0.in_flight.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
@@ -254,25 +254,25 @@ mod tests {
     const SPAN: Duration = SPAN_MIN;
 
     /// Returns the estimate after this number of samples. Each has 250 responses, which is 1,000 per second.
-    fn after(spans: usize, under_way: usize) -> Pace {
-        (0..spans).fold(Pace::default(), |pace, _| pace.after(SPAN, 250, under_way))
+    fn after(spans: usize, in_flight: usize) -> Pace {
+        (0..spans).fold(Pace::default(), |pace, _| pace.after(SPAN, 250, in_flight))
     }
 
     #[test]
-    fn the_refused_part_grows_with_the_number_under_way() {
+    fn the_shed_share_grows_with_the_requests_in_flight() {
         let pace = after(20, 1_400);
-        assert!((999.0..=1_000.0).contains(&pace.room()), "{pace:?}");
-        let part = |under_way| pace.refused_part(Arrival::Look, under_way);
+        assert!((999.0..=1_000.0).contains(&pace.capacity()), "{pace:?}");
+        let part = |in_flight| pace.shed_share(Arrival::Look, in_flight);
         assert_eq!((part(400), part(900)), (0.0, 0.0));
         assert!((0.19..0.21).contains(&part(1_100)) && (0.79..0.81).contains(&part(1_400)));
         assert_eq!((part(1_600), part(100_000)), (1.0, 1.0));
     }
 
     #[test]
-    fn streams_are_refused_first_and_orders_last() {
+    fn streams_are_shed_first_and_orders_last() {
         let pace = after(20, 1_400);
-        let parts = |under_way| {
-            [Arrival::Stream, Arrival::Look, Arrival::Begin].map(|arrival| pace.refused_part(arrival, under_way))
+        let parts = |in_flight| {
+            [Arrival::Stream, Arrival::Look, Arrival::Begin].map(|arrival| pace.shed_share(arrival, in_flight))
         };
         assert_eq!(parts(400), [0.0, 0.0, 0.0]);
         assert_eq!(parts(1_600), [1.0, 1.0, 0.0]);
@@ -281,45 +281,45 @@ mod tests {
 
     #[test]
     fn a_moment_is_no_overload() {
-        assert_eq!(after(3, 5_000).refused_part(Arrival::Look, 5_000), 0.0);
-        assert_eq!(after(4, 5_000).refused_part(Arrival::Look, 5_000), 1.0);
+        assert_eq!(after(3, 5_000).shed_share(Arrival::Look, 5_000), 0.0);
+        assert_eq!(after(4, 5_000).shed_share(Arrival::Look, 5_000), 1.0);
         let calm = (0..12).fold(after(20, 5_000), |pace, _| pace.after(SPAN, 250, 10));
-        assert_eq!(calm.refused_part(Arrival::Look, 5_000), 0.0, "it is over");
+        assert_eq!(calm.shed_share(Arrival::Look, 5_000), 0.0, "it is over");
     }
 
     #[test]
     fn few_requests_are_no_overload_on_the_slowest_machine() {
         let pace = (0..100).fold(Pace::default(), |pace, _| pace.after(Duration::from_secs(10), 10, 400));
-        assert_eq!(pace.refused_part(Arrival::Look, 5_000), 0.0);
+        assert_eq!(pace.shed_share(Arrival::Look, 5_000), 0.0);
     }
 
     #[test]
     fn the_wait_for_a_leader_is_no_overload() {
         // No request completes for three seconds, then all do.
         let pace = after(20, 100).after(Duration::from_secs(3), 50, 3_000).after(SPAN, 1_500, 1_500);
-        assert_eq!(pace.refused_part(Arrival::Look, 3_000), 0.0);
+        assert_eq!(pace.shed_share(Arrival::Look, 3_000), 0.0);
         assert_eq!(pace.slow_for, SPAN_COUNTED_MAX - SPAN);
     }
 
     #[test]
     fn slow_senders_do_not_wait_for_the_node() {
         let arrivals = Arrivals::default();
-        let under_way = [Arrival::Begin; 2].map(|arrival| arrivals.admit(arrival).expect("the node is calm"));
+        let in_flight = [Arrival::Begin; 2].map(|arrival| arrivals.admit(arrival).expect("the node is calm"));
         let [read, unread] = ["{}", "{}"].map(|body| arrivals.count_once_sent(Body::from(body)));
         assert_eq!(arrivals.waiting(), 0);
         assert_eq!(read.collect().now_or_never().unwrap().unwrap().to_bytes(), "{}");
         assert_eq!(arrivals.waiting(), 1);
         drop(unread);
         assert_eq!(arrivals.waiting(), 2);
-        drop(under_way);
+        drop(in_flight);
         assert_eq!(arrivals.waiting(), 0);
     }
 
     #[test]
-    fn refused_newcomers_come_back_at_different_times() {
-        assert_eq!((return_after_s(0.0, 0.0), return_after_s(0.0, 0.99)), (2, 6));
-        assert_eq!((return_after_s(0.5, 0.0), return_after_s(0.5, 0.99)), (4, 12));
-        assert_eq!((return_after_s(1.0, 0.0), return_after_s(1.0, 0.99)), (10, 30));
+    fn shed_requests_are_retried_with_jitter() {
+        assert_eq!((retry_after_s(0.0, 0.0), retry_after_s(0.0, 0.99)), (2, 6));
+        assert_eq!((retry_after_s(0.5, 0.0), retry_after_s(0.5, 0.99)), (4, 12));
+        assert_eq!((retry_after_s(1.0, 0.0), retry_after_s(1.0, 0.99)), (10, 30));
     }
 
     #[test]

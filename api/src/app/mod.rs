@@ -420,28 +420,28 @@ impl App {
         idempotency: Option<IdempotencyKey>,
         command: Command,
     ) -> Result<Result<Done, RefusedCommand>, ApiError> {
-        let answer = tokio::select! {
+        let result = tokio::select! {
             biased;
-            answer = self.node.propose(Submitted { actor, idempotency, command }) => answer,
+            result = self.node.propose(Submitted { actor, idempotency, command }) => result,
             () = self.removed() => Err(Unavailable::Unknown),
         };
-        let answer = answer.inspect_err(|_| count("unavailable"))?;
-        let decided_at = answer.outcome.decided_at;
-        Ok(match answer.outcome.settled {
+        let result = result.inspect_err(|_| count("unavailable"))?;
+        let decided_at = result.outcome.decided_at;
+        Ok(match result.outcome.settled {
             Ok(reply) => {
                 count("done");
-                let replayed = answer.outcome.replayed;
+                let replayed = result.outcome.replayed;
                 Ok(Done {
                     reply,
                     decided_at,
-                    index: answer.index,
-                    now_ms: answer.time_ms,
+                    index: result.index,
+                    now_ms: result.time_ms,
                     replayed,
-                    shown: answer.shown,
+                    shown: result.shown,
                 })
             }
             Err(refusal) => {
-                Err(RefusedCommand::new(refusal, answer.time_ms, decided_at).replayed(answer.outcome.replayed))
+                Err(RefusedCommand::new(refusal, result.time_ms, decided_at).replayed(result.outcome.replayed))
             }
         })
     }

@@ -10,10 +10,10 @@ use metrics::{Counter, Histogram};
 ///
 /// The recorder must be installed before the first request, because a handle belongs to the recorder that made it.
 #[derive(Default)]
-pub struct RequestMetrics(RwLock<HashMap<String, Answers>>);
+pub struct RequestMetrics(RwLock<HashMap<String, RouteHandles>>);
 
 /// The handles of one route, by method and status.
-type Answers = HashMap<(&'static str, u16), Handles>;
+type RouteHandles = HashMap<(&'static str, u16), Handles>;
 
 struct Handles {
     seconds: Histogram,
@@ -51,7 +51,7 @@ impl RequestMetrics {
     /// Counts a completed request. `route` is a pattern, because the number of paths is unbounded.
     pub fn count(&self, method: &'static str, route: &str, status: u16, taken: Duration) {
         let routes = self.0.read().expect("no panic while the handles are held");
-        if let Some(handles) = routes.get(route).and_then(|answers| answers.get(&(method, status))) {
+        if let Some(handles) = routes.get(route).and_then(|of_route| of_route.get(&(method, status))) {
             handles.count(taken);
             return;
         }

@@ -13,7 +13,7 @@ const STREAMS_MAX: usize = 2_000;
 const STREAMS_PER_ADDRESS_MAX: usize = 50;
 
 /// The maximum number of state polls per second, for all streams together.
-const LOOKS_A_SECOND_MAX: u32 = 5_000;
+const POLLS_PER_S_MAX: u32 = 5_000;
 
 /// The number of open streams.
 #[derive(Clone)]
@@ -69,7 +69,7 @@ impl Slots {
     /// would otherwise take the CPU from buyers.
     pub fn rest(&self) -> Duration {
         let streams = self.taken.lock().expect("nothing panics while it holds the slots").streams;
-        Duration::from_secs(1) * streams as u32 / LOOKS_A_SECOND_MAX
+        Duration::from_secs(1) * streams as u32 / POLLS_PER_S_MAX
     }
 }
 

@@ -21,7 +21,7 @@ pub async fn refusal(
         return None;
     }
     let key = key.map(|key| key.key.as_str());
-    let look = |now_ms: u64| {
+    let check = |now_ms: u64| {
         move |state: &Ledger| {
             let now_ms = now_ms.max(state.meta().now_ms);
             match command {
@@ -34,8 +34,8 @@ pub async fn refusal(
         }
     };
     // A local read is cheap, and usually shows that the ticket is free.
-    let here = app.read(Consistency::Stale, look(0)).await.ok()?;
-    here.value?;
-    let read = app.read(Consistency::Linearizable, look(here.now_ms)).await.ok()?;
+    let local = app.read(Consistency::Stale, check(0)).await.ok()?;
+    local.value?;
+    let read = app.read(Consistency::Linearizable, check(local.now_ms)).await.ok()?;
     Some(RefusedCommand::new(read.value?, read.now_ms, read.index))
 }

@@ -43,7 +43,7 @@ pub async fn once(
         (Err(RefusedCommand { refusal: Refusal::LineClosed { .. }, replayed: true, .. }), Some(anew)) => {
             app.propose(caller.actor(), None, anew).await
         }
-        (answer, _) => Ok(answer),
+        (result, _) => Ok(result),
     }
 }
 

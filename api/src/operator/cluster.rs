@@ -21,7 +21,7 @@ use crate::wire::headers::json;
 use crate::wire::shapes::Time;
 
 /// The interval at which a stream reads the cluster's state.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The state of the cluster.
 #[derive(Serialize, ToSchema)]
@@ -179,10 +179,10 @@ impl Watched for ClusterWatched {
     }
 
     fn look_every(&self) -> Duration {
-        LOOK_EVERY
+        POLL_INTERVAL
     }
 
     fn rest(&self) -> Duration {
-        LOOK_EVERY
+        POLL_INTERVAL
     }
 }

@@ -264,8 +264,8 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
     // If the response to a first card gets lost, the buyer may choose another card in the same form.
     match visit.api.post("/api/payments", body).once(&form.key_for(&["token", "email"])).send().await {
         Ok(answer) => {
-            let is_asked = answer.json::<Started>()?.next_action.is_some();
-            Ok(go(&if is_asked { format!("{here}?{TO_BANK}") } else { here }))
+            let has_challenge = answer.json::<Started>()?.next_action.is_some();
+            Ok(go(&if has_challenge { format!("{here}?{TO_BANK}") } else { here }))
         }
         Err(error) if error.status == StatusCode::PAYMENT_REQUIRED => declined(&visit, &id, &error).await,
         Err(error) if error.is_mendable() => {

@@ -29,7 +29,7 @@ use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Identity;
 use crate::routes::live::{Frame, Reader, Watched, respond};
 use crate::wire::error::{ApiError, Complaint};
-use crate::wire::headers::json as answer;
+use crate::wire::headers::json as json_response;
 use crate::wire::shapes::Problem;
 
 pub fn routes() -> OpenApiRouter<App> {
@@ -106,8 +106,8 @@ async fn feed(
         // On a reconnect, `Last-Event-ID` is newer than the number in the URL.
         let after = reader.resumes_at().or(after);
         let seen = app.read(Consistency::Linearizable, |state| page(state, after, 1)).await?;
-        let told = start(&seen.value, after)?;
-        return Ok(respond(app, reader, Feed { told }));
+        let last_sent = start(&seen.value, after)?;
+        return Ok(respond(app, reader, Feed { last_sent }));
     }
     let limit = paging::limit(query.limit.as_deref())?;
     let freshness = freshness(&headers, query.consistency.as_deref(), query.min_index.as_deref())?;
@@ -117,7 +117,7 @@ async fn feed(
     let cluster = cluster(&app);
     let events = events.iter().map(|event| wire::structured(event, &cluster)).collect();
     let view = PageView { first_kept: first_kept.to_string(), last: last.to_string(), events };
-    Ok(answer(StatusCode::OK, &view, seen.index).into_response())
+    Ok(json_response(StatusCode::OK, &view, seen.index).into_response())
 }
 
 fn wants_stream(headers: &HeaderMap) -> bool {
@@ -150,20 +150,20 @@ fn start(page: &Events, after: Option<u64>) -> Result<u64, ApiError> {
 /// A live feed of events.
 struct Feed {
     /// The number of the last event that was sent.
-    told: u64,
+    last_sent: u64,
 }
 
 impl Watched for Feed {
     fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let first_kept = state.meta().outbox_first;
-        if self.told < first_kept - 1 {
+        if self.last_sent < first_kept - 1 {
             // The reader has fallen behind: retention has removed events that it lacks.
-            self.told = first_kept - 1;
+            self.last_sent = first_kept - 1;
             let data = json!({ "firstKept": first_kept.to_string() });
-            return Ok(vec![Frame::new("gone", Some(self.told), &data)]);
+            return Ok(vec![Frame::new("gone", Some(self.last_sent), &data)]);
         }
-        let events = query::events(state, self.told, PAGE_ROWS_MAX)?.events;
-        self.told = events.last().map_or(self.told, |event| event.seq);
+        let events = query::events(state, self.last_sent, PAGE_ROWS_MAX)?.events;
+        self.last_sent = events.last().map_or(self.last_sent, |event| event.seq);
         let cluster = cluster(app);
         Ok(events.iter().map(|event| frame(event, &cluster)).collect())
     }

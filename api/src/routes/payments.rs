@@ -45,9 +45,9 @@ use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, IfNo
 use crate::wire::statuses;
 
 /// The minimum interval between two polls of a pending payment. Without it, every entry would wake every waiter.
-const LOOK_AGAIN: Duration = Duration::from_millis(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// The `Retry-After` of a pending payment, in seconds.
-const ASK_AGAIN_S: u64 = 2;
+const RETRY_AFTER_S: u64 = 2;
 /// The original application's message.
 const BAD_VALUE: &str = "Invalid value";
 
@@ -189,7 +189,7 @@ fn attempts_left(order: &Order, policy: &Policy) -> u32 {
 enum Decision {
     Open,
     /// Respond immediately: a 3-D Secure challenge is required, or no card can be charged this amount.
-    Asks,
+    NeedsBuyer,
     Complete,
     Declined(String),
     /// The authorisation is voided, because the lock expired or the buyer was banned while it was pending.
@@ -201,7 +201,9 @@ fn decision(payment: &Payment, order: &Order) -> Decision {
         PaymentStatus::Declined => Decision::Declined(payment.failure.clone().unwrap_or_else(|| "declined".into())),
         PaymentStatus::Voided => Decision::TooLate(order.status),
         _ if payment.next == Some(PaymentStep::Void) => Decision::TooLate(order.status),
-        PaymentStatus::Requested if payment.action_url.is_some() || price_fault(payment).is_some() => Decision::Asks,
+        PaymentStatus::Requested if payment.action_url.is_some() || price_fault(payment).is_some() => {
+            Decision::NeedsBuyer
+        }
         PaymentStatus::Requested => Decision::Open,
         _ => Decision::Complete,
     }
@@ -323,7 +325,7 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
                 return Err(declined.member("attemptsLeft", &attempts_left).log_index(index));
             }
             Decision::TooLate(status) => return Err(too_late(status).member("paymentId", &id).log_index(index)),
-            Decision::Asks => return Ok(undecided(id, &payment, &order, index)),
+            Decision::NeedsBuyer => return Ok(undecided(id, &payment, &order, index)),
             Decision::Open => {}
         }
         let undecided = || Ok(undecided(id, &payment, &order, index));
@@ -339,7 +341,7 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
             () = sleep(left) => return undecided(),
             () = app.removed() => return undecided(),
         }
-        sleep(LOOK_AGAIN).await;
+        sleep(POLL_INTERVAL).await;
         seen = match app.read_own(index, |state| payment_and_order(state, id)).await {
             Ok(seen) => seen,
             // The payment has begun, and continues even if this node stops.
@@ -367,7 +369,7 @@ fn begun(status: StatusCode, id: PaymentId, payment: &Payment, order: &Order, lo
 /// Returns 202: the authorisation is pending.
 fn undecided(id: PaymentId, payment: &Payment, order: &Order, log_index: u64) -> Response {
     let mut response = begun(StatusCode::ACCEPTED, id, payment, order, log_index);
-    response.headers_mut().insert(header::RETRY_AFTER, ASK_AGAIN_S.into());
+    response.headers_mut().insert(header::RETRY_AFTER, RETRY_AFTER_S.into());
     response
 }
 

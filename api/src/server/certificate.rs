@@ -15,7 +15,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 
 /// Interval between two checks of the files.
-const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The protocols that clients may choose, best first.
 const PROTOCOLS: [&[u8]; 2] = [HTTP_2, b"http/1.1"];
 pub const HTTP_2: &[u8] = b"h2";
@@ -66,19 +66,19 @@ impl Certificate {
 
     /// Checks the files once a second. Never returns.
     pub async fn watch(self) {
-        let mut told = String::new();
+        let mut last_error = String::new();
         loop {
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             let certificate = self.clone();
             match tokio::task::spawn_blocking(move || certificate.reload()).await {
                 Ok(Ok(true)) => {
-                    told.clear();
+                    last_error.clear();
                     tracing::info!(not_after_s = self.not_after_s(), "reloaded the public listener's certificate");
                 }
                 // While the files are being written, they do not match. A persistent error is reported once.
-                Ok(Err(error)) if error != told => {
+                Ok(Err(error)) if error != last_error => {
                     tracing::warn!(%error, "could not reload the public listener's certificate; keeping the old one");
-                    told = error;
+                    last_error = error;
                 }
                 _ => {}
             }

@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep, timeout};
 /// A connection that was used within this time is never evicted.
 const IDLE_MIN: Duration = Duration::from_secs(1);
 /// Interval between two searches for an idle connection while a new one waits.
-const LOOK_INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The minimum share of an address, in connections. A browser opens six.
 const SHARE_MIN: usize = 16;
@@ -200,7 +200,7 @@ impl Connections {
                 break permit;
             }
             self.close_idle();
-            if let Ok(permit) = timeout(LOOK_INTERVAL, self.places.clone().acquire_owned()).await {
+            if let Ok(permit) = timeout(POLL_INTERVAL, self.places.clone().acquire_owned()).await {
                 break permit.expect("the semaphore is never closed");
             }
         };

@@ -56,7 +56,7 @@ const STREAMS_MAX: u32 = 100;
 /// The timeout for a TLS handshake.
 const HANDSHAKE_WAIT: Duration = Duration::from_secs(5);
 /// The backoff after a failed accept, which usually means that file descriptors are exhausted.
-const ACCEPT_REST: Duration = Duration::from_millis(50);
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 
 /// The SHA-256 of the client's certificate. Each request on a listener for members carries it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -198,7 +198,7 @@ async fn accept(
             Err(error) => {
                 warn!(%error, "a connection could not be accepted");
                 connections.close_idle();
-                tokio::time::sleep(ACCEPT_REST).await;
+                tokio::time::sleep(ACCEPT_BACKOFF).await;
             }
         }
     }
@@ -348,15 +348,15 @@ impl Client {
                 request.extensions_mut().insert(shown);
             }
             let handling = self.activity.request();
-            let (answered, stopping) = (self.router.clone().oneshot(request), self.stopping.clone());
+            let (routed, stopping) = (self.router.clone().oneshot(request), self.stopping.clone());
             async move {
-                let mut answer = answered.await.unwrap_or_else(|never| match never {});
+                let mut response = routed.await.unwrap_or_else(|never| match never {});
                 drop(handling);
                 // HTTP/2 has a frame for this, and does not have this header.
                 if *stopping.0.borrow() && version < Version::HTTP_2 {
-                    answer.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
+                    response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
                 }
-                Ok::<_, Infallible>(answer)
+                Ok::<_, Infallible>(response)
             }
         })
     }

@@ -8,7 +8,7 @@ use tokio::time::timeout;
 use crate::app::App;
 
 /// The interval between two signals for the same open payments, if nothing else happens.
-const REST: Duration = Duration::from_millis(500);
+const SIGNAL_INTERVAL: Duration = Duration::from_millis(500);
 
 impl App {
     /// Resolves when this node is the leader, payments are open, and either it has applied entries beyond `seen` or the
@@ -19,12 +19,12 @@ impl App {
             let applied = status.applied_index;
             if status.leader == Some(status.node_id) && self.has_open_payments().await {
                 if applied == seen {
-                    let _ = timeout(REST, self.node.applied_beyond(applied)).await;
+                    let _ = timeout(SIGNAL_INTERVAL, self.node.applied_beyond(applied)).await;
                 }
                 return self.node.status().applied_index;
             }
             // A node may learn that it is the leader only after it has applied its last entry.
-            let _ = timeout(REST, self.node.applied_beyond(applied)).await;
+            let _ = timeout(SIGNAL_INTERVAL, self.node.applied_beyond(applied)).await;
         }
     }
 

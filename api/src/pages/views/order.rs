@@ -9,7 +9,7 @@ use crate::pages::money::{self, Amount};
 use crate::pages::when::{self, Moment};
 
 /// The usual maximum duration of an authorisation, in seconds.
-const BANK_ANSWERS_S: u64 = 30;
+const AUTHORISATION_USUAL_S: u64 = 30;
 
 /// One ticket of an order, as it was locked.
 #[derive(Debug, Clone, Deserialize)]
@@ -260,11 +260,13 @@ impl Order {
     /// Returns the seconds until a pending authorisation is treated as late.
     pub fn bank_has_s(&self, payment: Option<&Payment>) -> u64 {
         // Buyers take their time over a 3-D Secure challenge.
-        let Some(payment) = payment.filter(|payment| payment.next_action.is_none()) else { return BANK_ANSWERS_S };
+        let Some(payment) = payment.filter(|payment| payment.next_action.is_none()) else {
+            return AUTHORISATION_USUAL_S;
+        };
         let ms = |time: &Option<Moment>| time.as_ref().and_then(Moment::ms);
         let times = ms(&self.server_time).zip(ms(&payment.created_at));
         let age_ms = times.map_or(0, |(now_ms, asked_ms)| now_ms.saturating_sub(asked_ms));
-        BANK_ANSWERS_S.saturating_sub(age_ms / 1_000)
+        AUTHORISATION_USUAL_S.saturating_sub(age_ms / 1_000)
     }
 
     pub fn countdown(&self) -> String {

@@ -49,7 +49,7 @@ pub async fn availability(State(app): State<App>, reader: Reader) -> Result<Resp
     let resumes_at = reader.resumes_at;
     let find = |state: &Ledger| resumes_at.map_or(Ok(Some(state.meta().event_seq)), |index| last_until(state, index));
     let seen = reader.read(&app, find).await?;
-    let watched = Availability { told: seen.value, began: false };
+    let watched = Availability { last_sent: seen.value, began: false };
     Ok(respond(app, reader, watched))
 }
 
@@ -72,18 +72,19 @@ fn last_until(state: &Ledger, index: u64) -> Result<Option<u64>, StoreError> {
 
 struct Availability {
     /// The number of the last event that was sent; `None` if the reader missed too much.
-    told: Option<u64>,
+    last_sent: Option<u64>,
     began: bool,
 }
 
 impl Watched for Availability {
     fn look(&mut self, _app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let meta = state.meta();
-        let is_missed = |told: u64| told + 1 < meta.outbox_first || meta.event_seq > told + BACKLOG_EVENTS_MAX;
-        let told = match self.told {
-            Some(told) if !is_missed(told) => told,
+        let is_missed =
+            |last_sent: u64| last_sent + 1 < meta.outbox_first || meta.event_seq > last_sent + BACKLOG_EVENTS_MAX;
+        let last_sent = match self.last_sent {
+            Some(last_sent) if !is_missed(last_sent) => last_sent,
             _ => {
-                self.told = Some(meta.event_seq);
+                self.last_sent = Some(meta.event_seq);
                 self.began = true;
                 return Ok(vec![Frame::new("reset", Some(meta.index), &json!({"logIndex": meta.index}))]);
             }
@@ -91,13 +92,13 @@ impl Watched for Availability {
         let mut frames = Vec::new();
         if !self.began {
             self.began = true;
-            let index = (told == meta.event_seq).then_some(meta.index);
+            let index = (last_sent == meta.event_seq).then_some(meta.index);
             frames.push(Frame::new("ready", index, &json!({"logIndex": meta.index})));
         }
-        let mut told = told;
+        let mut last_sent = last_sent;
         // Pages without tickets are skipped.
-        while frames.is_empty() && told < meta.event_seq {
-            told = self.tell(state, told, &mut frames)?;
+        while frames.is_empty() && last_sent < meta.event_seq {
+            last_sent = self.add_page(state, last_sent, &mut frames)?;
         }
         Ok(frames)
     }
@@ -105,8 +106,8 @@ impl Watched for Availability {
 
 impl Availability {
     /// Adds one page of the events after `told`, and returns the number of the last.
-    fn tell(&mut self, state: &Ledger, told: u64, frames: &mut Vec<Frame>) -> Result<u64, StoreError> {
-        let events = query::events(state, told, PAGE_ROWS_MAX)?.events;
+    fn add_page(&mut self, state: &Ledger, last_sent: u64, frames: &mut Vec<Frame>) -> Result<u64, StoreError> {
+        let events = query::events(state, last_sent, PAGE_ROWS_MAX)?.events;
         for (at, event) in events.iter().enumerate() {
             // A reader that disconnects within an entry must not miss the rest of it.
             let ends_entry = match events.get(at + 1) {
@@ -115,9 +116,9 @@ impl Availability {
             };
             frames.extend(view(event).map(|view| Frame::new("availability", ends_entry.then_some(event.index), &view)));
         }
-        let told = events.last().map_or(state.meta().event_seq, |event| event.seq);
-        self.told = Some(told);
-        Ok(told)
+        let last_sent = events.last().map_or(state.meta().event_seq, |event| event.seq);
+        self.last_sent = Some(last_sent);
+        Ok(last_sent)
     }
 }
 

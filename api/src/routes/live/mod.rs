@@ -45,7 +45,7 @@ use crate::wire::error::ApiError;
 /// The interval at which an idle stream sends a comment, so that proxies keep the connection open.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 /// The default interval between two polls of the state.
-const LOOK_AGAIN: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The delay before a browser reconnects a broken stream, in milliseconds.
 const RETRY_MS: u64 = 2_000;
 
@@ -71,7 +71,7 @@ pub trait Watched: Send + Sync + 'static {
 
     /// Returns the minimum interval between two polls. Without it, every entry would wake every stream.
     fn rest(&self) -> Duration {
-        LOOK_AGAIN
+        POLL_INTERVAL
     }
 }
 

@@ -120,11 +120,11 @@ pub async fn create_many(
     let read: Vec<Result<NewListing, Complaints>> =
         rows.iter().map(|row| listing_of(row).and_then(|listing| chargeable::new_listing(&app, listing))).collect();
     let good: Vec<NewListing> = read.iter().filter_map(|listing| listing.as_ref().ok().cloned()).collect();
-    let Answered { lines, index, replayed } = if query.check == Some(true) {
+    let BulkResults { lines, index, replayed } = if query.check == Some(true) {
         checked(&app, &caller, &good).await?
     } else if good.is_empty() && !rows.is_empty() {
         // There is nothing to propose, but each line still gets its result.
-        Answered { lines: Vec::new(), index: app.node.status().applied_index, replayed: false }
+        BulkResults { lines: Vec::new(), index: app.node.status().applied_index, replayed: false }
     } else {
         created(&app, &caller, &headers, good, query.update == Some(true)).await?
     };
@@ -137,7 +137,7 @@ pub async fn create_many(
 }
 
 /// The results of all valid tickets.
-struct Answered {
+struct BulkResults {
     lines: Vec<Line>,
     /// Log index of the newest state that they show.
     index: u64,
@@ -153,7 +153,7 @@ fn listing_of(row: &RawValue) -> Result<NewListing, Complaints> {
 }
 
 /// Returns the result that each ticket would have.
-async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<Answered, ApiError> {
+async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<BulkResults, ApiError> {
     let seller = caller.signed_in.user;
     let is_second = versioned::is_second(app).await?;
     let find = |state: &Ledger| -> Result<Vec<_>, StoreError> {
@@ -184,7 +184,7 @@ async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<Answ
             Line::Good { checked: true, id: Some(id), changes, status, sale_ended }
         }
     });
-    Ok(Answered { lines: lines.collect(), index: seen.index, replayed: false })
+    Ok(BulkResults { lines: lines.collect(), index: seen.index, replayed: false })
 }
 
 fn would_have_ended(views: &Views, listing: &NewListing) -> Option<bool> {
@@ -212,7 +212,7 @@ async fn created(
     headers: &HeaderMap,
     good: Vec<NewListing>,
     is_update: bool,
-) -> Result<Answered, ApiError> {
+) -> Result<BulkResults, ApiError> {
     // The version is read first. Once the tickets are created, a missing leader must not fail the request.
     let is_second = versioned::is_second(app).await?;
     let done = creation(&good).once(app, caller, headers).await??;
@@ -248,7 +248,7 @@ async fn created(
     let lines: Vec<(Line, u64)> = stream::iter(lines).buffered(EDITS_AT_ONCE).collect().await;
     let index = lines.iter().map(|(_, changed_at)| *changed_at).fold(index, u64::max);
     let lines = lines.into_iter().map(|(line, _)| line).collect();
-    Ok(Answered { lines, index, replayed: done.replayed })
+    Ok(BulkResults { lines, index, replayed: done.replayed })
 }
 
 /// Produces the results for tickets that already existed.

@@ -44,7 +44,7 @@ pub(super) struct Keys {
     responses((status = 200, description = "The keys of all nodes that are not retired", body = Keys))
 )]
 pub async fn of_sessions(State(app): State<App>) -> Result<Response, ApiError> {
-    answer(&app, |key| key.retired_ms.is_none()).await
+    respond(&app, |key| key.retired_ms.is_none()).await
 }
 
 /// `GET /.well-known/ticket-keys.json`: returns the public keys that verify signed tickets, including retired ones.
@@ -53,10 +53,10 @@ pub async fn of_sessions(State(app): State<App>) -> Result<Response, ApiError> {
     responses((status = 200, description = "All keys that nodes have signed with", body = Keys))
 )]
 pub async fn of_tickets(State(app): State<App>) -> Result<Response, ApiError> {
-    answer(&app, |_| true).await
+    respond(&app, |_| true).await
 }
 
-async fn answer(app: &App, is_listed: impl Fn(&NodeKey) -> bool) -> Result<Response, ApiError> {
+async fn respond(app: &App, is_listed: impl Fn(&NodeKey) -> bool) -> Result<Response, ApiError> {
     let seen = app.read(Consistency::Linearizable, query::node_keys).await?;
     let listed = seen.value.into_iter().filter(|(_, key)| is_listed(key));
     let keys = listed.map(|(kid, key)| Key {

@@ -49,10 +49,10 @@ impl Complaint {
 
 /// An error response: why a request was not executed.
 #[derive(Debug, Clone)]
-pub struct ApiError(Box<ErrorAnswer>);
+pub struct ApiError(Box<ErrorResponse>);
 
 #[derive(Debug, Clone)]
-struct ErrorAnswer {
+struct ErrorResponse {
     status: StatusCode,
     complaints: Vec<Complaint>,
     detail: Option<Cow<'static, str>>,
@@ -76,7 +76,7 @@ impl ApiError {
     /// Creates an error with several complaints. The first one's message is the summary.
     pub fn new(status: StatusCode, complaints: Vec<Complaint>) -> ApiError {
         assert!(!complaints.is_empty(), "an error has at least one complaint");
-        ApiError(Box::new(ErrorAnswer {
+        ApiError(Box::new(ErrorResponse {
             status,
             complaints,
             detail: None,
@@ -276,7 +276,7 @@ impl ApiError {
 }
 
 /// Serialises the problem: members in a fixed order, extension members last.
-fn body(problem: &ErrorAnswer, asked: &Asked) -> Vec<u8> {
+fn body(problem: &ErrorResponse, asked: &Asked) -> Vec<u8> {
     #[derive(Serialize)]
     struct Body<'a> {
         r#type: String,
