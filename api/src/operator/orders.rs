@@ -272,8 +272,9 @@ impl RefundBody<'_> {
     }
 }
 
-/// `POST /api/operator/orders/:orderId/refund` `{ticketIds}` or `{amount}`: refunds some tickets, an amount, or without
-/// a body all that is left. Failed refunds of these tickets are retried. Partial refunds require cluster version 6.
+/// `POST /api/operator/orders/:orderId/refund`: refunds all or part of an order. The body has `ticketIds` or `amount`;
+/// without a body, all that is left is refunded. Failed refunds of these tickets are retried. Partial refunds require
+/// cluster version 6.
 #[utoipa::path(
     post, path = "/api/operator/orders/{id}/refund", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = Option<RefundBody>,

@@ -147,7 +147,7 @@ pub fn page(status: StatusCode, template: &impl Template) -> Result<Response, Pa
     Ok((status, content_type, html).into_response())
 }
 
-/// Answers 200 with a page.
+/// Responds with 200 and a page.
 pub fn ok(template: &impl Template) -> Result<Response, PageError> {
     page(StatusCode::OK, template)
 }

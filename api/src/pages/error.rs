@@ -82,7 +82,7 @@ impl PageError {
     }
 
     /// Returns the same error for a browser that sent no cookie. It has lost its cookies, for example by a restart, or
-    /// it rejects them.
+    /// it blocks them.
     pub fn without_cookies() -> PageError {
         let message = "Your browser sent no cookie with this form, so we cannot tell that it comes from you. Nothing was done. Send \
                        it again. If that does not help, allow cookies for this site in your browser's settings.";

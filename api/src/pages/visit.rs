@@ -286,7 +286,7 @@ pub fn sign_in_to(page: &str) -> String {
     format!("/auth/signin?next={}", encoded(page))
 }
 
-/// Answers 303 with a path of this site.
+/// Redirects with 303 to a path of this site.
 pub fn go(path: &str) -> Response {
     Redirect::to(path).into_response()
 }

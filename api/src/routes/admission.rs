@@ -69,7 +69,7 @@ impl AdmitBody<'_> {
     }
 }
 
-/// The admission of a ticket's holder, as the API returns it.
+/// The admission of a ticket's holder.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Admission)]
 #[serde(rename_all = "camelCase")]

@@ -71,7 +71,7 @@ impl Members for PayBody<'_> {
     const KNOWN: &'static [&'static str] = &["token", "orderId", "email"];
 }
 
-/// A payment, as the API returns it. The card token is never included.
+/// A payment. The card token is never included.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Payment)]
 #[serde(rename_all = "camelCase")]

@@ -27,7 +27,7 @@ const JSON_BYTES_USUAL: usize = 1_024;
 /// The timeout for a read to reach the index in `min-index`.
 pub const MIN_INDEX_WAIT: Duration = Duration::from_secs(2);
 
-/// Returns a JSON respond with the log index that it reflects.
+/// Returns a JSON response with the log index that it reflects.
 pub fn json(status: StatusCode, body: &impl Serialize, log_index: u64) -> Response {
     let mut bytes = Vec::with_capacity(JSON_BYTES_USUAL);
     serde_json::to_writer(&mut bytes, body).expect("our views have a JSON form");

@@ -72,7 +72,7 @@ struct LineView<'a> {
     gate: Option<&'a str>,
 }
 
-/// An order, as the API returns it.
+/// An order.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Order)]
 #[serde(rename_all = "camelCase")]
