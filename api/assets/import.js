@@ -1,8 +1,8 @@
 // Imports: a picked file is previewed at once, and a seating plan is added in steps, whose page sends the form for the next one.
 
 /** @type {HTMLInputElement | null} */
-const importedFile = document.querySelector("input[data-sends]");
-importedFile?.addEventListener("change", () => importedFile.form?.requestSubmit());
+const pickedFile = document.querySelector("input[data-sends]");
+pickedFile?.addEventListener("change", () => pickedFile.form?.requestSubmit());
 
 /** @type {HTMLFormElement | null} */
 const nextStep = document.querySelector("form[data-continue]");

@@ -23,7 +23,7 @@ use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{Complaints, Members, Raw, filled, text};
 use crate::wire::headers::{RESOURCE_POLICY, json, marked};
-use crate::wire::shapes::{File, IdempotencyParam};
+use crate::wire::shapes::{File, IdempotencyParam, Problem};
 
 /// The name of a shop that has not been given one.
 pub const DEFAULT_NAME: &str = "Holdfast";
@@ -106,7 +106,10 @@ struct LogoQuery {
 /// `GET /api/branding/logo`: returns the shop's logo.
 #[utoipa::path(
     get, path = "/api/branding/logo", tag = "shows", security(()), params(LogoQuery),
-    responses((status = 200, description = "The logo", body = File, content_type = "image/jpeg"))
+    responses(
+        (status = 200, description = "The logo", body = File, content_type = "image/jpeg"),
+        (status = 404, description = "The shop has no logo", body = Problem),
+    )
 )]
 async fn logo(State(app): State<App>, QueryOf(asked): QueryOf<LogoQuery>) -> Result<Response, ApiError> {
     let read = |state: &Ledger| {

@@ -95,6 +95,8 @@ impl Members for TicketBody<'_> {
         "orderId",
         "status",
         "lineLength",
+        "resaleOf",
+        "resoldAs",
         "reservedUntil",
         "reservedForSeconds",
         "priceVersion",

@@ -15,7 +15,8 @@ use crate::failure::Exit;
 
 const DISK: &str = "disk";
 const SPACE: &str = "disk space";
-const FOLDER: &str = "data directory";
+/// The name of the check in `doctor --json`, on which scripts rely.
+const FOLDER: &str = "data folder";
 const KEY: &str = "signing key";
 const IDENTITY: &str = "identity";
 /// With less free space, in bytes, a node soon cannot write.
