@@ -9,18 +9,20 @@ use holdfast_cli::testbed::tools;
 use crate::deployment::deploy;
 use crate::support::{program, text};
 
+const CASES: [&str; 2] = ["prometheus/tests.yaml", "prometheus/tests-days.yaml"];
+
 #[test]
 fn alerts_fire_in_their_cases_and_are_silent_otherwise() {
     let promtool = tools::find("promtool", &program()).expect("the test tools");
-    let cases = deploy().join("prometheus/tests.yaml");
-    let said = Command::new(promtool).args(["test", "rules"]).arg(&cases).output().expect("promtool starts");
+    let cases = CASES.map(|file| deploy().join(file));
+    let said = Command::new(promtool).args(["test", "rules"]).args(&cases).output().expect("promtool starts");
     assert!(said.status.success(), "{}{}", text(&said.stdout), text(&said.stderr));
 }
 
 #[test]
 fn every_alert_has_a_case_in_which_it_fires() {
     let rules = fs::read_to_string(deploy().join("prometheus/rules.yaml")).expect("the rules");
-    let cases = fs::read_to_string(deploy().join("prometheus/tests.yaml")).expect("the cases");
+    let cases = CASES.map(|file| fs::read_to_string(deploy().join(file)).expect("the cases")).concat();
     let alerts: BTreeSet<&str> = rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")).collect();
     assert!(alerts.len() > 20, "{alerts:?}");
     let untested: Vec<&&str> =
