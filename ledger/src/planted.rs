@@ -109,6 +109,14 @@ bugs! {
     TrustSnapshot = "trust-snapshot",
     /// A second process with a member's id is taken for that member.
     AcceptSecondProcess = "accept-second-process",
+    /// A follower waits for its election timeout, although it has evidence that the leader is gone.
+    IgnoreEvidence = "ignore-evidence",
+    /// A follower that suspects the leader starts an election without a pre-vote.
+    ElectWithoutQuorum = "elect-without-quorum",
+    /// A follower that has suspected the leader wrongly grants pre-votes for the rest of the term.
+    LeaseStaysDropped = "lease-stays-dropped",
+    /// A proposal whose retry finds no leader is reported as not done, although its first attempt may be committed.
+    ForgetFirstAttempt = "forget-first-attempt",
     /// The migration to shows skips the ticket at its cursor.
     AdoptSkipsAtCursor = "adopt-skips-at-cursor",
     /// An edit of a ticket's seat bypasses the index of seats.
