@@ -27,6 +27,7 @@ pub mod disk;
 pub mod engine;
 mod entry_timing;
 pub mod failpoint;
+mod failure_detector;
 pub mod format;
 pub mod identity;
 pub mod inspect;

@@ -12,7 +12,7 @@ pub struct Settings {
     pub heartbeat_ms: u64,
     /// Range of the random election timeout, in milliseconds. A follower asks for votes after it has heard nothing for
     /// the leader's lease plus this time. The lease is the longer of the two values. So a dead leader is replaced after
-    /// one and a half to two times the lease.
+    /// one and a half to two times the lease at the latest. The limits of the failure detector derive from the lease.
     pub election_min_ms: u64,
     pub election_max_ms: u64,
     /// Time limit for the response to an append, in milliseconds. Longer than a heartbeat, because a follower with a
@@ -180,6 +180,22 @@ impl Settings {
 
     pub(crate) fn election_max(&self) -> Duration {
         Duration::from_millis(self.election_max_ms)
+    }
+
+    /// Returns the time without an append after which a follower probes its leader. openraft sends heartbeats up to a
+    /// fifth of their interval late.
+    pub(crate) fn leader_silence(&self) -> Duration {
+        Duration::from_millis((self.election_max_ms * 7 / 20).max(self.heartbeat_ms * 13 / 10))
+    }
+
+    /// Returns the time that a probe waits for its response on an idle machine with a fast network.
+    pub(crate) fn probe_timeout_min(&self) -> Duration {
+        self.election_max() / 5
+    }
+
+    /// Returns the interval between the pre-votes of a follower that suspects its leader.
+    pub(crate) fn pre_vote_interval(&self) -> Duration {
+        self.election_max() / 20
     }
 
     pub(crate) fn leader_wait(&self) -> Duration {

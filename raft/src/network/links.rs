@@ -45,6 +45,15 @@ impl LinkError {
         )
     }
 
+    /// Returns whether a new connection was refused or closed at once, as by a host on which the peer does not run.
+    pub fn nobody_listens(&self) -> bool {
+        match self {
+            LinkError::Open(OpenError::Connect(error)) => error.kind() == std::io::ErrorKind::ConnectionRefused,
+            LinkError::Open(OpenError::Ended | OpenError::Refused(SessionRefusal::Stopping)) => true,
+            _ => false,
+        }
+    }
+
     /// Returns whether the peer's build is too old to know the request. Then it was not carried out.
     pub fn unknown_method(&self) -> bool {
         matches!(self, LinkError::Call(RequestError::Failed(PeerFailure::UnknownMethod(_))))

@@ -22,6 +22,7 @@ use crate::clock::ClockGuard;
 use crate::damage::Fatal;
 use crate::disk::Watchdog;
 use crate::entry_timing::{EntryTimes, Stages};
+use crate::failure_detector::FailureDetector;
 use crate::format::{self, FormatError};
 use crate::network::message::{ShownAnswers, method};
 use crate::network::{LinkError, Links};
@@ -39,6 +40,9 @@ use crate::types::{NodeId, NodeRecord, Payload, TypeConfig};
 
 /// Interval between two checks whether the clocks have agreed.
 const CLOCK_LOOK: Duration = Duration::from_millis(20);
+
+/// How long forwarded proposals still wait for the former leader after another one was elected.
+const LATE_RESPONSE: Duration = Duration::from_millis(100);
 
 /// One node, for its own tasks.
 pub(crate) struct Core {
@@ -63,6 +67,11 @@ pub(crate) struct Core {
     pub listens: String,
     /// Time of the leader's last append by the monotonic clock, in milliseconds; 0: none since the start.
     pub heard_ms: AtomicU64,
+    pub(super) detector: FailureDetector,
+    /// Shared by the writes in flight. A leadership transfer takes it, to let them finish and to keep new ones out.
+    pub(super) writing: tokio::sync::RwLock<()>,
+    /// Shared by the requests of peers that forward proposals. A stopping node takes it, to respond to them first.
+    pub(super) responding: tokio::sync::RwLock<()>,
     /// Time at which a leader last announced a leadership transfer, by the same clock; 0: none since the start.
     pub transfer_ms: AtomicU64,
     /// Time of the last successful check that entries are committed, by the monotonic clock, in milliseconds; 0: none
@@ -280,6 +289,7 @@ impl Carrier for Core {
     }
 
     async fn write(&self, payload: Payload) -> Carried<Applied> {
+        let Ok(_writing) = self.writing.try_read() else { return Carried::NotProposed };
         self.logged_bytes.fetch_add(payload.0.len() as u64, Ordering::Relaxed);
         if at_work(Bug::PublishBeforeCommit) {
             self.foresee(&payload);
@@ -304,12 +314,16 @@ impl Carrier for Core {
         self.stages.of(index)
     }
 
-    fn transfer_wait(&self) -> Duration {
+    fn late_response_wait(&self, former: NodeId) -> Duration {
         let until_ms = match self.transfer_ms.load(Ordering::Relaxed) {
             0 => 0,
             at_ms => at_ms + self.settings.leader_wait_ms,
         };
-        Duration::from_millis(until_ms.saturating_sub(self.guard.monotonic_ms()))
+        match until_ms.saturating_sub(self.guard.monotonic_ms()) {
+            0 if self.detector.was_last_suspected(former) => Duration::ZERO,
+            // A leader that has transferred leadership is alive, and responds once its entries are committed.
+            transfer_ms => LATE_RESPONSE.max(Duration::from_millis(transfer_ms)),
+        }
     }
 
     async fn forward(

@@ -250,7 +250,10 @@ impl Core {
         if to == self.node_id() {
             return Ok(());
         }
+        // The writes in flight finish under this leader, unless they are stuck. Later ones wait for the next leader.
+        let paused = TypeConfig::timeout(self.settings.election_max() / 2, self.writing.write()).await;
         self.raft.trigger().transfer_leader(to).await.map_err(|_| Unavailable::Stopping)?;
+        drop(paused);
         let mut metrics = self.raft.server_metrics();
         let taken_over = metrics.wait_until(|metrics| metrics.current_leader == Some(to));
         match TypeConfig::timeout(self.settings.election_max() * 2, taken_over).await {

@@ -5,6 +5,7 @@ mod addresses;
 mod commits;
 mod core;
 mod drain;
+mod failover;
 mod figures;
 mod health;
 mod membership;
@@ -16,6 +17,7 @@ mod tasks;
 mod validate;
 
 pub(crate) use self::core::Core;
+pub use self::failover::Evidence;
 pub use self::figures::{Figures, Readiness};
 pub use self::problem::{Health, Problem, ProblemKind};
 pub use crate::answer::{Answer, JoinRequest, ManageError, Unavailable};
@@ -168,7 +170,7 @@ impl Node {
     }
 
     /// Proposes one command and returns its result when it has been applied. Proposals that arrive together share one
-    /// entry.
+    /// entry. A user's command with an idempotency key is retried if its outcome is unknown, as after a failover.
     pub async fn propose(&self, submitted: Submitted) -> Result<Answer, Unavailable> {
         let mut answers = self.propose_many(vec![submitted]).await?;
         // A response that does not match the request does not show whether the command was applied.
@@ -180,6 +182,11 @@ impl Node {
         let core = &self.running.core;
         core.check_serving()?;
         core.proposer().propose(Group::encode(&submitted), false).await
+    }
+
+    /// Returns how many proposals this node has retried because their outcome was unknown.
+    pub fn proposal_retries(&self) -> u64 {
+        self.core().proposer().retries()
     }
 
     /// Waits until the state here is as fresh as requested, then runs `query` on one consistent state. `query` must be

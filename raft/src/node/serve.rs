@@ -6,11 +6,13 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt};
 use holdfast_ledger::State;
-use openraft::raft::{AppendEntriesResponse, TransferLeaderError};
+use openraft::raft::{AppendEntriesResponse, TransferLeaderError, VoteRequest};
+use openraft::type_config::TypeConfigExt;
 
 use super::core::Core;
 use super::receive_snapshot::Incoming;
 use super::validate;
+use crate::failure_detector::Contact;
 use crate::format::{self, VoteRecord};
 use crate::membership_plan::Change;
 use crate::network::message::{
@@ -21,7 +23,7 @@ use crate::proposer::batch;
 use crate::raise::RaiseMessage;
 use crate::session::{Handler, PeerAnswer, PeerFailure};
 use crate::state::StateStore;
-use crate::types::NodeId;
+use crate::types::{NodeId, TypeConfig};
 
 /// Serves the requests of one session.
 pub struct Requests {
@@ -41,6 +43,7 @@ impl Requests {
 impl Drop for Requests {
     fn drop(&mut self) {
         self.incoming.session_ended();
+        self.core.detector.note_disconnect(self.peer);
     }
 }
 
@@ -99,6 +102,7 @@ async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
     let bytes = body.len() as u64;
     let request = message::get_append(body).map_err(malformed)?;
     validate::append(&core.context(peer), &request).map_err(malformed)?;
+    core.detector.note_append(Contact { vote: request.vote, at: TypeConfig::now() });
     if !request.entries.is_empty() {
         core.logged_bytes.fetch_add(bytes, Ordering::Relaxed);
     }
@@ -119,7 +123,10 @@ async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
 async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
     validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
-    let response = core.raft.pre_vote(request.into()).await.map_err(stopped)?;
+    let request: VoteRequest<TypeConfig> = request.into();
+    let last_log_id = request.last_log_id;
+    let mut response = core.raft.pre_vote(request).await.map_err(stopped)?;
+    response.vote_granted = response.vote_granted && core.confirms_pre_vote(peer, last_log_id, &response);
     Ok(format::encode(&VoteAnswer::from(response)))
 }
 
@@ -155,6 +162,7 @@ async fn propose_shown(core: Arc<Core>, body: Bytes) -> PeerAnswer {
 
 async fn proposed(core: &Core, body: Bytes) -> Result<Vec<GroupAnswer>, PeerFailure> {
     let groups = batch::decode_groups(body, core.versions).map_err(malformed)?;
+    let _responding = core.responding.read().await;
     let proposer = core.proposer();
     let answers = groups.into_iter().map(|group| proposer.propose(group, true));
     Ok(futures_util::future::join_all(answers).await)

@@ -101,6 +101,9 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         record,
         listens,
         heard_ms: AtomicU64::new(0),
+        detector: Default::default(),
+        writing: Default::default(),
+        responding: Default::default(),
         transfer_ms: AtomicU64::new(0),
         committing_ms: AtomicU64::new(0),
         logged_bytes: AtomicU64::new(0),
@@ -203,7 +206,11 @@ pub(super) async fn stop(core: &Arc<Core>) {
     }
     if core.fatal.latched().is_none() {
         hand_over(core).await;
-        let _ = TypeConfig::timeout(DRAIN, core.proposer().drained()).await;
+        let drained = async {
+            core.proposer().drained().await;
+            drop(core.responding.write().await);
+        };
+        let _ = TypeConfig::timeout(DRAIN, drained).await;
     }
     core.stop.raise();
     if let Err(error) = core.raft.shutdown().await {

@@ -14,7 +14,7 @@ use tokio::sync::Semaphore;
 
 use super::accept::PeerAcceptor;
 use super::core::Core;
-use super::{addresses, commits, health};
+use super::{addresses, commits, failover, health};
 use crate::damage::StorageFault;
 use crate::format;
 use crate::network::message::method;
@@ -39,6 +39,7 @@ pub(super) fn start(core: &Arc<Core>, listener: Box<dyn Listener>) {
     spawn(core, "announcement", addresses::announce(core.clone()));
     spawn(core, "address", addresses::exchange(core.clone()));
     spawn(core, "commit check", commits::watch(core.clone()));
+    spawn(core, "failover", failover::watch(core.clone()));
     spawn(core, "health", health::watch(core.clone()));
     tokio::spawn(watch_raft(core.clone()));
 }
@@ -140,6 +141,7 @@ async fn ask_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) {
             let asked_ms = core.guard.monotonic_ms();
             let answer = core.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await.ok()?;
             let took_ms = core.guard.monotonic_ms().saturating_sub(asked_ms);
+            core.detector.note_delay(*id, Duration::from_millis(took_ms), TypeConfig::now());
             metrics::histogram!("holdfast_peer_round_trip_seconds", "peer" => id.to_string())
                 .record(took_ms as f64 / 1_000.0);
             core.guard.learn(*id, format::decode(&answer).ok()?, asked_ms);

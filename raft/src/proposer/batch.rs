@@ -1,7 +1,7 @@
 //! Proposals in their encoded form: groups of commands, and the entry that carries several groups.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use holdfast_ledger::command::Submitted;
+use holdfast_ledger::command::{Actor, Submitted};
 use holdfast_ledger::limits::ENTRY_COMMANDS_MAX;
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::{FIRST, Version, Versions};
@@ -21,6 +21,8 @@ pub struct Group {
     bytes: usize,
     /// Whether all commands [begin](holdfast_ledger::command::Command::begins) something new.
     begins: bool,
+    /// Whether the ledger applies each command at most once, however often it is proposed.
+    is_idempotent: bool,
 }
 
 impl Group {
@@ -30,12 +32,15 @@ impl Group {
             codec::encode_as(&mut bytes, submitted.needs(), submitted);
             Bytes::from(bytes)
         });
-        Group::of(encoded.collect(), commands.iter().all(|submitted| submitted.command.begins()))
+        // The ledger records idempotency keys for users only.
+        let has_key = |it: &Submitted| it.idempotency.is_some() && matches!(it.actor, Actor::User(_));
+        let group = Group::of(encoded.collect(), commands.iter().all(|submitted| submitted.command.begins()));
+        Group { is_idempotent: commands.iter().all(has_key), ..group }
     }
 
     fn of(commands: Vec<Bytes>, begins: bool) -> Group {
         let bytes = commands.iter().map(Bytes::len).sum();
-        Group { commands, bytes, begins }
+        Group { commands, bytes, begins, is_idempotent: false }
     }
 
     pub fn commands(&self) -> usize {
@@ -50,6 +55,12 @@ impl Group {
     /// Returns whether an overloaded node sheds the group first.
     pub fn begins(&self) -> bool {
         self.begins
+    }
+
+    /// Returns whether the group may be proposed again after an unknown outcome. A forwarded group never may: only the
+    /// node where it was first proposed retries it.
+    pub fn is_idempotent(&self) -> bool {
+        self.is_idempotent
     }
 
     /// Returns the lowest version of a cluster that knows all commands. The first byte of each contains its version.
@@ -121,7 +132,7 @@ pub fn decode_groups(mut from: Bytes, known: Versions) -> Result<Vec<Group>, Mes
 
 #[cfg(test)]
 mod tests {
-    use holdfast_ledger::command::{Actor, Batch, Command};
+    use holdfast_ledger::command::{Batch, Command};
 
     use super::*;
 

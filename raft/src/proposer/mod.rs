@@ -6,7 +6,8 @@
 //! queue: one hop, never two.
 //!
 //! A failed batch that was certainly not proposed is retried for a while, because an election may be in progress. If
-//! it may have been proposed, it is not repeated, and the caller learns that the outcome is unknown.
+//! it may have been proposed, only its groups with idempotency keys are retried, which the ledger applies at most once.
+//! The callers of the others learn that the outcome is unknown.
 
 pub mod batch;
 mod gather;
@@ -16,10 +17,11 @@ mod slow;
 
 use std::future::Future;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::future::{Either, select};
-use holdfast_ledger::outcome::Applied;
+use holdfast_ledger::outcome::{Applied, Refusal};
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::version::{FIRST, Version};
 use openraft::type_config::TypeConfigExt;
@@ -39,9 +41,6 @@ use slow::SlowLog;
 
 /// Interval at which a batch looks for the leader again, if it hears of no new one.
 const LOOK_AGAIN: Duration = Duration::from_millis(50);
-/// How long a batch still waits for the former leader after another one was elected. A halted or isolated leader does
-/// not respond, and must not delay the next proposals. One that has transferred leadership gets more time.
-const LATE_ANSWER: Duration = Duration::from_millis(100);
 
 /// The responses to one group, one for each command.
 pub type GroupAnswer = Result<Vec<Answer>, Unavailable>;
@@ -86,9 +85,9 @@ pub trait Carrier: Send + Sync + 'static {
         None
     }
 
-    /// Returns how much longer a former leader is waited for. It is zero unless leadership was just transferred: then
-    /// the former leader is alive, and responds once its successor has committed its entries.
-    fn transfer_wait(&self) -> Duration {
+    /// Returns how long a batch still waits for the `former` leader after another one was elected. A halted or isolated
+    /// leader does not respond, and must not delay the next proposals.
+    fn late_response_wait(&self, _former: NodeId) -> Duration {
         Duration::ZERO
     }
 
@@ -110,13 +109,42 @@ struct Proposal {
     answer: oneshot::Sender<GroupAnswer>,
     /// When it was queued.
     at: InstantOf<TypeConfig>,
+    /// Whether an earlier attempt may have been committed.
+    in_doubt: bool,
     _queued: OwnedSemaphorePermit,
 }
 
 impl Proposal {
     fn answer(self, answer: GroupAnswer) {
+        let hides_attempt = self.in_doubt && !is_conclusive(&answer) && !at_work(Bug::ForgetFirstAttempt);
         // The caller may have given up.
-        let _ = self.answer.send(answer);
+        let _ = self.answer.send(if hides_attempt { Err(Unavailable::Unknown) } else { answer });
+    }
+}
+
+/// Returns whether the result of a retry also covers the earlier attempts. An error describes the last attempt only. So
+/// does a rejected session, because the ledger checks it before it looks up the idempotency key.
+fn is_conclusive(result: &GroupAnswer) -> bool {
+    let is_unauthorised = |it: &Answer| matches!(it.outcome.settled, Err(Refusal::NotSignedIn | Refusal::Banned));
+    result.as_ref().is_ok_and(|results| !results.iter().any(is_unauthorised))
+}
+
+/// The proposals of a batch that an attempt has left without a result.
+#[derive(Default)]
+struct Unsettled {
+    /// They were certainly not proposed by this attempt.
+    not_proposed: Vec<Proposal>,
+    /// They may have been committed.
+    unknown: Vec<Proposal>,
+}
+
+impl Unsettled {
+    fn not_proposed(not_proposed: Vec<Proposal>) -> Unsettled {
+        Unsettled { not_proposed, unknown: Vec::new() }
+    }
+
+    fn unknown(unknown: Vec<Proposal>) -> Unsettled {
+        Unsettled { not_proposed: Vec::new(), unknown }
     }
 }
 
@@ -125,6 +153,7 @@ impl Proposal {
 pub struct Proposer {
     queue: mpsc::Sender<Proposal>,
     room: Arc<QueueRoom>,
+    retries: Arc<AtomicU64>,
     entry_bytes_max: usize,
 }
 
@@ -132,9 +161,14 @@ impl Proposer {
     /// Starts the task that carries proposals until `stop` is raised.
     pub fn start<C: Carrier>(carrier: Arc<C>, settings: &Settings, stop: Stop) -> Proposer {
         let (queue, proposals) = mpsc::channel(settings.proposals_queued_max);
-        let proposer = Proposer { queue, room: Arc::new(QueueRoom::new()), entry_bytes_max: settings.entry_bytes_max };
-        tokio::spawn(run(carrier, proposals, proposer.room.clone(), settings.clone(), stop));
-        proposer
+        let (room, retries) = (Arc::new(QueueRoom::new()), Arc::new(AtomicU64::new(0)));
+        tokio::spawn(run(carrier, proposals, room.clone(), retries.clone(), settings.clone(), stop));
+        Proposer { queue, room, retries, entry_bytes_max: settings.entry_bytes_max }
+    }
+
+    /// Returns how many proposals were retried because their outcome was unknown.
+    pub fn retries(&self) -> u64 {
+        self.retries.load(Ordering::Relaxed)
     }
 
     /// Proposes a group and waits for its response. `forwarded`: another node sent it here because this one leads.
@@ -155,7 +189,7 @@ impl Proposer {
         }
         let queued = self.room.admit(&group, forwarded, self.queue.max_capacity(), self.queue.capacity())?;
         let (answer, answered) = oneshot::channel();
-        let proposal = Proposal { group, forwarded, answer, at: TypeConfig::now(), _queued: queued };
+        let proposal = Proposal { group, forwarded, answer, at: TypeConfig::now(), in_doubt: false, _queued: queued };
         self.queue.try_send(proposal).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => Unavailable::Overloaded,
             mpsc::error::TrySendError::Closed(_) => Unavailable::Stopping,
@@ -174,6 +208,7 @@ async fn run<C: Carrier>(
     carrier: Arc<C>,
     mut queue: mpsc::Receiver<Proposal>,
     room: Arc<QueueRoom>,
+    retries: Arc<AtomicU64>,
     settings: Settings,
     stop: Stop,
 ) {
@@ -214,7 +249,7 @@ async fn run<C: Carrier>(
         last.add(batch.commands());
         room.left_after(waited, batch.left_over.is_some());
         first = batch.left_over;
-        let (begun, carried) = (TypeConfig::now(), carry(carrier.clone(), batch.proposals, &settings, &slow));
+        let (begun, carried) = (TypeConfig::now(), carry(carrier.clone(), batch.proposals, &settings, &slow, &retries));
         in_flight.push(async move {
             carried.await;
             TypeConfig::now() - begun
@@ -230,33 +265,47 @@ async fn run<C: Carrier>(
 }
 
 /// Submits one batch, and retries it until it has a result.
-async fn carry<C: Carrier>(carrier: Arc<C>, mut batch: Vec<Proposal>, settings: &Settings, slow: &SlowLog) {
+async fn carry<C: Carrier>(
+    carrier: Arc<C>,
+    mut batch: Vec<Proposal>,
+    settings: &Settings,
+    slow: &SlowLog,
+    retries: &AtomicU64,
+) {
     let begun = TypeConfig::now();
     let mut look_until = begun + settings.leader_wait();
-    let mut deadline = begun + settings.proposal_timeout();
-    if at_work(Bug::RetryBlindly) {
-        look_until = deadline + settings.proposal_timeout();
-    }
+    let deadline = begun + settings.proposal_timeout();
     loop {
-        if at_work(Bug::RetryBlindly) {
-            deadline = TypeConfig::now() + settings.proposal_timeout();
-        }
         batch = refuse_early(&*carrier, batch);
-        batch = match carrier.leader() {
+        let leader = carrier.leader();
+        let Unsettled { not_proposed, unknown } = match &leader {
             Leader::Me => write(&*carrier, batch, deadline, slow).await,
-            Leader::Other(id, record) => forward(&*carrier, id, &record, batch, deadline).await,
-            Leader::Unknown => batch,
+            Leader::Other(id, record) => forward(&*carrier, *id, record, batch, deadline).await,
+            Leader::Unknown => Unsettled::not_proposed(batch),
         };
-        if batch.is_empty() {
-            return;
-        }
         let now = TypeConfig::now();
-        if now >= look_until {
+        batch = keep_idempotent(unknown);
+        if !batch.is_empty() {
+            look_until = deadline.min(now + settings.leader_wait());
+            retries.fetch_add(batch.len() as u64, Ordering::Relaxed);
+            metrics::counter!("holdfast_proposal_retries_total").increment(batch.len() as u64);
+        }
+        batch.extend(not_proposed);
+        if batch.is_empty() || now >= look_until {
             return answer_all(batch, Unavailable::NoLeader);
         }
-        let pause = LOOK_AGAIN.min(look_until - now);
-        let _ = TypeConfig::timeout(pause, carrier.leader_changed()).await;
+        if carrier.leader() == leader {
+            let _ = TypeConfig::timeout(LOOK_AGAIN.min(look_until - now), carrier.leader_changed()).await;
+        }
     }
+}
+
+/// Returns the proposals that can be retried although they may have been committed, and fails the others.
+fn keep_idempotent(unknown: Vec<Proposal>) -> Vec<Proposal> {
+    let may_retry = |proposal: &Proposal| proposal.group.is_idempotent() || at_work(Bug::RetryBlindly);
+    let (retried, failed): (Vec<_>, Vec<_>) = unknown.into_iter().partition(may_retry);
+    answer_all(failed, Unavailable::Unknown);
+    retried.into_iter().map(|proposal| Proposal { in_doubt: true, ..proposal }).collect()
 }
 
 /// Rejects the proposals that need a higher version than the cluster's. Returns the others.
@@ -276,13 +325,13 @@ fn answer_all(batch: Vec<Proposal>, error: Unavailable) {
     }
 }
 
-/// Writes `batch` as one entry. Returns the proposals that were certainly not proposed.
+/// Writes `batch` as one entry.
 async fn write<C: Carrier>(
     carrier: &C,
     batch: Vec<Proposal>,
     deadline: InstantOf<TypeConfig>,
     slow: &SlowLog,
-) -> Vec<Proposal> {
+) -> Unsettled {
     let begun = TypeConfig::now();
     let time_ms = carrier.stamp().await;
     let payload = batch::payload(carrier.version(), time_ms, batch.iter().map(|proposal| &proposal.group));
@@ -294,12 +343,11 @@ async fn write<C: Carrier>(
             split(batch, applied);
             let spent = Spent::new(first, begun, carrier.note(index));
             slow.answered(index, commands, TypeConfig::now() - first, &spent);
+            Unsettled::default()
         }
-        Carried::Unknown if at_work(Bug::RetryBlindly) => return batch,
-        Carried::Unknown => answer_all(batch, Unavailable::Unknown),
-        Carried::NotProposed => return batch,
+        Carried::Unknown => Unsettled::unknown(batch),
+        Carried::NotProposed => Unsettled::not_proposed(batch),
     }
-    Vec::new()
 }
 
 /// Gives each proposal the outcomes of its own commands.
@@ -314,40 +362,37 @@ fn split(batch: Vec<Proposal>, applied: Applied) {
     }
 }
 
-/// Forwards `batch` to the leader. Returns the proposals that were certainly not proposed.
+/// Forwards `batch` to the leader.
 async fn forward<C: Carrier>(
     carrier: &C,
     to: NodeId,
     record: &NodeRecord,
     batch: Vec<Proposal>,
     deadline: InstantOf<TypeConfig>,
-) -> Vec<Proposal> {
+) -> Unsettled {
     let (forwarded, own): (Vec<_>, Vec<_>) = batch.into_iter().partition(|proposal| proposal.forwarded);
     answer_all(forwarded, Unavailable::NoLeader);
     if own.is_empty() {
-        return own;
+        return Unsettled::default();
     }
     let groups = own.iter().map(|proposal| proposal.group.clone()).collect();
     let timeout = deadline - TypeConfig::now();
     let answer = carrier.forward(to, record, groups, timeout);
     match unless_another_leads(carrier, to, answer).await {
         Carried::Answered(answers) if answers.len() == own.len() => {
-            let mut again = Vec::new();
+            let mut unsettled = Unsettled::default();
             for (proposal, answer) in own.into_iter().zip(answers) {
                 match answer {
                     // A leader that stops has not proposed it, and the next one can.
-                    Err(Unavailable::NoLeader | Unavailable::Stopping) => again.push(proposal),
+                    Err(Unavailable::NoLeader | Unavailable::Stopping) => unsettled.not_proposed.push(proposal),
+                    Err(Unavailable::Unknown) => unsettled.unknown.push(proposal),
                     answer => proposal.answer(answer),
                 }
             }
-            again
+            unsettled
         }
-        Carried::Unknown if at_work(Bug::RetryBlindly) => own,
-        Carried::Answered(_) | Carried::Unknown => {
-            answer_all(own, Unavailable::Unknown);
-            Vec::new()
-        }
-        Carried::NotProposed => own,
+        Carried::Answered(_) | Carried::Unknown => Unsettled::unknown(own),
+        Carried::NotProposed => Unsettled::not_proposed(own),
     }
 }
 
@@ -360,11 +405,7 @@ async fn unless_another_leads<C: Carrier, T>(
 ) -> Carried<T> {
     let followed = async {
         another_leads(to, || carrier.leader(), || carrier.leader_changed()).await;
-        TypeConfig::sleep(LATE_ANSWER).await;
-        let wait = carrier.transfer_wait();
-        if !wait.is_zero() {
-            TypeConfig::sleep(wait).await;
-        }
+        TypeConfig::sleep(carrier.late_response_wait(to)).await;
     };
     match select(std::pin::pin!(answer), std::pin::pin!(followed)).await {
         Either::Left((answer, _)) => answer,

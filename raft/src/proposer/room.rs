@@ -9,7 +9,7 @@
 //! because the node that forwards them has done so.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -30,11 +30,16 @@ pub struct QueueRoom {
     /// Time that the oldest proposal of the last batch had waited, in milliseconds. 0 if the batch left none in the
     /// queue.
     waited_ms: AtomicU64,
+    is_closed: AtomicBool,
 }
 
 impl QueueRoom {
     pub fn new() -> QueueRoom {
-        QueueRoom { kib: Arc::new(Semaphore::new(KIB_MAX)), waited_ms: AtomicU64::new(0) }
+        QueueRoom {
+            kib: Arc::new(Semaphore::new(KIB_MAX)),
+            waited_ms: AtomicU64::new(0),
+            is_closed: AtomicBool::new(false),
+        }
     }
 
     /// Takes room for a group, which it keeps until the permit is dropped. The queue has `places`, of which some are
@@ -46,6 +51,9 @@ impl QueueRoom {
         places: usize,
         free: usize,
     ) -> Result<OwnedSemaphorePermit, Unavailable> {
+        if self.is_closed.load(Ordering::Relaxed) {
+            return Err(Unavailable::Stopping);
+        }
         let is_full = free <= places / KEPT_PART || self.kib.available_permits() <= KIB_MAX / KEPT_PART;
         if group.begins() && (is_full || (!forwarded && self.is_slow())) {
             return Err(Unavailable::Overloaded);
@@ -66,6 +74,7 @@ impl QueueRoom {
 
     /// Takes all room, and resolves when no proposal has any.
     pub async fn closed(&self) {
+        self.is_closed.store(true, Ordering::Relaxed);
         if let Ok(everything) = self.kib.acquire_many(KIB_MAX as u32).await {
             everything.forget();
         }
