@@ -95,6 +95,8 @@ pub const CATALOGUE: &[Metric] = &[
         .by(&["peer"]),
     histogram("holdfast_peer_round_trip_seconds", "Round-trip time of a small request to another voter").by(&["peer"]),
     counter("holdfast_leader_changes_total", "Leader changes that this node has seen"),
+    counter("holdfast_leader_suspicions_total", "Times that this node had evidence that its leader is gone: refused or silent")
+        .by(&["evidence"]),
     gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, backups_fail, backup_store_shared, or snapshot_fails on the leader")
         .by(&["kind"]),
     gauge("holdfast_fault", "1 if this node stops on a fault of its storage or a broken invariant, else 0"),
@@ -106,6 +108,7 @@ pub const CATALOGUE: &[Metric] = &[
     histogram("holdfast_apply_seconds", "Time to apply one entry"),
     counter("holdfast_slow_operations_total", "Entries that took longer than the limit for slow operations"),
     counter("holdfast_proposals_failed_total", "Proposals that ended without an outcome from the ledger").by(&["reason"]),
+    counter("holdfast_proposal_retries_total", "Proposals with an idempotency key that were retried after an unknown outcome"),
     // Clocks.
     gauge("holdfast_clock_agreed", "1 if the voters' clocks agree; else 0, and time follows one monotonic clock"),
     gauge("holdfast_clock_offset_seconds", "How far a voter's clock is ahead of this node's").by(&["peer"]),
