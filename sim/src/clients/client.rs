@@ -179,6 +179,9 @@ impl Client {
                 let body = serde_json::from_str(&http.body).unwrap_or(Value::Null);
                 let answer = read(&http, &body);
                 if call_ends(&sent, http.status) {
+                    if http.retried && call.idempotency_key.is_some() {
+                        self.shared.history.attempt(number);
+                    }
                     self.shared.trace.note(format_args!("c{} gets {answer:?}", self.number));
                     self.shared.history.end(number, answer.clone(), elapsed().as_nanos() as u64);
                     self.token = http.token.or(self.token.take());

@@ -123,6 +123,7 @@ impl Schedule {
             | FaultKind::Pause { .. }
             | FaultKind::Isolate { .. }
             | FaultKind::Split { .. }
+            | FaultKind::FalseEvidence { .. }
             | FaultKind::HalfOpen { .. }
             | FaultKind::Damage { .. }
             | FaultKind::Wipe { .. }

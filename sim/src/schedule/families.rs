@@ -53,6 +53,14 @@ pub const FAMILIES: &[Family] = &[
         draw: partition,
     },
     Family {
+        name: "false_evidence",
+        kinds: &["false_evidence"],
+        percent: 20,
+        pause_ms: (200, 8_000),
+        lasts_ms: (200, 2_500),
+        draw: false_evidence,
+    },
+    Family {
         name: "messages",
         kinds: &["disconnects", "loss", "duplicates", "delays"],
         percent: 70,
@@ -242,6 +250,10 @@ fn partition(rng: &mut SmallRng, nodes: u32) -> FaultKind {
             FaultKind::OneWay { from, to: (from + rng.random_range(0..nodes - 1)) % nodes + 1 }
         }
     }
+}
+
+fn false_evidence(rng: &mut SmallRng, nodes: u32) -> FaultKind {
+    FaultKind::FalseEvidence { node: Target::Node(rng.random_range(1..=nodes)), refused: rng.random() }
 }
 
 fn messages(rng: &mut SmallRng, _nodes: u32) -> FaultKind {

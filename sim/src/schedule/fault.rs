@@ -47,6 +47,9 @@ pub enum FaultKind {
     Split { nodes: Vec<u32> },
     /// Nothing gets from one node to the other; the other way is open.
     OneWay { from: u32, to: u32 },
+    /// A follower loses its link to the leader, which is healthy. With `refused` their connections are reset, and
+    /// otherwise they deliver nothing.
+    FalseEvidence { node: Target, refused: bool },
     /// Connections between nodes break: of 1,000 messages, this many are lost with their connection.
     Disconnects { permille: u32 },
     /// Of 1,000 messages between nodes, this many are lost silently.
@@ -221,6 +224,7 @@ impl FaultKind {
             FaultKind::Isolate { node } => ("isolate", Scope::Node(*node)),
             FaultKind::Split { nodes } => ("split", Scope::Machines(nodes.clone())),
             FaultKind::OneWay { from, to } => ("one_way", Scope::Machines(vec![*from, *to])),
+            FaultKind::FalseEvidence { node, .. } => ("false_evidence", Scope::Node(*node)),
             FaultKind::Disconnects { .. } => ("disconnects", Scope::Cluster),
             FaultKind::Loss { .. } => ("loss", Scope::Cluster),
             FaultKind::Duplicates { .. } => ("duplicates", Scope::Cluster),

@@ -242,7 +242,7 @@ mod tests {
             (0..500).flat_map(|seed| from_seed(seed, Size::default()).faults).map(|fault| fault.what.name()).collect();
         kinds.sort_unstable();
         kinds.dedup();
-        assert_eq!(kinds.len(), 43, "{kinds:?}");
+        assert_eq!(kinds.len(), 44, "{kinds:?}");
         let mut large = (0..50).flat_map(|seed| from_seed(seed, Size { nodes: 5, ..Size::default() }).faults);
         assert!(large.any(|fault| fault.what.name() == "depart"), "some of many machines go again");
         kinds.retain(|kind| *kind != "arrive");

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_raft::membership_plan::Change;
+use holdfast_raft::node::Evidence;
 use madsim::net::Endpoint;
 use madsim::runtime::Handle;
 use rand::rngs::SmallRng;
@@ -125,6 +126,11 @@ impl World {
         let machine = || &self.env.machines[&node()];
         self.active_faults().count_begin();
         match fault.what {
+            FaultKind::Crash { .. } => self.expect_failover(node(), Evidence::Refused, ends),
+            FaultKind::Pause { .. } | FaultKind::Isolate { .. } => self.expect_failover(node(), Evidence::Silent, ends),
+            _ => {}
+        }
+        match fault.what {
             FaultKind::Crash { power, .. } => self.crash(node(), id, power),
             FaultKind::CrashAll { power } => self.env.machines.keys().for_each(|number| self.crash(*number, id, power)),
             FaultKind::CrashAt { point, nth, power, .. } => {
@@ -134,6 +140,7 @@ impl World {
             FaultKind::Isolate { .. } => self.cut(id, &self.links(&[node()], true)),
             FaultKind::Split { ref nodes } => self.cut(id, &self.links(nodes, false)),
             FaultKind::OneWay { from, to } => self.cut(id, &[(from, to)]),
+            FaultKind::FalseEvidence { refused, .. } => self.give_false_evidence(node(), id, refused, ends),
             FaultKind::Disconnects { .. }
             | FaultKind::Loss { .. }
             | FaultKind::Duplicates { .. }
@@ -225,6 +232,7 @@ impl World {
             | FaultKind::HalfOpen { .. }
             | FaultKind::SlowPeer { .. }
             | FaultKind::Bandwidth { .. }
+            | FaultKind::FalseEvidence { .. }
             | FaultKind::WrongPeer { .. } => self.env.network.end(id),
             FaultKind::ClientLoss { .. } => self.clients.loss_permille.store(0, Ordering::Relaxed),
             FaultKind::ClockDrift { .. } => machine().clock.drift(0),

@@ -15,6 +15,7 @@ mod disaster;
 mod disks;
 pub mod environment;
 mod event_rows;
+mod failover;
 mod faults;
 mod health;
 pub mod listeners;
@@ -102,6 +103,8 @@ struct ActiveFaults {
     /// The number of faults that have begun, and of those among them that have not ended.
     begun: u32,
     running: u32,
+    /// The number of those that have begun and are false evidence.
+    false_evidence: u32,
 }
 
 impl ActiveFaults {

@@ -38,6 +38,8 @@ struct Active {
     connections: BTreeMap<(SocketAddr, SocketAddr), bool>,
     /// By the fault's id. Connections to the first address reach the second.
     detours: BTreeMap<u32, (IpAddr, IpAddr)>,
+    /// By the fault's id: two machines, and the fate of all frames between them.
+    severed: BTreeMap<u32, ((IpAddr, IpAddr), Fate)>,
 }
 
 fn connection(one: SocketAddr, other: SocketAddr) -> (SocketAddr, SocketAddr) {
@@ -68,10 +70,17 @@ impl NetworkFaults {
         self.active().detours.insert(id, (at, reaches));
     }
 
+    /// Drops all frames between two machines. With `resets`, each ends its connection.
+    pub fn sever(&self, id: u32, machines: (IpAddr, IpAddr), resets: bool) {
+        let fate = if resets { Fate::Disconnect } else { Fate::Copies(Vec::new()) };
+        self.active().severed.insert(id, (machines, fate));
+    }
+
     pub fn end(&self, id: u32) {
         let mut active = self.active();
         active.faults.remove(&id);
         active.detours.remove(&id);
+        active.severed.remove(&id);
     }
 }
 
@@ -121,10 +130,13 @@ fn flipped(frame: &Bytes, amount: u64) -> Bytes {
 impl FrameFaults for NetworkFaults {
     fn fate(&self, from: SocketAddr, to: SocketAddr, frame: &Bytes) -> Fate {
         let mut active = self.active();
-        let Active { faults, streams, connections, .. } = &mut *active;
+        let Active { faults, streams, connections, severed, .. } = &mut *active;
         let is_dead = *connections.entry(connection(from, to)).or_default();
+        let link = [(from.ip(), to.ip()), (to.ip(), from.ip())];
         let fate = if is_dead {
             Fate::Copies(Vec::new())
+        } else if let Some((_, fate)) = severed.values().find(|(machines, _)| link.contains(machines)) {
+            fate.clone()
         } else if faults.is_empty() {
             Fate::Deliver
         } else {

@@ -40,6 +40,8 @@ pub struct HttpAnswer {
     pub token: Option<String>,
     /// Whether the answer was recorded for an earlier request with this key.
     pub replayed: bool,
+    /// Whether the node has retried a proposal meanwhile, which may have been this request's.
+    pub retried: bool,
     /// The start of a list's next page.
     pub next_cursor: Option<String>,
     pub body: String,
@@ -97,7 +99,8 @@ impl madsim::net::rpc::Request for Manage {
 
 /// Answers the calls to `endpoint` while this node of the simulation lives.
 pub fn serve(endpoint: &Endpoint, node: Node, router: Router) {
-    endpoint.add_rpc_handler(move |call: HttpCall| answer(router.clone(), call));
+    let member = node.clone();
+    endpoint.add_rpc_handler(move |call: HttpCall| answer(member.clone(), router.clone(), call));
     let member = node.clone();
     endpoint.add_rpc_handler(move |Admit(request)| {
         let member = member.clone();
@@ -124,7 +127,8 @@ pub fn serve(endpoint: &Endpoint, node: Node, router: Router) {
     });
 }
 
-async fn answer(router: Router, call: HttpCall) -> HttpAnswer {
+async fn answer(node: Node, router: Router, call: HttpCall) -> HttpAnswer {
+    let retries = node.proposal_retries();
     let mut request = Request::builder().method(call.method.as_str()).uri(call.path);
     request = request.header("content-type", "application/json");
     if let Some(token) = call.token {
@@ -148,6 +152,7 @@ async fn answer(router: Router, call: HttpCall) -> HttpAnswer {
         log_index: text(&headers, "log-index").and_then(|index| index.parse().ok()),
         token: cookie.and_then(|cookie| Some(cookie.split_once('=')?.1.split(';').next()?.to_string())),
         replayed: headers.contains_key("idempotency-replayed"),
+        retried: node.proposal_retries() > retries,
         next_cursor: text(&headers, "x-next-cursor"),
         body: String::from_utf8_lossy(&body).into_owned(),
     }

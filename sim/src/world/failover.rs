@@ -1,0 +1,90 @@
+//! False evidence against the leader, and the checks of failover that are made during a run.
+//!
+//! Both checks need a healthy cluster, so they apply only while no other fault has happened.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_raft::node::Evidence;
+use madsim::net::Endpoint;
+use tokio::time::sleep;
+
+use super::clocks::elapsed;
+use super::members::{http_addr, ip};
+use super::rpc::Propose;
+use super::{LOOK, World};
+use crate::finding::{Class, Finding};
+use crate::schedule::LOSING_NODES_MIN;
+
+/// The longest failover on an instant network and disk, after a kill and after silence. The election timeout alone takes
+/// more than a second with the simulator's settings.
+const REFUSED_MAX: Duration = Duration::from_millis(200);
+const SILENT_MAX: Duration = Duration::from_millis(650);
+/// The messages and syncs, one after the other, that a failover and its first write may take in addition.
+const MESSAGES_MAX: u64 = 24;
+const SYNCS_MAX: u64 = 12;
+
+impl World {
+    /// Breaks the link between a follower and the leader, which must keep leading until `ends`.
+    pub(super) fn give_false_evidence(self: &Arc<World>, number: u32, fault: u32, refused: bool, ends: Duration) {
+        self.active_faults().false_evidence += 1;
+        let Some(leader) = self.leader().filter(|leader| *leader != number) else {
+            return self.env.trace.note(format_args!("fault {fault} has no target"));
+        };
+        self.env.network.sever(fault, (ip(number), ip(leader)), refused);
+        let is_first = {
+            let faults = self.active_faults();
+            faults.begun == faults.false_evidence
+        };
+        let quiet = self.begin_quiet().filter(|_| is_first && self.env.members.count() >= LOSING_NODES_MIN as usize);
+        let (world, term) = (self.clone(), self.highest_term());
+        self.operate(async move {
+            while elapsed() < ends && world.is_still_quiet(quiet) {
+                if world.highest_term() > term {
+                    return world.env.observed().violate(format!("n{number} alone has deposed the healthy n{leader}"));
+                }
+                sleep(LOOK).await;
+            }
+        });
+    }
+
+    fn highest_term(&self) -> u64 {
+        self.statuses().iter().map(|(_, status)| status.term).max().unwrap_or(0)
+    }
+
+    /// Checks that a write is acknowledged soon, if the machine that is about to fail until `ends` is the leader.
+    pub(super) fn expect_failover(self: &Arc<World>, number: u32, evidence: Evidence, ends: Duration) {
+        let (limit, began) = (self.failover_max(evidence), elapsed());
+        // Five voters can still split their votes, and then wait for the election timeout.
+        let applies = self.leader() == Some(number) && self.env.members.count() == 3 && began + limit < ends;
+        let quiet = self.begin_quiet();
+        if !applies || quiet != Some(1) {
+            return;
+        }
+        let (world, follower) = (self.clone(), http_addr(self.env.members.next(number)));
+        self.operate(async move {
+            let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
+            while let Some(left) = (began + limit).checked_sub(elapsed()) {
+                let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };
+                if matches!(endpoint.call_timeout(follower, Propose(tick), left).await, Ok(Ok(_))) {
+                    let (evidence, took) = (evidence.name(), elapsed() - began);
+                    return world.env.trace.note(format_args!("failover ({evidence}) took {} ms", took.as_millis()));
+                }
+                sleep(Duration::from_millis(1)).await;
+            }
+            if world.is_still_quiet(quiet) {
+                let text = format!("no write was acknowledged within {limit:?} after the leader n{number} had failed");
+                world.env.observed().violations.insert(Finding::new(Class::Liveness, text));
+            }
+        });
+    }
+
+    fn failover_max(&self, evidence: Evidence) -> Duration {
+        let detection = match evidence {
+            Evidence::Refused => REFUSED_MAX,
+            Evidence::Silent => SILENT_MAX,
+        };
+        detection + Duration::from_micros(MESSAGES_MAX * self.cluster.latency_us.1 + SYNCS_MAX * self.cluster.sync_us.1)
+    }
+}
