@@ -14,6 +14,7 @@ mod crash;
 mod deployment;
 mod documents;
 mod events;
+mod failover;
 mod faults;
 mod flags;
 mod formats;
