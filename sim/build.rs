@@ -16,12 +16,12 @@ fn main() {
     let here = env::var_os("CARGO_MANIFEST_DIR").expect("cargo names the package's folder");
     let root = Path::new(&here).parent().expect("the workspace's root");
     let mut sources = Vec::new();
-    let manifests = code_hash::FOLDERS.map(|folder| folder.replace("/src", "/Cargo.toml"));
+    let manifests = code_hash::DIRECTORIES.map(|folder| folder.replace("/src", "/Cargo.toml"));
     for path in code_hash::MANIFESTS.into_iter().chain(manifests.iter().map(String::as_str)) {
         println!("cargo::rerun-if-changed=../{path}");
         sources.push((path.to_string(), fs::read_to_string(root.join(path)).expect("a readable manifest")));
     }
-    for folder in code_hash::FOLDERS {
+    for folder in code_hash::DIRECTORIES {
         println!("cargo::rerun-if-changed=../{folder}");
         read(root, folder, &mut sources).expect("readable sources");
     }
@@ -30,7 +30,7 @@ fn main() {
     println!("cargo::rustc-env=SIMULATED_CODE={:016x}", code_hash::hash(&sources, &String::from_utf8_lossy(&version)));
 }
 
-/// Reads all sources below a folder that decide how a run goes.
+/// Reads all sources below a directory that decide how a run goes.
 fn read(root: &Path, folder: &str, sources: &mut Vec<(String, String)>) -> io::Result<()> {
     for entry in fs::read_dir(root.join(folder))? {
         let entry = entry?;

@@ -17,12 +17,12 @@ use openraft::type_config::TypeConfigExt;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::answer::Unavailable;
-use crate::proposer::{Carried, Leader, another_leads};
+use crate::proposer::{Attempt, Leader, another_leads};
 use crate::settings::Settings;
 use crate::stop::Stop;
 use crate::types::{NodeId, NodeRecord, TypeConfig};
 
-const LOOK_AGAIN: Duration = Duration::from_millis(50);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The source of read indexes: the node, or a test.
 pub trait IndexSource: Send + Sync + 'static {
@@ -32,10 +32,10 @@ pub trait IndexSource: Send + Sync + 'static {
     fn leader_changed(&self) -> impl Future<Output = ()> + Send;
 
     /// Confirms that this node leads, and returns its commit index.
-    fn confirm(&self) -> impl Future<Output = Carried<u64>> + Send;
+    fn confirm(&self) -> impl Future<Output = Attempt<u64>> + Send;
 
     /// Asks the leader for its read index.
-    fn ask(&self, to: NodeId, record: &NodeRecord) -> impl Future<Output = Carried<u64>> + Send;
+    fn ask(&self, to: NodeId, record: &NodeRecord) -> impl Future<Output = Attempt<u64>> + Send;
 }
 
 struct Waiting {
@@ -93,11 +93,11 @@ async fn run<S: IndexSource>(source: Arc<S>, mut queue: mpsc::Receiver<Waiting>,
 
 /// Completes all requests in `waiting` with one index, or with the reason why there is none.
 async fn round<S: IndexSource>(source: &S, mut waiting: Vec<Waiting>, settings: &Settings) {
-    let look_until = TypeConfig::now() + settings.leader_wait();
+    let retry_until = TypeConfig::now() + settings.leader_wait();
     loop {
-        let carried = match source.leader() {
+        let attempt = match source.leader() {
             Leader::Me => source.confirm().await,
-            Leader::Other(..) if at_work(Bug::ReadFromFollower) => Carried::Answered(0),
+            Leader::Other(..) if at_work(Bug::ReadFromFollower) => Attempt::Completed(0),
             Leader::Other(id, record) => {
                 waiting = answer(waiting, Err(Unavailable::NoLeader), |waiting| waiting.forwarded);
                 if waiting.is_empty() {
@@ -105,28 +105,28 @@ async fn round<S: IndexSource>(source: &S, mut waiting: Vec<Waiting>, settings: 
                 }
                 ask(source, id, &record).await
             }
-            Leader::Unknown => Carried::NotProposed,
+            Leader::Unknown => Attempt::NotProposed,
         };
-        if let Carried::Answered(index) = carried {
+        if let Attempt::Completed(index) = attempt {
             answer(waiting, Ok(index), |_| true);
             return;
         }
         let now = TypeConfig::now();
-        if now >= look_until {
+        if now >= retry_until {
             answer(waiting, Err(Unavailable::NoLeader), |_| true);
             return;
         }
-        let pause = LOOK_AGAIN.min(look_until - now);
+        let pause = RETRY_INTERVAL.min(retry_until - now);
         let _ = TypeConfig::timeout(pause, source.leader_changed()).await;
     }
 }
 
 /// Asks the leader `to`, as long as no other node leads. So a halted or isolated leader does not delay the round.
-async fn ask<S: IndexSource>(source: &S, to: NodeId, record: &NodeRecord) -> Carried<u64> {
+async fn ask<S: IndexSource>(source: &S, to: NodeId, record: &NodeRecord) -> Attempt<u64> {
     let followed = another_leads(to, || source.leader(), || source.leader_changed());
     match select(std::pin::pin!(source.ask(to, record)), std::pin::pin!(followed)).await {
         Either::Left((index, _)) => index,
-        Either::Right(_) => Carried::NotProposed,
+        Either::Right(_) => Attempt::NotProposed,
     }
 }
 

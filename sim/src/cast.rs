@@ -1,4 +1,4 @@
-//! The clients of a run besides the seller, who is client 0, and the start of each one's work.
+//! The clients of a run other than the seller, who is client 0, and the start of each one's work.
 
 use std::iter::repeat_n;
 use std::sync::Arc;

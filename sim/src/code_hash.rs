@@ -1,8 +1,8 @@
 //! A hash of the simulated code. Results of seeds add up as long as it stays the same.
 //!
 //! The build script computes it from the sources that decide how a run goes, not from the program. So another profile,
-//! another folder or a change of the output keeps it. Comments, paths, imports of our own items, and tests at the end
-//! of a file do not count either. So moving a file or rewording it starts no new count.
+//! another directory or a change of the output keeps it. Comments, paths, imports of our own items, and tests at the
+//! end of a file do not count either. So moving a file or rewording it starts no new count.
 //!
 //! Dependencies are not read. The lock file and the compiler's version represent them.
 
@@ -10,8 +10,8 @@ use std::path::Path;
 
 use xxhash_rust::xxh3::Xxh3;
 
-/// Folders of the sources, from the workspace's root.
-pub const FOLDERS: [&str; 6] = ["ledger/src", "raft/src", "events/src", "api/src", "services/src", "sim/src"];
+/// Directories of the sources, from the workspace's root.
+pub const DIRECTORIES: [&str; 6] = ["ledger/src", "raft/src", "events/src", "api/src", "services/src", "sim/src"];
 /// Manifests that count, besides that of each crate.
 pub const MANIFESTS: [&str; 2] = ["Cargo.toml", "Cargo.lock"];
 /// Sources that start runs or show their results, and decide nothing.

@@ -28,12 +28,12 @@ use crate::world::World;
 use crate::world::archive::{peek, rows};
 use crate::world::services::{DURABLES, LISTENER};
 
-/// Returns whether no work is under way any more, and all machines are voters with the same log.
+/// Returns whether no work is in progress any more, and all machines are voters with the same log.
 pub fn is_settled(world: &World) -> bool {
-    world.is_level() && world.has_expected_members() && work_under_way(world).is_none()
+    world.is_level() && world.has_expected_members() && work_in_progress(world).is_none()
 }
 
-/// Describes events that are still on their way.
+/// Describes events that are still in flight.
 fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String> {
     let (published, open) = world.env.broker.figures(lineage, &DURABLES);
     if published < emitted {
@@ -49,8 +49,8 @@ fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String>
     (open > 0).then(|| format!("{open} messages are not acknowledged"))
 }
 
-/// Describes work that is still under way.
-pub fn work_under_way(world: &World) -> Option<String> {
+/// Describes work that is still in progress.
+pub fn work_in_progress(world: &World) -> Option<String> {
     let live = world.env.live();
     let (number, node) = live.iter().next()?;
     let meta = peek(node, |state| Ok(state.meta().clone()))?;
@@ -81,7 +81,8 @@ fn is_reconciled(state: &State<StateStore>) -> Result<bool, StoreError> {
     Ok(!is_refunding && state.deployment()?.unreconciled_from.is_none())
 }
 
-/// Returns whether a restored ledger has found the refunds of its complete orders that the bank paid after the backup.
+/// Returns whether a restored ledger has found the refunds of its complete orders that the provider paid after the
+/// backup.
 fn knows_lost_refunds(state: &State<StateStore>, world: &World) -> Result<bool, StoreError> {
     if state.meta().lineage == 0 {
         return Ok(true);

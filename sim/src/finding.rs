@@ -10,7 +10,7 @@ pub enum Class {
     Liveness,
     /// A process panicked, or a machine stopped by itself.
     Crash,
-    /// A promise was broken.
+    /// A guarantee was broken.
     Safety,
     /// Two runs of the same schedule differed.
     Divergence,

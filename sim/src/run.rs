@@ -32,8 +32,8 @@ use crate::world::{World, services};
 
 /// How long recovery may take after everything is healed: all machines are up, and there is a leader.
 pub const RECOVERY_MAX: Duration = Duration::from_secs(20);
-/// How long clients may wait for their last answers after everything is healed.
-const LAST_ANSWERS_MAX: Duration = Duration::from_secs(30);
+/// How long clients may wait for their last responses after everything is healed.
+const LAST_RESPONSES_MAX: Duration = Duration::from_secs(30);
 /// How long locks and payments may take to end, beyond the locks' own time.
 const SETTLING_MAX: Duration = Duration::from_secs(30);
 /// The longest run, in virtual time beyond its duration and its last lock.
@@ -190,12 +190,12 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
             }
         }
     };
-    if timeout(LAST_ANSWERS_MAX, answers).await.is_err() {
-        progress.find(Class::Liveness, format!("a client has no answer {LAST_ANSWERS_MAX:?} after healing"));
+    if timeout(LAST_RESPONSES_MAX, answers).await.is_err() {
+        progress.find(Class::Liveness, format!("a client has no answer {LAST_RESPONSES_MAX:?} after healing"));
     }
     let settling_max = SETTLING_MAX + schedule.workload.lock_max();
     if world.wait_until(settling_max, collect::is_settled).await.is_none() {
-        let open = collect::work_under_way(world).unwrap_or_else(|| {
+        let open = collect::work_in_progress(world).unwrap_or_else(|| {
             if world.has_expected_members() { "the machines are not level" } else { "the voters are not the machines" }
                 .into()
         });
@@ -219,7 +219,7 @@ mod tests {
 
     #[test]
     fn a_run_that_panics_frees_its_memory() {
-        // No machine has this number. Reading a file would refuse it, and carrying it out panics.
+        // No machine has this number. Reading a file would reject it, and carrying it out panics.
         let what = FaultKind::WrongPeer { at: 300, reaches: 1 };
         let faults = vec![ScheduledFault { id: 1, at_ms: 2_000, for_ms: 1_000, what }];
         let schedule = Schedule { faults, founders: 0, ..from_seed(1, Size::default()) };

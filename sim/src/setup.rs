@@ -39,9 +39,9 @@ const TICKET_MAX: Duration = Duration::from_millis(200);
 /// The number of attempts to get an operator's role, and the wait of each.
 const ROLE_ATTEMPTS_MAX: usize = 20;
 const ROLE_WAIT: Duration = Duration::from_secs(2);
-/// How long the bank may take to answer, in milliseconds, even if the lock would end before.
+/// How long the provider may take to respond, in milliseconds, even if the lock would end before.
 const PAYMENT_GRACE_MS: u64 = 3_000;
-/// How long idempotency keys are kept, in milliseconds. The ledger refuses a policy that forgets them during a lock.
+/// How long idempotency keys are kept, in milliseconds. The ledger rejects a policy that forgets them during a lock.
 const KEYS_KEPT_MS: u64 = 120_000;
 /// How long sessions and records are kept, in milliseconds: longer than any run, however clocks jump.
 const KEPT_MS: u64 = 365 * 24 * 3_600_000;

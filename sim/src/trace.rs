@@ -47,7 +47,7 @@ impl Trace {
         self.events.lock().expect("nothing panics while it writes the trace")
     }
 
-    /// Records an event at the present time. Must be called inside a simulation.
+    /// Records an event at the current time. Must be called inside a simulation.
     pub fn note(&self, what: fmt::Arguments<'_>) {
         let mut events = self.events();
         let events = &mut *events;

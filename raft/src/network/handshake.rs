@@ -70,7 +70,7 @@ impl Links {
             }
             Err(error) => return Err(error),
         };
-        self.heard_build(to, session.welcome().build.clone());
+        self.note_build(to, session.welcome().build.clone());
         if let Some(what) = floor.missed_by(&session.welcome().reach) {
             tracing::error!(node_id = to, what, "a peer has lost data that it had acknowledged; it is refused");
             return Err(OpenError::Refused(SessionRefusal::WentBack { node_id: to, what: what.into(), floor }));

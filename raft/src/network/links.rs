@@ -126,7 +126,7 @@ impl Links {
     }
 
     /// Records the build that a peer has reported.
-    pub fn heard_build(&self, id: NodeId, build: Build) {
+    pub fn note_build(&self, id: NodeId, build: Build) {
         self.builds.lock().expect("nothing panics while it holds the builds").insert(id, build);
     }
 

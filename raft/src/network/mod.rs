@@ -108,7 +108,7 @@ impl Peer {
         Unreachable::from_string(format!("the answer of node {} cannot be read: {error}", self.target))
     }
 
-    async fn ask_for_vote(
+    async fn request_vote(
         &self,
         method: u8,
         request: VoteRequest<TypeConfig>,
@@ -159,7 +159,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        let answer = self.ask_for_vote(method::VOTE, request, option).await?;
+        let answer = self.request_vote(method::VOTE, request, option).await?;
         self.links.floors.voted(self.target, answer.vote);
         Ok(answer.into())
     }
@@ -171,7 +171,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         // The peer stores nothing for this request. So the vote in its response, which may be hypothetical, is no
         // floor.
-        Ok(self.ask_for_vote(method::PRE_VOTE, request, option).await?.into())
+        Ok(self.request_vote(method::PRE_VOTE, request, option).await?.into())
     }
 
     async fn full_snapshot(

@@ -20,7 +20,7 @@ use crate::format;
 use crate::session::{Call, Lane, OpenError, Session};
 use crate::types::{Entry, LogId, TypeConfig};
 
-type AppendAnswer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+type AppendResult = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// One append that is in flight: a request of openraft, or a part of one that is too long for one frame.
 struct Sent {
@@ -52,7 +52,7 @@ enum Step {
 /// Streams the responses to the appends in `input`. The session is opened with the first append, not before. This is
 /// because openraft waits out its back-off inside `input`. If a stream fails before it has read an append, openraft
 /// calls it again at once.
-pub(super) fn answers<'s, S>(peer: &'s Peer, input: S, option: RPCOption) -> BoxStream<'s, AppendAnswer>
+pub(super) fn answers<'s, S>(peer: &'s Peer, input: S, option: RPCOption) -> BoxStream<'s, AppendResult>
 where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
 {
@@ -65,7 +65,7 @@ where
     let pipeline = Pipeline { peer, session: None, input: Some(input), in_flight: VecDeque::new(), timeout };
     Box::pin(stream::unfold(Some(pipeline), |pipeline| async {
         let mut pipeline = pipeline?;
-        let answer = pipeline.next_answer().await?;
+        let answer = pipeline.next_response().await?;
         let goes_on = matches!(answer, Ok(Ok(_)));
         Some((answer, goes_on.then_some(pipeline)))
     }))
@@ -77,7 +77,7 @@ where
 {
     /// Returns the next response, in the order of the requests; `None` when no request is pending and no more will
     /// come.
-    async fn next_answer(&mut self) -> Option<AppendAnswer> {
+    async fn next_response(&mut self) -> Option<AppendResult> {
         loop {
             match self.step().await? {
                 Step::Send(request) => {
@@ -174,7 +174,7 @@ where
     }
 
     /// Converts a response for openraft; `None` if it belongs to a part of a request with more parts.
-    fn take(&self, sent: Sent, answer: Result<bytes::Bytes, LinkError>) -> Option<AppendAnswer> {
+    fn take(&self, sent: Sent, answer: Result<bytes::Bytes, LinkError>) -> Option<AppendResult> {
         let peer = self.peer;
         let body = match answer {
             Ok(body) => body,
@@ -203,7 +203,7 @@ where
 
     /// Reports that the follower lacks the entry `prev`. If it has acknowledged that entry, its disk went back or another
     /// process has taken its place. openraft would panic on that, so it only learns that the follower is unreachable.
-    fn conflict(&self, sent: &Sent, prev: LogId) -> AppendAnswer {
+    fn conflict(&self, sent: &Sent, prev: LogId) -> AppendResult {
         let Peer { links, target, .. } = self.peer;
         let matched = links.floors.matched(*target, sent.term);
         if matched.is_none_or(|matched| matched.index() < prev.index()) || at_work(Bug::AcceptSecondProcess) {

@@ -86,7 +86,7 @@ impl Acceptor for PeerAcceptor {
             self.check_version(hello)?;
             let links = &self.core.links;
             let welcome = Welcome { reach: links.reach().await?, build: links.build(), version: links.version() };
-            links.heard_build(hello.node_id, hello.build.clone());
+            links.note_build(hello.node_id, hello.build.clone());
             tracing::debug!(
                 node_id = hello.node_id,
                 build = hello.build.name,

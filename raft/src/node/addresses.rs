@@ -93,7 +93,7 @@ impl Core {
 pub(super) async fn exchange(core: Arc<Core>) {
     while core.sleep(INTERVAL).await {
         let is_known = core.record_of(core.node_id()).is_none_or(|known| known.peer_addr == core.record.peer_addr);
-        if is_known && core.leader_lately().is_some() || core.fatal.latched().is_some() {
+        if is_known && core.recent_leader().is_some() || core.fatal.latched().is_some() {
             continue;
         }
         let (own, others) = (format::encode(&core.addresses()), core.others());

@@ -16,7 +16,7 @@ use crate::types::TypeConfig;
 /// Interval between two checks while entries are committed.
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between two checks while no entries are committed.
-const SOON: Duration = Duration::from_millis(100);
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// An entry that waits for longer counts as stuck, in milliseconds.
 const ENTRY_WAIT_MS: u64 = 5_000;
 /// Time for which a successful check counts, in milliseconds.
@@ -54,7 +54,7 @@ pub(super) async fn watch(core: Arc<Core>) {
         if commits {
             core.committing_ms.store(now_ms, Ordering::Relaxed);
         }
-        if !core.sleep(if commits { INTERVAL } else { SOON }).await {
+        if !core.sleep(if commits { INTERVAL } else { RETRY_INTERVAL }).await {
             return;
         }
     }

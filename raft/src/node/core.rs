@@ -28,7 +28,7 @@ use crate::network::message::{ShownAnswers, method};
 use crate::network::{LinkError, Links};
 use crate::node_ids;
 use crate::proposer::batch::{Group, encode_groups};
-use crate::proposer::{Carried, Carrier, GroupAnswer, Leader, Proposer};
+use crate::proposer::{Attempt, GroupResult, Leader, Proposer, Replicator};
 use crate::reads::{IndexSource, Reads};
 use crate::runtime::WatchReceiver;
 use crate::session::{Lane, PeerFailure, RequestError};
@@ -39,7 +39,7 @@ use crate::storage::Closing;
 use crate::types::{NodeId, NodeRecord, Payload, TypeConfig};
 
 /// Interval between two checks whether the clocks have agreed.
-const CLOCK_LOOK: Duration = Duration::from_millis(20);
+const CLOCK_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// How long forwarded proposals still wait for the former leader after another one was elected.
 const LATE_RESPONSE: Duration = Duration::from_millis(100);
@@ -169,7 +169,7 @@ impl Core {
 
     /// Returns the leader, if it was heard of within two election timeouts. openraft itself reports a silent leader
     /// until there is another one.
-    pub fn leader_lately(&self) -> Option<NodeId> {
+    pub fn recent_leader(&self) -> Option<NodeId> {
         let metrics = self.metrics();
         let silent_ms = match metrics.state {
             // A lone voter always leads. No other node could acknowledge that.
@@ -204,7 +204,7 @@ impl Core {
     /// Resolves once the clocks have agreed for the first time.
     async fn first_time(&self) {
         while !self.guard.has_time() {
-            TypeConfig::sleep(CLOCK_LOOK).await;
+            TypeConfig::sleep(CLOCK_POLL_INTERVAL).await;
         }
     }
 
@@ -252,7 +252,7 @@ impl Core {
         record: &NodeRecord,
         body: &[u8],
         timeout: Duration,
-    ) -> Result<Result<Vec<GroupAnswer>, FormatError>, LinkError> {
+    ) -> Result<Result<Vec<GroupResult>, FormatError>, LinkError> {
         let answer = self.links.call(to, record, Lane::Proposals, method::PROPOSE, body, timeout).await?;
         Ok(format::decode(&answer))
     }
@@ -265,7 +265,7 @@ impl Core {
     }
 }
 
-impl Carrier for Core {
+impl Replicator for Core {
     fn leader(&self) -> Leader {
         Core::leader(self)
     }
@@ -288,24 +288,24 @@ impl Carrier for Core {
         self.links.version()
     }
 
-    async fn write(&self, payload: Payload) -> Carried<Applied> {
-        let Ok(_writing) = self.writing.try_read() else { return Carried::NotProposed };
+    async fn write(&self, payload: Payload) -> Attempt<Applied> {
+        let Ok(_writing) = self.writing.try_read() else { return Attempt::NotProposed };
         self.logged_bytes.fetch_add(payload.0.len() as u64, Ordering::Relaxed);
         if at_work(Bug::PublishBeforeCommit) {
             self.foresee(&payload);
         }
         match self.raft.client_write(payload).await {
             Ok(written) => match written.data.0 {
-                Some(applied) => Carried::Answered(applied),
+                Some(applied) => Attempt::Completed(applied),
                 // Its outcome was part of an installed snapshot.
-                None => Carried::Unknown,
+                None => Attempt::Unknown,
             },
             // The entry was removed from this node's log. Another leader may still commit it.
-            Err(RaftError::APIError(ClientWriteError::LogEntryDiscarded(_))) => Carried::Unknown,
-            Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Carried::NotProposed,
+            Err(RaftError::APIError(ClientWriteError::LogEntryDiscarded(_))) => Attempt::Unknown,
+            Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Attempt::NotProposed,
             Err(error) => {
                 tracing::warn!(%error, "a proposal has no answer");
-                Carried::Unknown
+                Attempt::Unknown
             }
         }
     }
@@ -332,7 +332,7 @@ impl Carrier for Core {
         record: &NodeRecord,
         groups: Vec<Group>,
         timeout: Duration,
-    ) -> Carried<Vec<GroupAnswer>> {
+    ) -> Attempt<Vec<GroupResult>> {
         let body = encode_groups(groups.iter());
         let shown = self.links.call(to, record, Lane::Proposals, method::PROPOSE_SHOWN, &body, timeout).await;
         let answered = match shown {
@@ -342,19 +342,19 @@ impl Carrier for Core {
         };
         match answered {
             Ok(answers) => match answers {
-                Ok(answers) => Carried::Answered(answers),
+                Ok(answers) => Attempt::Completed(answers),
                 Err(error) => {
                     tracing::warn!(%error, leader = to, "the leader's answer cannot be read");
-                    Carried::Unknown
+                    Attempt::Unknown
                 }
             },
             Err(LinkError::Call(RequestError::Failed(PeerFailure::Removed))) => {
-                Carried::Answered(groups.iter().map(|_| Err(Unavailable::Removed)).collect())
+                Attempt::Completed(groups.iter().map(|_| Err(Unavailable::Removed)).collect())
             }
-            Err(error) if error.not_sent() => Carried::NotProposed,
+            Err(error) if error.not_sent() => Attempt::NotProposed,
             Err(error) => {
                 tracing::debug!(%error, leader = to, "forwarded proposals have no answer");
-                Carried::Unknown
+                Attempt::Unknown
             }
         }
     }
@@ -369,28 +369,28 @@ impl IndexSource for Core {
         Core::leader_changed(self).await
     }
 
-    async fn confirm(&self) -> Carried<u64> {
+    async fn confirm(&self) -> Attempt<u64> {
         if at_work(Bug::ReadWithoutQuorum) {
-            return Carried::Answered(self.metrics().last_applied.map_or(0, |id| id.index()));
+            return Attempt::Completed(self.metrics().last_applied.map_or(0, |id| id.index()));
         }
         let confirming = self.raft.get_read_linearizer(ReadPolicy::ReadIndex);
         match TypeConfig::timeout(self.settings.read_timeout(), confirming).await {
-            Ok(Ok(linearizer)) => Carried::Answered(linearizer.read_log_id().index()),
+            Ok(Ok(linearizer)) => Attempt::Completed(linearizer.read_log_id().index()),
             Ok(Err(error)) => {
                 tracing::debug!(%error, "no read index");
-                Carried::NotProposed
+                Attempt::NotProposed
             }
-            Err(_) => Carried::NotProposed,
+            Err(_) => Attempt::NotProposed,
         }
     }
 
-    async fn ask(&self, to: NodeId, record: &NodeRecord) -> Carried<u64> {
+    async fn ask(&self, to: NodeId, record: &NodeRecord) -> Attempt<u64> {
         let timeout = self.settings.election_max();
         let asked = self.links.call(to, record, Lane::Control, method::READ_INDEX, &[], timeout).await;
         let index = asked.ok().and_then(|answer| format::decode::<Result<u64, Unavailable>>(&answer).ok());
         match index {
-            Some(Ok(index)) => Carried::Answered(index),
-            _ => Carried::NotProposed,
+            Some(Ok(index)) => Attempt::Completed(index),
+            _ => Attempt::NotProposed,
         }
     }
 }

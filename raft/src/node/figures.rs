@@ -63,7 +63,7 @@ impl Node {
         Figures {
             // Raft's task cannot step down while it waits for a disk that hangs.
             leads: metrics.state == ServerState::Leader
-                && (core.watchdog.stall().is_none() || core.leader_lately().is_some()),
+                && (core.watchdog.stall().is_none() || core.recent_leader().is_some()),
             snapshot_index: index(metrics.snapshot),
             purged_index: index(metrics.purged),
             lag_entries: others.map(|(id, matched)| (*id, last.saturating_sub(index(*matched)))).collect(),

@@ -158,7 +158,7 @@ pub(super) async fn watch(core: Arc<Core>) {
             _ => {}
         }
         was_sought = sought.is_some();
-        if core.watchdog.stall().is_some() && core.leader_lately() == Some(core.node_id()) {
+        if core.watchdog.stall().is_some() && core.recent_leader() == Some(core.node_id()) {
             start::hand_over(&core).await;
         }
         if !core.sleep(Duration::from_millis(core.settings.housekeeping_interval_ms)).await {

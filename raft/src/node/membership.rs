@@ -25,7 +25,7 @@ use crate::types::{Intent, LogId, NodeId, NodeRecord, TypeConfig};
 use crate::version::Build;
 
 /// Interval between retries of a change while another one is in progress.
-const TRY_AGAIN: Duration = Duration::from_millis(50);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 type Members = ChangeMembers<NodeId, NodeRecord>;
 
@@ -33,7 +33,7 @@ impl Core {
     /// Makes a change here if this node leads, and otherwise asks the leader. Tries for a while to find one.
     pub async fn manage(&self, change: ManageMessage) -> ManageAnswer {
         // Long enough to hand leadership over first.
-        let look_until = TypeConfig::now() + self.settings.leader_wait() + self.settings.election_max() * 2;
+        let retry_until = TypeConfig::now() + self.settings.leader_wait() + self.settings.election_max() * 2;
         loop {
             self.check_running()?;
             let answer = match self.leader() {
@@ -47,10 +47,10 @@ impl Core {
                 Leader::Unknown => Err(Unavailable::NoLeader.into()),
             };
             let nothing_done = matches!(answer, Err(ManageError::Unavailable(Unavailable::NoLeader)));
-            if !nothing_done || TypeConfig::now() >= look_until {
+            if !nothing_done || TypeConfig::now() >= retry_until {
                 return answer;
             }
-            let _ = TypeConfig::timeout(TRY_AGAIN, self.leader_changed()).await;
+            let _ = TypeConfig::timeout(RETRY_INTERVAL, self.leader_changed()).await;
         }
     }
 
@@ -284,7 +284,7 @@ impl Core {
             match changed {
                 // A new leader's first entry, or the previous change, may not be committed yet.
                 Err(ManageError::Refused(ChangeRefusal::InProgress)) if TypeConfig::now() < try_until => {
-                    TypeConfig::sleep(TRY_AGAIN).await
+                    TypeConfig::sleep(RETRY_INTERVAL).await
                 }
                 changed => return changed.map(|_| ()),
             }

@@ -254,7 +254,7 @@ impl Node {
 
     pub fn status(&self) -> Status {
         let core = &self.running.core;
-        let leader = core.leader_lately();
+        let leader = core.recent_leader();
         let metrics = core.metrics();
         let index = |log_id: Option<LogId>| log_id.map_or(0, |log_id| log_id.index());
         let committed_index = index(metrics.cluster_committed).max(index(metrics.local_committed));

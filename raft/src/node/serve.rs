@@ -18,7 +18,7 @@ use crate::membership_plan::Change;
 use crate::network::message::{
     self, Addresses, ManageMessage, ShownAnswers, TransferMessage, TransferRefusal, VoteAnswer, VoteMessage, method,
 };
-use crate::proposer::GroupAnswer;
+use crate::proposer::GroupResult;
 use crate::proposer::batch;
 use crate::raise::RaiseMessage;
 use crate::session::{Handler, PeerAnswer, PeerFailure};
@@ -160,7 +160,7 @@ async fn propose_shown(core: Arc<Core>, body: Bytes) -> PeerAnswer {
     Ok(format::encode(&shown))
 }
 
-async fn proposed(core: &Core, body: Bytes) -> Result<Vec<GroupAnswer>, PeerFailure> {
+async fn proposed(core: &Core, body: Bytes) -> Result<Vec<GroupResult>, PeerFailure> {
     let groups = batch::decode_groups(body, core.versions).map_err(malformed)?;
     let _responding = core.responding.read().await;
     let proposer = core.proposer();

@@ -32,7 +32,7 @@ use crate::version;
 /// The id of the node that begins a cluster. Later ids are the indexes of later log entries, so none equals this one.
 pub(super) const FIRST_NODE_ID: u64 = 1;
 /// Interval between a founder's attempts to set the version of its cluster.
-const FOUND_AGAIN: Duration = Duration::from_millis(100);
+const FOUNDING_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// Time limit for a stopping node to finish the requests in flight, and to transfer leadership.
 const DRAIN: Duration = Duration::from_secs(2);
 
@@ -140,7 +140,7 @@ async fn found_at(core: Arc<Core>, version: Version) {
     let command = Command::RaiseVersion { to: version, certificate: None };
     let group = Group::encode(&[Submitted { actor: Actor::System, idempotency: None, command }]);
     while core.proposer().propose(group.clone(), false).await == Err(Unavailable::NoLeader) {
-        if !core.sleep(FOUND_AGAIN).await {
+        if !core.sleep(FOUNDING_RETRY_INTERVAL).await {
             return;
         }
     }

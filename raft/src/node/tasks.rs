@@ -26,9 +26,9 @@ use crate::types::{NodeId, NodeRecord, TypeConfig};
 /// Maximum number of connections from peers.
 const CONNECTIONS_MAX: usize = 256;
 /// Interval between attempts to reach an agreement of clocks.
-const SOON: Duration = Duration::from_millis(200);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 /// Pause after an error of the listener. The machine causes such errors, for example by too many open files.
-const LISTENER_PAUSE: Duration = Duration::from_millis(100);
+const LISTENER_BACKOFF: Duration = Duration::from_millis(100);
 
 /// Starts all tasks. Each ends when the node stops.
 pub(super) fn start(core: &Arc<Core>, listener: Box<dyn Listener>) {
@@ -83,7 +83,7 @@ async fn accept(core: Arc<Core>, mut listener: Box<dyn Listener>) {
             Ok(connection) => connection,
             Err(error) => {
                 tracing::warn!(%error, "the peer listener failed");
-                if !core.sleep(LISTENER_PAUSE).await {
+                if !core.sleep(LISTENER_BACKOFF).await {
                     return;
                 }
                 continue;
@@ -110,14 +110,14 @@ async fn exchange_clocks(core: Arc<Core>) {
     let mut agreed_before = true;
     loop {
         let voters = voters(&core);
-        ask_clocks(&core, &voters).await;
+        query_clocks(&core, &voters).await;
         let ids: Vec<NodeId> = voters.iter().map(|(id, _)| *id).collect();
         let agreed = !ids.is_empty() && core.guard.settle(core.node_id(), &ids);
         if agreed_before && !agreed && core.leads() {
             tracing::warn!("the voters' clocks do not agree: time follows this node's monotonic clock");
         }
         agreed_before = agreed;
-        let pause = if agreed { Duration::from_millis(core.settings.clock_interval_ms) } else { SOON };
+        let pause = if agreed { Duration::from_millis(core.settings.clock_interval_ms) } else { RETRY_INTERVAL };
         if !core.sleep(pause).await {
             return;
         }
@@ -131,7 +131,7 @@ fn voters(core: &Core) -> Vec<(NodeId, NodeRecord)> {
     membership.voter_ids().filter_map(|id| Some((id, membership.get_node(&id)?.clone()))).collect()
 }
 
-async fn ask_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) {
+async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) {
     let timeout = Duration::from_millis(core.settings.clock_interval_ms);
     let others = voters.iter().filter(|(id, _)| *id != core.node_id());
     let mut asked: FuturesUnordered<_> = others

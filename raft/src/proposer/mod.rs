@@ -9,10 +9,10 @@
 //! it may have been proposed, only its groups with idempotency keys are retried, which the ledger applies at most once.
 //! The callers of the others learn that the outcome is unknown.
 
+mod admission;
 pub mod batch;
 mod gather;
 mod pace;
-mod room;
 mod slow;
 
 use std::future::Future;
@@ -33,17 +33,17 @@ use crate::entry_timing::{EntryTimes, Spent};
 use crate::settings::Settings;
 use crate::stop::Stop;
 use crate::types::{NodeId, NodeRecord, Payload, TypeConfig};
+use admission::AdmissionControl;
 use batch::Group;
 use gather::{Batch, LastBatches};
 use pace::InFlight;
-use room::QueueRoom;
 use slow::SlowLog;
 
 /// Interval at which a batch looks for the leader again, if it hears of no new one.
-const LOOK_AGAIN: Duration = Duration::from_millis(50);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The responses to one group, one for each command.
-pub type GroupAnswer = Result<Vec<Answer>, Unavailable>;
+pub type GroupResult = Result<Vec<Answer>, Unavailable>;
 
 /// The leader, as far as this node knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,15 +55,15 @@ pub enum Leader {
 
 /// The fate of an entry or of a forwarded batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Carried<T> {
-    Answered(T),
+pub enum Attempt<T> {
+    Completed(T),
     /// Certainly nothing was proposed.
     NotProposed,
     Unknown,
 }
 
-/// The carrier of proposals: the node, or a test.
-pub trait Carrier: Send + Sync + 'static {
+/// What proposals are submitted to: the node, or a test.
+pub trait Replicator: Send + Sync + 'static {
     fn leader(&self) -> Leader;
 
     /// Resolves when there may be another leader, or never.
@@ -78,7 +78,7 @@ pub trait Carrier: Send + Sync + 'static {
     }
 
     /// Writes one entry and waits until it is applied.
-    fn write(&self, payload: Payload) -> impl Future<Output = Carried<Applied>> + Send;
+    fn write(&self, payload: Payload) -> impl Future<Output = Attempt<Applied>> + Send;
 
     /// Returns the times at which an entry reached each stage on this node, if they are still known.
     fn note(&self, _index: u64) -> Option<EntryTimes> {
@@ -98,7 +98,7 @@ pub trait Carrier: Send + Sync + 'static {
         record: &NodeRecord,
         groups: Vec<Group>,
         timeout: Duration,
-    ) -> impl Future<Output = Carried<Vec<GroupAnswer>>> + Send;
+    ) -> impl Future<Output = Attempt<Vec<GroupResult>>> + Send;
 }
 
 /// One group, and the caller that waits for it.
@@ -106,7 +106,7 @@ struct Proposal {
     group: Group,
     /// Whether it came from another node. Then it is not forwarded again.
     forwarded: bool,
-    answer: oneshot::Sender<GroupAnswer>,
+    answer: oneshot::Sender<GroupResult>,
     /// When it was queued.
     at: InstantOf<TypeConfig>,
     /// Whether an earlier attempt may have been committed.
@@ -115,7 +115,7 @@ struct Proposal {
 }
 
 impl Proposal {
-    fn answer(self, answer: GroupAnswer) {
+    fn answer(self, answer: GroupResult) {
         let hides_attempt = self.in_doubt && !is_conclusive(&answer) && !at_work(Bug::ForgetFirstAttempt);
         // The caller may have given up.
         let _ = self.answer.send(if hides_attempt { Err(Unavailable::Unknown) } else { answer });
@@ -124,7 +124,7 @@ impl Proposal {
 
 /// Returns whether the result of a retry also covers the earlier attempts. An error describes the last attempt only. So
 /// does a rejected session, because the ledger checks it before it looks up the idempotency key.
-fn is_conclusive(result: &GroupAnswer) -> bool {
+fn is_conclusive(result: &GroupResult) -> bool {
     let is_unauthorised = |it: &Answer| matches!(it.outcome.settled, Err(Refusal::NotSignedIn | Refusal::Banned));
     result.as_ref().is_ok_and(|results| !results.iter().any(is_unauthorised))
 }
@@ -152,18 +152,18 @@ impl Unsettled {
 #[derive(Clone)]
 pub struct Proposer {
     queue: mpsc::Sender<Proposal>,
-    room: Arc<QueueRoom>,
+    admission: Arc<AdmissionControl>,
     retries: Arc<AtomicU64>,
     entry_bytes_max: usize,
 }
 
 impl Proposer {
     /// Starts the task that carries proposals until `stop` is raised.
-    pub fn start<C: Carrier>(carrier: Arc<C>, settings: &Settings, stop: Stop) -> Proposer {
+    pub fn start<C: Replicator>(replicator: Arc<C>, settings: &Settings, stop: Stop) -> Proposer {
         let (queue, proposals) = mpsc::channel(settings.proposals_queued_max);
-        let (room, retries) = (Arc::new(QueueRoom::new()), Arc::new(AtomicU64::new(0)));
-        tokio::spawn(run(carrier, proposals, room.clone(), retries.clone(), settings.clone(), stop));
-        Proposer { queue, room, retries, entry_bytes_max: settings.entry_bytes_max }
+        let (admission, retries) = (Arc::new(AdmissionControl::new()), Arc::new(AtomicU64::new(0)));
+        tokio::spawn(run(replicator, proposals, admission.clone(), retries.clone(), settings.clone(), stop));
+        Proposer { queue, admission, retries, entry_bytes_max: settings.entry_bytes_max }
     }
 
     /// Returns how many proposals were retried because their outcome was unknown.
@@ -172,7 +172,7 @@ impl Proposer {
     }
 
     /// Proposes a group and waits for its response. `forwarded`: another node sent it here because this one leads.
-    pub async fn propose(&self, group: Group, forwarded: bool) -> GroupAnswer {
+    pub async fn propose(&self, group: Group, forwarded: bool) -> GroupResult {
         let answer = self.ask(group, forwarded).await;
         if let Err(unavailable) = &answer {
             metrics::counter!("holdfast_proposals_failed_total", "reason" => unavailable.name()).increment(1);
@@ -180,14 +180,14 @@ impl Proposer {
         answer
     }
 
-    async fn ask(&self, group: Group, forwarded: bool) -> GroupAnswer {
+    async fn ask(&self, group: Group, forwarded: bool) -> GroupResult {
         if group.commands() == 0 {
             return Ok(Vec::new());
         }
         if !group.fits(self.entry_bytes_max) {
             return Err(Unavailable::TooLarge);
         }
-        let queued = self.room.admit(&group, forwarded, self.queue.max_capacity(), self.queue.capacity())?;
+        let queued = self.admission.admit(&group, forwarded, self.queue.max_capacity(), self.queue.capacity())?;
         let (answer, answered) = oneshot::channel();
         let proposal = Proposal { group, forwarded, answer, at: TypeConfig::now(), in_doubt: false, _queued: queued };
         self.queue.try_send(proposal).map_err(|error| match error {
@@ -200,14 +200,14 @@ impl Proposer {
 
     /// Accepts no more proposals, and resolves when all have completed.
     pub async fn drained(&self) {
-        self.room.closed().await;
+        self.admission.closed().await;
     }
 }
 
-async fn run<C: Carrier>(
-    carrier: Arc<C>,
+async fn run<C: Replicator>(
+    replicator: Arc<C>,
     mut queue: mpsc::Receiver<Proposal>,
-    room: Arc<QueueRoom>,
+    admission: Arc<AdmissionControl>,
     retries: Arc<AtomicU64>,
     settings: Settings,
     stop: Stop,
@@ -242,16 +242,17 @@ async fn run<C: Carrier>(
         let waited = TypeConfig::now() - proposal.at;
         let mut batch = Batch::new(proposal, &mut queue, &settings);
         if !batch.fill(&last, &mut queue, &mut in_flight, &settings, &stop).await {
-            answer_all(batch.proposals, Unavailable::Stopping);
+            fail_all(batch.proposals, Unavailable::Stopping);
             first = batch.left_over;
             break;
         }
         last.add(batch.commands());
-        room.left_after(waited, batch.left_over.is_some());
+        admission.left_after(waited, batch.left_over.is_some());
         first = batch.left_over;
-        let (begun, carried) = (TypeConfig::now(), carry(carrier.clone(), batch.proposals, &settings, &slow, &retries));
+        let (begun, submitted) =
+            (TypeConfig::now(), submit(replicator.clone(), batch.proposals, &settings, &slow, &retries));
         in_flight.push(async move {
-            carried.await;
+            submitted.await;
             TypeConfig::now() - begun
         });
     }
@@ -265,37 +266,37 @@ async fn run<C: Carrier>(
 }
 
 /// Submits one batch, and retries it until it has a result.
-async fn carry<C: Carrier>(
-    carrier: Arc<C>,
+async fn submit<C: Replicator>(
+    replicator: Arc<C>,
     mut batch: Vec<Proposal>,
     settings: &Settings,
     slow: &SlowLog,
     retries: &AtomicU64,
 ) {
     let begun = TypeConfig::now();
-    let mut look_until = begun + settings.leader_wait();
+    let mut retry_until = begun + settings.leader_wait();
     let deadline = begun + settings.proposal_timeout();
     loop {
-        batch = refuse_early(&*carrier, batch);
-        let leader = carrier.leader();
+        batch = reject_unsupported(&*replicator, batch);
+        let leader = replicator.leader();
         let Unsettled { not_proposed, unknown } = match &leader {
-            Leader::Me => write(&*carrier, batch, deadline, slow).await,
-            Leader::Other(id, record) => forward(&*carrier, *id, record, batch, deadline).await,
+            Leader::Me => write(&*replicator, batch, deadline, slow).await,
+            Leader::Other(id, record) => forward(&*replicator, *id, record, batch, deadline).await,
             Leader::Unknown => Unsettled::not_proposed(batch),
         };
         let now = TypeConfig::now();
         batch = keep_idempotent(unknown);
         if !batch.is_empty() {
-            look_until = deadline.min(now + settings.leader_wait());
+            retry_until = deadline.min(now + settings.leader_wait());
             retries.fetch_add(batch.len() as u64, Ordering::Relaxed);
             metrics::counter!("holdfast_proposal_retries_total").increment(batch.len() as u64);
         }
         batch.extend(not_proposed);
-        if batch.is_empty() || now >= look_until {
-            return answer_all(batch, Unavailable::NoLeader);
+        if batch.is_empty() || now >= retry_until {
+            return fail_all(batch, Unavailable::NoLeader);
         }
-        if carrier.leader() == leader {
-            let _ = TypeConfig::timeout(LOOK_AGAIN.min(look_until - now), carrier.leader_changed()).await;
+        if replicator.leader() == leader {
+            let _ = TypeConfig::timeout(RETRY_INTERVAL.min(retry_until - now), replicator.leader_changed()).await;
         }
     }
 }
@@ -304,13 +305,13 @@ async fn carry<C: Carrier>(
 fn keep_idempotent(unknown: Vec<Proposal>) -> Vec<Proposal> {
     let may_retry = |proposal: &Proposal| proposal.group.is_idempotent() || at_work(Bug::RetryBlindly);
     let (retried, failed): (Vec<_>, Vec<_>) = unknown.into_iter().partition(may_retry);
-    answer_all(failed, Unavailable::Unknown);
+    fail_all(failed, Unavailable::Unknown);
     retried.into_iter().map(|proposal| Proposal { in_doubt: true, ..proposal }).collect()
 }
 
 /// Rejects the proposals that need a higher version than the cluster's. Returns the others.
-fn refuse_early<C: Carrier>(carrier: &C, batch: Vec<Proposal>) -> Vec<Proposal> {
-    let version = carrier.version();
+fn reject_unsupported<C: Replicator>(replicator: &C, batch: Vec<Proposal>) -> Vec<Proposal> {
+    let version = replicator.version();
     let (batch, early): (Vec<_>, Vec<_>) = batch.into_iter().partition(|proposal| proposal.group.needs() <= version);
     for proposal in early {
         let needs = proposal.group.needs();
@@ -319,34 +320,34 @@ fn refuse_early<C: Carrier>(carrier: &C, batch: Vec<Proposal>) -> Vec<Proposal> 
     batch
 }
 
-fn answer_all(batch: Vec<Proposal>, error: Unavailable) {
+fn fail_all(batch: Vec<Proposal>, error: Unavailable) {
     for proposal in batch {
         proposal.answer(Err(error.clone()));
     }
 }
 
 /// Writes `batch` as one entry.
-async fn write<C: Carrier>(
-    carrier: &C,
+async fn write<C: Replicator>(
+    replicator: &C,
     batch: Vec<Proposal>,
     deadline: InstantOf<TypeConfig>,
     slow: &SlowLog,
 ) -> Unsettled {
     let begun = TypeConfig::now();
-    let time_ms = carrier.stamp().await;
-    let payload = batch::payload(carrier.version(), time_ms, batch.iter().map(|proposal| &proposal.group));
-    let written = TypeConfig::timeout_at(deadline, carrier.write(payload)).await;
-    match written.unwrap_or(Carried::Unknown) {
-        Carried::Answered(applied) => {
+    let time_ms = replicator.stamp().await;
+    let payload = batch::payload(replicator.version(), time_ms, batch.iter().map(|proposal| &proposal.group));
+    let written = TypeConfig::timeout_at(deadline, replicator.write(payload)).await;
+    match written.unwrap_or(Attempt::Unknown) {
+        Attempt::Completed(applied) => {
             let (index, commands) = (applied.index, applied.outcomes.len());
             let first = batch.iter().map(|proposal| proposal.at).min().unwrap_or(begun);
             split(batch, applied);
-            let spent = Spent::new(first, begun, carrier.note(index));
+            let spent = Spent::new(first, begun, replicator.note(index));
             slow.answered(index, commands, TypeConfig::now() - first, &spent);
             Unsettled::default()
         }
-        Carried::Unknown => Unsettled::unknown(batch),
-        Carried::NotProposed => Unsettled::not_proposed(batch),
+        Attempt::Unknown => Unsettled::unknown(batch),
+        Attempt::NotProposed => Unsettled::not_proposed(batch),
     }
 }
 
@@ -363,23 +364,23 @@ fn split(batch: Vec<Proposal>, applied: Applied) {
 }
 
 /// Forwards `batch` to the leader.
-async fn forward<C: Carrier>(
-    carrier: &C,
+async fn forward<C: Replicator>(
+    replicator: &C,
     to: NodeId,
     record: &NodeRecord,
     batch: Vec<Proposal>,
     deadline: InstantOf<TypeConfig>,
 ) -> Unsettled {
     let (forwarded, own): (Vec<_>, Vec<_>) = batch.into_iter().partition(|proposal| proposal.forwarded);
-    answer_all(forwarded, Unavailable::NoLeader);
+    fail_all(forwarded, Unavailable::NoLeader);
     if own.is_empty() {
         return Unsettled::default();
     }
     let groups = own.iter().map(|proposal| proposal.group.clone()).collect();
     let timeout = deadline - TypeConfig::now();
-    let answer = carrier.forward(to, record, groups, timeout);
-    match unless_another_leads(carrier, to, answer).await {
-        Carried::Answered(answers) if answers.len() == own.len() => {
+    let answer = replicator.forward(to, record, groups, timeout);
+    match unless_another_leads(replicator, to, answer).await {
+        Attempt::Completed(answers) if answers.len() == own.len() => {
             let mut unsettled = Unsettled::default();
             for (proposal, answer) in own.into_iter().zip(answers) {
                 match answer {
@@ -391,25 +392,25 @@ async fn forward<C: Carrier>(
             }
             unsettled
         }
-        Carried::Answered(_) | Carried::Unknown => Unsettled::unknown(own),
-        Carried::NotProposed => Unsettled::not_proposed(own),
+        Attempt::Completed(_) | Attempt::Unknown => Unsettled::unknown(own),
+        Attempt::NotProposed => Unsettled::not_proposed(own),
     }
 }
 
-/// Returns the response of the leader `to`, or [`Unknown`](Carried::Unknown) if it has not come soon after another node
+/// Returns the response of the leader `to`, or [`Unknown`](Attempt::Unknown) if it has not come soon after another node
 /// leads.
-async fn unless_another_leads<C: Carrier, T>(
-    carrier: &C,
+async fn unless_another_leads<C: Replicator, T>(
+    replicator: &C,
     to: NodeId,
-    answer: impl Future<Output = Carried<T>>,
-) -> Carried<T> {
+    answer: impl Future<Output = Attempt<T>>,
+) -> Attempt<T> {
     let followed = async {
-        another_leads(to, || carrier.leader(), || carrier.leader_changed()).await;
-        TypeConfig::sleep(carrier.late_response_wait(to)).await;
+        another_leads(to, || replicator.leader(), || replicator.leader_changed()).await;
+        TypeConfig::sleep(replicator.late_response_wait(to)).await;
     };
     match select(std::pin::pin!(answer), std::pin::pin!(followed)).await {
         Either::Left((answer, _)) => answer,
-        Either::Right(_) => Carried::Unknown,
+        Either::Right(_) => Attempt::Unknown,
     }
 }
 
@@ -421,7 +422,7 @@ pub(crate) async fn another_leads<F: Future + Send>(to: NodeId, leader: impl Fn(
             Leader::Other(id, _) if id != to => return,
             Leader::Other(..) | Leader::Unknown => {}
         }
-        let _ = TypeConfig::timeout(LOOK_AGAIN, changed()).await;
+        let _ = TypeConfig::timeout(RETRY_INTERVAL, changed()).await;
     }
 }
 

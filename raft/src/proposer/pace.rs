@@ -18,7 +18,7 @@ const BATCHES_MIN: usize = 1;
 /// A period, in milliseconds. One more batch may be in flight for each such period in the lowest latency.
 const BATCH_EVERY_MS: usize = 5;
 /// Time for which a measurement counts.
-const LATELY: Duration = Duration::from_secs(5);
+const WINDOW: Duration = Duration::from_secs(5);
 /// The weight of a new measurement in the average is one part in so many.
 const AVERAGE_OF: u32 = 8;
 
@@ -79,7 +79,7 @@ impl Pace {
     fn answered(&mut self, took: Duration) {
         self.average = (self.average * (AVERAGE_OF - 1) + took) / AVERAGE_OF;
         let now = TypeConfig::now();
-        if now - self.since >= LATELY {
+        if now - self.since >= WINDOW {
             self.since = now;
             self.shortest_before = self.shortest.take();
         }
@@ -111,7 +111,7 @@ mod tests {
         pace.answered(ms(300));
         assert_eq!(pace.batches(16), 1, "one that waited says nothing of the way");
         for batches in [1, 16] {
-            pace.since -= LATELY;
+            pace.since -= WINDOW;
             pace.answered(ms(300));
             assert_eq!(pace.batches(16), batches);
         }

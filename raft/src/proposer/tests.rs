@@ -14,11 +14,11 @@ use super::*;
 struct Fake {
     leader: Mutex<Leader>,
     /// The results of the next writes. An empty list means success.
-    writes: Mutex<VecDeque<Carried<()>>>,
+    writes: Mutex<VecDeque<Attempt<()>>>,
     /// Keeps writes from finishing until there are permits.
     gate: Semaphore,
     entries: Mutex<Vec<Batch>>,
-    forwards: Mutex<VecDeque<Carried<Vec<GroupAnswer>>>>,
+    forwards: Mutex<VecDeque<Attempt<Vec<GroupResult>>>>,
     forwarded: AtomicUsize,
     /// Whether the leader never responds.
     silent: AtomicBool,
@@ -44,7 +44,7 @@ impl Fake {
     }
 }
 
-impl Carrier for Fake {
+impl Replicator for Fake {
     fn leader(&self) -> Leader {
         self.leader.lock().unwrap().clone()
     }
@@ -57,12 +57,12 @@ impl Carrier for Fake {
         77
     }
 
-    async fn write(&self, payload: Payload) -> Carried<Applied> {
+    async fn write(&self, payload: Payload) -> Attempt<Applied> {
         self.gate.acquire().await.unwrap().forget();
         let batch: Batch = codec::decode(&payload.0).unwrap();
         match self.writes.lock().unwrap().pop_front() {
-            Some(Carried::NotProposed) => return Carried::NotProposed,
-            Some(Carried::Unknown) => return Carried::Unknown,
+            Some(Attempt::NotProposed) => return Attempt::NotProposed,
+            Some(Attempt::Unknown) => return Attempt::Unknown,
             _ => {}
         }
         let outcomes = batch.commands.iter().map(|submitted| match submitted.command {
@@ -72,7 +72,7 @@ impl Carrier for Fake {
         let outcomes = outcomes.collect();
         let mut entries = self.entries.lock().unwrap();
         entries.push(batch);
-        Carried::Answered(Applied { index: entries.len() as u64, time_ms: 77, outcomes, events: 0 })
+        Attempt::Completed(Applied { index: entries.len() as u64, time_ms: 77, outcomes, events: 0 })
     }
 
     async fn forward(
@@ -81,13 +81,13 @@ impl Carrier for Fake {
         _record: &NodeRecord,
         groups: Vec<Group>,
         _timeout: Duration,
-    ) -> Carried<Vec<GroupAnswer>> {
+    ) -> Attempt<Vec<GroupResult>> {
         self.forwarded.fetch_add(groups.len(), Ordering::Relaxed);
         if self.silent.load(Ordering::Relaxed) {
             std::future::pending::<()>().await;
         }
         let answer = self.forwards.lock().unwrap().pop_front();
-        answer.unwrap_or_else(|| Carried::Answered(groups.iter().map(|_| Ok(Vec::new())).collect()))
+        answer.unwrap_or_else(|| Attempt::Completed(groups.iter().map(|_| Ok(Vec::new())).collect()))
     }
 }
 
@@ -103,7 +103,7 @@ fn group(marks: &[u64]) -> Group {
     Group::encode(&commands)
 }
 
-fn marks(answer: GroupAnswer) -> Vec<u64> {
+fn marks(answer: GroupResult) -> Vec<u64> {
     answer.unwrap().iter().map(|answer| answer.outcome.decided_at).collect()
 }
 
@@ -146,12 +146,12 @@ async fn a_group_is_never_torn_apart_and_entries_have_a_limit() {
 #[tokio::test]
 async fn only_batches_that_were_certainly_not_proposed_are_tried_again() {
     let fake = Fake::leading();
-    fake.writes.lock().unwrap().extend([Carried::NotProposed, Carried::NotProposed, Carried::Answered(())]);
+    fake.writes.lock().unwrap().extend([Attempt::NotProposed, Attempt::NotProposed, Attempt::Completed(())]);
     let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
     assert_eq!(marks(proposer.propose(group(&[5]), false).await), [5]);
     assert_eq!(fake.entries.lock().unwrap().len(), 1);
 
-    fake.writes.lock().unwrap().push_back(Carried::Unknown);
+    fake.writes.lock().unwrap().push_back(Attempt::Unknown);
     assert_eq!(proposer.propose(group(&[6]), false).await, Err(Unavailable::Unknown));
     assert_eq!(fake.entries.lock().unwrap().len(), 1, "not proposed a second time");
 }
@@ -179,9 +179,9 @@ async fn a_follower_forwards_once_and_takes_no_second_hop() {
 async fn a_forwarded_group_that_found_no_leader_is_tried_again() {
     let fake = Fake::following();
     fake.forwards.lock().unwrap().extend([
-        Carried::NotProposed,
-        Carried::Answered(vec![Err(Unavailable::NoLeader)]),
-        Carried::Answered(vec![Err(Unavailable::Unknown)]),
+        Attempt::NotProposed,
+        Attempt::Completed(vec![Err(Unavailable::NoLeader)]),
+        Attempt::Completed(vec![Err(Unavailable::Unknown)]),
     ]);
     let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
     assert_eq!(proposer.propose(group(&[1]), false).await, Err(Unavailable::Unknown));
@@ -191,7 +191,7 @@ async fn a_forwarded_group_that_found_no_leader_is_tried_again() {
 #[tokio::test]
 async fn a_group_that_a_stopping_leader_refused_is_tried_again() {
     let fake = Fake::following();
-    fake.forwards.lock().unwrap().push_back(Carried::Answered(vec![Err(Unavailable::Stopping)]));
+    fake.forwards.lock().unwrap().push_back(Attempt::Completed(vec![Err(Unavailable::Stopping)]));
     let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
     assert_eq!(proposer.propose(group(&[1]), false).await, Ok(Vec::new()));
     assert_eq!(fake.forwarded.load(Ordering::Relaxed), 2);
@@ -229,7 +229,7 @@ async fn a_node_with_an_old_backlog_refuses_new_orders_until_it_is_gone() {
         .collect();
     let command = Command::JoinLine { ticket: TicketId::default() };
     let new = Group::encode(&[Submitted { actor: Actor::System, idempotency: None, command }]);
-    let takes = || proposer.room.admit(&new, false, 100, 99).is_ok();
+    let takes = || proposer.admission.admit(&new, false, 100, 99).is_ok();
 
     tokio::time::sleep(Duration::from_millis(1_100)).await;
     assert!(takes(), "the first entry had not waited");

@@ -45,7 +45,7 @@ pub async fn serve(connection: Connection, acceptor: &dyn Acceptor) {
         Ok(Frame::Hello(hello)) => match admit(principal, &hello, acceptor).await {
             Ok((welcome, handler)) => {
                 if outgoing.send(wire::welcome(&welcome)).await.is_ok() {
-                    answer_requests(incoming, outgoing, handler).await;
+                    serve_requests(incoming, outgoing, handler).await;
                 }
                 return;
             }
@@ -66,7 +66,7 @@ async fn admit(principal: Option<Principal>, hello: &Hello, acceptor: &dyn Accep
     }
 }
 
-async fn answer_requests(
+async fn serve_requests(
     mut incoming: mpsc::Receiver<Bytes>,
     outgoing: mpsc::Sender<Bytes>,
     mut handler: Box<dyn Handler>,

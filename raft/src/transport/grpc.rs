@@ -44,7 +44,7 @@ const BUFFER_BYTES: usize = 64 << 10;
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const HANDSHAKES_MAX: usize = 64;
 /// Pause after an error of the listener. The machine causes such errors, for example by too many open files.
-const LISTENER_PAUSE: Duration = Duration::from_millis(100);
+const LISTENER_BACKOFF: Duration = Duration::from_millis(100);
 
 /// The network of real nodes.
 #[derive(Clone, Default)]
@@ -161,7 +161,7 @@ async fn accept(listener: TcpListener, tls: Option<Tls>, ready: mpsc::Sender<io:
             Ok(accepted) => accepted,
             Err(error) => {
                 tracing::warn!(%error, "the peer listener failed");
-                tokio::time::sleep(LISTENER_PAUSE).await;
+                tokio::time::sleep(LISTENER_BACKOFF).await;
                 continue;
             }
         };

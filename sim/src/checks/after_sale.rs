@@ -1,4 +1,4 @@
-//! The check that requests for refunds stay, with their answers.
+//! The check that requests for refunds stay, with their decisions.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use super::evidence::{Evidence, RequestEnd};
 use crate::clients::request::Request;
 use crate::clients::trade::Trade;
 
-/// Checks that an acknowledged request for a refund never disappears, and that a refused one stays refused unless an
+/// Checks that an acknowledged request for a refund never disappears, and that a rejected one stays rejected unless an
 /// operator refunds the order after all, or its payer asks for another ticket.
 pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
     let all = evidence.calls.iter().chain(&evidence.lost);

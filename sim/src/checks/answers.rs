@@ -1,4 +1,4 @@
-//! Checks of answers: each one is possible, is recent enough, and contains nothing that a restore has undone.
+//! Checks of responses: each one is possible, is recent enough, and contains nothing that a restore has undone.
 
 use super::evidence::Evidence;
 use super::lineages;
@@ -7,14 +7,14 @@ use crate::clients::history::Call;
 use crate::clients::request::Request;
 use crate::clients::trade::Trade;
 
-/// Checks that log indexes respect real time: the state behind an answer includes everything that was answered before
+/// Checks that log indexes respect real time: the state behind a response includes everything that had completed before
 /// the call began.
 pub fn real_time(evidence: &Evidence) -> Vec<String> {
     let mut moments = Vec::new();
     for (call, answer) in evidence.answered() {
         let (Some(returned_ns), Some(index)) = (call.returned_ns, answer.log_index) else { continue };
         moments.push((returned_ns, true, index, call));
-        // A replayed answer may be older, because an earlier attempt had it already.
+        // A replayed response may be older, because an earlier attempt had it already.
         if !answer.replayed {
             moments.push((call.invoked_ns, false, index, call));
         }
@@ -35,7 +35,7 @@ pub fn real_time(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that every answer is possible for its request.
+/// Checks that every response is possible for its request.
 pub fn answers(evidence: &Evidence) -> Vec<String> {
     let allowed = |request: &Request| -> &[u16] {
         match request {
@@ -57,7 +57,7 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::ReleaseLock { .. } => &[200, 409],
             Request::Refund { .. } => &[202, 409],
             Request::AskRefund { .. } => &[201, 409],
-            // A refund may take the admission back before the answer is written.
+            // A refund may take the admission back before the response is written.
             Request::AdmitTicket { .. } => &[201, 404, 409],
             Request::ListSeat { .. } => &[201, 409],
             Request::ListSeats { .. }
@@ -151,7 +151,7 @@ fn account(call: &Call) -> Option<&str> {
     call.answer.as_ref().filter(|answer| call.request.opens_session() && answer.status < 300)?.id.as_deref()
 }
 
-/// Checks that nothing that a restore has undone appears again, in the ledger or in answers, and that its ids are not
+/// Checks that nothing that a restore has undone appears again, in the ledger or in responses, and that its ids are not
 /// reused.
 pub fn restores(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();

@@ -1,7 +1,7 @@
-//! The check of the bank's records against the ledger's orders.
+//! The check of the provider's records against the ledger's orders.
 //!
-//! A restore excuses no money. The bank remembers charges that the restored ledger has lost. Each must end as the one
-//! payment of its order, or be returned, or, if the ledger has lost the order too, be reported to operators.
+//! A restore excuses no money. The provider remembers charges that the restored ledger has lost. Each must end as the
+//! one payment of its order, or be returned, or, if the ledger has lost the order too, be reported to operators.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use crate::clients::request::Request;
 use crate::world::bank::{Line, Standing};
 
 /// Checks that money was taken once for every complete order, at the locked price, and for nothing else. It was
-/// refunded where an operator requested this. The bank knows each payment once.
+/// refunded where an operator requested this. The provider knows each payment once.
 pub fn charges(evidence: &Evidence) -> Vec<String> {
     let mut by_order: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
     let mut payments = BTreeSet::new();

@@ -72,7 +72,7 @@ pub struct Evidence {
     pub ends: Vec<End>,
     pub tickets: BTreeMap<String, TicketEnd>,
     pub orders: BTreeMap<String, OrderEnd>,
-    /// The bank's charges, by intent.
+    /// The provider's charges, by intent.
     pub charges: BTreeMap<String, Line>,
     /// The intents that the ledger reports to operators, because a restore has lost their orders.
     pub reported_charges: BTreeSet<String>,
@@ -88,7 +88,7 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    /// Returns the answered calls, with their answers.
+    /// Returns the completed calls, with their responses.
     pub fn answered(&self) -> impl Iterator<Item = (&Call, &Answer)> {
         self.calls.iter().filter_map(|call| Some((call, call.answer.as_ref()?)))
     }
@@ -304,7 +304,7 @@ pub struct ListingEnd {
 /// All events of a run, and the results of the programs that follow them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct EventEvidence {
-    /// Whether everything had come to rest. Otherwise missing events may still be on their way.
+    /// Whether everything had come to rest. Otherwise missing events may still be in flight.
     pub at_rest: bool,
     /// All events in order, from the outbox and from the archive of its dropped rows.
     pub rows: Vec<Row>,
@@ -312,7 +312,7 @@ pub struct EventEvidence {
     pub archived: Vec<Row>,
     /// Events after the backups from which later lineages started, as far as the archive has them.
     pub lost: Vec<Row>,
-    /// The present lineage.
+    /// The current lineage.
     pub lineage: u16,
     /// The ids of the messages in the streams of earlier lineages.
     pub earlier: BTreeSet<String>,
@@ -323,7 +323,7 @@ pub struct EventEvidence {
     pub stream: Vec<(u64, HeardEvent)>,
     /// All events that a consumer could receive at any time.
     pub heard: Vec<HeardEvent>,
-    pub mails: Vec<PostedMail>,
+    pub mails: Vec<SentEmail>,
     /// Addresses by account.
     pub addresses: BTreeMap<String, String>,
     /// The mirror's tickets, and the ledger's.
@@ -340,7 +340,7 @@ impl EventEvidence {
         lineage_of_event(&row.id) == Some(self.lineage) && row.seq > self.gone
     }
 
-    /// Returns whether the archive cannot know the event: its lineage has ended, and it is newer than the last look.
+    /// Returns whether the archive cannot know the event: its lineage has ended, and it is newer than the last poll.
     pub(super) fn is_unknown(&self, heard: &HeardEvent) -> bool {
         let lineage = lineage_of_event(&heard.id);
         let of = |row: &&Row| lineage_of_event(&row.id) == lineage;
@@ -358,9 +358,9 @@ pub struct CopiedTicket {
     pub status: String,
 }
 
-/// An accepted mail.
+/// An accepted email.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PostedMail {
+pub struct SentEmail {
     pub name: String,
     pub reader: String,
     pub text: String,

@@ -2,13 +2,13 @@
 //!
 //! A restored ledger continues from an entry of its backup, under the next lineage. Everything up to that entry
 //! remains, and everything after it is lost, with all results that clients have received. An id contains its lineage
-//! and its log index, which show whether it remains. An answer contains the index that it reflects. Its lineage follows
-//! from its time, because no node answers between the end of one lineage and the start of the next.
+//! and its log index, which show whether it remains. A response contains the index that it reflects. Its lineage
+//! follows from its time, because no node responds between the end of one lineage and the start of the next.
 //!
 //! The history of calls is therefore [split](split). The remaining calls form one history whose log indexes rise over
 //! all restores, and the checks judge it as if there had been no restore. Lost results must not appear again. Some
-//! calls may survive a restore although their answer came after the backup. These are calls that were decided before
-//! they were answered, and payments, because the bank forgets nothing. They count as calls without an answer.
+//! calls may survive a restore although their response came after the backup. These are calls that were decided before
+//! they completed, and payments, because the provider forgets nothing. They count as calls without a response.
 
 use std::sync::{Mutex, MutexGuard};
 
@@ -22,7 +22,7 @@ pub struct EndedLineage {
     /// The last entry and the last event of the backup from which the next lineage continued.
     pub index: u64,
     pub event_seq: u64,
-    /// The time at which the next lineage began to answer, since the run began. `u64::MAX` before that.
+    /// The time at which the next lineage began to respond, since the run began. `u64::MAX` before that.
     pub until_ns: u64,
 }
 
@@ -106,7 +106,7 @@ enum Fate {
 
 fn fate(call: &Call, ended: &[EndedLineage]) -> Fate {
     let (Some(answer), Some(returned_ns)) = (&call.answer, call.returned_ns) else { return Fate::Stands };
-    // An answer without a log index refers to nothing that a restore can undo.
+    // A response without a log index refers to nothing that a restore can undo.
     let Some(index) = answer.log_index else { return Fate::Stands };
     let Some(end) = ended.iter().find(|end| returned_ns < end.until_ns) else { return Fate::Stands };
     if index <= end.index {

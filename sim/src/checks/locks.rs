@@ -20,7 +20,7 @@ struct Lock<'a> {
     order: &'a str,
     index: u64,
     created_ms: u64,
-    /// The time from the call to its answer.
+    /// The time from the call to its response.
     span_ns: (u64, u64),
 }
 
@@ -28,7 +28,7 @@ struct Lock<'a> {
 #[derive(Default)]
 struct Locks<'a> {
     by_ticket: BTreeMap<&'a str, Vec<Lock<'a>>>,
-    /// The ends that answers promised for each order, in milliseconds of ledger time, each with its log index.
+    /// The ends that responses promised for each order, in milliseconds of ledger time, each with its log index.
     ends: BTreeMap<&'a str, Vec<(u64, u64)>>,
 }
 
@@ -67,7 +67,7 @@ impl<'a> Locks<'a> {
 }
 
 /// Returns the orders whose locks may end before their promised end. Their buyer cancelled them or was banned, an
-/// operator released them, the bank declined, a seat or a show moved while they were being paid, or one of their
+/// operator released them, the provider declined, a seat or a show moved while they were being paid, or one of their
 /// tickets went off sale.
 fn may_end_early(evidence: &Evidence) -> BTreeSet<&str> {
     let ended = evidence.calls.iter().filter_map(|call| match &call.request {
@@ -119,8 +119,8 @@ pub fn leases(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Returns the log index at which the lock of an order began. A repeated answer shows a newer state than that, but the
-/// order's id has the index.
+/// Returns the log index at which the lock of an order began. A repeated response shows a newer state than that, but
+/// the order's id has the index.
 fn began_at(answer: &Answer) -> Option<u64> {
     let id = answer.id.as_deref().filter(|_| answer.replayed);
     id.map_or(answer.log_index, index_of)

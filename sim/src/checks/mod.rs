@@ -1,7 +1,8 @@
-//! The checks: each compares the evidence of a run with one promise, and each has a test with evidence that must fail.
+//! The checks: each compares the evidence of a run with one guarantee, and each has a test with evidence that must
+//! fail.
 //!
-//! The evidence consists of the clients' answers, the final state of every machine, and the bank's records. The checks
-//! share no code with the ledger, except `invariants`, which reports the ledger's own full scan.
+//! The evidence consists of the clients' responses, the final state of every machine, and the provider's records. The
+//! checks share no code with the ledger, except `invariants`, which reports the ledger's own full scan.
 //!
 //! The checks do not look inside a running node. The [observer](crate::world::observer) compares states at the same
 //! index, the leaders of a term and ledger time during the run.

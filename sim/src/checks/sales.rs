@@ -21,8 +21,8 @@ pub fn purchases(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
     for (call, answer) in evidence.answered() {
         let (Request::Pay { order, .. }, 201) = (&call.request, answer.status) else { continue };
-        // A lineage that a restore has ended may have asked the bank to release the money. The order is then rightly
-        // cancelled.
+        // A lineage that a restore has ended may have asked the provider to release the money. The order is then
+        // rightly cancelled.
         let mut charges = evidence.charges.values().filter(|line| line.order == *order);
         let has_lapsed = charges.any(|line| {
             line.standing == Standing::Voided && lineages::is_before(&evidence.ended_lineages, line.asked_ns)
@@ -170,7 +170,7 @@ fn tickets_at_most_once(evidence: &Evidence) -> Vec<String> {
     surplus.map(|(id, end)| format!("ticket {id} for seat {:?} was requested once less", end.seat)).collect()
 }
 
-/// Checks that a buyer was refused for a sold ticket only if it was sold.
+/// Checks that a buyer was rejected for a sold ticket only if it was sold.
 pub fn refusals(evidence: &Evidence) -> Vec<String> {
     let sales = Model::of(evidence);
     let mut wrong = Vec::new();
@@ -191,7 +191,7 @@ pub fn refusals(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that an order whose lock an operator has released is not complete, whatever the bank answered later.
+/// Checks that an order whose lock an operator has released is not complete, whatever the provider responded later.
 pub fn releases(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
     for (call, answer) in evidence.answered() {

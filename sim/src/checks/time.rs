@@ -1,6 +1,6 @@
 //! Checks of time: ledger time never goes back, and never runs ahead of a majority of correct clocks.
 //!
-//! The times in answers and events are compared with the log indexes in ids and events, and with true time, which no
+//! The times in responses and events are compared with the log indexes in ids and events, and with true time, which no
 //! node knows.
 
 use super::evidence::Evidence;
@@ -13,7 +13,7 @@ use crate::world::clocks::EPOCH_MS;
 const AHEAD_MS_MAX: u64 = 3_000;
 const AHEAD_PERCENT_MAX: u64 = 25;
 
-/// Checks that a later log entry has no earlier ledger time, in events and in answers.
+/// Checks that a later log entry has no earlier ledger time, in events and in responses.
 pub fn ledger_time(evidence: &Evidence) -> Vec<String> {
     let answer = |(_, answer): (_, &Answer)| Some((index_of(answer.id.as_deref()?)?, answer.created_ms?));
     let mut moments: Vec<(u64, u64)> = evidence.answered().filter_map(answer).collect();
@@ -60,7 +60,7 @@ mod tests {
 
     const AT_MS: u64 = 10_000;
 
-    /// Returns an order made by the entry at `index` and answered at [`AT_MS`] of the run.
+    /// Returns an order made by the entry at `index` and acknowledged at [`AT_MS`] of the run.
     fn made(index: u64, created_ms: u64) -> Call {
         let request = Request::PlaceOrder { ticket: "t1".into(), price_minor: 500 };
         let id = format!("0000{index:012x}00000000");

@@ -134,7 +134,7 @@ enum Command {
         file: PathBuf,
         #[command(flatten)]
         changes: Changes,
-        /// Where to write the smaller schedule; default: beside the file, with `.shrunk.toml`.
+        /// Where to write the smaller schedule; default: next to the file, with `.shrunk.toml`.
         #[arg(long)]
         out: Option<PathBuf>,
         /// Maximum number of smaller schedules to try.
@@ -147,7 +147,7 @@ enum Command {
     /// Draws one run as an HTML page: nodes, messages, faults, leaders, log positions and client calls.
     View {
         file: PathBuf,
-        /// Where to write the page; default: beside the file, with `.html`.
+        /// Where to write the page; default: next to the file, with `.html`.
         #[arg(long)]
         out: Option<PathBuf>,
     },
@@ -156,7 +156,7 @@ enum Command {
         file: PathBuf,
         #[arg(long, value_enum, default_value = "jsonl")]
         format: ExportFormat,
-        /// Where to write it; default: beside the file, with the format's ending.
+        /// Where to write it; default: next to the file, with the format's ending.
         #[arg(long)]
         out: Option<PathBuf>,
     },
@@ -357,12 +357,12 @@ fn once(schedule: &Schedule, output: &Output) -> Result<Class, String> {
     Ok(report.class)
 }
 
-/// Returns the path of a schedule's transcript, beside it.
+/// Returns the path of a schedule's transcript, next to it.
 fn transcript_of(schedule: &Path) -> PathBuf {
     schedule.with_extension("transcript.txt")
 }
 
-/// Compares a run with the transcript beside its schedule, if there is one.
+/// Compares a run with the transcript next to its schedule, if there is one.
 fn compare_transcript(schedule: &Schedule, file: &Path) -> Result<(), String> {
     let Ok(known) = fs::read_to_string(file) else { return Ok(()) };
     let now = view::transcript(&view::scene(schedule, &run(schedule, true)));

@@ -157,7 +157,7 @@ fn diverges(schedule: &Schedule) -> bool {
 }
 
 /// Shrinks a failing schedule with at most `runs_max` candidates, and writes it to `out`, with the transcript of its
-/// run beside it.
+/// run alongside it.
 pub fn shrink(schedule: &Schedule, out: &Path, runs_max: u32) -> Result<Class, String> {
     let class = match run(schedule, false).class {
         Class::Passed if diverges(schedule) => Class::Divergence,

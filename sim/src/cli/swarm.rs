@@ -34,7 +34,7 @@ pub struct Plan {
     /// One of this many seeds is run twice.
     pub again_every: u64,
     pub size: Size,
-    /// Folder for the schedules of failing runs.
+    /// Directory for the schedules of failing runs.
     pub failures: Option<PathBuf>,
 }
 

@@ -1,4 +1,4 @@
-//! The work of operators at the door. They admit the holders of tickets, and answer buyers who ask for their money.
+//! The work of operators at the door. They admit the holders of tickets, and decide requests for refunds.
 
 use std::sync::atomic::Ordering;
 
@@ -12,13 +12,13 @@ use crate::schedule::Workload;
 
 /// The number of operators at the door.
 pub const DOORS: u32 = 2;
-/// Percentage of their actions that answer a request for a refund.
+/// Percentage of their actions that decide a request for a refund.
 const ANSWERS_PERCENT: u32 = 30;
 /// The number of newest orders whose tickets are shown at the door. It is small, so that one ticket is often shown at
 /// two doors at once.
 const SHOWN_ORDERS: usize = 4;
 
-/// Admits tickets and answers requests for refunds until closing.
+/// Admits tickets and decides requests for refunds until closing.
 pub async fn attend(mut operator: Client, work: Workload, closing: Closing) {
     while !closing.load(Ordering::Relaxed) {
         pause(&mut operator, work.after_sale_ms).await;
@@ -30,7 +30,7 @@ pub async fn attend(mut operator: Client, work: Workload, closing: Closing) {
     }
 }
 
-/// Grants or refuses a request for a refund.
+/// Grants or rejects a request for a refund.
 async fn answer_request(operator: &mut Client) {
     let Some((_, requests)) = operator.call(Request::ListRequests).await else { return };
     let Some(order) = any_of(operator, &requests, usize::MAX).and_then(id_of) else { return };
@@ -38,7 +38,7 @@ async fn answer_request(operator: &mut Client) {
     operator.call(if is_granted { Request::Refund { order } } else { Request::RefuseRefund { order } }).await;
 }
 
-/// Admits a sold ticket, and once more at another node, which has to refuse it.
+/// Admits a sold ticket, and once more at another node, which has to reject it.
 async fn admit_twice(operator: &mut Client) {
     let Some((_, sold)) = operator.call(Request::ListSold).await else { return };
     let Some(row) = any_of(operator, &sold, SHOWN_ORDERS) else { return };

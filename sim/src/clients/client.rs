@@ -1,4 +1,4 @@
-//! A client: sends a request to one node after the other until it has an answer, under one idempotency key.
+//! A client: sends a request to one node after the other until it has a response, under one idempotency key.
 
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -20,19 +20,19 @@ use crate::random::stream;
 use crate::trace::Trace;
 use crate::world::clocks::elapsed;
 use crate::world::members::{Members, http_addr};
-use crate::world::rpc::{HttpAnswer, HttpCall};
+use crate::world::rpc::{HttpCall, HttpResponse};
 
-/// Time limits of one attempt. A node may take longer to answer a payment than any other request.
+/// Time limits of one attempt. A node may take longer to respond to a payment than any other request.
 const ATTEMPT_WAIT: Duration = Duration::from_millis(1_500);
 const PAYMENT_WAIT: Duration = Duration::from_millis(4_000);
-/// Percentage of calls without an idempotency key, of those that may have one. Such a call ends with a lost answer.
+/// Percentage of calls without an idempotency key, of those that may have one. Such a call ends with a lost response.
 const KEYLESS_PERCENT: u32 = 20;
 /// Time limit of a call without a key. The client sends it once, and waits until no node can still carry it out.
 const KEYLESS_WAIT: Duration = Duration::from_secs(8);
 /// Time limit of the reader.
-const LOOK_WAIT: Duration = Duration::from_millis(700);
-/// How long a client retries before it continues without an answer.
-const PATIENCE: Duration = Duration::from_secs(20);
+const READ_TIMEOUT: Duration = Duration::from_millis(700);
+/// How long a client retries before it continues without a response.
+const RETRY_MAX: Duration = Duration::from_secs(20);
 
 /// Distance of seat numbers: more than the tickets that one call creates.
 const SEATS_APART: u64 = 10_000;
@@ -43,7 +43,7 @@ pub struct Clients {
     pub members: Members,
     pub trace: Arc<Trace>,
     pub history: History,
-    /// The number of requests and answers that are lost, of 1,000.
+    /// The number of requests and responses that are lost, of 1,000.
     pub loss_permille: AtomicU32,
     /// The number of restores so far, which the shop announces to its buyers.
     pub restores: AtomicU32,
@@ -135,7 +135,7 @@ impl Client {
         (self.calls + 1) * SEATS_APART
     }
 
-    /// Asks until there is an answer, and returns it with its body; `None` if the client gives up.
+    /// Retries until there is a response, and returns it with its body; `None` if the client gives up.
     pub async fn call(&mut self, request: Request) -> Option<(Answer, Value)> {
         self.send(request, KEYLESS_PERCENT).await
     }
@@ -173,7 +173,7 @@ impl Client {
         let begun = elapsed();
         self.shared.trace.note(format_args!("c{} asks {request:?}", self.number));
         let number = self.shared.history.begin(self.number, request, begun.as_nanos() as u64);
-        while elapsed() - begun < PATIENCE {
+        while elapsed() - begun < RETRY_MAX {
             self.shared.history.attempt(number);
             if let Some(http) = self.attempt(&call, wait).await {
                 let body = serde_json::from_str(&http.body).unwrap_or(Value::Null);
@@ -208,14 +208,14 @@ impl Client {
         self.shared.trace.note(format_args!("c{} asks n{node} {request:?}", self.number));
         let number = self.shared.history.begin(self.number, request.clone(), elapsed().as_nanos() as u64);
         self.shared.history.attempt(number);
-        let http = self.attempt(&call, LOOK_WAIT).await.filter(|http| call_ends(&request, http.status))?;
+        let http = self.attempt(&call, READ_TIMEOUT).await.filter(|http| call_ends(&request, http.status))?;
         let answer = read(&http, &serde_json::from_str(&http.body).unwrap_or(Value::Null));
         self.shared.trace.note(format_args!("c{} gets {answer:?}", self.number));
         self.shared.history.end(number, answer.clone(), elapsed().as_nanos() as u64);
         Some(answer)
     }
 
-    async fn attempt(&mut self, call: &HttpCall, wait: Duration) -> Option<HttpAnswer> {
+    async fn attempt(&mut self, call: &HttpCall, wait: Duration) -> Option<HttpResponse> {
         let address: SocketAddr = http_addr(self.node);
         if self.is_lost() {
             sleep(wait).await;
@@ -231,7 +231,7 @@ impl Client {
     }
 }
 
-/// Returns whether an answer is a decision of the ledger. A 503 is not one, and neither is a payment's 202.
+/// Returns whether a response is a decision of the ledger. A 503 is not one, and neither is a payment's 202.
 fn call_ends(request: &Request, status: u16) -> bool {
     !matches!(status, 408 | 429 | 503) && (status != 202 || !matches!(request, Request::Pay { .. }))
 }

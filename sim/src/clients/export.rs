@@ -1,7 +1,7 @@
 //! Writes a run's history for checkers by other authors: one operation a line, as JSON or as Jepsen's EDN.
 //!
-//! Every call is two operations, its invocation and its completion, in the order of virtual time. `ok` is an answer to
-//! a successful call, `fail` one to a refused call. A call without an answer may or may not have happened, and
+//! Every call is two operations, its invocation and its completion, in the order of virtual time. `ok` is a response to
+//! a successful call, `fail` one to a rejected call. A call without a response may or may not have happened, and
 //! completes with `info`. Its client then continues under a new process number, as Jepsen's checkers expect.
 
 use std::collections::BTreeMap;
@@ -151,7 +151,7 @@ fn name(request: &Request) -> (&'static str, Value) {
     }
 }
 
-/// Returns the value of a call with its answer.
+/// Returns the value of a call with its response.
 fn completed(mut request: Value, answer: &Answer) -> Value {
     request["told"] = serde_json::to_value(answer).expect("an answer has a JSON form");
     request

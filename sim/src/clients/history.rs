@@ -1,7 +1,7 @@
-//! The clients' calls and their answers: evidence for the checks.
+//! The clients' calls and their responses: evidence for the checks.
 //!
-//! A call is one intention of a client, with all its retries under one idempotency key. A call without an answer may or
-//! may not have happened, and its end is open.
+//! A call is one intention of a client, with all its retries under one idempotency key. A call without a response may
+//! or may not have happened, and its end is open.
 
 use std::sync::{Mutex, MutexGuard};
 
@@ -10,23 +10,24 @@ use serde::Serialize;
 use super::request::Request;
 use super::trade::Code;
 
-/// The final answer to a call.
+/// The final response to a call.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Answer {
     pub status: u16,
-    /// The log index that the answer reflects.
+    /// The log index that the response reflects.
     pub log_index: Option<u64>,
-    /// Whether it repeats the answer to an earlier attempt.
+    /// Whether it repeats the response to an earlier attempt.
     pub replayed: bool,
     /// The code of a rejection, or the reason for which a scan admitted nobody.
     pub code: Option<String>,
-    /// The created or read entity, if the answer names one.
+    /// The created or read entity, if the response names one.
     pub id: Option<String>,
     /// The created entities, in the order of the request.
     pub ids: Vec<Option<String>>,
-    /// The price or total, in minor units, if the answer names one.
+    /// The price or total, in minor units, if the response names one.
     pub price_minor: Option<u64>,
-    /// The time at which the entity was created, and the end of its lock, in ledger time, if the answer contains them.
+    /// The time at which the entity was created, and the end of its lock, in ledger time, if the response contains
+    /// them.
     pub created_ms: Option<u64>,
     pub expires_ms: Option<u64>,
     /// The end of the caller's offer for the ticket, if there is one.
@@ -60,16 +61,16 @@ pub struct Call {
     pub undone: u32,
     /// Whether an attempt got a 503 whose code means that the request was carried out.
     pub done: bool,
-    /// `None` if the call was never answered.
+    /// `None` if the call got no response.
     pub returned_ns: Option<u64>,
     #[serde(rename = "told")]
     pub answer: Option<Answer>,
 }
 
 impl Call {
-    /// Returns whether the call may have had an effect that its answer does not report. There is no answer, or the
-    /// answer describes only the last attempt. Then the client was banned meanwhile, or an earlier attempt may arrive
-    /// after a refusal that is not kept under the key.
+    /// Returns whether the call may have had an effect that its response does not report. There is no response, or the
+    /// response describes only the last attempt. Then the client was banned meanwhile, or an earlier attempt may arrive
+    /// after a rejection that is not kept under the key.
     pub fn may_have_happened(&self) -> bool {
         let of_last = |answer: &Answer| {
             answer.status == UNAUTHORIZED || answer.code.as_deref().is_some_and(|code| NOT_KEPT.contains(&code))
@@ -81,7 +82,7 @@ impl Call {
     }
 }
 
-/// The codes of refused orders that the ledger does not keep under their key, because the buyer may try again.
+/// The codes of rejected orders that the ledger does not keep under their key, because the buyer may retry.
 const NOT_KEPT: [&str; 7] = [
     "ticket_reserved",
     "too_many_locks",

@@ -1,4 +1,4 @@
-//! Answers and calls, for the tests of everything that reads a history.
+//! Responses and calls, for the tests of everything that reads a history.
 
 use super::history::{Answer, Call};
 use super::request::Request;

@@ -7,7 +7,7 @@ use super::history::{Answer, Stock};
 use super::request::{Listing, Request, Segment};
 use super::trade::Code;
 use crate::world::bank::{BAD_TOKEN, GOOD_TOKEN};
-use crate::world::rpc::HttpAnswer;
+use crate::world::rpc::HttpResponse;
 
 /// The price of every ticket of a show, in minor units.
 pub(super) const SHOW_PRICE_MINOR: u64 = 2_500;
@@ -170,8 +170,8 @@ pub fn minor(value: &Value) -> Option<u64> {
     (decimals.len() == 2).then(|| format!("{whole}{decimals}").parse().ok()).flatten()
 }
 
-/// Reads the parts of an answer that the checks need.
-pub(super) fn read(http: &HttpAnswer, body: &Value) -> Answer {
+/// Reads the parts of a response that the checks need.
+pub(super) fn read(http: &HttpResponse, body: &Value) -> Answer {
     let text = |value: &Value| value.as_str().map(str::to_string);
     Answer {
         status: http.status,

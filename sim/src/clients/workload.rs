@@ -24,7 +24,7 @@ const DECLINED: u16 = 402;
 /// Maximum number of tickets in an order.
 const TOGETHER_MAX: usize = 4;
 /// The mean pause of a banned buyer between two attempts to sign in, in milliseconds.
-const BANNED_LOOK_MS: u64 = 400;
+const BANNED_POLL_MS: u64 = 400;
 /// The number of orders that a buyer reads again after a restore.
 const REVISITED_ORDERS: usize = 4;
 /// Percentage of locks that are extended.
@@ -36,14 +36,14 @@ const LOOK_MS: u64 = 200;
 /// The longest mean pause that seeds have, in milliseconds. A client ends longer ones early when the run closes.
 const SEED_PAUSE_MS_MAX: u64 = 2_000;
 /// How often a client checks that during a long pause.
-const CLOSING_LOOK_MS: u64 = 1_000;
+const CLOSING_POLL_MS: u64 = 1_000;
 /// Percentage of an operator's actions that are refunds.
 const REFUNDS_PERCENT: u32 = 30;
 
 /// A flag that stops the clients.
 pub type Closing = Arc<AtomicBool>;
 
-/// Signs the client up, or in if the account exists because an earlier answer was lost. Returns whether that worked.
+/// Signs the client up, or in if the account exists because an earlier response was lost. Returns whether that worked.
 pub async fn sign_up(client: &mut Client, email: &str) -> bool {
     loop {
         match client.call(Request::SignUp { email: email.into() }).await {
@@ -163,7 +163,7 @@ pub(super) async fn come_back(buyer: &mut Client, email: &str, closing: &Closing
         if signed_in.is_some_and(|(answer, _)| answer.status == 200) {
             return;
         }
-        pause(buyer, BANNED_LOOK_MS).await;
+        pause(buyer, BANNED_POLL_MS).await;
     }
 }
 
@@ -287,7 +287,7 @@ pub(super) async fn pause(client: &mut Client, mean_ms: u64) {
         return sleep(Duration::from_millis(left_ms)).await;
     }
     while left_ms > 0 && !client.is_closing() {
-        let step_ms = left_ms.min(CLOSING_LOOK_MS);
+        let step_ms = left_ms.min(CLOSING_POLL_MS);
         sleep(Duration::from_millis(step_ms)).await;
         left_ms -= step_ms;
     }

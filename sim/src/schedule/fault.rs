@@ -64,15 +64,15 @@ pub enum FaultKind {
     HalfOpen { node: Target },
     /// The node reads slowly: each message to it takes up to this long, and later ones wait.
     SlowPeer { node: Target, max_ms: u64 },
-    /// Each connection between nodes transports this many bytes a second in each direction.
+    /// Each connection between nodes transports this many bytes per second in each direction.
     Bandwidth { bytes_per_s: u64 },
     /// In the first half of the time, links between nodes are cut one after the other at this pace. In the second half
     /// they are healed in another order.
     Swizzle { every_ms: u64 },
     /// Connections to the first node reach the second one.
     WrongPeer { at: u32, reaches: u32 },
-    /// While the node is down, a part of its data folder is damaged. It need not recover, but it must notice the
-    /// damage, and an operator replaces it.
+    /// While the node is down, a part of its data directory is corrupted. It need not recover, but it must notice the
+    /// corruption, and an operator replaces it.
     Damage { node: Target, part: Part, harm: Harm },
     /// While the node is down, a block that its state and its snapshot share is corrupted. The node must recover by
     /// itself if its log is complete.
@@ -80,13 +80,13 @@ pub enum FaultKind {
     /// The node loses its disk. It loses everything and joins as a new node, or keeps its identity and must not come
     /// back.
     Wipe { node: Target, keeps_identity: bool },
-    /// The node's folder is replaced by a copy from the start of the fault, with an old log and an old vote. If a peer
-    /// that remembers more is lost too, nobody can notice it, so no seed expands to this fault.
+    /// The node's data directory is replaced by a copy from the start of the fault, with an old log and an old vote. If
+    /// a peer that remembers more is lost too, nobody can notice it, so no seed expands to this fault.
     Stale { node: Target },
     /// An operator takes the node out of the cluster, and in again as a new one when the time is up. One that `returns`
-    /// is first started on its old folder.
+    /// is first started on its old data directory.
     Leave { node: Target, returns: bool },
-    /// An operator ends the process, and starts the newer build on its folder when the time is up.
+    /// An operator ends the process, and starts the newer build on its data directory when the time is up.
     Upgrade { node: Target },
     /// The same with the older build. If the cluster's version does not allow it, the node stops, and an operator
     /// installs the newer build again.
@@ -116,7 +116,7 @@ pub enum FaultKind {
     Undo { node: Target },
     /// This many more callers, without a pause, on the machines of the cluster.
     Overload { callers: u32 },
-    /// Of 1,000 requests and answers of clients, this many are lost.
+    /// Of 1,000 requests and responses of clients, this many are lost.
     ClientLoss { permille: u32 },
     /// The node's wall clock jumps, and does not jump back. `for_ms` only keeps other jumps away.
     ClockJump { node: Target, by_ms: i64 },
@@ -135,7 +135,7 @@ pub enum FaultKind {
     LyingDisk { node: Target },
     /// Leadership is transferred to this node.
     Transfer { node: Target },
-    /// The bank is unreachable.
+    /// The provider is unreachable.
     BankOutage {},
     /// Each authorisation that begins meanwhile takes this much longer, in milliseconds.
     SlowBank { by_ms: u64 },
@@ -153,7 +153,7 @@ pub enum FaultKind {
     CrashService { service: Program, copy: u32 },
 }
 
-/// A node, by its number from 1 or by its present role.
+/// A node, by its number from 1 or by its current role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Target {
@@ -310,7 +310,7 @@ impl Program {
     }
 }
 
-/// A part of a data folder.
+/// A part of a data directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Part {
@@ -340,13 +340,13 @@ impl Part {
         Part::Pointer,
     ];
 
-    /// Returns whether the node needs this part to know its promises.
-    pub fn holds_promises(self) -> bool {
+    /// Returns whether the node needs this part to know its durable Raft state.
+    pub fn holds_raft_state(self) -> bool {
         matches!(self, Part::Log | Part::Vote | Part::Watermark | Part::Identity)
     }
 }
 
-/// The kinds of damage.
+/// The kinds of corruption.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Harm {

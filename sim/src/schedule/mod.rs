@@ -1,8 +1,8 @@
 //! The description of a run: the cluster, the workload, and a list of faults with their times.
 //!
 //! A run *is* its schedule. A seed expands to one ([`from_seed`]). A file contains one, can be edited by hand, and is
-//! refused with line and field if it is invalid. All random numbers of the run follow from `seed`, in a stream for each
-//! component.
+//! rejected with line and field if it is invalid. All random numbers of the run follow from `seed`, in a stream for
+//! each component.
 //!
 //! A fault is named after the action on a node, not after the harm that it should cause.
 
@@ -26,7 +26,7 @@ pub use fault::{COPIES, FaultKind, Harm, Part, Program, ScheduledFault, Scope, T
 pub use shows::Shows;
 pub use trading::Trading;
 
-/// The version of the file's format. A file with another one is refused.
+/// The version of the file's format. A file with another one is rejected.
 pub const VERSION: u32 = 1;
 /// The number of nodes in one cluster.
 pub const NODES_MAX: u32 = 7;
@@ -100,7 +100,7 @@ pub struct Workload {
     /// The percentages of locks that are cancelled, and of those that are left to expire. The others are paid.
     pub cancelled_percent: u32,
     pub abandoned_percent: u32,
-    /// Percentage of payments that the bank declines.
+    /// Percentage of payments that the provider declines.
     pub declined_percent: u32,
     /// The lifetime of a lock, in milliseconds.
     pub lock_ttl_ms: u64,
@@ -123,10 +123,10 @@ pub struct Workload {
     /// The percentage of the operator's actions that ban a buyer, for a while.
     #[serde(default)]
     pub bans_percent: u32,
-    /// The number of attempts to pay for an order if the bank declines.
+    /// The number of attempts to pay for an order if the provider declines.
     #[serde(default = "one")]
     pub payment_attempts: u32,
-    /// The mean pause of the operators at the door between two actions, in milliseconds. They admit tickets, and answer
+    /// The mean pause of the operators at the door between two actions, in milliseconds. They admit tickets, and decide
     /// requests for refunds. 0 for none.
     #[serde(default, skip_serializing_if = "is_none_ms")]
     pub after_sale_ms: u64,

@@ -2,7 +2,7 @@
 //!
 //! The page is made from the run's trace and its calls. For each node it shows when the node was up, when it led, and
 //! how far it had applied. It also shows the messages between nodes and their fate, the active faults, and the calls
-//! with their answers. Calls about entities that a finding names are marked, because they lead to its cause.
+//! with their responses. Calls about entities that a finding names are marked, because they lead to its cause.
 //!
 //! With very many messages, the page shows a part of them and reports how many are left out.
 

@@ -42,7 +42,7 @@ pub struct NodeTrack {
 pub struct CallBar {
     pub client: u32,
     pub from_ms: f64,
-    /// `None`: never answered.
+    /// `None`: no response.
     pub to_ms: Option<f64>,
     pub request: String,
     pub answer: String,

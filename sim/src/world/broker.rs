@@ -2,7 +2,7 @@
 //!
 //! The broker is outside the cluster, and every machine reaches it, whatever links between them are cut. So two nodes
 //! that both believe to lead relay at the same time. Failures of single messages come from their own random stream. The
-//! schedule decides when the broker is away, wiped or restored from a copy.
+//! schedule decides when the broker is down, wiped or restored from a copy.
 //!
 //! The broker itself takes no time. A late publish is one of its faults.
 

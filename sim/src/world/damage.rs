@@ -1,8 +1,8 @@
-//! Damage to the data folder of a stopped machine, by bad hardware or human errors.
+//! Corruption of the data directory of a stopped machine, by bad hardware or human errors.
 //!
-//! The parts of a folder differ in the effect of their loss. Without its log, vote, watermark or identity, a node does
-//! not know its promises any more. It must detect that and stop. State and snapshot can be recovered from each other,
-//! the log or the other machines.
+//! The parts of a data directory differ in the effect of their loss. Without its log, vote, watermark or identity, a
+//! node does not know its durable Raft state any more. It must detect that and stop. State and snapshot can be
+//! recovered from each other, the log or the other machines.
 //!
 //! A log that has lost its last second looks like one that never had it, because the watermark lags. So bits are
 //! flipped and bytes removed only where a watermark [covers](Covered) the log.
@@ -19,7 +19,7 @@ use crate::schedule::{Harm, Part};
 /// The log's journal, as the simulated engine keeps it.
 const JOURNAL: &str = "log/journal";
 const WATERMARK: &str = "watermark";
-/// A node repairs its watermark from this copy, so damage to the watermark deletes the copy as well.
+/// A node repairs its watermark from this copy, so corruption of the watermark deletes the copy as well.
 const WATERMARK_COPY: &str = "watermark-copy";
 pub const IDENTITY: &str = "identity";
 const POINTER: &str = "state-directory";
@@ -28,11 +28,11 @@ const MANIFEST: &str = "/holdfast-manifest";
 const VOTE_KEY: &[u8] = b"vote";
 const VOTE_BYTES: usize = 24;
 
-/// Returns whether a machine with this damage may have to be replaced. Such a machine does not know its promises, or
-/// its state is lost everywhere.
+/// Returns whether a machine with this corruption may have to be replaced. Such a machine does not know its durable
+/// Raft state, or its state is lost everywhere.
 pub fn is_loss(harmed: &BTreeSet<Part>) -> bool {
     let has = |one, other| harmed.contains(&one) || harmed.contains(&other);
-    harmed.iter().any(|part| part.holds_promises())
+    harmed.iter().any(|part| part.holds_raft_state())
         || has(Part::State, Part::Pointer) && has(Part::Snapshot, Part::Manifest)
 }
 
@@ -62,7 +62,7 @@ impl Covered {
     }
 }
 
-/// Damages a part, and returns a description. `None` if the part has nothing to damage.
+/// Corrupts a part, and returns a description. `None` if the part has nothing to corrupt.
 pub fn inflict(disk: &SimDisk, part: Part, harm: Harm, covered: &Covered, rng: &mut SmallRng) -> Option<String> {
     if harm == Harm::Lose && matches!(part, Part::Log | Part::Vote) {
         disk.lose("log");
@@ -90,7 +90,7 @@ pub fn inflict(disk: &SimDisk, part: Part, harm: Harm, covered: &Covered, rng: &
     }
 }
 
-/// Returns the file to damage, and the range of its bytes.
+/// Returns the file to corrupt, and the range of its bytes.
 fn target(
     disk: &SimDisk,
     part: Part,

@@ -14,7 +14,7 @@ use super::backup::Backup;
 use super::clocks::elapsed;
 use super::environment::Machine;
 use super::members::http_addr;
-use super::operator::{ANSWER_WAIT, NOTICED_AFTER, TRY_AGAIN};
+use super::operator::{NOTICED_AFTER, RESPONSE_TIMEOUT, RETRY_INTERVAL};
 use super::rpc::{BackUp, Propose};
 use super::{World, service_number, services};
 use crate::schedule::{COPIES, Program};
@@ -26,7 +26,7 @@ impl World {
         let mut number = self.leader().unwrap_or(0);
         while elapsed() < ends {
             number = self.env.members.next(number);
-            match endpoint.call_timeout(http_addr(number), BackUp, ANSWER_WAIT).await {
+            match endpoint.call_timeout(http_addr(number), BackUp, RESPONSE_TIMEOUT).await {
                 Ok(Ok(backup)) => {
                     self.env.trace.note(format_args!("operator has a backup of n{number} up to {}", backup.index));
                     self.records().backups.insert(fault, Arc::new(backup));
@@ -35,7 +35,7 @@ impl World {
                 Ok(Err(why)) => self.env.trace.note(format_args!("operator gets no backup of n{number}: {why}")),
                 Err(_) => {}
             }
-            sleep(TRY_AGAIN).await;
+            sleep(RETRY_INTERVAL).await;
         }
     }
 
@@ -94,10 +94,10 @@ impl World {
             number = self.env.members.next(number);
             let command = services::payments_key(&self.env).register();
             let request = Propose(Submitted { actor: Actor::System, idempotency: None, command });
-            if let Ok(Ok(_)) = endpoint.call_timeout(http_addr(number), request, ANSWER_WAIT).await {
+            if let Ok(Ok(_)) = endpoint.call_timeout(http_addr(number), request, RESPONSE_TIMEOUT).await {
                 return;
             }
-            sleep(TRY_AGAIN).await;
+            sleep(RETRY_INTERVAL).await;
         }
     }
 }

@@ -8,7 +8,7 @@ use tokio::time::sleep;
 
 use super::clocks::elapsed;
 use super::environment::STALL_MS;
-use super::{LOOK, World, damage, latency, release};
+use super::{POLL_INTERVAL, World, damage, latency, release};
 use crate::random::stream;
 use crate::schedule::{Harm, Part};
 
@@ -34,7 +34,7 @@ impl World {
                     self.env.observed().violate(format!("n{number} {claim} although its disk hangs"));
                 }
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
         self.env.machines[&number].disk().set_latency(latency(self.cluster.sync_us));
     }
@@ -54,7 +54,7 @@ impl World {
         }
     }
 
-    /// Damages parts of a machine's data directory while it is down.
+    /// Corrupts parts of a machine's data directory while it is down.
     pub(super) fn damage(&self, number: u32, fault: u32, parts: &[Part], harm: Harm) {
         let mut harmed = self.records().harmed.get(&number).cloned().unwrap_or_default();
         harmed.extend(parts);
@@ -109,7 +109,7 @@ impl World {
         }
     }
 
-    /// Puts an old copy of the machine's folder in place, and restarts it.
+    /// Puts an old copy of the machine's data directory in place, and restarts it.
     pub(super) fn put_back(self: &Arc<World>, number: u32, fault: u32) {
         let Some(copy) = self.records().copies.remove(&fault) else { return };
         self.kill(number, false);

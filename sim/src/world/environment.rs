@@ -1,4 +1,5 @@
-//! Everything outside the processes of a run: disks and clocks, the network, the bank, the broker, and the observer.
+//! Everything outside the processes of a run: disks and clocks, the network, the provider, the broker, and the
+//! observer.
 //!
 //! It survives every crash.
 

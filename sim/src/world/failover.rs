@@ -13,7 +13,7 @@ use tokio::time::sleep;
 use super::clocks::elapsed;
 use super::members::{http_addr, ip};
 use super::rpc::Propose;
-use super::{LOOK, World};
+use super::{POLL_INTERVAL, World};
 use crate::finding::{Class, Finding};
 use crate::schedule::LOSING_NODES_MIN;
 
@@ -44,7 +44,7 @@ impl World {
                 if world.highest_term() > term {
                     return world.env.observed().violate(format!("n{number} alone has deposed the healthy n{leader}"));
                 }
-                sleep(LOOK).await;
+                sleep(POLL_INTERVAL).await;
             }
         });
     }

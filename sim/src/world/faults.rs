@@ -17,12 +17,12 @@ use super::clocks::elapsed;
 use super::members::{http_addr, ip};
 use super::points::{Armed, Reached};
 use super::rpc::Propose;
-use super::{CLIENTS_FROM, LOOK, World, latency, service_number, take};
+use super::{CLIENTS_FROM, POLL_INTERVAL, World, latency, service_number, take};
 use crate::random::stream;
 use crate::schedule::{FaultKind, Harm, Part, ScheduledFault, Scope};
 
-/// How long a caller of an overload waits for an answer.
-const ANSWER_WAIT: Duration = Duration::from_secs(2);
+/// How long a caller of an overload waits for a response.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl World {
     /// Returns all links between machines of the cluster.
@@ -292,10 +292,10 @@ impl World {
                 let to = http_addr(to);
                 while elapsed() < ends {
                     let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };
-                    let answered = endpoint.call_timeout(to, Propose(tick), ANSWER_WAIT).await;
+                    let answered = endpoint.call_timeout(to, Propose(tick), RESPONSE_TIMEOUT).await;
                     if !matches!(answered, Ok(Ok(_))) {
-                        // A machine that is down refuses at once.
-                        sleep(LOOK).await;
+                        // A machine that is down fails the call at once.
+                        sleep(POLL_INTERVAL).await;
                     }
                 }
             });

@@ -9,7 +9,7 @@ use tokio::time::sleep;
 
 use super::archive::peek;
 use super::clocks::elapsed;
-use super::{LOOK, World};
+use super::{POLL_INTERVAL, World};
 use crate::schedule::LOSING_NODES_MIN;
 
 impl World {
@@ -61,14 +61,14 @@ impl World {
     pub fn is_safe_to_lose(&self) -> bool {
         let busy = {
             let records = self.records();
-            let lost = records.harmed.keys().any(|number| records.has_lost_promises(*number));
+            let lost = records.harmed.keys().any(|number| records.has_lost_raft_state(*number));
             let is_worked_on = records.is_changing || !records.replaced.is_empty();
             lost || !records.stale.is_empty() || is_worked_on || !records.copies.is_empty()
         };
         !busy && self.has_expected_members() && self.env.members.count() >= LOSING_NODES_MIN as usize
     }
 
-    /// Archives the events since the last look, from the machine that has applied the most.
+    /// Archives the events since the last poll, from the machine that has applied the most.
     pub fn archive_events(&self, statuses: &[(u32, Status)]) {
         let Some((number, status)) = statuses.iter().max_by_key(|(_, status)| status.applied_index) else { return };
         let node = self.env.live().get(number).cloned();
@@ -93,7 +93,7 @@ impl World {
             if elapsed() - began > bound {
                 return None;
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 

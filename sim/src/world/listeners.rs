@@ -1,4 +1,4 @@
-//! The results of the programs that follow events: the copy of all tickets, the sent mails, and the received events.
+//! The results of the programs that follow events: the copy of all tickets, the sent emails, and the received events.
 //! They survive the programs.
 
 use std::collections::BTreeMap;
@@ -13,15 +13,15 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
-use crate::checks::evidence::{CopiedTicket, HeardEvent, PostedMail};
+use crate::checks::evidence::{CopiedTicket, HeardEvent, SentEmail};
 use crate::random::stream;
 use crate::trace::Trace;
 
-/// The longest time for posting a mail.
+/// The longest time for sending an email.
 const POST_MS_MAX: u64 = 40;
-/// The percentages of mails that are refused for now, and of those that are accepted without an answer.
+/// The percentages of emails that are deferred, and of those that are accepted without a response.
 const LATER_PERCENT: u32 = 3;
-const LOST_ANSWERS_PERCENT: u32 = 3;
+const LOST_RESPONSES_PERCENT: u32 = 3;
 
 /// A copy of all tickets. The highest version of a ticket wins. It starts again with every lineage.
 #[derive(Default)]
@@ -59,7 +59,7 @@ impl TicketCopy {
     }
 }
 
-/// The mail server. It is slow, and sometimes refuses a mail for now, or accepts one without an answer.
+/// The mail server. It is slow, and sometimes defers an email, or accepts one without a response.
 pub struct SentMail {
     trace: Arc<Trace>,
     inside: Mutex<Inside>,
@@ -67,7 +67,7 @@ pub struct SentMail {
 
 struct Inside {
     rng: SmallRng,
-    mails: Vec<PostedMail>,
+    mails: Vec<SentEmail>,
 }
 
 impl SentMail {
@@ -79,13 +79,13 @@ impl SentMail {
         self.inside.lock().expect("nothing panics while it posts")
     }
 
-    /// Returns all mails, in the order in which they were accepted.
-    pub fn mails(&self) -> Vec<PostedMail> {
+    /// Returns all emails, in the order in which they were accepted.
+    pub fn mails(&self) -> Vec<SentEmail> {
         self.inside().mails.clone()
     }
 }
 
-/// Removes the token of a guest's link, which is signed anew for each attempt to send a mail.
+/// Removes the token of a guest's link, which is signed anew for each attempt to send an email.
 fn without_guest_link(text: &str) -> String {
     text.split_inclusive(char::is_whitespace).filter(|word| !word.contains("/auth/guest?token=")).collect()
 }
@@ -103,8 +103,8 @@ impl Post for SentMail {
             }
             self.trace.note(format_args!("mail {} to {}", mail.name(), mail.reader()));
             let (name, reader, text) = (mail.name().into(), mail.reader().into(), without_guest_link(mail.text()));
-            self.inside().mails.push(PostedMail { name, reader, text });
-            if draw < LATER_PERCENT + LOST_ANSWERS_PERCENT {
+            self.inside().mails.push(SentEmail { name, reader, text });
+            if draw < LATER_PERCENT + LOST_RESPONSES_PERCENT {
                 return Err(DeliveryError::Later("the connection broke after the mail".into()));
             }
             Ok(())
@@ -113,7 +113,7 @@ impl Post for SentMail {
     }
 }
 
-/// All received events, by event id. A repeated event with another content is stored beside the first.
+/// All received events, by event id. A repeated event with another content is stored next to the first.
 #[derive(Default)]
 pub struct HeardEvents(Mutex<BTreeMap<String, Vec<HeardEvent>>>);
 

@@ -1,7 +1,7 @@
 //! The processes on one machine, from power-on to its crash.
 //!
 //! They are those of production: the node, its router and its relay, under simulated storage, time and network. The
-//! observer runs beside them, and compares every state with those of other machines.
+//! observer runs alongside them, and compares every state with those of other machines.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -24,10 +24,10 @@ use super::members::{http_addr, peer_addr};
 use super::restore;
 use super::rpc::{self, Admit};
 
-/// How long a new machine waits for one member's answer before it asks the next.
+/// How long a new machine waits for one member's response before it asks the next.
 const ADMISSION_WAIT: Duration = Duration::from_secs(2);
-const TRY_AGAIN: Duration = Duration::from_millis(200);
-/// How long the API waits for a payment's decision before it answers 202.
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
+/// How long the API waits for a payment's decision before it returns 202.
 const PAYMENT_WAIT: Duration = Duration::from_secs(2);
 
 /// Runs a machine until it dies.
@@ -66,11 +66,11 @@ async fn start(env: &Arc<Environment>, number: u32) -> Result<Node, String> {
         None if number == 1 && !env.founded.load(Ordering::Relaxed) => Start::Bootstrap,
         None => Start::Joined(admission(env, number, identity.instance).await),
     };
-    // The options are read last, because a newcomer with too old a build has the newer one by now.
+    // The options are read last, because a joining node with too old a build has the newer one by now.
     Node::start(Options { start, ..options(env, number) }).await.map_err(|error| error.to_string())
 }
 
-/// Asks the members, one after the other, until one admits this folder.
+/// Asks the members, one after the other, until one admits this data directory.
 async fn admission(env: &Environment, number: u32, instance: u128) -> Place {
     let request = || JoinRequest {
         instance,
@@ -85,14 +85,14 @@ async fn admission(env: &Environment, number: u32, instance: u128) -> Place {
             let asked = endpoint.call_timeout(http_addr(member), Admit(request()), ADMISSION_WAIT).await;
             match asked {
                 Ok(Ok(place)) => return place,
-                // The operator who sets up the machine reads the refusal, and installs the newer build.
+                // The operator who sets up the machine reads the rejection, and installs the newer build.
                 Ok(Err(ManageError::Refused(ChangeRefusal::NewcomerTooOld { .. }))) => {
                     env.trace.note(format_args!("operator of n{number} hears that its build is too old"));
                     env.machines[&number].is_upgraded.store(true, Ordering::Relaxed);
                 }
                 _ => {}
             }
-            sleep(TRY_AGAIN).await;
+            sleep(RETRY_INTERVAL).await;
         }
     }
 }
@@ -114,7 +114,7 @@ fn app(env: &Environment, number: u32, node: Node) -> App {
     App::new(node, signing_key(env.seed, number), settings)
 }
 
-/// Runs the machine's relay with short time-outs, so that a short run sees it fail and start again often.
+/// Runs the machine's relay with short timeouts, so that a short run sees it fail and start again often.
 async fn relay(env: Arc<Environment>, number: u32, node: Node) {
     let settings = relay::Settings {
         window_max: 32,
@@ -137,7 +137,7 @@ async fn register(node: Node, command: Command) {
         if node.propose(submitted).await.is_ok() {
             return;
         }
-        sleep(TRY_AGAIN).await;
+        sleep(RETRY_INTERVAL).await;
     }
 }
 

@@ -57,8 +57,8 @@ use records::MachineRecords;
 use crate::clients::client::Clients;
 use crate::schedule::{COPIES, Cluster, Program, Target};
 
-/// The interval between two looks at the machines.
-const LOOK: Duration = Duration::from_millis(20);
+/// The interval between two polls of the machines.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The first number of the clients' simulated machines.
 pub const CLIENTS_FROM: u32 = 100;
 /// The first number of the services' machines.
@@ -78,16 +78,16 @@ pub struct World {
     reached: Mutex<BTreeSet<Reached>>,
     /// The points that machines have passed, and whether they led. There are very many, so they are counted separately.
     passed: Mutex<BTreeSet<(Point, bool)>>,
-    looked: Mutex<LastLook>,
+    looked: Mutex<LastPoll>,
     armed: Mutex<Vec<Armed>>,
     records: Mutex<MachineRecords>,
     /// Nodes that died at one of their own points, where they cannot be dropped.
     dead_nodes: Mutex<Vec<Node>>,
 }
 
-/// The result of the last look at the machines. A node at a failpoint cannot be asked.
+/// The result of the last poll of the machines. A node at a failpoint cannot be asked.
 #[derive(Default, Clone, Copy)]
-struct LastLook {
+struct LastPoll {
     leader: Option<u32>,
     phase: &'static str,
 }
@@ -161,7 +161,7 @@ impl World {
         }
     }
 
-    fn looked(&self) -> MutexGuard<'_, LastLook> {
+    fn looked(&self) -> MutexGuard<'_, LastPoll> {
         self.looked.lock().expect("nothing panics while it looks")
     }
 
@@ -305,7 +305,7 @@ impl World {
         self.env.live().clear();
         self.dead_nodes().clear();
         failpoint::watch(None);
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 

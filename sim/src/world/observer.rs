@@ -20,7 +20,7 @@ pub struct Observed {
     states: BTreeMap<(u16, u64), Observation>,
     /// By cluster and term.
     leaders: BTreeMap<(u128, u64), u64>,
-    /// The data folder of each node id.
+    /// The data directory of each node id.
     folders: BTreeMap<NodeId, u128>,
     pub violations: BTreeSet<Finding>,
     pub stops: Vec<Stop>,
@@ -72,7 +72,7 @@ impl Observed {
         }
     }
 
-    /// Records that node `node_id` is the data folder `instance`. No other folder may ever have this id.
+    /// Records that node `node_id` is the data directory `instance`. No other directory may ever have this id.
     pub fn member(&mut self, node_id: NodeId, instance: u128) {
         let folder = *self.folders.entry(node_id).or_insert(instance);
         if folder != instance {

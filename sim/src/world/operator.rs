@@ -1,7 +1,7 @@
 //! The operator replaces machines that have lost their data, and takes nodes out of the cluster.
 //!
-//! The operator works on a separate machine and asks the leader over the network, again and again, because answers get
-//! lost. They read the result from the leader's list of members, not from the answer.
+//! The operator works on a separate machine and asks the leader over the network, with retries, because responses get
+//! lost. They read the result from the leader's list of members, not from the response.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,14 +17,14 @@ use super::clocks::elapsed;
 use super::members::http_addr;
 use super::rpc::{Manage, RaiseVersion};
 
-/// How long the operator waits for an answer.
-pub(super) const ANSWER_WAIT: Duration = Duration::from_secs(5);
-pub(super) const TRY_AGAIN: Duration = Duration::from_millis(300);
+/// How long the operator waits for a response.
+pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) const RETRY_INTERVAL: Duration = Duration::from_millis(300);
 /// How long the operator takes to notice that a machine has stopped.
 pub(super) const NOTICED_AFTER: Duration = Duration::from_millis(1_000);
 /// The time within which a stopped relay looks again.
 const RELAY_LOOKED_AFTER: Duration = Duration::from_millis(4_000);
-/// How long the operator watches a machine that came back with an old folder.
+/// How long the operator watches a machine that came back with an old data directory.
 const WATCHED_FOR: Duration = Duration::from_millis(2_000);
 
 impl World {
@@ -44,7 +44,7 @@ impl World {
     }
 
     /// Takes a machine out of the cluster, and brings it back at `ends` with an empty disk. If it `returns`, it comes
-    /// with its old folder first.
+    /// with its old data directory first.
     pub async fn take_out(self: Arc<World>, number: u32, fault: u32, returns: bool, ends: Duration) {
         let Some(old) = self.begin_replacing(number) else { return };
         self.expel(old).await;
@@ -72,7 +72,7 @@ impl World {
     /// Takes a machine out of the cluster for good, once all are up and enough remain.
     pub async fn depart(self: Arc<World>, number: u32) {
         while self.env.members.count() > 1 && !self.is_safe_to_lose() {
-            sleep(TRY_AGAIN).await;
+            sleep(RETRY_INTERVAL).await;
         }
         let Some(old) = self.begin_replacing(number) else { return };
         self.expel(old).await;
@@ -82,7 +82,8 @@ impl World {
         self.end_replacing(number);
     }
 
-    /// Watches a machine that runs on an old copy of its folder, and replaces it if it does not rejoin the cluster.
+    /// Watches a machine that runs on an old copy of its data directory, and replaces it if it does not rejoin the
+    /// cluster.
     pub async fn watch_old(self: Arc<World>, number: u32) {
         sleep(WATCHED_FOR).await;
         if !self.is_in_place(number) {
@@ -96,14 +97,14 @@ impl World {
         let to = self.cluster.founding_version() + 1;
         while elapsed() < ends {
             if let Some(leader) = self.leader() {
-                let asked = endpoint.call_timeout(http_addr(leader), RaiseVersion(to), ANSWER_WAIT).await;
+                let asked = endpoint.call_timeout(http_addr(leader), RaiseVersion(to), RESPONSE_TIMEOUT).await;
                 self.env.trace.note(format_args!("operator raises the version: {asked:?}"));
                 match asked {
                     Ok(Ok(_)) | Ok(Err(ManageError::Refused(ChangeRefusal::VersionReached { .. }))) => return,
                     _ => {}
                 }
             }
-            sleep(TRY_AGAIN).await;
+            sleep(RETRY_INTERVAL).await;
         }
     }
 
@@ -128,7 +129,7 @@ impl World {
     /// Sends a change to a machine once, and returns the response if there is one.
     pub async fn manage(&self, number: u32, change: Change) -> Option<Result<(), ManageError>> {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
-        endpoint.call_timeout(http_addr(number), Manage(change), ANSWER_WAIT).await.ok()
+        endpoint.call_timeout(http_addr(number), Manage(change), RESPONSE_TIMEOUT).await.ok()
     }
 
     /// Asks until no leader has this node as a member. A leader first hands over its leadership.
@@ -138,7 +139,7 @@ impl World {
                 Some((leader, members)) if members.iter().any(|(id, _)| *id == node_id) => (leader, members),
                 Some(_) => return,
                 None => {
-                    sleep(TRY_AGAIN).await;
+                    sleep(RETRY_INTERVAL).await;
                     continue;
                 }
             };
@@ -155,7 +156,7 @@ impl World {
                     self.env.trace.note(format_args!("operator removes node {node_id}: {asked:?}"));
                 }
             }
-            sleep(TRY_AGAIN).await;
+            sleep(RETRY_INTERVAL).await;
         }
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use holdfast_raft::failpoint::{self, Point};
 
-use super::{LastLook, World, role};
+use super::{LastPoll, World, role};
 
 /// A fault, the role of the affected node, and the situation of the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,13 +46,13 @@ impl World {
     }
 
     /// Handles a node that has reached a point. If the machine is to die there, it does so at once: its disk takes no
-    /// more writes and none of its tasks runs again. A node may repair only damage that a fault has caused; otherwise
-    /// it hides that it lost data.
+    /// more writes and none of its tasks runs again. A node may repair only corruption that a fault has caused;
+    /// otherwise it hides that it lost data.
     fn at_point(&self, point: Point) {
         let here = madsim::plugin::node();
         let is_here = |number: &&u32| self.handles[number].id() == here;
         let Some(number) = self.env.machines.keys().find(is_here).copied() else { return };
-        let LastLook { leader, phase } = *self.looked();
+        let LastPoll { leader, phase } = *self.looked();
         let leads = leader == Some(number);
         self.passed.lock().expect("nothing panics while it counts").insert((point, leads));
         if !self.records().may_find_damage(number, point) {

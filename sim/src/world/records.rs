@@ -1,4 +1,4 @@
-//! The simulator's records of each machine: its node id, its damage, and work on it.
+//! The simulator's records of each machine: its node id, its corruption, and work on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(super) struct MachineRecords {
     pub(super) ids: BTreeMap<u32, NodeId>,
     /// The part of each log that a watermark covers.
     pub(super) covered: BTreeMap<u32, Covered>,
-    /// Old copies of data folders, by the fault that took them.
+    /// Old copies of data directories, by the fault that took them.
     pub(super) copies: BTreeMap<u32, FolderCopy>,
     /// Backups, by the fault that will restore them.
     pub(super) backups: BTreeMap<u32, Arc<Backup>>,
@@ -30,9 +30,9 @@ pub(super) struct MachineRecords {
     pub(super) spares: Vec<madsim::task::NodeId>,
     /// Whether an operator is demoting a node, and undoing that.
     pub(super) is_changing: bool,
-    /// Machines with damage, until they are replaced.
+    /// Machines with corruption, until they are replaced.
     pub(super) harmed: BTreeMap<u32, BTreeSet<Part>>,
-    /// Machines that run on an old copy of their folder.
+    /// Machines that run on an old copy of their data directory.
     pub(super) stale: BTreeSet<u32>,
     /// Machines that an operator works on.
     pub(super) replaced: BTreeSet<u32>,
@@ -45,10 +45,10 @@ impl MachineRecords {
     /// state and snapshot.
     pub(super) fn may_stop(&self, number: u32) -> bool {
         let has_lost_state = self.purged.contains(&number) && self.harmed.get(&number).is_some_and(damage::is_loss);
-        self.stale.contains(&number) || self.has_lost_promises(number) || has_lost_state
+        self.stale.contains(&number) || self.has_lost_raft_state(number) || has_lost_state
     }
 
-    /// Returns whether the machine may find damage at this point, because a fault has caused it.
+    /// Returns whether the machine may find corruption at this point, because a fault has caused it.
     pub(super) fn may_find_damage(&self, number: u32, point: Point) -> bool {
         let parts = match point {
             Point::StateGivenUp => [Part::State, Part::Pointer],
@@ -59,8 +59,8 @@ impl MachineRecords {
         harmed || self.stale.contains(&number)
     }
 
-    /// Returns whether the machine has lost its record of its promises.
-    pub(super) fn has_lost_promises(&self, number: u32) -> bool {
-        self.harmed.get(&number).is_some_and(|parts| parts.iter().any(|part| part.holds_promises()))
+    /// Returns whether the machine has lost its durable Raft state.
+    pub(super) fn has_lost_raft_state(&self, number: u32) -> bool {
+        self.harmed.get(&number).is_some_and(|parts| parts.iter().any(|part| part.holds_raft_state()))
     }
 }

@@ -2,10 +2,10 @@
 //!
 //! A member makes a backup while the cluster works. Later all machines lose their data, and one of them makes a new
 //! cluster from the backup, with a new id and the next lineage. The others join it with empty disks. Everything after
-//! the backup is lost, and nothing else: [`lineages`](crate::checks::lineages) defines what this means for answers that
-//! clients have received.
+//! the backup is lost, and nothing else: [`lineages`](crate::checks::lineages) defines what this means for responses
+//! that clients have received.
 //!
-//! A machine that dies during the restore starts again with an empty folder.
+//! A machine that dies during the restore starts again with an empty data directory.
 
 use std::sync::Arc;
 

@@ -31,14 +31,14 @@ pub struct HttpCall {
     pub body: String,
 }
 
-/// A node's answer.
+/// A node's response.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HttpAnswer {
+pub struct HttpResponse {
     pub status: u16,
     pub log_index: Option<u64>,
     /// A new session token.
     pub token: Option<String>,
-    /// Whether the answer was recorded for an earlier request with this key.
+    /// Whether the response was recorded for an earlier request with this key.
     pub replayed: bool,
     /// Whether the node has retried a proposal meanwhile, which may have been this request's.
     pub retried: bool,
@@ -47,7 +47,7 @@ pub struct HttpAnswer {
     pub body: String,
 }
 
-/// A folder that is no member asks to be admitted.
+/// A data directory that is no member asks to be admitted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Admit(pub JoinRequest);
 
@@ -78,7 +78,7 @@ impl madsim::net::rpc::Request for RaiseVersion {
 }
 
 impl madsim::net::rpc::Request for HttpCall {
-    type Response = HttpAnswer;
+    type Response = HttpResponse;
     const ID: u64 = 1;
 }
 
@@ -97,7 +97,7 @@ impl madsim::net::rpc::Request for Manage {
     const ID: u64 = 4;
 }
 
-/// Answers the calls to `endpoint` while this node of the simulation lives.
+/// Serves the calls to `endpoint` while this node of the simulation lives.
 pub fn serve(endpoint: &Endpoint, node: Node, router: Router) {
     let member = node.clone();
     endpoint.add_rpc_handler(move |call: HttpCall| answer(member.clone(), router.clone(), call));
@@ -127,7 +127,7 @@ pub fn serve(endpoint: &Endpoint, node: Node, router: Router) {
     });
 }
 
-async fn answer(node: Node, router: Router, call: HttpCall) -> HttpAnswer {
+async fn answer(node: Node, router: Router, call: HttpCall) -> HttpResponse {
     let retries = node.proposal_retries();
     let mut request = Request::builder().method(call.method.as_str()).uri(call.path);
     request = request.header("content-type", "application/json");
@@ -147,7 +147,7 @@ async fn answer(node: Node, router: Router, call: HttpCall) -> HttpAnswer {
     let headers = response.headers().clone();
     let cookie = text(&headers, "set-cookie");
     let body = response.into_body().collect().await.map(|body| body.to_bytes()).unwrap_or_default();
-    HttpAnswer {
+    HttpResponse {
         status,
         log_index: text(&headers, "log-index").and_then(|index| index.parse().ok()),
         token: cookie.and_then(|cookie| Some(cookie.split_once('=')?.1.split(';').next()?.to_string())),

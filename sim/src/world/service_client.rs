@@ -1,6 +1,6 @@
 //! The connection from a service to the cluster's routes.
 //!
-//! A call asks one node. Without an answer it fails, and the next call asks the next node: the services retry by
+//! A call asks one node. Without a response it fails, and the next call asks the next node: the services retry by
 //! themselves. They sign each request by the clock of the node that is asked.
 
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use madsim::net::Endpoint;
 
 use super::environment::Environment;
 use super::members::{Members, http_addr};
-use super::rpc::{HttpAnswer, HttpCall};
+use super::rpc::{HttpCall, HttpResponse};
 
 /// The longest time for one call.
 const WAIT: Duration = Duration::from_secs(2);
@@ -81,7 +81,7 @@ fn call(request: &Request<Bytes>) -> HttpCall {
     }
 }
 
-fn response(answer: HttpAnswer) -> Response<Bytes> {
+fn response(answer: HttpResponse) -> Response<Bytes> {
     let mut response = Response::builder().status(answer.status);
     if let Some(cursor) = answer.next_cursor {
         response = response.header("x-next-cursor", cursor);

@@ -1,8 +1,8 @@
-//! The programs beside the cluster, each copy on its own machine: payments, notifications, a mirror of the tickets, and
-//! a listener for all events.
+//! The services outside the cluster, each instance on its own machine: payments, notifications, a mirror of the
+//! tickets, and a listener for all events.
 //!
-//! Payments and notifications are the real services. A copy loses its memory when it dies. The bank's records, the sent
-//! mails, the mirror's copy and the heard events survive.
+//! Payments and notifications are the real services. An instance loses its memory when it dies. The charges, the
+//! sent emails, the mirror's copy and the heard events survive.
 
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
@@ -40,7 +40,7 @@ const RETRY_MAX: Duration = Duration::from_secs(2);
 /// the younger ones.
 const SWEEP_AGE_MS: u64 = 500;
 const INBOX_ENTITIES_MAX: usize = 10_000;
-/// The number of mails' names that one copy stores.
+/// The number of email ids that one instance stores.
 const NAMES_MAX: u64 = 10_000;
 /// The durable consumers that must have handled everything before a run is at rest.
 pub const DURABLES: [&str; 6] =
@@ -48,7 +48,7 @@ pub const DURABLES: [&str; 6] =
 /// The durable name of the consumer that receives all events.
 pub const LISTENER: &str = "listener";
 /// The pause between two attempts of the listener.
-const LISTEN_AGAIN: Duration = Duration::from_millis(200);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 const FETCH_WAIT: Duration = Duration::from_secs(2);
 const BATCH_MAX: usize = 64;
 
@@ -191,7 +191,7 @@ pub async fn listen(env: Arc<Environment>) {
         if let Err(error) = hear(&env).await {
             env.broker.note(format_args!("is not heard: {error}"));
         }
-        sleep(LISTEN_AGAIN).await;
+        sleep(RETRY_INTERVAL).await;
     }
 }
 

@@ -10,9 +10,9 @@ use holdfast_raft::types::NodeId;
 use tokio::time::sleep;
 
 use super::clocks::elapsed;
-use super::operator::TRY_AGAIN;
+use super::operator::RETRY_INTERVAL;
 use super::points::Armed;
-use super::{LOOK, World};
+use super::{POLL_INTERVAL, World};
 
 impl World {
     /// Begins to demote a machine's node, and kills the leader once the joint configuration is committed. The leader
@@ -58,7 +58,7 @@ impl World {
         let mut change = Change::Undo;
         loop {
             let Some(leader) = self.leader() else {
-                sleep(LOOK).await;
+                sleep(POLL_INTERVAL).await;
                 continue;
             };
             let response = self.manage(leader, change.clone()).await;
@@ -69,9 +69,9 @@ impl World {
                     ChangeRefusal::VotesAlready { .. } | ChangeRefusal::NotAMember { .. } => return,
                     ChangeRefusal::NothingUnfinished => change = Change::Promote { node_id },
                     ChangeRefusal::Unfinished => change = Change::Undo,
-                    _ => sleep(TRY_AGAIN).await,
+                    _ => sleep(RETRY_INTERVAL).await,
                 },
-                Some(Err(_)) | None => sleep(LOOK).await,
+                Some(Err(_)) | None => sleep(POLL_INTERVAL).await,
             }
         }
     }

@@ -14,7 +14,7 @@ use super::clocks::{EPOCH_MS, elapsed};
 use super::environment::Machine;
 use super::health::leader_of;
 use super::observer::Stop;
-use super::{LOOK, LastLook, World};
+use super::{LastPoll, POLL_INTERVAL, World};
 use crate::finding::{Class, Finding};
 
 /// CPU time limit of a run, in seconds, beyond one for each second of virtual time. A run that exceeds it is
@@ -25,7 +25,8 @@ const CPU_TIME_MAX_S: u64 = 120;
 const RESTART_AFTER: Duration = Duration::from_millis(500);
 
 impl World {
-    /// Updates node ids and watermarks. A machine that has lost its promises must not take part in the cluster.
+    /// Updates node ids and watermarks. A machine that has lost its durable Raft state must not take part in the
+    /// cluster.
     fn update_records(&self, statuses: &[(u32, Status)]) {
         let mut records = self.records();
         for (number, machine) in &self.env.machines {
@@ -34,14 +35,14 @@ impl World {
         let mut observed = self.env.observed();
         for (number, status) in statuses {
             let old = records.ids.insert(*number, status.node_id);
-            if records.has_lost_promises(*number) && old == Some(status.node_id) {
+            if records.has_lost_raft_state(*number) && old == Some(status.node_id) {
                 observed.violate(format!("n{number} has lost its promises, and still takes part"));
             }
             status.members.iter().for_each(|(id, record, _)| observed.member(*id, record.instance));
         }
     }
 
-    fn look_at_clocks(&self, statuses: &[(u32, Status)]) {
+    fn check_clocks(&self, statuses: &[(u32, Status)]) {
         let true_ms = (EPOCH_MS + elapsed().as_millis() as u64) as i64;
         let ahead_ms = |machine: &Machine| machine.clock.wall_ms() as i64 - true_ms;
         let ahead_ms: Vec<i64> = self.env.machines.values().map(ahead_ms).collect();
@@ -54,20 +55,20 @@ impl World {
     pub async fn watch(self: Arc<World>) {
         let mut leader = None;
         loop {
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
             let cpu_s = clock_gettime(ClockId::ThreadCPUTime).tv_sec as u64;
             let is_spinning = cpu_s >= CPU_TIME_MAX_S + elapsed().as_secs();
             self.env.given_up.store(is_spinning, Ordering::Relaxed);
             assert!(!is_spinning, "only {:?} of virtual time in {cpu_s} s: the run is busy-looping", elapsed());
             let statuses = self.statuses();
             self.update_records(&statuses);
-            self.look_at_clocks(&statuses);
+            self.check_clocks(&statuses);
             self.archive_events(&statuses);
             for (_, status) in statuses.iter().filter(|(_, status)| status.leader == Some(status.node_id)) {
                 self.env.observed().leader(status.cluster_id, status.term, status.node_id);
             }
             let leads = leader_of(&statuses);
-            *self.looked() = LastLook { leader: leads, phase: self.phase(&statuses) };
+            *self.looked() = LastPoll { leader: leads, phase: self.phase(&statuses) };
             if leads != leader {
                 leader = leads;
                 self.env.trace.note(format_args!("leader {leader:?}"));

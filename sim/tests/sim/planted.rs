@@ -110,7 +110,7 @@ fn rows_above_the_clusters_version_are_noticed() {
     assert!(report.findings.iter().any(|found| found.text.contains("have different states")), "{:#?}", report.findings);
 }
 
-/// Returns a schedule in which buyers have many requests under way each time the leader dies. They cancel every order,
+/// Returns a schedule in which buyers have many requests in flight each time the leader dies. They cancel every order,
 /// so that there is always a ticket to order.
 fn dying_leaders(seed: u64) -> Schedule {
     let crash = |number: u32| {

@@ -1,4 +1,4 @@
-//! Every named scenario keeps all promises.
+//! Every named scenario keeps all guarantees.
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -215,7 +215,7 @@ impl Cluster {
         let asked = self.nodes.iter().rev().flatten().next().expect("some node runs").clone();
         let place = loop {
             match asked.admit(request.clone()).await {
-                // The leader changed meanwhile. A directory that asks again gets the same id.
+                // The leader changed meanwhile. A directory that retries gets the same id.
                 Err(ManageError::Unavailable(Unavailable::Unknown)) => {}
                 admitted => break admitted.unwrap(),
             }
@@ -314,7 +314,7 @@ pub fn signed_up(answer: &Answer) -> bool {
     matches!(answer.outcome.settled, Ok(Reply::SignedIn { .. }) | Err(Refusal::EmailInUse))
 }
 
-/// Signs `name` up. If the outcome is unknown because the leader changed, asks again. Then the sign-up may already
+/// Signs `name` up. If the outcome is unknown because the leader changed, retries. Then the sign-up may already
 /// exist.
 pub async fn put(node: &Node, name: &str) -> Answer {
     let mut in_doubt = false;

@@ -1,4 +1,4 @@
-//! Damage and faults are found and named, and nothing is acknowledged after them.
+//! Corruption and faults are found and named, and nothing is acknowledged after them.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! The storage on RocksDB: the same scripts as on the simulated disk, without its crashes, and damage to real files.
+//! The storage on RocksDB: the same scripts as on the simulated disk, without its crashes, and corruption of real
+//! files.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -36,7 +36,7 @@ async fn waiting_appends_share_a_sync_and_are_answered_in_order() {
         answers.push(flushed);
     }
     assert_eq!(storage.log.clone().try_get_log_entries(..).await.expect("reads").len(), 100, "readable at once");
-    // When one append is answered, all earlier ones have been.
+    // When one append is acknowledged, all earlier ones have been.
     for at in [50, 99] {
         let (earlier, this) = answers.split_at_mut(at);
         (&mut this[0]).await.expect("answered").expect("durable");
@@ -50,7 +50,7 @@ async fn waiting_appends_share_a_sync_and_are_answered_in_order() {
     assert!(changes < 20, "{changes} changes of the disk for 100 appends");
 }
 
-/// Truncates entries that are still on their way to the disk.
+/// Truncates entries that are still in flight to the disk.
 #[tokio::test]
 async fn truncating_unwritten_entries() {
     let disk = SimDisk::new(1);

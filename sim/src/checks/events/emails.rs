@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::checks::evidence::{Cause, Evidence, PostedMail, Row, Subject};
+use crate::checks::evidence::{Cause, Evidence, Row, SentEmail, Subject};
 use crate::checks::trading::Model;
 use crate::clients::request::Request;
 
@@ -151,7 +151,7 @@ pub fn mails(evidence: &Evidence) -> Vec<String> {
     let seen = &evidence.events;
     let (known, possible) = expected(evidence);
     let mut wrong = Vec::new();
-    let mut sent: BTreeMap<&str, &PostedMail> = BTreeMap::new();
+    let mut sent: BTreeMap<&str, &SentEmail> = BTreeMap::new();
     for mail in &seen.mails {
         let first = *sent.entry(&mail.name).or_insert(mail);
         match known.get(&mail.name) {

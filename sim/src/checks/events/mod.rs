@@ -1,5 +1,5 @@
 //! Checks of events. The ledger's own list of events is compared with its entities. The stream, the listeners, the
-//! mails and the mirror are compared with that list.
+//! emails and the mirror are compared with that list.
 
 mod emails;
 
@@ -11,7 +11,7 @@ use super::evidence::{CopiedTicket, Evidence, HeardEvent, Row};
 use super::lineages::lineage_of_event;
 use crate::clients::request::Request;
 
-/// The event that repeats the version of the cancellation beside it. It is no separate change.
+/// The event that repeats the version of the cancellation next to it. It is no separate change.
 const BESIDE: &str = "expiration:complete";
 
 /// Checks that each change has one event, and that the numbers have no gap. Each entity's events must be in order and

@@ -1,7 +1,7 @@
 //! Each check of events notices the evidence that breaks its promise.
 
 use super::*;
-use crate::checks::evidence::{EventEvidence, PostedMail, Subject};
+use crate::checks::evidence::{EventEvidence, SentEmail, Subject};
 use crate::checks::judge;
 
 fn row(seq: u64, kind: &str, entity: &str, version: u64, detail: &str) -> Row {
@@ -15,8 +15,8 @@ fn heard(row: &Row) -> HeardEvent {
     HeardEvent { id, seq, kind, entity, version, body: format!("body {seq}") }
 }
 
-fn mail(name: &str) -> PostedMail {
-    PostedMail { name: name.into(), reader: "a@example.com".into(), text: format!("text of {name}") }
+fn mail(name: &str) -> SentEmail {
+    SentEmail { name: name.into(), reader: "a@example.com".into(), text: format!("text of {name}") }
 }
 
 /// Returns evidence with a ticket that was locked until the lock expired.
@@ -169,14 +169,14 @@ fn wrong_mails_are_seen() {
     assert_eq!(objections(|seen| seen.mails.push(mail("confirmed.o1.1"))), ["mails"]);
     assert_eq!(objections(|seen| seen.mails[1].reader = "b@example.com".into()), ["mails"]);
     let again = |seen: &mut EventEvidence| {
-        seen.mails.push(PostedMail { text: "other words".into(), ..mail("expired.o1.1") });
+        seen.mails.push(SentEmail { text: "other words".into(), ..mail("expired.o1.1") });
     };
     assert_eq!(objections(again), ["mails"]);
     assert_eq!(objections(|seen| seen.mails.push(mail("locked.o1.0"))), Vec::<String>::new());
 }
 
 /// Returns whether the emails are right after these further events.
-fn are_right(rows: &[Row], sent: &[PostedMail]) -> bool {
+fn are_right(rows: &[Row], sent: &[SentEmail]) -> bool {
     let mut evidence = good();
     evidence.events.addresses.insert("ub".into(), "b@example.com".into());
     evidence.events.rows.extend_from_slice(rows);
@@ -188,7 +188,7 @@ fn are_right(rows: &[Row], sent: &[PostedMail]) -> bool {
 fn a_transfer_needs_an_email_to_each_side() {
     let subject = Subject::Transfer { tickets: vec!["t1".into()], recipient: "ub".into() };
     let accepted = [Row { subject, ..row(9, "transfer:accepted", "x", 1, "") }];
-    let to_recipient = PostedMail { reader: "b@example.com".into(), ..mail("transfer-received.x.1") };
+    let to_recipient = SentEmail { reader: "b@example.com".into(), ..mail("transfer-received.x.1") };
     assert!(are_right(&accepted, &[mail("transfer-accepted.x.1"), to_recipient.clone()]));
     assert!(!are_right(&accepted, &[to_recipient]));
     assert!(

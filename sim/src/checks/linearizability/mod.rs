@@ -2,13 +2,13 @@
 //!
 //! The checker does not use log indexes. Each ticket is an object with the calls about it, as they overlapped in time.
 //! Wing and Gong's search, from `todc-utils`, looks for a sequence of these calls, one after the other. In it, the
-//! ticket would have given the same answers. An order of several tickets is a step of each ticket. A ban is a step of
-//! each ticket that the account may hold. A call without an answer may have happened at any time after it began, or not
-//! at all. The same holds for a cancellation or a payment whose answer only reports that it found things settled.
+//! ticket would have given the same responses. An order of several tickets is a step of each ticket. A ban is a step of
+//! each ticket that the account may hold. A call without a response may have happened at any time after it began, or
+//! not at all. The same holds for a cancellation or a payment whose response only reports that it found things settled.
 //!
 //! The search may take very long, so each ticket has a budget of [`STEPS_MAX`]. A ticket that exhausts it stays
-//! undecided, and the report counts those. The model does not know the time. A lock has ended if a later answer shows a
-//! lock that was made at its deadline or after. A ticket that is offered to the next buyer in line counts as free.
+//! undecided, and the report counts those. The model does not know the time. A lock has ended if a later response shows
+//! a lock that was made at its deadline or after. A ticket that is offered to the next buyer in line counts as free.
 
 mod model;
 
@@ -69,7 +69,7 @@ impl<'a> Orders<'a> {
     }
 }
 
-/// Returns the steps of a call, and whether it certainly happened before it was answered.
+/// Returns the steps of a call, and whether it certainly happened before it completed.
 fn steps<'a>(
     call: &'a Call,
     orders: &Orders<'a>,
@@ -99,7 +99,7 @@ fn steps<'a>(
             let expires_ms = answer.and_then(|answer| answer.expires_ms);
             (orders.each(order, |order| Step::Extend { order, expires_ms }), status == Some(200))
         }
-        // A repeated cancellation gets the answer that there is nothing to cancel.
+        // A repeated cancellation is told that there is nothing to cancel.
         Request::CancelOrder { order } => (orders.each(order, |order| Step::GiveUp { order }), status == Some(204)),
         Request::ReleaseLock { order } if matches!(status, None | Some(200)) => {
             (orders.each(order, |order| Step::GiveUp { order }), answer.is_some())
@@ -130,14 +130,14 @@ fn placed<'a>(call: &'a Call, orders: &Orders<'a>) -> (Vec<(&'a str, Step)>, boo
         (201, Some(order)) => {
             let made = Made {
                 order: order.number,
-                // An answer without times excludes nothing.
+                // A response without times excludes nothing.
                 created_ms: answer.created_ms.unwrap_or(u64::MAX),
                 expires_ms: answer.expires_ms.unwrap_or(0),
                 told_ns: call.returned_ns.unwrap_or(u64::MAX),
             };
             (place(Some(made)), true)
         }
-        // With several tickets, the answer does not name the sold one.
+        // With several tickets, the response does not name the sold one.
         _ if answer.code.as_deref() == Some("ticket_sold") && wants.len() == 1 => {
             (vec![(wants[0].0, Step::RefusedAsSold)], true)
         }
@@ -164,7 +164,7 @@ fn by_ticket(evidence: &Evidence) -> BTreeMap<&str, Steps> {
             tickets.entry(ticket).or_default().push(((call.invoked_ns, u64::MAX), Step::Perhaps(Box::new(step))));
         }
     }
-    // The price of a ticket is unknown if its creation was not answered.
+    // The price of a ticket is unknown if its creation got no response.
     tickets.retain(|_, steps| steps.iter().any(|(_, step)| matches!(step, Step::Create { .. })));
     tickets
 }

@@ -9,8 +9,8 @@ use todc_utils::specifications::Specification;
 /// The number of steps in the search for one ticket.
 pub const STEPS_MAX: u32 = 50_000;
 
-/// One call about one ticket, with the known parts of its answer. Numbers stand for the orders' ids, because the search
-/// copies states often.
+/// One call about one ticket, with the known parts of its response. Numbers stand for the orders' ids, because the
+/// search copies states often.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Step {
     Create {
@@ -29,7 +29,7 @@ pub(super) enum Step {
         order: u32,
         expires_ms: Option<u64>,
     },
-    /// The order was cancelled, declined by the bank, released by an operator, or its buyer was banned.
+    /// The order was cancelled, declined by the provider, released by an operator, or its buyer was banned.
     GiveUp {
         order: u32,
     },
@@ -51,7 +51,7 @@ pub(super) struct Made {
     /// The beginning and the end of the lock, in milliseconds of ledger time.
     pub created_ms: u64,
     pub expires_ms: u64,
-    /// The time of the answer, since the run began.
+    /// The time of the response, since the run began.
     pub told_ns: u64,
 }
 
@@ -95,7 +95,7 @@ impl Specification for OneTicket {
     fn apply(step: &Step, ticket: &Ticket) -> (bool, Ticket) {
         let left = STEPS_LEFT.get();
         if left == 0 {
-            // From here on every step is refused, so the search ends soon.
+            // From here on every step is rejected, so the search ends soon.
             return (false, ticket.clone());
         }
         STEPS_LEFT.set(left - 1);

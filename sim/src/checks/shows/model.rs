@@ -1,6 +1,6 @@
 //! A model of organised shows: their plans from the organiser's requests, and their stock from events.
 //!
-//! It has no counters and no index of free runs. Every question is answered by a search of all seats.
+//! It has no counters and no index of free runs. Every query is a search of all seats.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -6,7 +6,7 @@ use crate::clients::history::{Answer, Call};
 use crate::clients::request::Request;
 use crate::world::bank::Standing;
 
-/// Returns an answered attempt to admit the sold ticket.
+/// Returns a completed attempt to admit the sold ticket.
 fn admit(span_ns: (u64, u64), answer: Answer) -> Call {
     call(9, Request::AdmitTicket { ticket: "t1".into(), order: "o1".into() }, span_ns, answer)
 }

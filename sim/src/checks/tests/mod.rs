@@ -21,7 +21,7 @@ fn locks_on_sold_tickets_are_not_linearizable() {
     assert_eq!(objections(again), only("one order"));
 }
 
-/// Restores the run from entry 12 at 100 ns. Later answers belong to the next lineage.
+/// Restores the run from entry 12 at 100 ns. Later responses belong to the next lineage.
 fn restored(run: &mut Evidence) {
     run.ended_lineages = vec![EndedLineage { lineage: 0, index: 12, event_seq: 9, until_ns: 100 }];
     (run.calls, run.lost) = lineages::split(std::mem::take(&mut run.calls), &run.ended_lineages);

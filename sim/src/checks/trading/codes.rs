@@ -35,8 +35,8 @@ fn is_rejected_as(answer: &Answer, reasons: &[&str]) -> bool {
     answer.code.as_deref().is_some_and(|code| reasons.contains(&code))
 }
 
-/// Returns the answered calls, each with the entries that may have decided it: from the newest that any response showed
-/// before it began, to that of its own response.
+/// Returns the completed calls, each with the entries that may have decided it: from the newest that any response
+/// showed before it began, to that of its own response.
 pub(super) fn windows(evidence: &Evidence) -> impl Iterator<Item = (&Call, &Answer, RangeInclusive<u64>)> {
     let shown = |(call, answer): (&Call, &Answer)| call.returned_ns.zip(answer.log_index);
     let mut newest: Vec<(u64, u64)> = evidence.answered().filter_map(shown).collect();

@@ -1,5 +1,5 @@
 //! Checks of sold tickets: their codes, their admissions, their refunds, and cancelled shows. They compare the ledger,
-//! the responses and the bank with a [model](model).
+//! the responses and the provider with a [model](model).
 
 pub(super) mod cancellations;
 pub(super) mod codes;

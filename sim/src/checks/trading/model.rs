@@ -190,8 +190,8 @@ impl<'a> Model<'a> {
         own.filter_map(|(_, refund)| Some((*refund, refund.amount_of(sale.ticket)?)))
     }
 
-    /// Returns the refunds with this cause, each with its first event. Those that were found at the bank after a restore
-    /// are left out, because the restore has undone their cause.
+    /// Returns the refunds with this cause, each with its first event. Those that were found at the provider after a
+    /// restore are left out, because the restore has undone their cause.
     pub fn refunds_for(&self, evidence: &Evidence, cause: Cause) -> impl Iterator<Item = (&'a Row, &'a Refund)> {
         self.refunds
             .values()

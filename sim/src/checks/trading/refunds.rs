@@ -1,4 +1,4 @@
-//! Checks of refunds at the bank: each is paid once, stays within its charge, and has a cause.
+//! Checks of refunds at the provider: each is paid once, stays within its charge, and has a cause.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,17 +9,17 @@ use crate::clients::request::Request;
 use crate::clients::trade::Trade;
 use crate::world::bank::Line;
 
-/// Returns an order's charges at the bank.
+/// Returns an order's charges at the provider.
 fn charges_of<'a>(evidence: &'a Evidence, order: &'a str) -> impl Iterator<Item = &'a Line> {
     evidence.charges.values().filter(move |line| line.order == order)
 }
 
-/// Returns the money that the bank has refunded for an order, in minor units.
+/// Returns the money that the provider has refunded for an order, in minor units.
 pub(super) fn refunded_at_bank(evidence: &Evidence, order: &str) -> u64 {
     charges_of(evidence, order).map(Line::refunded_minor).sum()
 }
 
-/// Checks that the bank has paid each of the ledger's refunds once and no other, and that each was requested.
+/// Checks that the provider has paid each of the ledger's refunds once and no other, and that each was requested.
 pub fn refunds(evidence: &Evidence) -> Vec<String> {
     let model = Model::of(evidence);
     let mut wrong = [at_bank(evidence, &model), requested(evidence, &model), acknowledged(evidence, &model)].concat();
@@ -52,7 +52,7 @@ fn at_bank(evidence: &Evidence, model: &Model) -> Vec<String> {
         let done = model.refunds.values().filter(|(_, refund)| refund.order == *order && refund.is_done);
         let done_minor: u64 = done.map(|(_, refund)| refund.amount_minor()).sum();
         let paid_minor = refunded_at_bank(evidence, order);
-        // After a restore, the bank has also returned a second charge of an order.
+        // After a restore, the provider has also returned a second charge of an order.
         let has_more = evidence.events.at_rest && charges_of(evidence, order).filter(|it| it.captures > 0).count() == 1;
         if done_minor > paid_minor || done_minor < paid_minor && has_more {
             wrong.push(format!("order {order} has refunds of {done_minor}, and the bank paid {paid_minor}"));
@@ -167,7 +167,7 @@ pub fn resales(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Returns whether a refund came after the capture of the order `buyer`, both in the log and at the bank.
+/// Returns whether a refund came after the capture of the order `buyer`, both in the log and at the provider.
 fn follows_capture(evidence: &Evidence, refund: &Row, buyer: &str) -> bool {
     let mut before = evidence.events.rows.iter().take_while(|row| row.index <= refund.index);
     let is_recorded = before.any(|row| matches!(&row.subject, Subject::Payment { order, .. } if order == buyer));

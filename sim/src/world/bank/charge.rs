@@ -1,4 +1,4 @@
-//! The bank's record of one charge, with its refunds.
+//! The provider's record of one charge, with its refunds.
 
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_services::payments::provider::{self, Charge, Intent, ProviderRefund, RefundTag};

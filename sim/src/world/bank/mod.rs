@@ -1,8 +1,8 @@
-//! The simulated payment provider, called the bank. It is correct, but slow, and loses responses.
+//! The simulated payment provider, called the bank in schedules. It is correct, but slow, and loses responses.
 //!
 //! A response may be lost after its step was taken, and during an outage there are none. A repeated idempotency key
-//! gets the first response again, but the keys of partial refunds expire. The bank is outside the cluster and survives
-//! every crash, and the checks compare the ledger with its records.
+//! gets the first response again, but the keys of partial refunds expire. The provider is outside the cluster and
+//! survives every crash, and the checks compare the ledger with its records.
 
 mod charge;
 #[cfg(test)]
@@ -33,8 +33,8 @@ use crate::trace::Trace;
 pub const GOOD_TOKEN: &str = "tok_visa";
 pub const BAD_TOKEN: &str = "tok_chargeDeclined";
 
-/// The percentage of steps that are taken but not answered. Each run uses one of these.
-const LOST_ANSWERS_PERCENT: [u32; 3] = [2, 6, 25];
+/// The percentage of steps that are carried out without a response. Each run uses one of these.
+const LOST_RESPONSES_PERCENT: [u32; 3] = [2, 6, 25];
 /// One of this many steps takes long. Each run uses one of these.
 const SLOW_ONE_IN: [u32; 3] = [40, 20, 6];
 /// The longest time for a step. A slow one takes much longer than a lock and its grace.
@@ -51,7 +51,7 @@ const PAGE: usize = 100;
 /// day (<https://docs.stripe.com/api/idempotent_requests>); here that happens within most retries.
 const REFUND_KEY_TTL: Duration = Duration::from_secs(1);
 
-/// The bank.
+/// The provider.
 pub struct Bank {
     trace: Arc<Trace>,
     lost_answers_percent: u32,
@@ -83,7 +83,7 @@ impl Bank {
         let mut mood = stream(seed, "bank's mood");
         Bank {
             trace,
-            lost_answers_percent: LOST_ANSWERS_PERCENT[mood.random_range(0..LOST_ANSWERS_PERCENT.len())],
+            lost_answers_percent: LOST_RESPONSES_PERCENT[mood.random_range(0..LOST_RESPONSES_PERCENT.len())],
             slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
             accounts: Mutex::new(accounts),
         }
@@ -109,7 +109,7 @@ impl Bank {
         self.accounts().lines.clone()
     }
 
-    /// Waits as long as a request takes. During an outage there is no answer.
+    /// Waits as long as a request takes. During an outage there is no response.
     async fn take_time(&self) -> Result<(), ProviderError> {
         let delay_ms = {
             let slow_one_in = self.slow_one_in;

@@ -25,7 +25,7 @@ const KEPT_PART: usize = 4;
 /// others in the queue.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 
-pub struct QueueRoom {
+pub struct AdmissionControl {
     kib: Arc<Semaphore>,
     /// Time that the oldest proposal of the last batch had waited, in milliseconds. 0 if the batch left none in the
     /// queue.
@@ -33,9 +33,9 @@ pub struct QueueRoom {
     is_closed: AtomicBool,
 }
 
-impl QueueRoom {
-    pub fn new() -> QueueRoom {
-        QueueRoom {
+impl AdmissionControl {
+    pub fn new() -> AdmissionControl {
+        AdmissionControl {
             kib: Arc::new(Semaphore::new(KIB_MAX)),
             waited_ms: AtomicU64::new(0),
             is_closed: AtomicBool::new(false),
@@ -98,7 +98,7 @@ mod tests {
             group(Command::JoinLine { ticket: TicketId::default() }),
             group(Command::BeginPayment { order: OrderId::default(), token: "tok_visa".into() }),
         );
-        let room = QueueRoom::new();
+        let room = AdmissionControl::new();
         let takes = |group, free| room.admit(group, false, 100, free).is_ok();
         assert!(takes(&new, 99) && takes(&payment, 99));
         assert!(!takes(&new, 25) && takes(&payment, 25), "the last quarter is kept");
@@ -117,7 +117,7 @@ mod tests {
     fn a_short_queue_has_room_for_new_commands() {
         let new = group(Command::JoinLine { ticket: TicketId::default() });
         for places in 1..=4 {
-            assert!(QueueRoom::new().admit(&new, false, places, places).is_ok(), "{places} places");
+            assert!(AdmissionControl::new().admit(&new, false, places, places).is_ok(), "{places} places");
         }
     }
 }
