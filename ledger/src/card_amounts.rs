@@ -134,7 +134,7 @@ pub fn to_stripe(currency: Currency, minor: u64) -> Option<u64> {
 /// Checks that Stripe charges an amount in minor units.
 ///
 /// # Errors
-/// Returns the reason why Stripe would refuse it.
+/// Returns the reason why Stripe would reject it.
 pub fn check(currency: Currency, minor: u64) -> Result<(), NotChargeable> {
     if NOT_CHARGED.contains(&currency.code()) {
         return Err(NotChargeable::Currency(currency));

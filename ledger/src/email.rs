@@ -1,4 +1,4 @@
-//! Checks email addresses loosely. Only a mail that arrives proves that an address exists.
+//! Checks email addresses loosely. Only an email that arrives proves that an address exists.
 
 use crate::limits::EMAIL_BYTES_MAX;
 

@@ -56,7 +56,7 @@ pub enum More {
         dispute: Option<Dispute>,
         fault: Option<String>,
     },
-    /// Reports that the buyer has asked for the order's money, or has an answer. Since version 3 of the cluster. The
+    /// Reports that the buyer has asked for the order's money, or has a decision. Since version 3 of the cluster. The
     /// buyer's words are personal data, so no event contains them.
     RefundRequest {
         refunded_minor: u64,
@@ -122,7 +122,7 @@ pub enum EventBody {
         verified: bool,
         epoch: u32,
     },
-    /// A request for a mail. The sender of the mail gets its link from the API.
+    /// A request for an email. The sender of the email gets its link from the API.
     UserRequest {
         user: UserId,
         request: RequestId,

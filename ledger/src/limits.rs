@@ -1,13 +1,13 @@
-//! Bounds that are part of the code rather than of the policy. A request above one of them is refused, and never
+//! Bounds that are part of the code rather than of the policy. A request above one of them is rejected, and never
 //! panics.
 
 /// The length of a title, in bytes, in version 1 of the cluster.
 pub const TITLE_BYTES_MAX: usize = 300;
-/// The length of a title, in letters, since version 2.
+/// The length of a title, in characters, since version 2.
 pub const TITLE_LETTERS_MAX: usize = 300;
 /// The length of any other text of a ticket, in bytes, in version 1 of the cluster.
 pub const TEXT_BYTES_MAX: usize = 200;
-/// The length of any other text of a ticket, in letters, since version 2.
+/// The length of any other text of a ticket, in characters, since version 2.
 pub const TEXT_LETTERS_MAX: usize = 200;
 /// The length of a time zone's name, in bytes. The longest IANA name has 32.
 pub const ZONE_BYTES_MAX: usize = 64;
@@ -21,7 +21,7 @@ pub const SHOP_NAME_LETTERS_MAX: usize = 60;
 pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// The length of a seller's own id of a ticket, in bytes, before version 4 of the cluster.
 pub const EXTERNAL_ID_BYTES_MAX: usize = 100;
-/// The length of a seller's own id of a ticket, in letters, since version 4. Each has at most 4 bytes.
+/// The length of a seller's own id of a ticket, in characters, since version 4. Each has at most 4 bytes.
 pub const EXTERNAL_ID_LETTERS_MAX: usize = 100;
 /// The length of an idempotency key, in bytes.
 pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = 255;
@@ -67,9 +67,9 @@ pub const URL_BYTES_MAX: usize = 2_000;
 pub const PREVIOUS_SECRET_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The number of API keys of one user.
 pub const API_KEYS_PER_USER_MAX: usize = 20;
-/// The length of an API key's name, in letters.
+/// The length of an API key's name, in characters.
 pub const KEY_NAME_LETTERS_MAX: usize = 100;
-/// The length of the reason for a refund or its refusal, in letters.
+/// The length of the reason for a refund or its refusal, in characters.
 pub const REASON_LETTERS_MAX: usize = 500;
 /// The number of requests for a refund of one user. An erasure deletes their reasons in one entry.
 pub const REFUND_REQUESTS_PER_USER_MAX: usize = 1_000;
@@ -77,7 +77,7 @@ pub const REFUND_REQUESTS_PER_USER_MAX: usize = 1_000;
 pub const REFUNDS_REQUESTED_MAX: u64 = 20;
 /// The number of an order's refunds from which no further amount is refunded. Its tickets still can be.
 pub const REFUNDS_PER_ORDER_MAX: u32 = 50;
-/// The length of a gate's name, in letters.
+/// The length of a gate's name, in characters.
 pub const GATE_LETTERS_MAX: usize = 40;
 /// The number of gates of one door, revoked ones included.
 pub const GATES_PER_DOOR_MAX: u32 = 500;
@@ -163,7 +163,7 @@ pub const SEGMENT_SEATS_MAX: usize = 128;
 pub const LABEL_LETTERS_MAX: usize = 60;
 /// The number of tickets that one request for the best available asks for.
 pub const PARTY_MAX: usize = 10;
-/// The number of length classes of free runs. A run of the last class leaves two seats or more beside any party.
+/// The number of length classes of free runs. A run of the last class leaves two seats or more next to any party.
 pub const RUN_CLASSES: usize = PARTY_MAX + 2;
 /// The number of categories that a buyer names.
 pub const PREFERRED_CATEGORIES_MAX: usize = 8;

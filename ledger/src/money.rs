@@ -1,6 +1,6 @@
 //! Money: whole minor units of one ISO 4217 currency. Never a float.
 //!
-//! People type a [`Decimal`]. It becomes an amount only with a currency, which refuses more decimals than it has.
+//! People type a [`Decimal`]. It becomes an amount only with a currency, which rejects more decimals than it has.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -179,7 +179,7 @@ impl Decimal {
 impl FromStr for Decimal {
     type Err = MoneyError;
 
-    /// Parses digits with at most one point and eight decimals. Signs, exponents and grouping are refused.
+    /// Parses digits with at most one point and eight decimals. Signs, exponents and grouping are rejected.
     fn from_str(text: &str) -> Result<Decimal, MoneyError> {
         let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
         let all_digits = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());

@@ -16,7 +16,7 @@ pub type Settled = Result<Reply, Refusal>;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
     pub settled: Settled,
-    /// The log index of the decision. A replayed answer has that of an earlier entry.
+    /// The log index of the decision. A replayed outcome has that of an earlier entry.
     pub decided_at: u64,
     /// Whether the outcome was recorded for an earlier request with the same key.
     pub replayed: bool,
@@ -373,11 +373,11 @@ pub enum Refusal {
     TicketNotWithdrawn {
         ticket: TicketId,
     },
-    /// The buyer has asked for the money already, and has no answer yet.
+    /// The buyer has asked for the money already, and has no decision yet.
     RefundAsked,
-    /// An operator has refused the buyer's request before.
+    /// An operator has rejected the buyer's request before.
     RefundRefused,
-    /// There is no request for the money of the order that waits for an answer.
+    /// There is no request for the money of the order that waits for a decision.
     RefundNotAsked,
     /// A holder was admitted with this ticket before.
     AlreadyAdmitted {

@@ -30,12 +30,12 @@ macro_rules! bugs {
 bugs! {
     /// The log's writer acknowledges writes before they are synced.
     AcknowledgeBeforeSync = "acknowledge-before-sync",
-    /// A vote is answered, but not stored.
+    /// A vote is granted, but not stored.
     ForgetVote = "forget-vote",
-    /// A leader that has removed a node continues to count an answer in its place. An append counts as acknowledged
-    /// even if a voter does not answer.
+    /// A leader that has removed a node continues to count a response in its place. An append counts as acknowledged
+    /// even if a voter does not respond.
     CountRemovedNode = "count-removed-node",
-    /// A newcomer gets the node id of the last removed node.
+    /// A joining node gets the node id of the last removed node.
     ReuseNodeId = "reuse-node-id",
     /// A snapshot counts as made before it is synced, and before the copied state is. The log is purged below it.
     SnapshotUnsynced = "snapshot-unsynced",
@@ -46,9 +46,9 @@ bugs! {
     OldSnapshotLabel = "old-snapshot-label",
     /// The records of idempotency keys are not part of an installed snapshot.
     DropKeysAtSnapshot = "drop-keys-at-snapshot",
-    /// The leader answers reads without asking a quorum whether it still leads.
+    /// The leader serves reads without asking a quorum whether it still leads.
     ReadWithoutQuorum = "read-without-quorum",
-    /// A follower answers reads from its applied state, however old.
+    /// A follower serves reads from its applied state, however old.
     ReadFromFollower = "read-from-follower",
     /// A proposal whose outcome is unknown is proposed again.
     RetryBlindly = "retry-blindly",
@@ -74,7 +74,7 @@ bugs! {
     ForgetVoid = "forget-void",
     /// A ticket is admitted again, though it was admitted before.
     AdmitTwice = "admit-twice",
-    /// A refused request for a refund is forgotten, so its buyer can ask again.
+    /// A rejected request for a refund is forgotten, so its buyer can ask again.
     AskAgain = "ask-again",
     /// Idempotency keys are ignored.
     IgnoreKeys = "ignore-keys",
@@ -92,7 +92,7 @@ bugs! {
     PublishBeforeCommit = "publish-before-commit",
     /// A consumer acknowledges an event before it has handled it.
     AckBeforeHandled = "ack-before-handled",
-    /// The answer to a write comes from a second question to the leader. During an election it is 503 `no_leader`,
+    /// The response to a write comes from a second request to the leader. During an election it is 503 `no_leader`,
     /// though the write was applied.
     AskAfterWrite = "ask-after-write",
     /// Rows are written in the newest form that the node's build knows, not in the form of the cluster's version.

@@ -29,7 +29,7 @@ pub struct State<S> {
     pub(crate) job_cursors: std::collections::BTreeMap<crate::id::JobId, Vec<u8>>,
 }
 
-/// The earliest times at which something expires. They are kept beside the store, so that an entry reads nothing if
+/// The earliest times at which something expires. They are kept in memory, so that an entry reads nothing if
 /// nothing is due. They may be too early, because the first row can have ended in another way. So they are read again
 /// when ledger time reaches them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -82,7 +82,7 @@ impl<S: Read> State<S> {
         Ok(state)
     }
 
-    /// Reads the values beside the store again, after its owner has restored the store to its content before a failed
+    /// Reads the in-memory values again, after its owner has restored the store to its content before a failed
     /// entry.
     pub fn reload(&mut self) -> Result<(), StoreError> {
         let stored: Option<Meta> = self.row(Table::Meta, &[])?;
@@ -98,7 +98,7 @@ impl<S: Read> State<S> {
         &self.store
     }
 
-    /// Returns the store, for its owner's data beside the rows. A change of a row here breaks the state hash.
+    /// Returns the store, for its owner's data other than the rows. A change of a row here breaks the state hash.
     pub fn store_mut(&mut self) -> &mut S {
         &mut self.store
     }
@@ -113,7 +113,7 @@ impl<S: Read> State<S> {
         self.fronts.deadline_ms.into_iter().chain(self.fronts.offer_ms).min()
     }
 
-    /// Returns whether a `Tick` at the present ledger time would reclaim or drop something.
+    /// Returns whether a `Tick` at the current ledger time would reclaim or drop something.
     pub fn has_due(&self) -> bool {
         self.lock_is_due()
             || self.line_is_closing()

@@ -11,8 +11,8 @@ use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
 use crate::outcome::{Field, Refusal};
 use crate::version::{Feature, Version};
 
-/// Checks that a title is not empty or too long. Since version 2 of the cluster its letters are counted, and invisible
-/// characters are refused.
+/// Checks that a title is not empty or too long. Since version 2 of the cluster its characters are counted, and invisible
+/// characters are rejected.
 pub(crate) fn check_title(title: &str, version: Version) -> Result<(), Refusal> {
     let fits = match !Feature::TextInCharacters.enabled(version) {
         true => title.len() <= TITLE_BYTES_MAX,
@@ -21,7 +21,7 @@ pub(crate) fn check_title(title: &str, version: Version) -> Result<(), Refusal> 
     (fits && !title.trim().is_empty()).then_some(()).ok_or(Refusal::Invalid { field: Field::Title })
 }
 
-/// Checks that a seller's own id of a ticket is not empty or too long. Since version 4 of the cluster its letters are
+/// Checks that a seller's own id of a ticket is not empty or too long. Since version 4 of the cluster its characters are
 /// counted.
 pub(crate) fn check_external_id(id: &str, version: Version) -> Result<(), Refusal> {
     let fits = match !Feature::ExternalIdInCharacters.enabled(version) {
@@ -31,7 +31,7 @@ pub(crate) fn check_external_id(id: &str, version: Version) -> Result<(), Refusa
     (fits && !id.is_empty()).then_some(()).ok_or(Refusal::Invalid { field: Field::ExternalId })
 }
 
-/// Returns whether a text has at most `letters_max` letters, and nothing that hides or reverses text. Control
+/// Returns whether a text has at most `letters_max` characters, and nothing that hides or reverses text. Control
 /// characters do that, and marks that override the direction of writing.
 pub(crate) fn is_text(text: &str, letters_max: usize) -> bool {
     let hides = |c: char| c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
@@ -78,7 +78,7 @@ pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
     }
 }
 
-/// Refuses a seller's change of a listing, which belongs to its reseller, and of a resold ticket, which has no seat.
+/// Rejects a seller's change of a listing, which belongs to its reseller, and of a resold ticket, which has no seat.
 pub(crate) fn check_in_stock(id: TicketId, ticket: &Ticket) -> Result<(), Refusal> {
     match ticket.is_resold() {
         true => Err(Refusal::of_ticket(id, crate::outcome::Obstacle::Resold)),
@@ -87,7 +87,7 @@ pub(crate) fn check_in_stock(id: TicketId, ticket: &Ticket) -> Result<(), Refusa
     }
 }
 
-/// Refuses a ticket of an organised show, whose show and category decide about it.
+/// Rejects a ticket of an organised show, whose show and category decide about it.
 pub(crate) fn check_loose(id: TicketId, ticket: &Ticket) -> Result<(), Refusal> {
     match ticket.show.filter(|_| ticket.allocation.is_some()) {
         Some(show) => Err(Refusal::ManagedByShow { ticket: id, show }),

@@ -15,7 +15,7 @@ pub enum Seen {
     Price(Decimal),
     /// This price or a lower one.
     PriceMax(Decimal),
-    /// The ticket at this version. The order is refused only if the *price* has changed since.
+    /// The ticket at this version. The order is rejected only if the *price* has changed since.
     Version(u64),
 }
 

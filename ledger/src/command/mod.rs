@@ -89,19 +89,19 @@ pub enum Command {
     ChangePassword {
         password_hash: String,
     },
-    /// Requests a mail for a user who has lost their password. Actor: anybody.
+    /// Requests an email for a user who has lost their password. Actor: anybody.
     RequestReset {
         user: UserId,
     },
-    /// Sets a new password with a mailed link, which the proposer has checked. Ends all sessions. Actor: anybody.
+    /// Sets a new password with an emailed link, which the proposer has checked. Ends all sessions. Actor: anybody.
     ResetPassword {
         user: UserId,
         request: RequestId,
         password_hash: String,
     },
-    /// Requests a mail that verifies the address. Actor: the user.
+    /// Requests an email that verifies the address. Actor: the user.
     RequestVerification,
-    /// Verifies the address with a mailed link, which the proposer has checked. Actor: anybody.
+    /// Verifies the address with an emailed link, which the proposer has checked. Actor: anybody.
     VerifyEmail {
         user: UserId,
         request: RequestId,
@@ -136,7 +136,7 @@ pub enum Command {
     /// Creates up to [`BULK_TICKETS_MAX`](crate::limits::BULK_TICKETS_MAX) tickets, each with its own outcome. Actor: a
     /// seller.
     CreateTickets(Vec<NewTicket>),
-    /// Changes a ticket. Refused if `version` is given and the ticket has another one. `None` as `details` leaves them
+    /// Changes a ticket. Rejected if `version` is given and the ticket has another one. `None` as `details` leaves them
     /// unchanged. Actor: the ticket's seller.
     EditTicket {
         ticket: TicketId,
@@ -161,7 +161,7 @@ pub enum Command {
     PlaceOrder {
         tickets: Vec<Wanted>,
     },
-    /// Cancels an order. Refused if `version` is given and the order has another one. Actor: the order's user.
+    /// Cancels an order. Rejected if `version` is given and the order has another one. Actor: the order's user.
     CancelOrder {
         order: OrderId,
         version: Option<u64>,
@@ -245,7 +245,7 @@ pub enum Command {
     RevokeServiceKey {
         key_id: String,
     },
-    /// Registers an address for events, or changes one. `None` as `secret` keeps the present one. Without types, it
+    /// Registers an address for events, or changes one. `None` as `secret` keeps the current one. Without types, it
     /// receives all events.
     PutWebhook {
         webhook: Option<WebhookId>,
@@ -313,7 +313,7 @@ pub enum Command {
     /// Like `CreateTickets`, with time zones. Actor: a seller.
     ListTickets(Vec<(NewTicket, Timing)>),
     /// Changes the given fields. The price changes only while the ticket is free. The other fields may be corrected
-    /// while a buyer has it. Refused if `version` is given and the ticket has another one. Actor: the ticket's seller.
+    /// while a buyer has it. Rejected if `version` is given and the ticket has another one. Actor: the ticket's seller.
     ReviseTicket {
         ticket: TicketId,
         title: Option<String>,
@@ -327,7 +327,7 @@ pub enum Command {
         ticket: TicketId,
         price: Option<Decimal>,
     },
-    /// Records that the provider has accepted the refund, and the money is on its way. Actor: payments or the system,
+    /// Records that the provider has accepted the refund, but the money has not arrived. Actor: payments or the system,
     /// as for the commands up to `RecordFault`.
     RecordRefundPending {
         payment: PaymentId,
@@ -393,7 +393,7 @@ pub enum Command {
         order: OrderId,
         reason: String,
     },
-    /// Refuses the buyer's request. Actor: operator-admin or the system.
+    /// Rejects the buyer's request. Actor: operator-admin or the system.
     RefuseRefund {
         order: OrderId,
         reason: String,
@@ -435,7 +435,7 @@ pub enum Command {
         currency: Currency,
     },
     /// Replaces the details of a show. A new name, venue or start moves a published show, and its buyers are told.
-    /// Refused if `version` is given and the show has another one. Replies `Show`, or `ShowJob` after a move. Actor:
+    /// Rejected if `version` is given and the show has another one. Replies `Show`, or `ShowJob` after a move. Actor:
     /// the organiser.
     ReviseShow {
         show: ShowId,
@@ -495,7 +495,7 @@ pub enum Command {
     /// address. Replies `SignedIn`. Actor: anybody.
     ResumeGuest {
         user: UserId,
-        /// The address to which the link was sent. Refused if the guest has another one by now.
+        /// The address to which the link was sent. Rejected if the guest has another one by now.
         email: String,
         agent: String,
     },
@@ -557,7 +557,7 @@ pub enum Command {
         tickets: Option<Vec<TicketId>>,
         reason: String,
     },
-    /// Grants or refuses a request. Replies `Order`. Actor: a seller of its tickets, operator-admin or the system.
+    /// Grants or rejects a request. Replies `Order`. Actor: a seller of its tickets, operator-admin or the system.
     AnswerRefundRequest {
         order: OrderId,
         grant: bool,
@@ -578,7 +578,7 @@ pub enum Command {
         /// One for each line of the order, in minor units. `None` for a line that the refund does not concern.
         amounts: Vec<Option<u64>>,
     },
-    /// Sets the sum of the refunds that were made at the provider. Refused if the payment has another version.
+    /// Sets the sum of the refunds that were made at the provider. Rejected if the payment has another version.
     RecordOutsideRefunds {
         payment: PaymentId,
         version: u64,

@@ -1,7 +1,7 @@
 //! `AddSeats`: adds segments to a show's seating plan, all or none. By its organiser. Since version 6 of the cluster.
 //!
 //! - Each seat becomes a ticket. Adjacency is the order of the seats in their segment, whatever their labels.
-//! - A seat that the show or the request already has is refused. A whole segment that the show already has is skipped,
+//! - A seat that the show or the request already has is rejected. A whole segment that the show already has is skipped,
 //!   so an import may be repeated or resumed.
 //!
 //! Story: "a party gets the best adjacent seats".

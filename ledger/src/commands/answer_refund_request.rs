@@ -1,7 +1,7 @@
-//! `AnswerRefundRequest`: grants or refuses a payer's request. By a seller for their own tickets, and by an operator or
+//! `AnswerRefundRequest`: grants or rejects a payer's request. By a seller for their own tickets, and by an operator or
 //! the cluster for all. Since version 6 of the cluster.
 //!
-//! The request is answered once every ticket in it is. It counts as refused if one of them was. A request from before
+//! The request is decided once every ticket in it is. It counts as rejected if one of them was. A request from before
 //! version 6 names no tickets, and is for operators alone.
 //!
 //! Story: "sellers answer requests for their own tickets".
@@ -20,7 +20,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
     let request = entry.state.refund_request(order.user, id)?;
     let named = || request.iter().flat_map(|request| &request.tickets);
-    // An operator who sells tickets of the order answers as their seller.
+    // An operator who sells tickets of the order decides as their seller.
     let seller = user.filter(|user| named().any(|it| it.seller == *user));
     if seller.is_none() && caller.operator().is_err() {
         return Err(Refusal::NotOwner.into());

@@ -1,7 +1,7 @@
 //! `AskRefund`: asks for the money of a complete order. By its buyer. Since version 3 of the cluster.
 //!
-//! An operator answers: by a refund, or by a refusal. After a refusal the buyer cannot ask again. If a granted refund
-//! did not arrive, they can. Nobody can ask for money that is on its way back, or that their bank has returned after a
+//! An operator decides: by a refund, or by a refusal. After a refusal the buyer cannot ask again. If a granted refund
+//! did not arrive, they can. Nobody can ask for money that is being refunded, or that their bank has returned after a
 //! dispute.
 //!
 //! Since version 6, it is an `AskTicketRefund` for all tickets if the order has refunds of single tickets, or a ticket

@@ -2,7 +2,7 @@
 //! payer, for tickets that they still hold. Since version 6 of the cluster.
 //!
 //! An unused ticket is refunded at once if a change of its show, date or seat entitles the payer. For the others, each
-//! ticket's seller or an operator answers. They cannot be asked for after their show's deadline for refunds.
+//! ticket's seller or an operator decides. They cannot be asked for after their show's deadline for refunds.
 //!
 //! An order has one open request at a time. After a refusal, the payer cannot ask for that ticket again, unless a
 //! change entitles them.
@@ -61,7 +61,7 @@ pub(super) fn run<S: Write>(
     Ok(Reply::Order { order: id, version: entry.order_required(id)?.version })
 }
 
-/// Returns the tickets that were refused in earlier requests. Rejects a new request while the last one is open.
+/// Returns the tickets that were rejected in earlier requests. Rejects a new request while the last one is open.
 fn refused_before(before: Option<&RefundRequest>) -> Result<Vec<RequestedTicket>, Refusal> {
     let Some(before) = before else { return Ok(Vec::new()) };
     match before.answer {

@@ -4,7 +4,7 @@
 //!   not cost the buyer the seat.
 //! - An order has one payment at a time. A repeated command returns the payment that has begun or is complete.
 //! - After a decline, another attempt may follow while the lock lives, as often as the policy allows.
-//! - A guest needs an address. If the show, date or seat of a ticket has changed, the payment is refused once.
+//! - A guest needs an address. If the show, date or seat of a ticket has changed, the payment is rejected once.
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "two tabs".
 

@@ -1,6 +1,6 @@
 //! `ChangeEmail`: changes the address of an account. By its user.
 //!
-//! The address must be plausible and unused. It is not verified yet, and links that were mailed to the old one no
+//! The address must be plausible and unused. It is not verified yet, and links that were emailed to the old one no
 //! longer count. If only the case of letters changes, the address stays verified and the links stay valid.
 //!
 //! Story: "a changed address is not verified".

@@ -1,7 +1,7 @@
 //! `ChangePassword`: changes the password. By a signed-in user, whose old password the proposer has checked.
 //!
 //! The epoch rises and the user's other sessions end. The calling session continues under the new epoch. Password links
-//! that were mailed before no longer count.
+//! that were emailed before no longer count.
 //!
 //! Story: "a changed password ends the other sessions".
 

@@ -1,6 +1,6 @@
 //! `ConfirmOrder`: completes an order whose total is 0, without a payment. By its buyer. Since version 6 of the cluster.
 //!
-//! As before a payment, a guest needs an address, and changed tickets are refused once. A repeated command changes
+//! As before a payment, a guest needs an address, and changed tickets are rejected once. A repeated command changes
 //! nothing.
 //!
 //! Story: "free tickets need no payment".

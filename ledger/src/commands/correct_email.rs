@@ -1,4 +1,4 @@
-//! `CorrectEmail`: corrects the address of a user who mistyped it and gets no mail. By an operator or the cluster.
+//! `CorrectEmail`: corrects the address of a user who mistyped it and gets no email. By an operator or the cluster.
 //! Since version 2 of the cluster.
 //!
 //! The rules are those of a change by the user: see `change_email.rs`.

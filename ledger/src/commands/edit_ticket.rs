@@ -2,7 +2,7 @@
 //!
 //! - A locked or sold ticket cannot be edited, because the buyer must get the ticket that they saw. Like the original
 //!   application, this is checked before the owner.
-//! - The currency stays. The command is refused if `version` is given and the ticket has another one.
+//! - The currency stays. The command is rejected if `version` is given and the ticket has another one.
 //! - Every edit is a change, even with the same values, because clients rely on the version.
 //!
 //! Stories: "price raised between page and purchase", "edit while locked is refused".

@@ -1,7 +1,7 @@
 //! `JoinLine`: adds a buyer to the end of the line for a ticket that another user holds.
 //!
 //! - A repeated command returns the buyer's present place.
-//! - Refused if the ticket is free, or can never be sold to this buyer. Such a ticket is their own, sold, withdrawn or
+//! - Rejected if the ticket is free, or can never be sold to this buyer. Such a ticket is their own, sold, withdrawn or
 //!   about to be, past its end of sale, or of a banned seller.
 //! - The number of places is bounded for each ticket and each user.
 //!

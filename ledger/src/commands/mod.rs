@@ -1,4 +1,4 @@
-//! The rules of the commands: one command, one file. The files of this folder read like the manual.
+//! The rules of the commands: one command, one file. The files of this directory read like the manual.
 //!
 //! Every `run` checks first and writes afterwards, so that a refusal changes nothing. The order of the checks is the
 //! one that clients of the original application see. The caller's rights come first, then the form of the request, the

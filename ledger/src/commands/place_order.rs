@@ -5,7 +5,7 @@
 //! - The price must be the one that the buyer saw. Otherwise the refusal contains the new price. The lock freezes the
 //!   price.
 //! - The policy limits tickets per order and live locks per user. It applies a cool-down after expired locks, and
-//!   refuses new locks while the outbox is full.
+//!   rejects new locks while the outbox is full.
 //! - A seat of an organised show takes its category's price, standard or named. The show must be on sale, and its
 //!   limit for each buyer applies. Standing tickets cannot be named.
 //!

@@ -1,6 +1,6 @@
 //! `PublishShow`: lists a show, and opens its sale. By its organiser. Since version 6 of the cluster.
 //!
-//! Refused if another show with the same name, venue and start is published, or has loose tickets on sale, locked or
+//! Rejected if another show with the same name, venue and start is published, or has loose tickets on sale, locked or
 //! sold: a seat could then be sold in both. A repeated command changes nothing.
 //!
 //! Story: "a show is drafted and published".

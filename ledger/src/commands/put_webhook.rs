@@ -1,7 +1,7 @@
 //! `PutWebhook`: registers an address for events, or changes one. By an operator or the cluster.
 //!
 //! - The URL must be one of `http` or `https`. The sender checks its destination when it sends.
-//! - A new webhook needs a secret. A change may keep the present one, so that a page does not have to show it.
+//! - A new webhook needs a secret. A change may keep the current one, so that a page does not have to show it.
 //!
 //! Stories: "webhooks are registered changed and removed", "a webhook is disabled and enabled again".
 

@@ -6,7 +6,7 @@
 //!   limit for each buyer apply.
 //! - Neither happens if the show, date or seat of a ticket has changed since the payment began.
 //! - Otherwise another buyer was faster, or something has changed, and a void is requested.
-//! - The result of an older grant of the lock is refused, and a void is requested. This is the only refusal that writes
+//! - The result of an older grant of the lock is rejected, and a void is requested. This is the only refusal that writes
 //!   something, because the provider must release the money.
 //!
 //! A repeated command changes nothing.

@@ -1,6 +1,6 @@
 //! `RecordCaptured`: records that the money has moved. Only a complete order requests a capture.
 //!
-//! It also ends a failed capture that an operator had tried again.
+//! It also ends a failed capture that an operator had retried.
 //!
 //! Story: "pay and complete".
 

@@ -1,4 +1,4 @@
-//! `RecordRefundPending`: records that the provider has accepted the refund, and the money is on its way. Since version
+//! `RecordRefundPending`: records that the provider has accepted the refund, but the money has not arrived. Since version
 //! 2 of the cluster.
 //!
 //! The payment stays open: the payments service checks again until the money has arrived or was returned.

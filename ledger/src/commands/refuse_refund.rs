@@ -1,4 +1,4 @@
-//! `RefuseRefund`: refuses a buyer's request for a refund. By an operator or the cluster. Since version 3 of the
+//! `RefuseRefund`: rejects a buyer's request for a refund. By an operator or the cluster. Since version 3 of the
 //! cluster.
 //!
 //! The buyer reads the reason. An operator grants a request by `RequestRefund`, also after a refusal.

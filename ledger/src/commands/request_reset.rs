@@ -1,6 +1,6 @@
-//! `RequestReset`: requests a mail for a user who has lost their password. By anybody.
+//! `RequestReset`: requests an email for a user who has lost their password. By anybody.
 //!
-//! The caller has proved nothing but the knowledge of an address, so this only requests a mail. A few requests may be
+//! The caller has proved nothing but the knowledge of an address, so this only requests an email. A few requests may be
 //! open at a time.
 //!
 //! Story: "a lost password is reset by mail".

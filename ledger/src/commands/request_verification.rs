@@ -1,4 +1,4 @@
-//! `RequestVerification`: requests a mail that verifies the address. By its user. A few requests may be open at a time.
+//! `RequestVerification`: requests an email that verifies the address. By its user. A few requests may be open at a time.
 //!
 //! Story: "a changed address is not verified".
 

@@ -1,7 +1,7 @@
-//! `ResetPassword`: sets a new password with a mailed link, which the proposer has checked. By anybody.
+//! `ResetPassword`: sets a new password with an emailed link, which the proposer has checked. By anybody.
 //!
 //! The epoch rises, all sessions end, and so do all open requests for a new password. The address is verified, because
-//! the mail has arrived. Since version 6, API keys end too, because whoever had the account may have made some.
+//! the email has arrived. Since version 6, API keys end too, because whoever had the account may have made some.
 //!
 //! Story: "a lost password is reset by mail".
 

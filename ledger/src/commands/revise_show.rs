@@ -1,10 +1,10 @@
 //! `ReviseShow` and `MoveShow`: replace the details of a show. By its organiser. Since version 6 of the cluster.
 //!
 //! - Tickets read name, venue and times from their show, so the change is one write.
-//! - A new name, venue or start moves a published show. Live orders are refused once with the change, and a job tells
+//! - A new name, venue or start moves a published show. Live orders are rejected once with the change, and a job tells
 //!   each payer and holder. Codes stay valid.
 //! - Until the move's deadline, earlier payers are refunded on request. `MoveShow` may name that deadline and add a
-//!   message, and is refused unless it moves the show. A later move never shortens the deadline.
+//!   message, and is rejected unless it moves the show. A later move never shortens the deadline.
 //! - Doors and an end of the sale that were before the start stay before it, unless they are changed too.
 //! - A lower limit for each buyer takes nothing from those who have more.
 //!

@@ -5,7 +5,7 @@
 //! - Since version 6, the new seat must be free, and nobody pays before they have seen the change: see
 //!   `entry/ticket_changes.rs`.
 //! - The price changes only while the ticket is free, and the currency never.
-//! - The command is refused if `version` is given and the ticket has another one.
+//! - The command is rejected if `version` is given and the ticket has another one.
 //!
 //! Story: "a sold ticket is corrected and its owner is told".
 

@@ -1,4 +1,4 @@
-//! `VerifyEmail`: verifies an address with a mailed link, which the proposer has checked. By anybody. All open
+//! `VerifyEmail`: verifies an address with an emailed link, which the proposer has checked. By anybody. All open
 //! verifications end.
 //!
 //! Story: "a changed address is not verified".

@@ -1,4 +1,4 @@
-//! Accounts: users, their personal data, sessions, and requested mails.
+//! Accounts: users, their personal data, sessions, and requested emails.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,10 +28,10 @@ pub struct User {
     pub roles: Roles,
     pub banned: bool,
     pub erased: bool,
-    /// Whether a mail to the present address has arrived.
+    /// Whether an email to the current address has arrived.
     pub verified: bool,
     /// Raised by a ban, a change of roles or password, and an erasure. Authentications under an older epoch are
-    /// refused.
+    /// rejected.
     pub epoch: u32,
     pub created_ms: u64,
     /// The number of tickets that this user's live locks hold.
@@ -132,7 +132,7 @@ pub struct Session {
     pub agent: String,
 }
 
-/// The purpose of a mailed link.
+/// The purpose of an emailed link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Purpose {
     /// To set a new password, for a user who has lost theirs.
@@ -141,7 +141,7 @@ pub enum Purpose {
     Verify,
 }
 
-/// A requested mail. A node signs its link, which the ledger does not store.
+/// A requested email. A node signs its link, which the ledger does not store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
     pub purpose: Purpose,

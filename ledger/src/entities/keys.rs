@@ -74,7 +74,7 @@ impl std::fmt::Debug for PreviousSecret {
 }
 
 impl Webhook {
-    /// Returns the secrets that sign a message at this time, the present one first.
+    /// Returns the secrets that sign a message at this time, the current one first.
     pub fn secrets(&self, now_ms: u64) -> impl Iterator<Item = &str> {
         let previous = self.previous.as_ref().filter(|previous| now_ms < previous.until_ms);
         std::iter::once(self.secret.as_str()).chain(previous.map(|previous| previous.secret.as_str()))

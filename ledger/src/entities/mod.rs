@@ -66,7 +66,7 @@ pub use transfer::{Custody, Offer, OfferEnd, Transfer, TransferStatus};
 /// The result of the first command with an idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IdempotencyRecord {
-    /// The hash of the command. The same key with another command is refused.
+    /// The hash of the command. The same key with another command is rejected.
     pub request_hash: u128,
     pub settled: Settled,
     /// The index of the entry that decided.

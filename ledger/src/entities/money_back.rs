@@ -8,7 +8,7 @@ use crate::id::{TicketId, UserId};
 /// The status of a requested refund that is not complete.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refund {
-    /// The provider has accepted it, and the money is on its way.
+    /// The provider has accepted it, but the money has not arrived.
     Pending,
     /// The money did not arrive. An operator may request the refund again.
     Failed {
@@ -33,12 +33,12 @@ pub struct RefundRequest {
     /// The buyer's words, which may be empty. Erased with their personal data.
     pub reason: String,
     pub asked_ms: u64,
-    /// `None` until every ticket in the request has an answer.
+    /// `None` until every ticket in the request has a decision.
     pub answer: Option<RefundAnswer>,
     /// Since version 6 of the cluster, like the field below. A request without tickets is for the whole order.
     #[serde(skip)]
     pub tickets: Vec<RequestedTicket>,
-    /// The words of those who have refused tickets so far. Erased with the buyer's personal data.
+    /// The words of those who have rejected tickets so far. Erased with the buyer's personal data.
     #[serde(skip)]
     pub refusal: String,
 }
@@ -49,7 +49,7 @@ impl RefundRequest {
         RefundRequest { reason, asked_ms, answer: None, tickets: Vec::new(), refusal: String::new() }
     }
 
-    /// Derives the answer from those for the tickets.
+    /// Derives the decision from those for the tickets.
     pub(crate) fn conclude(&mut self, answered_ms: u64) {
         let has = |answer| self.tickets.iter().any(|it| it.answer == answer);
         self.answer = match (has(TicketAnswer::Open), has(TicketAnswer::Refused)) {
@@ -68,13 +68,13 @@ pub struct RequestedTicket {
     pub answer: TicketAnswer,
 }
 
-/// The answer for one ticket.
+/// The decision about one ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TicketAnswer {
     Open,
     Granted,
     Refused,
-    /// It was refused in an earlier request, and is not part of this one.
+    /// It was rejected in an earlier request, and is not part of this one.
     RefusedEarlier,
 }
 
@@ -84,7 +84,7 @@ impl TicketAnswer {
     }
 }
 
-/// The answer to a buyer's request.
+/// The decision on a buyer's request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RefundAnswer {
     /// The refund was requested. The payment reports its progress.

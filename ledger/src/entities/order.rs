@@ -36,7 +36,7 @@ impl OrderStatus {
         matches!(self, OrderStatus::Created | OrderStatus::AwaitingPayment)
     }
 
-    /// Returns the refusal of a request that an order in this status does not allow. A live order refuses only while it
+    /// Returns the refusal of a request that an order in this status does not allow. A live order does so only while it
     /// waits for the bank.
     pub(crate) fn refusal(&self, order: OrderId) -> Refusal {
         match self {

@@ -119,7 +119,7 @@ impl Payment {
         }
     }
 
-    /// Returns whether the buyer has all the money back, or a refund is on its way to them. This says nothing about
+    /// Returns whether the buyer has all the money back, or a refund is pending. This says nothing about
     /// the tickets of an order that has refunds of version 6: see `State::is_being_refunded`.
     pub(crate) fn is_given_back(&self) -> bool {
         self.status == PaymentStatus::Refunded || self.next == Some(PaymentStep::Refund)

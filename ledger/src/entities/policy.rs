@@ -30,7 +30,7 @@ pub struct Policy {
     pub outbox_retention_ms: u64,
     /// The number of events that the stream does not have yet, at which an alert is raised.
     pub outbox_events_soft_max: u64,
-    /// The number of such events at which new locks are refused. Commands that end a lock are always accepted.
+    /// The number of such events at which new locks are rejected. Commands that end a lock are always accepted.
     pub outbox_events_hard_max: u64,
     /// How long a ticket is kept for the next buyer in line.
     pub offer_ttl_ms: u64,
@@ -38,7 +38,7 @@ pub struct Policy {
     pub line_places_per_user_max: u32,
     pub watchers_per_ticket_max: u32,
     pub watches_per_user_max: u32,
-    /// The lifetime of a mailed link, in milliseconds.
+    /// The lifetime of an emailed link, in milliseconds.
     pub request_ttl_ms: u64,
     /// The number of rows in the audit. Older ones are dropped.
     pub audit_rows_max: u64,

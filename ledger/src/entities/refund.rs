@@ -41,7 +41,7 @@ pub enum RefundStatus {
     Owed,
     /// It waits for the payments service.
     Requested,
-    /// The provider has accepted it, and the money is on its way.
+    /// The provider has accepted it, but the money has not arrived.
     Pending,
     /// The payer has the money. It can still fail, days later.
     Done,

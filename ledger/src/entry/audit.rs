@@ -130,7 +130,7 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         Command::RefundLines { order, .. } | Command::RetryRefund { order, .. } => {
             (AuditAction::RequestRefund, AuditSubject::Order(*order))
         }
-        // Sellers who answer for their own tickets do not act as operators.
+        // Sellers who decide about their own tickets do not act as operators.
         Command::AnswerRefundRequest { .. } if caller.operator().is_err() => return None,
         Command::AnswerRefundRequest { order, grant, .. } => {
             (if *grant { AuditAction::RequestRefund } else { AuditAction::RefuseRefund }, AuditSubject::Order(*order))

@@ -258,7 +258,7 @@ impl<S: Write> Entry<'_, S> {
         self.state.put(Table::Orders, id.as_bytes(), order)
     }
 
-    /// Changes an order by a request for its money, or by the answer. The caller writes the request.
+    /// Changes an order by a request for its money, or by the decision. The caller writes the request.
     pub fn update_order_asked(
         &mut self,
         id: OrderId,
@@ -411,7 +411,7 @@ impl<S: Write> Entry<'_, S> {
         self.emit(user_event(event_type, id, user))
     }
 
-    /// Changes a user by a request for a mail. The request counts as a change of the account, so that the mail's sender
+    /// Changes a user by a request for an email. The request counts as a change of the account, so that the email's sender
     /// sees it once and in order.
     pub fn update_user_asking(
         &mut self,

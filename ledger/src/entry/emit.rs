@@ -11,7 +11,7 @@ pub(crate) use crate::storage::event_row::Emitted;
 use crate::storage::store::{StoreError, Write};
 
 impl<S: Write> Entry<'_, S> {
-    /// Emits the event that the original application sends beside `order:cancelled`. It repeats the order's version,
+    /// Emits the event that the original application sends along with `order:cancelled`. It repeats the order's version,
     /// because it is no separate change.
     pub fn emit_expiration(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
         let body = EventBody::Expiration { order: id };

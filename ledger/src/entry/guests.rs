@@ -21,7 +21,7 @@ impl<S: Read> State<S> {
 }
 
 impl<S: Write> Entry<'_, S> {
-    /// Refuses a guest. Other users, and unknown ones, pass.
+    /// Rejects a guest. Other users, and unknown ones, pass.
     pub fn check_account(&mut self, id: UserId) -> Result<(), Stop> {
         match self.user(id)? {
             Some(User { guest: Some(_), .. }) => Err(Refusal::AccountRequired.into()),

@@ -1,12 +1,12 @@
-//! The answers to commands with an idempotency key. A repeated command gets the same answer from every node, also after
-//! a fail-over.
+//! The outcomes of commands with an idempotency key. A repeated command gets the same outcome from every node, also after
+//! a failover.
 //!
 //! A record is stored for `idempotency_ttl_ms` of ledger time. Above the global bound the sweep drops records earlier.
 //! But it keeps each of them for at least `lock_ttl_ms` and `payment_grace_ms` together. So a buyer can safely retry
 //! the order while its lock lives, also during the first payment.
 //!
 //! Refusals that do not depend on the request itself (not signed in, too many …, try later) are not recorded. The same
-//! key may be tried again.
+//! key may be retried.
 
 use crate::command::{Actor, IdempotencyKey, Submitted};
 use crate::entities::{IdempotencyRecord, SignedIn};
@@ -67,7 +67,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(used_up.then(|| self.refused(Refusal::TooManyIdempotencyKeys { max })))
     }
 
-    /// Replays the answer with which a session continued under a new epoch, such as that to a password change. The
+    /// Replays the outcome with which a session continued under a new epoch, such as that to a password change. The
     /// client never received it, and retries under the old epoch.
     pub fn remembered_of_older_epoch(&mut self, submitted: &Submitted) -> Result<Option<Outcome>, StoreError> {
         let (Actor::User(old), Some(key)) = (&submitted.actor, &submitted.idempotency) else { return Ok(None) };

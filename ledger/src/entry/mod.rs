@@ -1,4 +1,4 @@
-//! A log entry while it is applied: its callers and their rights, earlier answers, and new ids.
+//! A log entry while it is applied: its callers and their rights, earlier outcomes, and new ids.
 //!
 //! The caller's session was checked when the request arrived, but may be out of date. So the actor is checked against
 //! the state again: an earlier ban or sign-out counts. Then come the idempotency key and the command.
@@ -265,7 +265,7 @@ impl<'a, S: Write> Entry<'a, S> {
         }
     }
 
-    /// Checks that a user's account and session are valid, and that they signed in under the present epoch.
+    /// Checks that a user's account and session are valid, and that they signed in under the current epoch.
     pub fn check_signed_in(&mut self, signed_in: &SignedIn) -> Result<Caller, Stop> {
         let SignedIn { user: id, session, epoch } = *signed_in;
         self.reclaim_user(id)?;

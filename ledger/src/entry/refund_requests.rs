@@ -1,7 +1,7 @@
-//! Buyers' requests for a refund, and their answers. Since version 3 of the cluster.
+//! Buyers' requests for a refund, and their decisions. Since version 3 of the cluster.
 //!
-//! Each request and each answer is a change of the order. Before version 3 there are no requests, so refunds change
-//! nothing here. Since version 6 a request names tickets, and each of their sellers answers for their own.
+//! Each request and each decision is a change of the order. Before version 3 there are no requests, so refunds change
+//! nothing here. Since version 6 a request names tickets, and each of their sellers decides about their own.
 
 use std::collections::BTreeSet;
 
@@ -35,7 +35,7 @@ pub(crate) fn index_keys(id: OrderId, request: &RefundRequest) -> BTreeSet<(Tabl
 }
 
 impl<S: Write> Entry<'_, S> {
-    /// Writes a request, or one with its answer.
+    /// Writes a request, or one with its decision.
     pub fn put_refund_request(
         &mut self,
         id: OrderId,
@@ -82,7 +82,7 @@ impl<S: Write> Entry<'_, S> {
         if request != before && is_news { self.put_refund_request(id, order, &request) } else { Ok(()) }
     }
 
-    /// Refuses the open ones of these tickets, or a whole request that names none.
+    /// Rejects the open ones of these tickets, or a whole request that names none.
     pub fn refuse_requested_tickets(
         &mut self,
         id: OrderId,
@@ -128,13 +128,13 @@ impl<S: Write> Entry<'_, S> {
         self.state.remove(Table::RefundRequests, &keys::pair(order.user.0, id.0))
     }
 
-    /// Removes the order's request from the list of those without an answer, if it is there.
+    /// Removes the order's request from the list of those without a decision, if it is there.
     fn unlist_refund_request(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
         let Some(request) = self.state.refund_request(order.user, id)? else { return Ok(()) };
         index_keys(id, &request).into_iter().try_for_each(|(table, key)| self.state.unmark(table, &key))
     }
 
-    /// Erases the words in a user's requests and their answers. The requests remain, as the orders do.
+    /// Erases the words in a user's requests and their decisions. The requests remain, as the orders do.
     pub fn erase_refund_reasons(&mut self, user: UserId) -> Result<(), StoreError> {
         for key in self.state.keys(Table::RefundRequests, user.as_bytes(), REFUND_REQUESTS_PER_USER_MAX)? {
             let mut request: RefundRequest = self.state.row_required(Table::RefundRequests, &key)?;

@@ -1,7 +1,7 @@
-//! Requests for mailed links, which prove that a user reads their mail. Each user has a few for each purpose, and each
+//! Requests for emailed links, which prove that a user reads their email. Each user has a few for each purpose, and each
 //! expires.
 //!
-//! The ledger stores only the id, the purpose and the lifetime of a request. A node signs the mailed link, which names
+//! The ledger stores only the id, the purpose and the lifetime of a request. A node signs the emailed link, which names
 //! the request. The state, the log and the events contain nothing that could replace the link.
 
 use crate::entities::{Purpose, Request, User};

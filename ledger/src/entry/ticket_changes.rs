@@ -1,7 +1,7 @@
 //! Changes of a ticket's show, date or seat, and how its buyer learns of them. Since version 6 of the cluster.
 //!
 //! Nobody pays for something other than what they saw. An edit of a locked ticket is noted on its order, and a move
-//! on its show. The order's next payment is refused once with both descriptions, and a payment in flight is voided.
+//! on its show. The order's next payment is rejected once with both descriptions, and a payment in flight is voided.
 //! After a sale, the change entitles the buyer to a refund.
 
 use crate::entities::{Listing, Order, Show, Ticket, TicketChange, TicketDetails};
@@ -91,7 +91,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(self.unseen(id, order)?.0.is_empty() || at_work(Bug::PayAfterUnseenEdit))
     }
 
-    /// Refuses to complete an order once if its tickets have changed. The refusal shows the changes, so it writes.
+    /// Rejects the completion of an order once if its tickets have changed. The refusal shows the changes, so it writes.
     pub fn check_as_seen(&mut self, id: OrderId, order: &mut Order) -> Result<(), Stop> {
         let (changes, last_move) = self.unseen(id, order)?;
         if changes.is_empty() || at_work(Bug::PayAfterUnseenEdit) {

@@ -2,7 +2,7 @@
 //!
 //! Freed stock goes to the oldest party that it fits, as an order whose lock lasts `offer_ttl_ms`. The sweep serves a
 //! bounded number of parties in each entry, and nobody else can buy in the category while one fits. A party whose
-//! order would be refused loses its place.
+//! order would be rejected loses its place.
 
 use crate::entities::WaitingParty;
 use crate::entry::{Entry, settle};

@@ -9,7 +9,7 @@
 //! Once the ticket is sold or withdrawn, or its sale has ended, its line closes. Nobody gets an offer any more, and the
 //! sweep ends the places, a bounded number in each entry. A user's own command ends their place before that.
 //!
-//! The seller is not checked here. A banned seller's ticket is refused to the buyer with the offer, as to everybody.
+//! The seller is not checked here. A banned seller's ticket is rejected to the buyer with the offer, as to everybody.
 
 use crate::entities::{Holding, LeftReason, Place, PlaceStatus, Ticket};
 use crate::entry::Entry;

@@ -40,7 +40,7 @@ impl<S: Read> Scan<'_, S> {
         self.holds(in_the_past, || format!("event {} is from the future", event.seq));
         let (seq, entity, version) = (event.seq, event.entity, event.version);
         let before = self.last.insert(entity, version);
-        // The event beside `order:cancelled` comes from the original application, and repeats the order's version.
+        // The event that accompanies `order:cancelled` comes from the original application, and repeats the order's version.
         let repeats = event.event_type == EventType::ExpirationComplete;
         let expected = before.map(|before| if repeats { before } else { before + 1 });
         self.holds(expected.is_none_or(|expected| expected == version), || {

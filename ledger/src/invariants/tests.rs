@@ -1,5 +1,5 @@
-//! The scan finds each kind of damage. These tests change rows but keep the state hash right, so that the intended
-//! check has to find the damage.
+//! The scan finds each kind of corruption. These tests change rows but keep the state hash right, so that the intended
+//! check has to find the corruption.
 
 use super::*;
 use crate::entities::{

@@ -49,7 +49,7 @@ pub fn sessions_of_user<S: Read>(state: &State<S>, user: UserId) -> Result<Vec<(
     Ok(sessions)
 }
 
-/// Returns a user's request for a mail, unless it has ended.
+/// Returns a user's request for an email, unless it has ended.
 pub fn request<S: Read>(state: &State<S>, user: UserId, request: RequestId) -> Result<Option<Request>, StoreError> {
     let row: Option<Request> = state.row(Table::Requests, &keys::pair(user.0, request.0))?;
     Ok(row.filter(|row| state.meta().now_ms < row.expires_ms))

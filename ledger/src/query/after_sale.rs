@@ -16,7 +16,7 @@ pub fn refund_request<S: Read>(state: &State<S>, order: OrderId) -> Result<Optio
     }
 }
 
-/// Returns the requests without an answer, oldest first.
+/// Returns the requests without a decision, oldest first.
 pub fn refund_requests_open<S: Read>(
     state: &State<S>,
     after: Option<&Cursor>,

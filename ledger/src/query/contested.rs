@@ -1,7 +1,7 @@
 //! A look at an order before it is placed: whether somebody has the ticket already.
 //!
-//! When everybody wants the same ticket, nearly all orders are refused. Such a refusal changes nothing, so it needs no
-//! log entry. The answer is the one that `PlaceOrder` would give at the same state.
+//! When everybody wants the same ticket, nearly all orders are rejected. Such a refusal changes nothing, so it needs no
+//! log entry. The outcome is the one that `PlaceOrder` would give at the same state.
 
 use super::accounts::is_remembered;
 use super::orders::order;
@@ -43,7 +43,7 @@ pub fn refusal_of_order<S: Read>(
         Holding::Sold { .. } if key.is_none() => Refusal::TicketSold { ticket: id },
         _ => return Ok(None),
     };
-    // A repeated request gets its first answer, which the ledger has.
+    // A repeated request gets its first outcome, which the ledger has.
     let is_repeat = key.map_or(Ok(false), |key| is_remembered(state, buyer.user, key))?;
     let is_certain = !is_repeat && is_signed_in(state, buyer, now_ms)? && !at_work(Bug::CheckApartFromLock);
     Ok(is_certain.then_some(refusal))

@@ -27,7 +27,7 @@ pub fn orders_of_user<S: Read>(
     })
 }
 
-/// Returns the changes with which the next payment of a live order will be refused.
+/// Returns the changes with which the next payment of a live order will be rejected.
 pub fn unseen_changes<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<TicketChange>, StoreError> {
     let mut shows = Vec::new();
     for show in &order.shows {

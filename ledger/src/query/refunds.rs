@@ -1,4 +1,4 @@
-//! Queries about refunds of single tickets or of an amount, and about the requests that sellers answer.
+//! Queries about refunds of single tickets or of an amount, and about the requests that sellers decide.
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::entities::{Order, OrderRefund, RefundRequest, RefundSums};
@@ -44,7 +44,7 @@ pub fn refund_sums<S: Read>(state: &State<S>, show: ShowId) -> Result<Vec<(Curre
     state.keys(Table::RefundSums, show.as_bytes(), usize::MAX)?.iter().map(|key| row(key)).collect()
 }
 
-/// Returns the requests that wait for a seller's answer, oldest first.
+/// Returns the requests that wait for a seller's decision, oldest first.
 pub fn refund_requests_of_seller<S: Read>(
     state: &State<S>,
     seller: UserId,

@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 /// The first byte of every value whose form has not changed since the first [version](crate::version).
 pub const FORMAT_VERSION: u8 = 1;
 
-/// The longest value that [`decode`] accepts, in bytes. It bounds the memory that damaged or hostile input can
+/// The longest value that [`decode`] accepts, in bytes. It bounds the memory that corrupt or hostile input can
 /// allocate.
 pub const VALUE_BYTES_MAX: usize = 16 << 20;
 

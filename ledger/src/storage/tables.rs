@@ -69,7 +69,7 @@ tables! {
     NodeKeys = 20,
     /// user, order → `()`, for live locks. Since version 5, the first few are in the user's row instead.
     LocksByUser = 21,
-    /// user, request → [`Request`](crate::entities::Request): requested mails.
+    /// user, request → [`Request`](crate::entities::Request): requested emails.
     Requests = 22,
     /// end, user, request → `()`: requests in the order of their ends.
     RequestsByEnd = 23,
@@ -99,7 +99,7 @@ tables! {
     PaymentsTroubled = 35,
     /// user, order → [`RefundRequest`](crate::entities::RefundRequest).
     RefundRequests = 36,
-    /// time, order → `()`, for requests for a refund without an answer, oldest first.
+    /// time, order → `()`, for requests for a refund without a decision, oldest first.
     RefundRequestsOpen = 37,
     /// ticket → [`Admission`](crate::entities::Admission), for tickets whose holders were let in.
     Admissions = 38,
@@ -197,7 +197,7 @@ tables! {
     RefundQueue = 81,
     /// show, currency → [`RefundSums`](crate::entities::RefundSums).
     RefundSums = 82,
-    /// seller, time, order → `()`, for requests for a refund that wait for this seller's answer.
+    /// seller, time, order → `()`, for requests for a refund that wait for this seller's decision.
     RefundRequestsBySeller = 83,
     /// scope, seller, show, time, currency → [`Takings`](crate::entities::Takings). See `takings.rs`.
     Takings = 84,

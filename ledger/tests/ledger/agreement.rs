@@ -1,4 +1,4 @@
-//! Random walks, decided twice: by the ledger and by the [simple model](crate::model). Both must agree in every answer,
+//! Random walks, decided twice: by the ledger and by the [simple model](crate::model). Both must agree in every outcome,
 //! and in their content after every entry.
 
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};

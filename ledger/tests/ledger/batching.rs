@@ -73,7 +73,7 @@ fn run(policy: &Policy, steps: &[Step], commands_max: usize) -> (Vec<String>, BT
     (told, counters(state.meta()))
 }
 
-/// Walks with a sweep of at most `sweep_entries_max`, and returns every answer.
+/// Walks with a sweep of at most `sweep_entries_max`, and returns every outcome.
 fn answers(policy: &Policy, version: Version, steps: &[Step], sweep_entries_max: u32) -> Vec<Settled> {
     let policy = Policy { sweep_entries_max, ..policy.clone() };
     let mut state = State::open(MemoryStore::default()).expect("a store in memory");
@@ -91,7 +91,7 @@ fn answers(policy: &Policy, version: Version, steps: &[Step], sweep_entries_max:
 }
 
 proptest! {
-    /// A sweep only tidies up: however late it comes, the answers are the same. Waiting lines are left out here. There
+    /// A sweep only tidies up: however late it comes, the outcomes are the same. Waiting lines are left out here. There
     /// the sweep also gives a ticket to the next buyer, whose offer begins at that moment, so a late sweep does not
     /// shorten it.
     #[test]

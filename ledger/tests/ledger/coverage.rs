@@ -1,4 +1,4 @@
-//! Checks that the random walks of the other tests reach every possible answer and event. Walks that reach few of them
+//! Checks that the random walks of the other tests reach every possible outcome and event. Walks that reach few of them
 //! would prove little.
 
 use std::collections::BTreeMap;
@@ -14,7 +14,7 @@ use proptest::test_runner::TestRunner;
 
 use crate::walk::{Walker, policy, walk_at};
 
-/// The number of times that each answer was given and each event emitted.
+/// The number of times that each outcome occurred and each event emitted.
 type Met = BTreeMap<String, u32>;
 
 fn answer(command: &Command, outcome: &Outcome) -> String {

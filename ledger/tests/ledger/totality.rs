@@ -17,7 +17,7 @@ use crate::arbitrary::batch;
 use crate::hash_store::rows;
 use crate::walk::{NOON_MS, Walker, policy, walk};
 
-/// Walks a little in a cluster at `version`, so that there is a state to damage.
+/// Walks a little in a cluster at `version`, so that there is a state to corrupt.
 fn walked(version: Version, policy: &Policy, steps: &[crate::walk::Step]) -> State<MemoryStore> {
     let mut state = State::open(MemoryStore::default()).expect("a store in memory");
     let mut walker = Walker::new();
@@ -92,7 +92,7 @@ proptest! {
         }
     }
 
-    /// Damaged bytes that can still be decoded are commands like any other.
+    /// Corrupt bytes that can still be decoded are commands like any other.
     #[test]
     fn damaged_bytes_are_refused_or_applied(
         policy in policy(),
@@ -123,7 +123,7 @@ proptest! {
     }
 }
 
-/// If an entry has more commands than allowed, all are refused, and nothing is done.
+/// If an entry has more commands than allowed, all are rejected, and nothing is done.
 #[test]
 fn an_oversized_entry_is_refused_as_a_whole() {
     use holdfast_ledger::limits::ENTRY_COMMANDS_MAX;

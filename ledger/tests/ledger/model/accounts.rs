@@ -1,4 +1,4 @@
-//! The model of accounts, and of mailed links that prove an address.
+//! The model of accounts, and of emailed links that prove an address.
 
 use holdfast_ledger::command::Actor;
 use holdfast_ledger::entities::Purpose;
@@ -14,7 +14,7 @@ impl Model {
         self.users.values().any(|account| folded(account) == Some(email.to_lowercase()))
     }
 
-    /// Returns the account if it may get a mail, or answer one.
+    /// Returns the account if it may get an email, or use its link.
     fn reachable(&mut self, user: UserId) -> Result<&mut Account, Refusal> {
         match self.users.get_mut(&user) {
             Some(account) if account.banned && !account.erased => Err(Refusal::Banned),

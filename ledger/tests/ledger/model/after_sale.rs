@@ -190,7 +190,7 @@ impl Model {
         Ok(Reply::Order { order: id, version: order.version })
     }
 
-    /// Erases the words in a user's requests and their answers.
+    /// Erases the words in a user's requests and their decisions.
     pub(super) fn erase_reasons(&mut self, user: UserId) {
         for (order, request) in &mut self.refund_requests {
             if self.orders[order].user == user {

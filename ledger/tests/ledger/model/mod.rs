@@ -1,5 +1,5 @@
 //! A deliberately simple second ledger: maps and loops, without indexes, counters or encoding. It decides every command
-//! of a walk independently, by the same rules, and must agree with the real one in every answer.
+//! of a walk independently, by the same rules, and must agree with the real one in every outcome.
 //!
 //! One difference is on purpose: the model ends all due locks before each entry. The ledger ends those that a command
 //! can see, and sweeps the rest afterwards. If both agree, a sweep never changes a decision.
@@ -31,7 +31,7 @@ pub struct Account {
     /// The address, as the user wrote it. `None` after an erasure.
     pub email: Option<String>,
     pub verified: bool,
-    /// Requested mails, with the time when each expires.
+    /// Requested emails, with the time when each expires.
     pub requests: Vec<(RequestId, Purpose, u64)>,
     pub roles: Roles,
     pub banned: bool,
@@ -129,12 +129,12 @@ pub struct Model {
     pub admissions: BTreeMap<TicketId, Admission>,
     watches: BTreeSet<(UserId, TicketId)>,
     keys: BTreeMap<(UserId, String), StoredAnswer>,
-    /// The real ledger's answer to the current command. The model takes only the ids of new entities from it.
+    /// The real ledger's outcome of the current command. The model takes only the ids of new entities from it.
     said: Option<Reply>,
 }
 
 impl Model {
-    /// Returns the answers to `batch`, the entry at `index`. The ids of new entities come from `said`.
+    /// Returns the outcomes of `batch`, the entry at `index`. The ids of new entities come from `said`.
     pub fn apply(&mut self, index: u64, batch: &Batch, said: &[Outcome]) -> Vec<Outcome> {
         self.now_ms = self.now_ms.max(batch.time_ms);
         self.tickets.values_mut().for_each(|ticket| ticket.closing = false);
@@ -191,7 +191,7 @@ impl Model {
         fresh(settled)
     }
 
-    /// Returns the answer that moved the user's session to the present epoch, if they repeat that request under the old
+    /// Returns the outcome that moved the user's session to the current epoch, if they repeat that request under the old
     /// one.
     fn earlier_answer(&self, submitted: &Submitted) -> Option<Outcome> {
         let (Actor::User(old), Some(key)) = (&submitted.actor, &submitted.idempotency) else { return None };

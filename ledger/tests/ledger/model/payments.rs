@@ -1,4 +1,4 @@
-//! The model of payments: the bank's answers, and their effect on the order.
+//! The model of payments: the provider's results, and their effect on the order.
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{
@@ -50,7 +50,7 @@ impl Model {
         Ok(Reply::Payment { payment: payment_id, order: id })
     }
 
-    /// Refuses a payment once if titles have changed since the buyer saw them.
+    /// Rejects a payment once if titles have changed since the buyer saw them.
     fn show_changes(&mut self, id: OrderId) -> Result<(), Refusal> {
         let order = self.orders.get_mut(&id).expect("an order");
         if order.unseen.is_empty() {

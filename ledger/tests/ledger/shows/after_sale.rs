@@ -1,7 +1,7 @@
 //! Seeded walks that mix purchases, transfers, resales, refunds, admissions and cancellations.
 //!
-//! The full scan runs after every entry. Beside it the walk keeps every code that was ever valid, and checks that at
-//! most one of each seat is. At the end the provider answers all that is open, and the money must add up.
+//! The full scan runs after every entry. The walk also keeps every code that was ever valid, and checks that at
+//! most one of each seat is. At the end the provider settles all that is open, and the money must add up.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -43,7 +43,7 @@ fn brute_force(shop: &Shop, rows: &[Row], quantity: usize) -> Option<Vec<TicketI
     windows.into_iter().min().map(|(_, _, number, _, _, first)| rows[number].tickets[first..first + quantity].to_vec())
 }
 
-/// Asks for the best seats, and compares the answer with the brute-force search and with the read.
+/// Asks for the best seats, and compares the outcome with the brute-force search and with the read.
 fn place_best(shop: &mut Shop, buyer: &Actor, rows: &[Row], quantity: u32) -> Option<OrderId> {
     let (expected, party) = (brute_force(shop, rows, quantity as usize), shop.party(shop.seated, quantity));
     let Actor::User(signed_in) = buyer else { panic!("{buyer:?}") };
@@ -64,7 +64,7 @@ fn place_best(shop: &mut Shop, buyer: &Actor, rows: &[Row], quantity: u32) -> Op
     }
 }
 
-/// Returns the numbers of granted and of refused requests for the best seats.
+/// Returns the numbers of granted and of rejected requests for the best seats.
 fn run(plan: &[(usize, u32, Index)], steps: &[Step]) -> (u32, u32) {
     let mut shop = Shop::with_show(1_000, 0);
     let segment = |(row, (seats, rank, best)): (usize, &(usize, u32, Index))| {

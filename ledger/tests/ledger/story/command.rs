@@ -4,9 +4,9 @@
 //! |---|---|
 //! | `bob: signup [email=…]`, `bob: signin [user=…] [epoch=N]`, `bob: signout` | creates an account, opens another session (also under another name), ends it |
 //! | `bob: refresh`, `bob: revoke carol` | extends their session, ends the one called carol |
-//! | `bob: email bob@example.org`, `bob: password [hash=…]`, `bob: verify` | change an account, request a mail that verifies its address |
-//! | `nobody: forgot bob` | requests a mail for a lost password |
-//! | `nobody: reset bob r1 [hash=…]`, `nobody: verified bob r2` | use the mailed links |
+//! | `bob: email bob@example.org`, `bob: password [hash=…]`, `bob: verify` | change an account, request an email that verifies its address |
+//! | `nobody: forgot bob` | requests an email for a lost password |
+//! | `nobody: reset bob r1 [hash=…]`, `nobody: verified bob r2` | use the emailed links |
 //! | `bootstrap 7`, `bob: claim 7` | the token of the first operator, with one byte for its hash |
 //! | `ban bob`, `unban bob`, `erase bob`, `roles bob seller operator_admin`, `release o1` | commands of operators |
 //! | `operation remove\|removed\|not_removed\|token [node=2] [certificate=7]` | an operation on the cluster |
@@ -20,7 +20,7 @@
 //! | `bob: order t1 t2 [price=…] [max=…] [version=N]` | a lock; `price`, `max` and `version` are what the buyer saw of every ticket |
 //! | `bob: cancel o1 [version=N]`, `bob: extend o1` | changes of an order |
 //! | `bob: pay o1 [token=…]` | begins a payment |
-//! | `payments: intent p1 id=…`, `authorized p1 [fence=p2]`, `declined p1 [failure=…]` | the bank's answers; `fence` is that of another payment |
+//! | `payments: intent p1 id=…`, `authorized p1 [fence=p2]`, `declined p1 [failure=…]` | the provider's results; `fence` is that of another payment |
 //! | `payments: captured p1`, `capture_failed p1`, `voided p1`, `refunded p1`; `refund o1` | the end of a payment |
 //! | `alice: list "title" price=20.00 [venue=…] [starts="20:00:00"] [zone=Europe/Berlin] [sells_on=true]` | a ticket, since version 2 |
 //! | `alice: revise t1 [title=…] [price=…] [venue=…] [starts=…] [zone=…] [version=N]`, `alice: relist t1 [price=…]` | since version 2 |

@@ -1,4 +1,4 @@
-//! Formats the ledger's answers, events and rows for a story.
+//! Formats the ledger's outcomes, events and rows for a story.
 
 use std::fmt::Write as _;
 

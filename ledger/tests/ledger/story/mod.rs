@@ -1,4 +1,4 @@
-//! Runs stories: golden transcripts of commands to the ledger and its answers.
+//! Runs stories: golden transcripts of commands to the ledger and its outcomes.
 //!
 //! A story is a text file whose name is a sentence. Each line is a command, as a person would write it on paper. The
 //! ledger's decision and then its events are below the `---`. The prefix names the caller:
@@ -138,7 +138,7 @@ impl<S: Write> Story<S> {
         })
     }
 
-    /// Proposes `lines` as one entry, and returns the ledger's answers and events.
+    /// Proposes `lines` as one entry, and returns the ledger's outcomes and events.
     fn apply(&mut self, lines: Vec<(Line, Option<String>)>) -> Fallible<String> {
         let mut commands = Vec::with_capacity(lines.len());
         for (line, who) in &lines {

@@ -3,7 +3,7 @@
 //! | line | meaning |
 //! |---|---|
 //! | `refund_lines o1 [t1 t2] [amount=10]`, `retry_refund o1 f1` | an operator's refund |
-//! | `bob: ask_tickets o1 [t1 t2]`, `ann: grant_request o1`, `ann: refuse_request o1 [reason=…]` | a request, and its answer |
+//! | `bob: ask_tickets o1 [t1 t2]`, `ann: grant_request o1`, `ann: refuse_request o1 [reason=…]` | a request, and its decision |
 //! | `payments: result p1 f1 pending\|done\|failed\|key_used [attempt=N]` | the result of an attempt |
 //! | `payments: outside p1 500 [failure=…] [version=N]` | the sum of the refunds made at the provider |
 //! | `payments: lost_refund p1 "5000" "none" [number=N]` | a refund that a restore has lost, by line |

@@ -51,11 +51,11 @@ pub enum Ask {
         user: u8,
         does: Does,
     },
-    /// Requests a mail for a lost password.
+    /// Requests an email for a lost password.
     Forgot {
         user: u8,
     },
-    /// A mail has arrived. With `reset`, the user sets a new password.
+    /// An email has arrived. With `reset`, the user sets a new password.
     Mail {
         request: u8,
         reset: bool,
@@ -157,7 +157,7 @@ pub enum Ask {
         by: Option<u8>,
         order: u8,
     },
-    /// An operator refuses a buyer's request.
+    /// An operator rejects a buyer's request.
     RefuseRefund {
         order: u8,
     },
@@ -186,7 +186,7 @@ pub enum Does {
     Verify,
 }
 
-/// An answer of the bank about a payment.
+/// A result of the provider about a payment.
 #[derive(Debug, Clone, Copy)]
 pub enum Says {
     Intent(u8),
