@@ -36,6 +36,7 @@ mod folding;
 mod listing;
 mod meta;
 mod refund_book;
+mod room_refusal;
 mod sweep;
 mod takings;
 mod transfer_refusal;

@@ -191,3 +191,16 @@ pub const GUEST_RECEIVED_MAX: u32 = 100;
 pub const GUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The number of orders of one guest. Joining an account moves them in one entry.
 pub const GUEST_ORDERS_MAX: u32 = 50;
+/// How long a called rank can be exchanged for a pass while the room is not full, in milliseconds.
+pub const ROOM_TURN_MS: u64 = 10 * 60 * 1_000;
+/// The lifetime of a pass, in milliseconds.
+pub const ROOM_PASS_TTL_MS: u64 = 10 * 60 * 1_000;
+/// How far a room's passes may be ahead of its pace, in milliseconds.
+pub const ROOM_BURST_MS: u64 = 3_000;
+/// The number of spans in which a room counts its waiting tokens.
+pub const ROOM_SPANS_MAX: usize = 32;
+/// The number of expired passes that one advance stops counting.
+pub const ROOM_EXPIRIES_PER_ADVANCE_MAX: usize = 500;
+/// The passes per second of all rooms together, until an operator sets another ceiling, and the highest ceiling.
+pub const ROOM_CEILING_DEFAULT: u32 = 1_000;
+pub const ROOM_CEILING_MAX: u32 = 100_000;

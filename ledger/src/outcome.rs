@@ -7,6 +7,7 @@ use crate::id::{
 };
 use crate::listing::TicketChange;
 use crate::money::Currency;
+pub use crate::room_refusal::RoomRefusal;
 pub use crate::transfer_refusal::{Obstacle, TransferRefusal};
 
 /// The decision about a command.
@@ -511,6 +512,7 @@ pub enum Refusal {
     },
     /// Tickets and sales from before version 6 are still being assigned to their shows.
     ShowsNotReady,
+    Room(RoomRefusal),
 }
 
 impl Refusal {
@@ -640,6 +642,7 @@ impl Refusal {
             GuestHasOrder { .. } => "guest_has_order",
             Transfer(refusal) => refusal.code(),
             ShowsNotReady => "shows_not_ready",
+            Room(refusal) => refusal.code(),
         }
     }
 }

@@ -145,6 +145,18 @@ bugs! {
     CompleteAfterCancel = "complete-after-cancel",
     /// A reseller is refunded when the new payment is authorised, although its capture may still be lost.
     RefundBeforeCapture = "refund-before-capture",
+    /// An order for a ticket by its id needs no pass from the show's waiting room.
+    OrderByIdSkipsRoom = "order-by-id-skips-room",
+    /// A rank that was exchanged for a pass gives another user a pass too.
+    RankUsedTwice = "rank-used-twice",
+    /// An advance is applied although it does not start at the current frontier, which may then go back.
+    StaleAdvance = "stale-advance",
+    /// Tokens from before the opening rank by their time, not by lot.
+    RankByArrival = "rank-by-arrival",
+    /// A node without a leader keeps issuing tokens, with the time of its last entry.
+    CutOffNodeBackdates = "cut-off-node-backdates",
+    /// A waiting room's pace can fall to zero, and then never rises.
+    PaceStuckAtZero = "pace-stuck-at-zero",
 }
 
 impl fmt::Display for Bug {

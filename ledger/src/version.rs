@@ -106,6 +106,8 @@ features! {
     Transfers = 6,
     /// Doors have gates, guest lists and counters, and scans can be uploaded and undone.
     Gates = 6,
+    /// Organised shows have waiting rooms.
+    WaitingRooms = 6,
 }
 
 impl Feature {

@@ -35,6 +35,7 @@ impl Command {
             | Command::PlaceBestOrder { .. }
             | Command::PlaceSeatOrder { .. }
             | Command::JoinWaitingList { .. }
+            | Command::EnterRoom { .. }
             | Command::BeginGuest { .. } => true,
             Command::SignIn { .. }
             | Command::SignOut { .. }
@@ -132,6 +133,11 @@ impl Command {
             | Command::ResumeGuest { .. }
             | Command::ClaimGuest { .. }
             | Command::SetShowPolicy { .. }
+            | Command::PutRoom { .. }
+            | Command::CloseRoom { .. }
+            | Command::CountTokens { .. }
+            | Command::AdvanceRoom { .. }
+            | Command::SetRoomCeiling { .. }
             | Command::SetOrganiser { .. } => false,
             #[cfg(feature = "next-version")]
             Command::ForgetLocks { .. } => false,
@@ -239,6 +245,12 @@ impl Command {
             | Command::AdmitIssue { .. }
             | Command::UploadScans { .. }
             | Command::UndoAdmission { .. } => Feature::Gates.since(),
+            Command::EnterRoom { .. }
+            | Command::PutRoom { .. }
+            | Command::CloseRoom { .. }
+            | Command::CountTokens { .. }
+            | Command::AdvanceRoom { .. }
+            | Command::SetRoomCeiling { .. } => Feature::WaitingRooms.since(),
             Command::CreateShow { .. }
             | Command::AddSeats { .. }
             | Command::PutPicture { .. }

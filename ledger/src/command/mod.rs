@@ -15,8 +15,8 @@ mod target;
 use serde::{Deserialize, Serialize};
 
 use crate::entities::{
-    Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Roles, Scopes, ShowDetails, ShowPolicy,
-    Step, TicketDetails, Timing,
+    Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Rank, Roles, RoomMode, RoomPace,
+    RoomSecrets, RoomToken, Scopes, ShowDetails, ShowPolicy, Step, TicketDetails, Timing, TokenSpan,
 };
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, CategoryId, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId};
@@ -641,6 +641,43 @@ pub enum Command {
     MessageBuyers {
         show: ShowId,
         message: String,
+    },
+    /// Activates a show's waiting room, or changes its mode. Replies `Done` or `Unchanged`. Actor: the organiser,
+    /// operator-admin or the system, as for the next command.
+    PutRoom {
+        show: ShowId,
+        mode: RoomMode,
+        /// Ignored if the show has had a room before.
+        secrets: RoomSecrets,
+    },
+    /// Lets a show be sold without passes again. Replies `Done` or `Unchanged`.
+    CloseRoom {
+        show: ShowId,
+    },
+    /// Reports tokens that a node has issued. Actor: the system, as for the next command.
+    CountTokens {
+        show: ShowId,
+        spans: Vec<TokenSpan>,
+    },
+    /// Calls the ranks from `from` up to, but without, `to`.
+    AdvanceRoom {
+        show: ShowId,
+        from: Rank,
+        to: Rank,
+        pace: RoomPace,
+    },
+    /// Exchanges a token, whose signature the proposer has checked, for a pass. Replies `Done` or `Unchanged` to a user,
+    /// and `SignedIn` with a guest to anybody else.
+    EnterRoom {
+        show: ShowId,
+        token: RoomToken,
+        agent: String,
+        /// The hash of an idempotency key, for a caller who has no user to store it under.
+        retry: Option<u128>,
+    },
+    /// Limits the passes of all waiting rooms together. Actor: operator-admin or the system.
+    SetRoomCeiling {
+        passes_per_s: u32,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

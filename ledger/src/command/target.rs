@@ -135,6 +135,12 @@ impl Command {
             | Command::SetSalesSummary { .. }
             | Command::ResumeGuest { .. }
             | Command::SetShowPolicy { .. }
+            | Command::EnterRoom { .. }
+            | Command::PutRoom { .. }
+            | Command::CloseRoom { .. }
+            | Command::CountTokens { .. }
+            | Command::AdvanceRoom { .. }
+            | Command::SetRoomCeiling { .. }
             | Command::SetOrganiser { .. } => Target::Untagged,
             #[cfg(feature = "next-version")]
             Command::ForgetLocks { .. } => Target::Untagged,

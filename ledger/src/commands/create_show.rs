@@ -46,6 +46,7 @@ pub(super) fn run<S: Write>(
         moved: None,
         reminder_ms: None,
         successor: None,
+        room_active: false,
         created_ms: entry.now_ms(),
     };
     let id = ShowId(entry.mint());

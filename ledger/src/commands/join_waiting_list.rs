@@ -3,6 +3,7 @@
 //!
 //! The show must be on sale, and must allow the user that many tickets. Joining again with the same quantity keeps the
 //! place; another quantity goes to the end. `entry/waiting_lists.rs` serves the list.
+//! A place leads to a lock, so an active waiting room requires a pass.
 //!
 //! Story: "freed stock goes to the waiting list".
 
@@ -26,6 +27,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryI
     if before.is_some_and(|party| party.quantity == quantity) {
         return unchanged();
     }
+    entry.check_pass(show, user)?;
     if is_available {
         return Err(Refusal::StockAvailable.into());
     }

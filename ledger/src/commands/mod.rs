@@ -15,6 +15,7 @@ mod ack_outbox;
 mod add_seats;
 mod admit_issue;
 mod admit_ticket;
+mod advance_room;
 mod answer_refund_request;
 mod ask_refund;
 mod ask_ticket_refund;
@@ -30,6 +31,7 @@ mod claim_guest;
 mod claim_operator;
 mod confirm_order;
 mod correct_email;
+mod count_tokens;
 mod create_api_key;
 mod create_gate;
 mod create_show;
@@ -37,6 +39,7 @@ mod create_tickets;
 mod disable_webhook;
 mod edit_ticket;
 mod enable_webhook;
+mod enter_room;
 mod erase_user;
 mod extend_lock;
 mod join_line;
@@ -52,6 +55,7 @@ mod place_order;
 mod publish_show;
 mod put_category;
 mod put_picture;
+mod put_room;
 mod put_webhook;
 mod raise_lineage;
 mod raise_version;
@@ -104,6 +108,7 @@ mod set_organiser;
 mod set_policy;
 mod set_quotas;
 mod set_roles;
+mod set_room_ceiling;
 mod set_sales_summary;
 mod set_show_policy;
 mod settle_lost_charge;
@@ -302,6 +307,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SetOrganiser { user, approved, shows_max } => {
             set_organiser::run(entry, caller, *user, *approved, *shows_max)
         }
+        Command::PutRoom { show, mode, secrets } => put_room::run(entry, caller, *show, *mode, *secrets),
+        Command::CloseRoom { show } => put_room::close(entry, caller, *show),
+        Command::CountTokens { show, spans } => count_tokens::run(entry, caller, *show, spans),
+        Command::AdvanceRoom { show, from, to, pace } => advance_room::run(entry, caller, *show, (*from, *to), *pace),
+        Command::EnterRoom { show, token, agent, retry } => {
+            enter_room::run(entry, caller, *show, token, (agent, *retry))
+        }
+        Command::SetRoomCeiling { passes_per_s } => set_room_ceiling::run(entry, caller, *passes_per_s),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

@@ -6,6 +6,7 @@
 //!   refusal names the largest that fits. `best_available.rs` chooses the seats.
 //! - Expired locks of other buyers count as live until the sweep has ended them.
 //! - The result is an ordinary order, within the policy's limits and the show's limit for each buyer.
+//! - An active waiting room requires a pass.
 //!
 //! Stories: "a party gets the best adjacent seats", "standing tickets are counted", "a buyer has a limit".
 
@@ -18,6 +19,7 @@ pub(super) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, party: &Party
     let user = caller.user()?;
     check_quantity(party.quantity)?;
     entry.check_on_sale(party.show, user)?;
+    entry.check_pass(party.show, user)?;
     let show = entry.show_required(party.show)?;
     let (ids, currency) = (show.categories.clone(), show.currency);
     ids.iter().try_for_each(|id| entry.category_required(*id).map(drop))?;

@@ -7,7 +7,7 @@
 //! - The policy limits tickets per order and live locks per user. It applies a cool-down after expired locks, and
 //!   rejects new locks while the outbox is full.
 //! - A seat of an organised show takes its category's price, standard or named. The show must be on sale, and its
-//!   limit for each buyer applies. Standing tickets cannot be named.
+//!   limit for each buyer applies. Its waiting room requires a pass. Standing tickets cannot be named.
 //!
 //! Stories: "two buyers one ticket", "price raised between page and purchase", "multi ticket order all or none",
 //! "seller cannot buy own ticket", "cool down after expiries", "the next in line is offered the ticket".
@@ -71,6 +71,9 @@ fn checked_in_show<S: Write>(
 ) -> Result<Ticket, Stop> {
     let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok(ticket) };
     entry.check_on_sale(show, user)?;
+    if !at_work(Bug::OrderByIdSkipsRoom) {
+        entry.check_pass(show, user)?;
+    }
     if ticket.is_listing() {
         return Ok(ticket);
     }

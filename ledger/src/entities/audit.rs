@@ -79,6 +79,9 @@ pub enum AuditAction {
     MoveShow,
     CancelShow,
     MessageBuyers,
+    PutRoom,
+    CloseRoom,
+    SetRoomCeiling,
 }
 
 impl Operation {
@@ -142,6 +145,9 @@ impl AuditAction {
             AuditAction::MoveShow => "move_show",
             AuditAction::CancelShow => "cancel_show",
             AuditAction::MessageBuyers => "message_buyers",
+            AuditAction::PutRoom => "put_room",
+            AuditAction::CloseRoom => "close_room",
+            AuditAction::SetRoomCeiling => "set_room_ceiling",
         }
     }
 }

@@ -22,8 +22,10 @@ mod payment;
 mod place;
 mod policy;
 mod quotas;
+mod rank;
 mod refund;
 mod resale;
+mod room;
 mod sale;
 mod sales_summary;
 mod show;
@@ -50,10 +52,12 @@ pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use quotas::Quotas;
+pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{
     OrderRefund, OrderRefunds, RefundCounts, RefundLine, RefundReason, RefundStatus, RefundSum, RefundSums,
 };
 pub use resale::{Resale, ResaleOf, ResaleStatus};
+pub use room::{Advance, Pass, RankUse, Room, RoomCounts, RoomMode, RoomPace, RoomSecrets};
 pub use sale::{RefundCause, Sale, SaleRefund, Takings};
 pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};

@@ -132,6 +132,8 @@ pub struct Show {
     pub reminder_ms: Option<u64>,
     /// The open show to which an edit last moved one of this open show's tickets.
     pub successor: Option<ShowId>,
+    /// Whether every lock needs a pass from the show's waiting room.
+    pub room_active: bool,
     pub created_ms: u64,
 }
 

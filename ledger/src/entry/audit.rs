@@ -145,6 +145,10 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
             let Reply::ShowJob { show, .. } = reply else { return None };
             (AuditAction::MoveShow, AuditSubject::Show(*show))
         }
+        Command::PutRoom { show, .. } => (AuditAction::PutRoom, AuditSubject::Show(*show)),
+        Command::CloseRoom { show } => (AuditAction::CloseRoom, AuditSubject::Show(*show)),
+        Command::SetRoomCeiling { .. } => (AuditAction::SetRoomCeiling, AuditSubject::Cluster),
+        Command::CountTokens { .. } | Command::AdvanceRoom { .. } | Command::EnterRoom { .. } => return None,
         Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
         Command::SetBranding(_) => (AuditAction::SetBranding, AuditSubject::Cluster),
         Command::SetOrganiser { user, .. } => (AuditAction::SetOrganiser, AuditSubject::User(*user)),

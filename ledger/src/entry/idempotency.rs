@@ -171,6 +171,7 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::EntryTooLarge
         | Refusal::NotOnSale { .. }
         | Refusal::ShowsNotReady
+        | Refusal::Room(_)
         | Refusal::BuyerLimit { .. }
         | Refusal::OrganiserNotApproved
         | Refusal::VerifiedAccountRequired

@@ -96,6 +96,8 @@ impl<S: Write> Entry<'_, S> {
     pub fn lock(&mut self, user: UserId, picks: Vec<Pick>, ttl_ms: u64) -> Result<Reply, StoreError> {
         let fence = Fence { index: self.state.meta.index, ordinal: self.next_ordinal() };
         let id = OrderId(self.mint());
+        let shows = count_by_show(picks.iter().map(|pick| &pick.ticket));
+        shows.iter().try_for_each(|(show, tickets)| self.use_pass(*show, user, *tickets))?;
         let lines = picks.iter().map(|pick| OrderLine {
             ticket: pick.id,
             title: pick.title.clone(),
@@ -116,7 +118,7 @@ impl<S: Write> Entry<'_, S> {
             payments: Vec::new(),
             refunded_minor: 0,
             last_changes: Vec::new(),
-            shows: count_by_show(picks.iter().map(|pick| &pick.ticket)).into_keys().collect(),
+            shows: shows.into_keys().collect(),
             unseen: Vec::new(),
             move_seen: None,
             refunds: Default::default(),

@@ -29,6 +29,7 @@ pub(crate) mod refund_requests;
 pub(crate) mod refunds;
 pub(crate) mod requests;
 mod resales;
+pub(crate) mod rooms;
 pub(crate) mod runs;
 pub(crate) mod sales;
 pub(crate) mod sales_summaries;

@@ -90,6 +90,7 @@ impl<S: Write> Entry<'_, S> {
             moved: None,
             reminder_ms: None,
             successor: None,
+            room_active: false,
             created_ms: self.now_ms(),
         };
         show.schedule_reminder(self.now_ms());

@@ -123,6 +123,7 @@ impl<S: Write> Entry<'_, S> {
         let (after, version) = (index_keys(id, show), show.version);
         let updated = show_event(event_type, id, show);
         self.reindex_show(&before, &after)?;
+        self.reschedule_room(id)?;
         updated.map_or(Ok(()), |updated| self.emit(updated))?;
         Ok(version)
     }
@@ -159,6 +160,7 @@ impl<S: Write> Entry<'_, S> {
             self.list_seller(&lot)?;
         }
         self.cached.buyers.flush(self.state, |tickets| *tickets == 0)?;
+        self.cached.rooms.flush(self.state, |_| false)?;
         self.cached.takings.flush(self.state, |_| false)?;
         self.cached.segments.flush(self.state, |_| false)?;
         self.cached.categories.flush(self.state, |_| false)?;

@@ -31,6 +31,7 @@ mod after_sale;
 mod door;
 mod record;
 mod refunds;
+mod rooms;
 mod sales;
 mod sales_summaries;
 mod show_jobs;
@@ -182,6 +183,8 @@ const INDEXES: &[Table] = &[
     Table::GuestLists,
     Table::Sales,
     Table::SaleRefunds,
+    Table::RoomsActive,
+    Table::PassesUnused,
 ];
 
 impl<S: Read> Scan<'_, S> {
@@ -212,6 +215,7 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::SalesSummaries, Scan::check_sales_summary)?;
         self.each(Table::Admissions, Scan::check_admission)?;
         self.check_doors()?;
+        self.check_rooms()?;
         self.check_shows()?;
         let (counted, said) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == said, || format!("counters: the meta row has {said:?}, a scan {counted:?}"));

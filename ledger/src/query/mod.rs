@@ -21,6 +21,7 @@ mod orders;
 mod pages;
 mod record;
 mod refunds;
+mod rooms;
 mod sales;
 mod seating;
 mod services;
@@ -53,6 +54,10 @@ pub use pages::{Cursor, CursorError, Page};
 pub use record::{Events, change, events, history};
 pub use refunds::{
     is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines, refunds_of_order,
+};
+pub use rooms::{
+    authorizations_waiting, next_pass_expiry_ms, pass, ranks_used, refusal_of_entrant, refusal_without_pass, room,
+    room_advances, room_ceiling, rooms_active, token_subject,
 };
 pub use sales::{SaleRecord, sale_records, sales_are_recorded};
 pub use seating::{

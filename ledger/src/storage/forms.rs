@@ -110,6 +110,7 @@ of_one_form!(crate::entities::Branding);
 of_one_form!(crate::entities::OrderRefund, crate::entities::RefundSums, crate::entities::Takings);
 of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::entities::Gate, crate::entities::LastScan);
 of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
+of_one_form!(crate::entities::Advance, crate::entities::Pass, crate::entities::RankUse, crate::entities::Room);
 of_several_forms! {
     Event {
         EXTENDED: more;

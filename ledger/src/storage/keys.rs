@@ -1,6 +1,6 @@
 //! The keys of the tables: fixed-width big-endian parts, so that byte order is the order of pages and sweeps.
 
-use crate::entities::{Door, PictureSize, StockClass};
+use crate::entities::{Door, PictureSize, Rank, StockClass};
 use crate::id::{CategoryId, ID_BYTES, Id, OrderId, PlaceId, ShowId, TicketId, UserId};
 use crate::identity::Digest;
 use crate::money::Currency;
@@ -123,6 +123,18 @@ pub(crate) fn seat_ticket(show: ShowId, digest: &Digest, ticket: TicketId) -> Ve
 /// Returns the key of a party on a waiting list.
 pub(crate) fn waiting(category: CategoryId, quantity: u32, place: PlaceId) -> [u8; 2 * ID_BYTES + 1] {
     joined(&[category.as_bytes(), &[quantity as u8], place.as_bytes()])
+}
+
+pub(crate) fn rank(show: ShowId, rank: Rank) -> [u8; ID_BYTES + 16] {
+    joined(&[show.as_bytes(), &rank.to_bytes()])
+}
+
+pub(crate) fn rank_at_end(key: &[u8]) -> Option<Rank> {
+    key.last_chunk().map(|bytes| Rank::from_bytes(*bytes))
+}
+
+pub(crate) fn unused_pass(show: ShowId, expires_ms: u64, user: UserId) -> [u8; 2 * ID_BYTES + 8] {
+    joined(&[show.as_bytes(), &deadline(expires_ms, user.0)])
 }
 
 pub(crate) fn sale(seller: UserId, order: OrderId, ticket: TicketId) -> [u8; 3 * ID_BYTES] {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::entities::{Category, Segment, Show, Stock};
+use crate::entities::{Category, Room, Segment, Show, Stock};
 use crate::id::{ID_BYTES, ShowId};
 use crate::storage::keys::{LotKey, SegmentKey};
 use crate::storage::row_cache::RowCache;
@@ -15,6 +15,7 @@ pub(crate) struct ShowRows {
     pub segments: RowCache<SegmentKey, Segment>,
     pub lots: RowCache<LotKey, Stock>,
     pub buyers: RowCache<[u8; 2 * ID_BYTES], u32>,
+    pub rooms: RowCache<[u8; ID_BYTES], Room>,
     pub takings: RowCache<crate::takings::TakingsKey, crate::entities::Takings>,
     /// The segments whose runs are out of date, each with the bitmap that the index still has.
     pub unindexed: BTreeMap<(ShowId, u32), u128>,
@@ -28,6 +29,7 @@ impl ShowRows {
             segments: RowCache::new(Table::Segments),
             lots: RowCache::new(Table::Lots),
             buyers: RowCache::new(Table::Buyers),
+            rooms: RowCache::new(Table::Rooms),
             takings: RowCache::new(Table::Takings),
             unindexed: BTreeMap::new(),
         }

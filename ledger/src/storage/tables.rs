@@ -221,6 +221,20 @@ tables! {
     JobRecipients = 112,
     /// time, show → `()`, for shows whose holders are still to be reminded.
     ShowReminders = 113,
+    /// show → [`Room`](crate::entities::Room), with closed ones.
+    Rooms = 140,
+    /// show → `()`, for active rooms.
+    RoomsActive = 141,
+    /// show, frontier → [`Advance`](crate::entities::Advance).
+    Frontiers = 142,
+    /// show, rank → [`RankUse`](crate::entities::RankUse).
+    RanksUsed = 143,
+    /// show, user → [`Pass`](crate::entities::Pass), with expired ones.
+    Passes = 144,
+    /// show, expiry, user → `()`, for passes that their room counts as unused.
+    PassesUnused = 145,
+    /// `()` → the most passes per second of all rooms together. At most one row.
+    RoomCeiling = 146,
 }
 
 #[cfg(test)]

@@ -1,0 +1,165 @@
+//! Queries about waiting rooms: their state and record, and the refusals that need no log entry.
+
+use super::accounts::is_remembered;
+use super::pages::{Cursor, List, Page, id_at_end, page};
+use crate::command::Command;
+use crate::entities::{Advance, Pass, Payment, PaymentStep, Rank, RankUse, Room, RoomToken, Ticket, TokenSubject};
+use crate::entry::rooms::Entrant;
+use crate::entry::settle;
+use crate::id::{ID_BYTES, Id, ShowId, TicketId, UserId};
+use crate::limits::{ORDER_TICKETS_MAX, PAGE_SCAN_MAX, ROOM_CEILING_DEFAULT};
+use crate::outcome::{Refusal, RoomRefusal};
+use crate::planted::{Bug, at_work};
+use crate::state::State;
+use crate::storage::forms::Versioned;
+use crate::storage::keys;
+use crate::storage::rows::damaged;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
+
+/// Returns the room of a show, also a closed one.
+pub fn room<S: Read>(state: &State<S>, show: ShowId) -> Result<Option<Room>, StoreError> {
+    state.row(Table::Rooms, show.as_bytes())
+}
+
+/// Returns the active rooms, in the order of their shows' creation.
+pub fn rooms_active<S: Read>(
+    state: &State<S>,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(ShowId, Room)>, StoreError> {
+    let list = List { table: Table::RoomsActive, prefix: &[], order: Direction::Ascending };
+    page(state, &list, after, limit, |key| {
+        Ok(Some((ShowId(id_at_end(list.table, key)?), state.row_required(Table::Rooms, key)?)))
+    })
+}
+
+/// Returns the most passes per second that all rooms may issue together.
+pub fn room_ceiling<S: Read>(state: &State<S>) -> Result<u32, StoreError> {
+    Ok(state.row(Table::RoomCeiling, &[])?.unwrap_or(ROOM_CEILING_DEFAULT))
+}
+
+/// Returns a user's pass, unless it has expired at `now_ms`.
+pub fn pass<S: Read>(state: &State<S>, show: ShowId, user: UserId, now_ms: u64) -> Result<Option<Pass>, StoreError> {
+    state.live_pass(show, user, now_ms)
+}
+
+/// Returns the earliest expiry of the passes that a room counts as unused.
+pub fn next_pass_expiry_ms<S: Read>(state: &State<S>, show: ShowId) -> Result<Option<u64>, StoreError> {
+    let first = state.keys(Table::PassesUnused, show.as_bytes(), 1)?.pop();
+    Ok(first.and_then(|key| keys::time_ms(key.get(ID_BYTES..)?)))
+}
+
+/// Returns every frontier that a room has had, the lowest first.
+pub fn room_advances<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(Rank, Advance)>, StoreError> {
+    by_rank(state, Table::Frontiers, show, after, limit)
+}
+
+/// Returns every rank that was exchanged for a pass, the lowest first.
+pub fn ranks_used<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(Rank, RankUse)>, StoreError> {
+    by_rank(state, Table::RanksUsed, show, after, limit)
+}
+
+fn by_rank<S: Read, T: Versioned>(
+    state: &State<S>,
+    table: Table,
+    show: ShowId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(Rank, T)>, StoreError> {
+    page(state, &List { table, prefix: show.as_bytes(), order: Direction::Ascending }, after, limit, |key| {
+        let rank = keys::rank_at_end(key).ok_or_else(|| damaged(table, key, "short key"))?;
+        Ok(Some((rank, state.row_required(table, key)?)))
+    })
+}
+
+/// Returns the subject of this caller's tokens, or why they get none. `None` in an anonymous room, where the node draws
+/// a subject.
+pub fn token_subject<S: Read>(
+    state: &State<S>,
+    room: &Room,
+    user: Option<UserId>,
+) -> Result<Result<Option<TokenSubject>, Refusal>, StoreError> {
+    let account = user.map(|id| super::user(state, id)).transpose()?.flatten();
+    settle(state.required_subject(room, user.zip(account.as_ref())))
+}
+
+/// Returns the refusal of `EnterRoom` by an active room at `now_ms`. `None` means that the command has to be proposed to
+/// know its outcome.
+pub fn refusal_of_entrant<S: Read>(
+    state: &State<S>,
+    (show, room): (ShowId, &Room),
+    user: Option<UserId>,
+    (token, retry): (&RoomToken, Option<u128>),
+    now_ms: u64,
+) -> Result<Option<Refusal>, StoreError> {
+    let account = user.map(|id| super::user(state, id)).transpose()?.flatten();
+    let entrant = Entrant { user: user.zip(account.as_ref()), token, retry };
+    Ok(settle(state.entrance(show, room, &entrant, now_ms))?.err())
+}
+
+/// Returns `PassRequired` if the command would lock tickets of a show that is on sale through a room, and the buyer has
+/// no pass at `now_ms`. `key`: the request's idempotency key.
+pub fn refusal_without_pass<S: Read>(
+    state: &State<S>,
+    buyer: UserId,
+    key: Option<&str>,
+    command: &Command,
+    now_ms: u64,
+) -> Result<Option<Refusal>, StoreError> {
+    for id in shows_locked_by(state, command)? {
+        let Some(show) = super::show(state, id)?.filter(|show| show.room_active) else { continue };
+        let is_on_sale = show.organiser != Some(buyer) && super::closed(state, &show, now_ms)?.is_none();
+        if is_on_sale && state.live_pass(id, buyer, now_ms)?.is_none() {
+            let is_repeat = key.map_or(Ok(false), |key| is_remembered(state, buyer, key))?;
+            return Ok((!is_repeat).then_some(Refusal::Room(RoomRefusal::PassRequired { show: id })));
+        }
+    }
+    Ok(None)
+}
+
+fn shows_locked_by<S: Read>(state: &State<S>, command: &Command) -> Result<Vec<ShowId>, StoreError> {
+    let tickets: Vec<TicketId> = match command {
+        Command::PlaceBestOrder(party) => return Ok(vec![party.show]),
+        Command::JoinWaitingList { category, .. } => {
+            return Ok(super::category(state, *category)?.map(|category| category.show).into_iter().collect());
+        }
+        _ if at_work(Bug::OrderByIdSkipsRoom) => Vec::new(),
+        Command::PlaceOrder { tickets } => tickets.iter().map(|wanted| wanted.ticket).collect(),
+        Command::PlaceSeatOrder { seats } => seats.iter().map(|seat| seat.wanted.ticket).collect(),
+        _ => Vec::new(),
+    };
+    let mut shows = Vec::new();
+    for id in tickets.into_iter().take(ORDER_TICKETS_MAX) {
+        let ticket = state.row::<Ticket>(Table::Tickets, id.as_bytes())?;
+        shows.extend(ticket.filter(|ticket| ticket.allocation.is_some()).and_then(|ticket| ticket.show));
+    }
+    shows.dedup();
+    Ok(shows)
+}
+
+/// Returns when the authorisations that wait for the provider were requested, the oldest first. It reads a bounded number
+/// of open payments from log index `since` on, and leaves out those that wait for a 3-D Secure challenge.
+pub fn authorizations_waiting<S: Read>(state: &State<S>, since: u64) -> Result<Vec<u64>, StoreError> {
+    let from = Id::mint(state.meta.lineage, since, 0);
+    let mut requested_ms = Vec::new();
+    for (key, _) in
+        state.store.range(Table::PaymentsOpen, from.as_bytes(), None, Direction::Ascending, PAGE_SCAN_MAX)?
+    {
+        let payment: Payment = state.row_required(Table::Payments, &key)?;
+        if payment.next == Some(PaymentStep::Authorize) && payment.action_url.is_none() {
+            requested_ms.push(payment.created_ms);
+        }
+    }
+    Ok(requested_ms)
+}
