@@ -14,6 +14,7 @@ mod receive_snapshot;
 mod serve;
 mod start;
 mod tasks;
+mod time;
 mod validate;
 
 pub(crate) use self::core::Core;
