@@ -1,0 +1,124 @@
+//! The pace of the waiting rooms: passes per second for the cluster, and the step of each room's frontier.
+//!
+//! The leader calls both once a second. The pace follows the cluster and the payment provider by additive increase and
+//! multiplicative decrease. The step follows the pace, the remaining stock, and the share of called people who come.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use holdfast_ledger::entities::{RoomCounts, RoomPace};
+use holdfast_ledger::planted::{Bug, at_work};
+
+/// The passes per second with which an on-sale begins. Stripe allows 25 requests per second for each endpoint.
+pub const PACE_START: u32 = 10;
+/// A slower commit means that the cluster is congested.
+const COMMIT_MAX: Duration = Duration::from_millis(250);
+/// Fewer waiting authorisations say nothing about the provider.
+const AUTHORIZATIONS_MIN: usize = 5;
+/// The median age of waiting authorisations may be twice its baseline and this much, up to the limit, in milliseconds.
+const AGE_SLACK_MS: u64 = 250;
+const AGE_MAX_MS: u64 = 3_000;
+/// The baseline rises by this much each second, so that it follows a provider that has become slower.
+const BASELINE_DRIFT_MS: u64 = 10;
+/// The seconds for which the pace stays after a decrease, until its effect shows.
+const HOLD_S: u32 = 2;
+/// The seconds that a called person needs to ask for their pass: a cached status, and the interval of their polls.
+const RESPONSE_S: usize = 5;
+/// The seconds over which the share of called people who come is measured, and the lowest share that is allowed for.
+const WINDOW_S: usize = 20;
+const SHARE_MIN: f64 = 0.05;
+/// Measurements of shares and party sizes begin as if this many people had come, and had each locked two tickets.
+const PRIOR: u64 = 10;
+
+/// What the leader measured in the last second.
+#[derive(Debug, Clone, Default)]
+pub struct Load {
+    /// The latency of its last proposal.
+    pub commit: Duration,
+    /// The ages of the authorisations that wait for the provider, in milliseconds, sorted either way.
+    pub authorization_ages_ms: Vec<u64>,
+    /// Whether more people wait than one second lets in, and there is stock for them.
+    pub has_backlog: bool,
+}
+
+/// The passes per second of all rooms together.
+#[derive(Debug)]
+pub struct Pacer {
+    per_s: u32,
+    hold_s: u32,
+    /// The lowest recent median age of waiting authorisations: the provider's own latency, without a queue.
+    baseline_ms: Option<u64>,
+}
+
+impl Pacer {
+    /// Continues at the pace that the previous leader left in the rooms, if people are waiting.
+    pub fn new(inherited: Option<u32>) -> Pacer {
+        let per_s = inherited.unwrap_or(PACE_START);
+        Pacer {
+            per_s: if at_work(Bug::PaceStuckAtZero) && per_s == 1 { 0 } else { per_s },
+            hold_s: 0,
+            baseline_ms: None,
+        }
+    }
+
+    /// Returns the pace for the next second.
+    pub fn next(&mut self, load: &Load, ceiling: u32) -> u32 {
+        let is_congested = self.provider_is_congested(&load.authorization_ages_ms) || load.commit > COMMIT_MAX;
+        if at_work(Bug::PaceStuckAtZero) && (is_congested || self.per_s == 0) {
+            self.per_s = 0;
+        } else if self.hold_s > 0 {
+            self.hold_s -= 1;
+        } else if is_congested {
+            (self.per_s, self.hold_s) = ((self.per_s * 7 / 10).max(1), HOLD_S);
+        } else if load.has_backlog || self.per_s < PACE_START {
+            self.per_s += (self.per_s / 16).max(2);
+        } else {
+            // An unused pace proves nothing, so the next on-sale does not begin with it.
+            self.per_s = (self.per_s - self.per_s.div_ceil(32)).max(PACE_START);
+        }
+        self.per_s = self.per_s.min(ceiling);
+        self.per_s
+    }
+
+    fn provider_is_congested(&mut self, ages_ms: &[u64]) -> bool {
+        if ages_ms.len() < AUTHORIZATIONS_MIN {
+            return false;
+        }
+        let median_ms = ages_ms[ages_ms.len() / 2];
+        let baseline_ms = median_ms.min(self.baseline_ms.map_or(AGE_SLACK_MS, |was_ms| was_ms + BASELINE_DRIFT_MS));
+        self.baseline_ms = Some(baseline_ms);
+        median_ms > (2 * baseline_ms + AGE_SLACK_MS).min(AGE_MAX_MS)
+    }
+}
+
+/// Returns how many unused passes a room may have: together they ask for about one and a half times the free stock.
+pub fn unused_max(free: u32, counts: &RoomCounts) -> u32 {
+    let parties = u64::from(free) * (counts.used + PRIOR) / (counts.tickets + 2 * PRIOR);
+    if free == 0 { 0 } else { u32::try_from(parties * 3 / 2 + 5).unwrap_or(u32::MAX) }
+}
+
+/// The recent history of one room.
+#[derive(Debug, Default)]
+pub struct Flow {
+    /// The room's counters in each second, the newest first.
+    history: VecDeque<RoomCounts>,
+    last_step: u64,
+}
+
+impl Flow {
+    /// Returns how many tokens to call in this second.
+    pub fn step(&mut self, counts: RoomCounts, pace: RoomPace) -> u64 {
+        self.history.push_front(counts);
+        self.history.truncate(WINDOW_S + RESPONSE_S + 1);
+        let before = |seconds: usize| self.history[seconds.min(self.history.len() - 1)];
+        let called = before(RESPONSE_S).called.saturating_sub(before(WINDOW_S + RESPONSE_S).called);
+        let entered = counts.passes.saturating_sub(before(WINDOW_S).passes);
+        let share = ((entered + PRIOR) as f64 / (called + PRIOR) as f64).clamp(SHARE_MIN, 1.0);
+        let expected = counts.called.saturating_sub(before(RESPONSE_S).called) as f64 * share;
+        let vacancies = f64::from(pace.unused_max.saturating_sub(counts.unused)) - expected;
+        let people = vacancies.clamp(0.0, f64::from(pace.passes_per_s));
+        let step = ((people / share).ceil() as u64).min((2 * self.last_step).max(pace.passes_per_s.into()));
+        self.last_step = step;
+        step
+    }
+}

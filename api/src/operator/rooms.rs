@@ -1,0 +1,83 @@
+//! Waiting rooms for operators: all active ones, and the ceiling of their common pace.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::limits::ROOM_CEILING_MAX;
+use holdfast_ledger::query::{self, Page};
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::app::{App, Reading};
+use crate::extract::body::JsonBody;
+use crate::extract::paging::Listing;
+use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::{PageQuery, idempotency};
+use crate::routes::room::{RoomReading, RoomView};
+use crate::wire::error::ApiError;
+use crate::wire::fields::Members;
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::IdempotencyParam;
+
+/// `GET /api/operator/rooms`: the active waiting rooms, the oldest show first.
+#[utoipa::path(
+    get, path = "/api/operator/rooms", tag = "operators", security(("session" = ["operator-read"])),
+    params(PageQuery), responses((status = 200, description = "A page of them", body = Vec<RoomView>))
+)]
+pub async fn list(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
+    let seen = listing.read(&app, |state, after, limit| {
+        let Page { rows, next } = query::rooms_active(state, after, limit)?;
+        let rows = rows.iter().filter_map(|(id, _)| RoomReading::read(&app, state, *id).transpose());
+        Ok(Page { rows: rows.collect::<Result<_, _>>()?, next })
+    });
+    Ok(listing.answer(&seen.await?, RoomReading::view))
+}
+
+/// The limit of all waiting rooms together.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = RoomCeiling)]
+#[serde(rename_all = "camelCase")]
+pub struct CeilingView {
+    /// Each pass is about one purchase. A room in which people wait gets at least 1.
+    #[schema(minimum = 1, maximum = 100_000)]
+    passes_per_second: u32,
+}
+
+impl Members for CeilingView {
+    const KNOWN: &'static [&'static str] = &["passesPerSecond"];
+}
+
+fn ceiling_response(seen: Reading<u32>) -> Response {
+    json(StatusCode::OK, &CeilingView { passes_per_second: seen.value }, seen.index)
+}
+
+/// `GET /api/operator/room-ceiling`: the most passes per second that all waiting rooms issue together.
+#[utoipa::path(
+    get, path = "/api/operator/room-ceiling", tag = "operators", security(("session" = ["operator-read"])),
+    responses((status = 200, description = "The ceiling", body = CeilingView))
+)]
+pub async fn ceiling(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+    app.read(Consistency::Linearizable, query::room_ceiling).await.map(ceiling_response)
+}
+
+/// `PUT /api/operator/room-ceiling`: sets the ceiling, for example to the payment provider's rate limit.
+#[utoipa::path(
+    put, path = "/api/operator/room-ceiling", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = CeilingView,
+    responses((status = 200, description = "The ceiling", body = CeilingView))
+)]
+pub async fn set_ceiling(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let CeilingView { passes_per_second: passes_per_s } = body.parse_known()?;
+    if !(1..=ROOM_CEILING_MAX).contains(&passes_per_s) {
+        return Err(ApiError::bad_field("passesPerSecond", "invalid", format!("Must be 1 to {ROOM_CEILING_MAX}")));
+    }
+    let done = idempotency::once(&app, &caller, &headers, Command::SetRoomCeiling { passes_per_s }).await??;
+    Ok(marked(ceiling_response(app.read_own(done.index, query::room_ceiling).await?), done.replayed))
+}

@@ -1,0 +1,64 @@
+//! The active waiting rooms, and the ceiling of their common pace.
+
+use askama::Template;
+use axum::response::Response;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::desk::{Asked, Desk, ROWS, done};
+use crate::pages::api::query;
+use crate::pages::chrome::{Chrome, ok, page};
+use crate::pages::error::PageError;
+use crate::pages::form::{Form, Sheet};
+use crate::pages::room::view::Room;
+use crate::pages::visit::Visit;
+
+const CEILING: &str = "/api/operator/room-ceiling";
+const FIELD: &str = "passesPerSecond";
+
+#[derive(Template)]
+#[template(path = "operator_rooms.html")]
+struct RoomsPage {
+    chrome: Chrome,
+    desk: Desk,
+    rooms: Vec<Room>,
+    /// The cursor of further rooms.
+    next: Option<String>,
+    sheet: Sheet,
+}
+
+impl RoomsPage {
+    async fn read(visit: &Visit, uri: &Uri) -> Result<RoomsPage, PageError> {
+        #[derive(Deserialize)]
+        #[serde(rename_all = "camelCase")]
+        struct Ceiling {
+            passes_per_second: u32,
+        }
+        let (chrome, desk) = Desk::new(visit, "rooms", uri)?;
+        let asked = query(&[("limit", ROWS), ("cursor", &Asked::of(uri).cursor)]);
+        let listed = visit.api.get(format!("/api/operator/rooms{asked}")).send().await?;
+        let Ceiling { passes_per_second } = visit.api.get(CEILING).json().await?;
+        let sheet = Sheet::of(&[(FIELD, &passes_per_second.to_string())]);
+        Ok(RoomsPage { chrome, desk, rooms: listed.json()?, next: listed.next_cursor(), sheet })
+    }
+}
+
+/// `GET /operator/rooms`
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    ok(&RoomsPage::read(&visit, &uri).await?)
+}
+
+/// `POST /operator/rooms/ceiling`
+pub async fn set_ceiling(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    // The API names the bounds when it rejects 0.
+    let body = json!({ FIELD: form.get(FIELD).parse::<u32>().unwrap_or(0) });
+    match visit.api.put(CEILING, body).send().await {
+        Ok(_) => done("/operator/rooms", "saved"),
+        Err(error) if error.is_mendable() => {
+            page(error.status, &RoomsPage { sheet: form.refused(&error), ..RoomsPage::read(&visit, &uri).await? })
+        }
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,98 @@
+//! Activating and closing a room, for its organiser and for operators.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{RoomMode, RoomSecrets};
+use holdfast_ledger::id::ShowId;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use super::status::{ModeView, RoomReading, RoomView};
+use crate::app::App;
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{PathText, precondition};
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::headers::{json, no_content};
+use crate::wire::shapes::{IfMatchParam, Time};
+
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewRoom, example = json!({"mode": "anonymous"}))]
+#[serde(rename_all = "camelCase")]
+pub(super) struct RoomBody<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = ModeView)]
+    mode: Raw<'a>,
+    /// Only in account mode: later accounts get no token.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Time>)]
+    accounts_created_before: Raw<'a>,
+}
+
+impl Members for RoomBody<'_> {
+    const KNOWN: &'static [&'static str] = &["mode", "accountsCreatedBefore"];
+}
+
+impl RoomBody<'_> {
+    fn mode(&self) -> Result<RoomMode, ApiError> {
+        let mut complaints = Complaints::default();
+        let created_before_ms = complaints.time_ms(self.accounts_created_before, "accountsCreatedBefore", None);
+        let mode = match fields::text(self.mode).as_deref() {
+            Some("anonymous") => Some(RoomMode::Anonymous),
+            Some("account") => Some(RoomMode::Account { created_before_ms }),
+            _ => None,
+        };
+        if mode == Some(RoomMode::Anonymous) && created_before_ms.is_some() {
+            complaints.add("accountsCreatedBefore", "ambiguous", "A cut-off for accounts needs the mode account");
+        }
+        let mode = complaints.require(mode, "mode", "mode is anonymous or account");
+        complaints.settle(mode)
+    }
+}
+
+/// Reads a room after a change, and replaces this node's cached status.
+async fn changed(app: &App, id: ShowId, index: u64) -> Result<RoomReading, ApiError> {
+    let seen = app.read_own(index, |state| RoomReading::read(app, state, id)).await?;
+    let found = seen.value.ok_or_else(ApiError::internal)?;
+    found.publish(app, seen.index);
+    Ok(found)
+}
+
+/// `PUT /api/shows/:id/room`: sells a show through a waiting room, or changes the room's mode, as its organiser or as an
+/// operator. The room opens with the sale. Its secret is drawn once, and survives later requests.
+#[utoipa::path(
+    put, path = "/api/shows/{id}/room", tag = "shows", security(("session" = [])), params(IfMatchParam),
+    request_body = RoomBody, responses((status = 200, description = "The room", body = RoomView))
+)]
+pub async fn put(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (show, mode) = (path_id(&id, "id")?, body.parse_known::<RoomBody>()?.mode()?);
+    let secrets = RoomSecrets { lottery: rand::random(), mailbox_key: rand::random() };
+    let done = precondition::propose(&app, &caller, &headers, Command::PutRoom { show, mode, secrets }).await??;
+    Ok(json(StatusCode::OK, &changed(&app, show, done.index).await?.view(), done.index))
+}
+
+/// `DELETE /api/shows/:id/room`: closes the waiting room, so that anybody can order. Its record stays public.
+#[utoipa::path(
+    delete, path = "/api/shows/{id}/room", tag = "shows", security(("session" = [])), params(IfMatchParam),
+    responses((status = 204, description = "The room is closed"))
+)]
+pub async fn close(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let show = path_id(&id, "id")?;
+    let done = precondition::propose(&app, &caller, &headers, Command::CloseRoom { show }).await??;
+    changed(&app, show, done.index).await?;
+    Ok(no_content(done.index))
+}

@@ -1,0 +1,109 @@
+//! The public record of a room, from which anybody can verify its lottery. It names no users.
+
+use axum::extract::State;
+use axum::response::Response;
+use data_encoding::HEXLOWER;
+use holdfast_ledger::entities::ShowStatus;
+use holdfast_ledger::id::ShowId;
+use holdfast_ledger::outcome::{Refusal, RoomRefusal};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::StatusCode;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use super::status::{Lottery, RoomReading};
+use crate::app::{App, Ledger};
+use crate::extract::paging::Listing;
+use crate::extract::{PageQuery, PathText};
+use crate::wire::error::{ApiError, refused};
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+
+/// The head of a room's record. `record/advances` and `record/passes` have its lists.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RoomRecord)]
+#[serde(rename_all = "camelCase")]
+struct RecordView {
+    #[serde(flatten)]
+    lottery: Lottery,
+    /// When the secret was fixed.
+    created_at_ms: u64,
+    /// The number of passes.
+    passes: u64,
+    /// How often the room was closed. Tickets were then sold without passes.
+    closures: u32,
+}
+
+/// One move of the frontier.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RoomAdvance)]
+#[serde(rename_all = "camelCase")]
+struct AdvanceView {
+    frontier: String,
+    at_ms: u64,
+}
+
+/// The exchange of a rank for a pass.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RecordedPass)]
+#[serde(rename_all = "camelCase")]
+struct RecordedPass {
+    rank: String,
+    /// The token's subject. It reveals neither a user nor an address.
+    subject: String,
+    at_ms: u64,
+}
+
+fn published(app: &App, state: &Ledger, id: ShowId) -> Result<Option<RoomReading>, StoreError> {
+    Ok(RoomReading::read(app, state, id)?.filter(|found| found.show.status != ShowStatus::Draft))
+}
+
+fn no_room() -> ApiError {
+    refused(&Refusal::Room(RoomRefusal::NotFound), 0)
+}
+
+/// `GET /api/shows/:id/room/record`: the commitment and the secret of the lottery. `holdfast room verify` checks them
+/// against the advances and passes.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/room/record", tag = "shows",
+    responses((status = 200, description = "The record", body = RecordView))
+)]
+pub async fn show(State(app): State<App>, PathText(id): PathText) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    let seen = app.read(Consistency::Linearizable, |state| published(&app, state, id)).await?;
+    let found = seen.value.ok_or_else(no_room)?;
+    let (lottery, counts) = (Lottery::of(&found), found.room.counts);
+    let view =
+        RecordView { lottery, created_at_ms: found.room.created_ms, passes: counts.passes, closures: counts.closures };
+    Ok(json(StatusCode::OK, &view, seen.index))
+}
+
+/// `GET /api/shows/:id/room/record/advances`: every move of the frontier, the first one first.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/room/record/advances", tag = "shows", params(PageQuery),
+    responses((status = 200, description = "A page of them", body = Vec<AdvanceView>))
+)]
+pub async fn advances(State(app): State<App>, PathText(id): PathText, mut list: Listing) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    list.read_first(&app, |state| published(&app, state, id)).await?.value.ok_or_else(no_room)?;
+    let seen = list.read(&app, |state, after, limit| query::room_advances(state, id, after, limit)).await?;
+    Ok(list.answer(&seen, |(frontier, advance)| AdvanceView { frontier: frontier.to_string(), at_ms: advance.at_ms }))
+}
+
+/// `GET /api/shows/:id/room/record/passes`: every pass, the lowest rank first.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/room/record/passes", tag = "shows", params(PageQuery),
+    responses((status = 200, description = "A page of them", body = Vec<RecordedPass>))
+)]
+pub async fn passes(State(app): State<App>, PathText(id): PathText, mut list: Listing) -> Result<Response, ApiError> {
+    let id = path_id(&id, "id")?;
+    list.read_first(&app, |state| published(&app, state, id)).await?.value.ok_or_else(no_room)?;
+    let seen = list.read(&app, |state, after, limit| query::ranks_used(state, id, after, limit)).await?;
+    Ok(list.answer(&seen, |(rank, used)| RecordedPass {
+        rank: rank.to_string(),
+        subject: HEXLOWER.encode(&used.subject),
+        at_ms: used.entered_ms,
+    }))
+}

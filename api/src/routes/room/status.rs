@@ -1,0 +1,286 @@
+//! The status document of a room: the same bytes for everybody, so that a CDN can serve those who wait.
+
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use data_encoding::HEXLOWER;
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_ledger::entities::{Category, Room, RoomMode, Show, ShowStatus, Stock};
+use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::outcome::{Closed, Refusal, RoomRefusal};
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+use http::{HeaderValue, StatusCode, header};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::app::rooms::StatusDocument;
+use crate::app::{App, Ledger, Reading};
+use crate::extract::PathText;
+use crate::extract::session::Identity;
+use crate::wire::error::{ApiError, refused};
+use crate::wire::fields::path_id;
+use crate::wire::headers::{LOG_INDEX, json};
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+
+/// A frontier that has stood for this long with nobody counted is moved when somebody polls, in milliseconds.
+const IDLE_FRONTIER_MS: u64 = 30_000;
+
+/// A room and its show, read from one state.
+pub struct RoomReading {
+    pub id: ShowId,
+    pub show: Show,
+    pub room: Room,
+    /// The time of the last applied entry.
+    pub ledger_ms: u64,
+    /// The cluster's time now.
+    pub now_ms: u64,
+    categories: Vec<(CategoryId, Category)>,
+    stock: Stock,
+    closed: Option<Closed>,
+}
+
+impl RoomReading {
+    pub fn read(app: &App, state: &Ledger, id: ShowId) -> Result<Option<RoomReading>, StoreError> {
+        let Some((room, show)) = query::room(state, id)?.zip(query::show(state, id)?) else { return Ok(None) };
+        let ledger_ms = state.meta().now_ms;
+        let now_ms = app.node.agreed_time_ms().max(app.ledger_clock.observe(ledger_ms));
+        let (categories, closed) = (query::categories(state, &show)?, query::closed(state, &show, now_ms)?);
+        let sum = |of: fn(&Stock) -> u32| categories.iter().map(|(_, category)| of(&category.stock)).sum();
+        let stock =
+            Stock { free: sum(|it| it.free), locked: sum(|it| it.locked), sold: sum(|it| it.sold), withdrawn: 0 };
+        Ok(Some(RoomReading { id, show, room, ledger_ms, now_ms, categories, stock, closed }))
+    }
+
+    /// Reads a room that is `wanted` from this node's state, which needs no leader. Only a miss is confirmed by the leader.
+    pub async fn find(app: &App, id: ShowId, wanted: impl Fn(&Show) -> bool) -> Result<Reading<RoomReading>, ApiError> {
+        let mut index = 0;
+        for consistency in [Consistency::Stale, Consistency::Linearizable] {
+            let seen = app.read(consistency, |state| RoomReading::read(app, state, id)).await?;
+            let Reading { value, now_ms, extensions_max, version, .. } = seen;
+            index = seen.index;
+            if let Some(value) = value.filter(|found| wanted(&found.show)) {
+                return Ok(Reading { value, index, now_ms, extensions_max, version });
+            }
+        }
+        Err(refused(&Refusal::Room(RoomRefusal::NotFound), 0).log_index(index))
+    }
+
+    /// Reads the active room of a show that is not a draft.
+    pub async fn active(app: &App, id: ShowId) -> Result<Reading<RoomReading>, ApiError> {
+        RoomReading::find(app, id, |show| show.room_active && show.status != ShowStatus::Draft).await
+    }
+
+    pub fn status(&self) -> RoomStatus {
+        match self.closed {
+            _ if !self.show.room_active => RoomStatus::Closed,
+            Some(Closed::Ended | Closed::Cancelled) => RoomStatus::Closed,
+            _ if self.room.opened_ms(self.ledger_ms).is_none() => RoomStatus::Scheduled,
+            _ if self.stock.sold > 0 && self.stock.live() == self.stock.sold => RoomStatus::SoldOut,
+            None if self.stock.free > 0 => RoomStatus::Open,
+            _ => RoomStatus::Paused,
+        }
+    }
+
+    /// Returns why waiting is in vain, if it is.
+    pub fn dead_end(&self) -> Option<Refusal> {
+        match self.status() {
+            RoomStatus::SoldOut => Some(Refusal::SoldOut { largest: 0 }),
+            RoomStatus::Closed => self.closed.map(|reason| Refusal::NotOnSale { show: self.id, reason }),
+            _ => None,
+        }
+    }
+
+    pub fn view(&self) -> RoomView<'_> {
+        let (room, currency) = (&self.room, self.show.currency);
+        let (mode, created_before_ms) = match room.mode {
+            RoomMode::Anonymous => (ModeView::Anonymous, None),
+            RoomMode::Account { created_before_ms } => (ModeView::Account, created_before_ms),
+        };
+        let spans = room.queue.spans.iter();
+        let categories = self.categories.iter().map(|(id, category)| CategoryLeft {
+            id: *id,
+            name: &category.name,
+            price: Price::new(category.price_minor, currency),
+            free: category.stock.free,
+        });
+        RoomView {
+            show_id: self.id,
+            name: &self.show.details.name,
+            status: self.status(),
+            mode,
+            accounts_created_before: created_before_ms.map(rfc3339),
+            opens_at: room.opens_ms.map(rfc3339),
+            lottery: Lottery::of(self),
+            pace: room.pace.passes_per_s,
+            waiting: room.queue.waiting(),
+            queue: spans.map(|it| SpanView { first_ms: it.first_ms, last_ms: it.last_ms, tokens: it.tokens }).collect(),
+            tokens: room.counts.tokens,
+            called: room.counts.called,
+            passes: room.counts.passes,
+            passes_unused: room.counts.unused,
+            passes_used: room.counts.used,
+            free: self.stock.free,
+            locked: self.stock.locked,
+            sold: self.stock.sold,
+            currency,
+            categories: categories.collect(),
+        }
+    }
+
+    /// Encodes the status document, and caches it on this node unless the show is a draft.
+    pub fn publish(&self, app: &App, index: u64) -> StatusDocument {
+        let body = serde_json::to_vec(&self.view()).expect("our views have a JSON form").into();
+        let document = StatusDocument { body, index };
+        if self.show.status != ShowStatus::Draft {
+            app.rooms.cache_status(self.id, document.clone());
+        }
+        document
+    }
+}
+
+/// `scheduled`: the lottery takes tokens. `paused`: nothing can be locked now, but tickets may come back. `closed`: no
+/// pass is needed, or the sale is over.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum RoomStatus {
+    Scheduled,
+    Open,
+    Paused,
+    SoldOut,
+    Closed,
+}
+
+/// `anonymous`: anybody gets tokens. `account`: only verified accounts, with one lot for each mailbox.
+#[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[schema(as = RoomMode)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum ModeView {
+    Anonymous,
+    Account,
+}
+
+/// The values from which ranks follow.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RoomLottery)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Lottery {
+    /// The SHA-256 of the secret, in hex. It never changes.
+    commitment: String,
+    /// 32 bytes in hex. Missing until the room opens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    secret: Option<String>,
+    /// Tokens from before this time take part in the lottery. Milliseconds since the Unix epoch; missing for a draft.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    opens_at_ms: Option<u64>,
+    /// Ranks that sort before this string have been called.
+    frontier: String,
+}
+
+impl Lottery {
+    pub(super) fn of(RoomReading { room, ledger_ms, .. }: &RoomReading) -> Lottery {
+        Lottery {
+            commitment: HEXLOWER.encode(&room.commitment()),
+            secret: room.secret(*ledger_ms).map(|secret| HEXLOWER.encode(&secret)),
+            opens_at_ms: room.opens_ms,
+            frontier: room.queue.frontier.to_string(),
+        }
+    }
+}
+
+/// Tokens whose ranks have times in this range, both ends included. The lottery is the range from 0 to 0.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RoomSpan)]
+#[serde(rename_all = "camelCase")]
+struct SpanView {
+    first_ms: u64,
+    last_ms: u64,
+    tokens: u32,
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = RoomCategory)]
+struct CategoryLeft<'a> {
+    #[schema(value_type = EntityId)]
+    id: CategoryId,
+    name: &'a str,
+    #[schema(value_type = Amount)]
+    price: Price,
+    free: u32,
+}
+
+/// The status of a waiting room.
+#[derive(Serialize, ToSchema)]
+#[schema(as = Room)]
+#[serde(rename_all = "camelCase")]
+pub struct RoomView<'a> {
+    #[schema(value_type = EntityId)]
+    show_id: ShowId,
+    /// The show's name.
+    name: &'a str,
+    status: RoomStatus,
+    mode: ModeView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    accounts_created_before: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    opens_at: Option<Rfc3339>,
+    #[serde(flatten)]
+    lottery: Lottery,
+    /// The most passes per second.
+    pace: u32,
+    /// An estimate of the tokens that have not been called.
+    waiting: u64,
+    /// Their distribution, from which clients estimate a position. Spans may overlap, and begin before the frontier.
+    queue: Vec<SpanView>,
+    /// All tokens that nodes have reported, and an estimate of the called ones.
+    tokens: u64,
+    called: u64,
+    passes: u64,
+    /// Live passes that have placed no order yet.
+    passes_unused: u32,
+    /// Passes that have placed an order.
+    passes_used: u64,
+    free: u32,
+    locked: u32,
+    sold: u32,
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+    categories: Vec<CategoryLeft<'a>>,
+}
+
+/// `GET /api/shows/:id/room`: the status of the show's waiting room. It is the same for all callers, and shared caches may
+/// keep it for 2 s. Only the organiser sees the room of a draft.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/room", tag = "shows",
+    responses((status = 200, description = "The room", body = RoomView))
+)]
+pub async fn show(State(app): State<App>, identity: Identity, PathText(id): PathText) -> Result<Response, ApiError> {
+    if let Some(document) = app.rooms.status(&id) {
+        return Ok(public(document));
+    }
+    let reader = identity.caller().map(|caller| caller.signed_in.user);
+    let is_visible = |show: &Show| show.status != ShowStatus::Draft || show.organiser == reader;
+    let Reading { value: found, index, .. } = RoomReading::find(&app, path_id(&id, "id")?, is_visible).await?;
+    if found.show.status == ShowStatus::Draft {
+        return Ok(json(StatusCode::OK, &found.view(), index));
+    }
+    let queue = &found.room.queue;
+    let is_idle = queue.spans.is_empty() && queue.frontier.time_ms + IDLE_FRONTIER_MS < found.now_ms;
+    if is_idle && found.status() == RoomStatus::Open {
+        app.rooms.request_advance(found.id, found.now_ms);
+    }
+    Ok(public(found.publish(&app, index)))
+}
+
+fn public(document: StatusDocument) -> Response {
+    let headers = [
+        (header::CONTENT_TYPE, HeaderValue::from_static("application/json; charset=utf-8")),
+        (header::CACHE_CONTROL, HeaderValue::from_static("public, max-age=2")),
+        (LOG_INDEX, document.index.into()),
+    ];
+    (headers, document.body).into_response()
+}

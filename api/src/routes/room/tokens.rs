@@ -1,0 +1,132 @@
+//! Tokens: a node signs who joined a room and when. Nothing is stored about them.
+
+use axum::extract::State;
+use axum::response::Response;
+use data_encoding::HEXLOWER;
+use holdfast_ledger::entities::{RoomToken, TokenSpan};
+use holdfast_ledger::id::{ShowId, UserId};
+use holdfast_ledger::planted::{Bug, at_work};
+use holdfast_ledger::query;
+use holdfast_raft::node::{Consistency, Unavailable};
+use http::{HeaderMap, HeaderValue, StatusCode, header};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::status::RoomReading;
+use crate::app::token::Purpose;
+use crate::app::{App, Reading};
+use crate::extract::session::{self, Caller, Identity};
+use crate::extract::{Limited, PathText, precondition};
+use crate::wire::error::{ApiError, refused};
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+use crate::wire::shapes::IfMatchParam;
+
+/// How long after the opening, or after joining later, a browser keeps its token, in seconds.
+const COOKIE_TTL_S: u64 = 2 * 24 * 3_600;
+
+#[derive(Serialize, Deserialize)]
+struct Claims {
+    show: ShowId,
+    /// The subject, in hex.
+    sub: String,
+    /// Milliseconds since the Unix epoch.
+    at: u64,
+}
+
+/// A place in a waiting room.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RoomToken)]
+#[serde(rename_all = "camelCase")]
+struct TokenView<'a> {
+    /// Keep it secret: in an anonymous room, the first who presents it gets the pass.
+    token: &'a str,
+    /// 16 bytes in hex. With the room's secret, they decide the lot.
+    subject: &'a str,
+    issued_at_ms: u64,
+    /// Missing until the room opens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rank: Option<String>,
+}
+
+/// Returns the name of the cookie with a browser's token for this show.
+pub fn cookie_name(app: &App, show: impl std::fmt::Display) -> String {
+    format!("{}room-{show}", if app.is_https() { "__Host-" } else { "" })
+}
+
+/// Returns the caller, if there is one. A session that cannot be looked up is an error, so that nobody becomes a guest by
+/// accident.
+pub(super) fn optional_caller(identity: Identity) -> Result<Option<Caller>, ApiError> {
+    match identity {
+        Identity::SignedIn(caller) => Ok(Some(caller)),
+        Identity::Unknown(error) => Err(error),
+        Identity::Anonymous | Identity::Service(_) => Ok(None),
+    }
+}
+
+/// Returns the content of a token that a node has signed for this show.
+pub(super) async fn verified(app: &App, show: ShowId, token: &str) -> Result<Option<RoomToken>, ApiError> {
+    let claims: Option<Claims> = session::read_token(app, Purpose::Room, token).await?;
+    Ok(claims.filter(|claims| claims.show == show).and_then(|claims| {
+        let subject = HEXLOWER.decode(claims.sub.as_bytes()).ok()?.try_into().ok()?;
+        Some(RoomToken { subject, issued_ms: claims.at })
+    }))
+}
+
+/// Returns the time of a new token. A node that is cut off issues none, because the room may have changed.
+fn issue_time_ms(app: &App, found: &RoomReading) -> Result<u64, ApiError> {
+    if app.rooms.saw_leader_lately() || app.node.status().leader.is_some() {
+        return Ok(found.now_ms);
+    }
+    if at_work(Bug::CutOffNodeBackdates) { Ok(found.ledger_ms) } else { Err(Unavailable::NoLeader.into()) }
+}
+
+/// Returns a new token for this caller.
+async fn draw(app: &App, found: &RoomReading, user: Option<UserId>, limited: Limited) -> Result<RoomToken, ApiError> {
+    let required = app.read(Consistency::Stale, |state| query::token_subject(state, &found.room, user)).await?;
+    let subject = required.value.map_err(|refusal| refused(&refusal, found.now_ms))?;
+    if let (None, Limited(Some(peer))) = (subject, limited) {
+        app.limiter.credentials(peer).check()?;
+    }
+    Ok(RoomToken { subject: subject.unwrap_or_else(rand::random), issued_ms: issue_time_ms(app, found)? })
+}
+
+/// `POST /api/shows/:id/room/tokens`: joins the waiting room. Tokens from before its opening rank by lot, and later ones by
+/// time. The token is also set as a cookie.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/room/tokens", tag = "shows", security((), ("session" = [])), params(IfMatchParam),
+    responses((status = 201, description = "The token", body = TokenView))
+)]
+pub async fn issue(
+    State(app): State<App>,
+    identity: Identity,
+    limited: Limited,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    precondition::check_untagged(&headers)?;
+    let user = optional_caller(identity)?.map(|caller| caller.signed_in.user);
+    let Reading { value: found, index, .. } = RoomReading::active(&app, path_id(&id, "id")?).await?;
+    if let Some(refusal) = found.dead_end() {
+        return Err(refused(&refusal, found.now_ms).log_index(index));
+    }
+    let drawn = draw(&app, &found, user, limited).await?;
+    let time_ms = if found.room.opened_ms(drawn.issued_ms).is_some() { drawn.issued_ms } else { 0 };
+    app.rooms.count(found.id, TokenSpan { first_ms: time_ms, last_ms: time_ms, tokens: 1 });
+    metrics::counter!("holdfast_room_tokens_total").increment(1);
+
+    let claims = Claims { show: found.id, sub: HEXLOWER.encode(&drawn.subject), at: drawn.issued_ms };
+    let token = app.tokens.sign(Purpose::Room, &claims, app.now_s(), None);
+    let rank = found.room.rank(&drawn, found.ledger_ms).map(|rank| rank.to_string());
+    let view = TokenView { token: &token, subject: &claims.sub, issued_at_ms: claims.at, rank };
+    let mut response = json(StatusCode::CREATED, &view, index);
+    response.headers_mut().append(header::SET_COOKIE, cookie(&app, &found, &token));
+    Ok(response)
+}
+
+fn cookie(app: &App, found: &RoomReading, token: &str) -> HeaderValue {
+    let ttl_s = found.room.opens_ms.unwrap_or(0).saturating_sub(found.now_ms) / 1_000 + COOKIE_TTL_S;
+    let (name, secure) = (cookie_name(app, found.id), if app.is_https() { "; Secure" } else { "" });
+    HeaderValue::try_from(format!("{name}={token}; Path=/; Max-Age={ttl_s}; HttpOnly; SameSite=Lax{secure}"))
+        .expect("a compact JWS is a header value")
+}
