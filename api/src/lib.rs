@@ -23,6 +23,7 @@ mod openapi;
 mod operator;
 #[cfg(not(madsim))]
 mod pages;
+mod room_driver;
 mod router;
 mod routes;
 #[cfg(not(madsim))]

@@ -54,6 +54,9 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
             if session::service(&app, &parts.headers).await.is_some() {
                 return next.run(Request::from_parts(parts, body)).await;
             }
+            if crate::extract::pass_holder::is_pass_holder(&app, &parts).await {
+                return next.run(Request::from_parts(parts, body)).await;
+            }
             shed(&app, &parts, retry_after_s)
         }
     }

@@ -73,6 +73,7 @@ impl Arrival {
             // The polls of a seat map.
             ["shows", _, "seats", "free", ""] => Some(Arrival::Stream),
             ["api", "shows", _, "offers" | "sections", ""] => Some(Arrival::Look),
+            ["shows", _, "room", "", ..] | ["api", "shows", _, "room", "record"] => Some(Arrival::Look),
             ["", ..]
             | ["api", "tickets", _, "", ..]
             | ["api", "shows", _, "" | "seats" | "tickets", ""]
@@ -106,6 +107,8 @@ fn begins(steps: [&str; 5]) -> bool {
             | ["api", "tickets", _, "line" | "watch", ""]
             | ["api", "tickets", _, "resale", ""]
             | ["api", "transfers", "", ..]
+            | ["api", "shows", _, "room", "tokens" | "passes"]
+            | ["shows", _, "room", "join" | "enter", ""]
             | ["shows", _, "resale", "hold", ""]
             | ["api", "users", "signup" | "guest", "", ..]
             | ["api", "shows", "", ..]

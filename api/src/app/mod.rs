@@ -12,6 +12,7 @@ pub mod metering;
 pub mod once_a_minute;
 pub mod password;
 pub mod request_metrics;
+pub mod rooms;
 pub mod scans;
 pub mod sections;
 pub mod service_token;
@@ -147,6 +148,7 @@ pub struct Shared {
     pub checks: Checks,
     pub request_metrics: RequestMetrics,
     pub ended_sales: EndedSales,
+    pub rooms: rooms::Rooms,
     /// Limits the refresh check of each session to once a minute.
     pub renewals: EachOnceAMinute,
     prolonging: Arc<Semaphore>,
@@ -236,6 +238,7 @@ impl App {
             checks: Checks::default(),
             request_metrics: RequestMetrics::default(),
             ended_sales: EndedSales::default(),
+            rooms: rooms::Rooms::default(),
             renewals: EachOnceAMinute::default(),
             settings,
             prolonging: Arc::new(Semaphore::new(PROLONGED_MAX)),

@@ -41,6 +41,8 @@ pub enum Purpose {
     Guest,
     /// In the link with which anybody can accept a transfer of tickets.
     Transfer,
+    /// A place in a waiting room.
+    Room,
 }
 
 impl Purpose {
@@ -54,6 +56,7 @@ impl Purpose {
             Purpose::Browser => format!("{issuer}/browser"),
             Purpose::Guest => format!("{issuer}/guest"),
             Purpose::Transfer => format!("{issuer}/transfer"),
+            Purpose::Room => format!("{issuer}/room"),
         }
     }
 }

@@ -17,13 +17,18 @@ pub async fn refusal(
     key: Option<&IdempotencyKey>,
     command: &Command,
 ) -> Option<RefusedCommand> {
-    if caller.is_program() || !matches!(command, Command::PlaceOrder { .. } | Command::PlaceBestOrder(_)) {
+    let is_in_show = matches!(command, Command::PlaceSeatOrder { .. } | Command::JoinWaitingList { .. });
+    if caller.is_program() || !is_in_show && !matches!(command, Command::PlaceOrder { .. } | Command::PlaceBestOrder(_))
+    {
         return None;
     }
     let key = key.map(|key| key.key.as_str());
     let check = |now_ms: u64| {
         move |state: &Ledger| {
             let now_ms = now_ms.max(state.meta().now_ms);
+            if let Some(refusal) = query::refusal_without_pass(state, caller.signed_in.user, key, command, now_ms)? {
+                return Ok(Some(refusal));
+            }
             match command {
                 Command::PlaceOrder { tickets } if tickets.len() == 1 => {
                     query::refusal_of_order(state, &caller.signed_in, key, &tickets[0], now_ms)

@@ -26,6 +26,7 @@ pub mod csrf;
 pub mod idempotency;
 pub mod no_body;
 pub mod paging;
+pub mod pass_holder;
 pub mod precondition;
 pub mod roles;
 pub mod session;

@@ -57,6 +57,7 @@ const GENERAL: &[(&str, &str)] = &[
 /// Codes of particular operations.
 const PARTICULAR: &[(&str, &str)] = &[
     ("above_max_price", "The party can be seated only above `maxPrice`"),
+    ("account_too_new", "The account was created after the waiting room's cut-off"),
     ("admission_not_found", "A refund removed the admission right after it was made"),
     ("already_refunded", "The ticket was refunded, or is being refunded; see `ticketId`"),
     ("all_held", "Live locks or waiting parties hold the stock; retry soon"),
@@ -83,10 +84,12 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("events_trimmed", "Some of the events are no longer retained; see `firstKept`"),
     ("extensions_used_up", "The lock cannot be extended again"),
     ("file_not_found", "There is no such file"),
+    ("foreign_token", "The waiting room's token was issued to another account"),
     ("gate_not_found", "There is no such gate, or the token is wrong"),
     ("gate_revoked", "The gate's link was revoked, or its seller is banned"),
     ("guest_has_order", "A guest has one live order at a time; see `orderId`"),
     ("invalid_credentials", "The email address or the password is wrong"),
+    ("invalid_token", "The token is forged, or is not one of this show's waiting room"),
     ("key_not_found", "There is no such key"),
     ("ledger_too_large", "The ledger is too large to be scanned while it serves"),
     ("line_closed", "The line is closing; retry in a moment"),
@@ -99,6 +102,7 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("not_admitted", "The ticket is not used, or another scan has used it"),
     ("not_holder", "The caller does not hold the ticket"),
     ("not_refundable", "Nothing was charged for the order, or it is being refunded"),
+    ("not_your_turn", "The waiting room has not called the token's rank yet"),
     ("nothing_paid", "The ticket was free, or its whole price was refunded"),
     ("nothing_to_pay", "The order's total is 0"),
     ("order_cancelled", "The order is cancelled"),
@@ -112,6 +116,8 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("outbox_full", "No new locks are granted until the broker is back"),
     ("own_ticket", "Sellers and organisers cannot buy their own tickets"),
     ("own_transfer", "The sender cannot accept their own transfer"),
+    ("pass_has_order", "The pass already has the live order `orderId`"),
+    ("pass_required", "The show is sold through a waiting room, and the caller has no live pass"),
     ("payment_conflict", "The payment's status does not allow this"),
     ("payment_declined", "The provider declined the card; see `declineCode`"),
     ("payment_in_progress", "A payment of the order is in flight"),
@@ -122,6 +128,7 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("price_not_charged", "Cards cannot be charged this fraction of the currency"),
     ("price_too_small", "The price is below the minimum that cards can be charged"),
     ("qr_too_long", "The public URL is too long for a QR code"),
+    ("rank_used", "The token's rank was exchanged for another user's pass"),
     ("refund_asked", "The buyer's refund request awaits a decision"),
     ("refund_deadline_passed", "The show accepts no more refund requests; see `refundsEndAt`"),
     ("refund_failed", "A failed refund covers these and other tickets; see `refundId`"),
@@ -134,6 +141,8 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("resale_not_found", "The ticket is not listed for resale"),
     ("resale_not_ready", "The cluster is still migrating its orders to version 6; retry later"),
     ("resale_price_too_high", "The price is above what the reseller has paid; see `priceMax`"),
+    ("room_full", "The rank was called, but the waiting room issues no pass at the moment"),
+    ("room_not_found", "The show has no waiting room, or it is closed"),
     ("sale_ended", "The sale has ended"),
     ("sale_ends_after_start", "The event is brought forward past the unchanged end of its sale"),
     ("sale_not_started", "The show's sale has not started"),
@@ -194,6 +203,7 @@ const PARTICULAR: &[(&str, &str)] = &[
     ("transfer_expired", "The transfer has expired"),
     ("transfer_not_found", "There is no such transfer, or its token is incomplete or forged"),
     ("transfer_used", "Somebody has accepted the transfer"),
+    ("turn_missed", "The rank was called too long ago, or its pass has expired"),
     ("unknown_category", "The plan names a category that the show lacks"),
     ("user_not_found", "There is no such user"),
     ("verified_account_required", "This needs an account with a verified email address"),
@@ -219,6 +229,8 @@ const LOCKS: &str = "buyer_limit cooling_down guest_has_order outbox_full own_ti
 const UNTRANSFERABLE: &str = "not_holder show_cancelled ticket_admitted ticket_listed ticket_offered ticket_refunded \
     ticket_resold ticket_transferred too_many_offers transfer_closed";
 const OUT_OF_STOCK: &str = "ticket_is_listing ticket_resold";
+const PASSES: &str = "pass_has_order pass_required";
+const JOINING: &str = "account_too_new room_not_found sale_ended show_cancelled sold_out verified_account_required";
 const GATES: &str = "gate_not_found gate_revoked";
 /// Additional operations that a cancelled show rejects.
 const CLOSED_BY_CANCELLATION: &[&str] = &[
@@ -390,6 +402,25 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("put /api/tickets/{id}/next-price", &[OUT_OF_STOCK]),
     ("post /api/tickets/{id}/relist", &[OUT_OF_STOCK]),
     ("post /api/tickets/bulk", &["ticket_resold"]),
+    ("post /api/orders", &[PASSES]),
+    ("post /api/shows/{id}/orders", &[PASSES]),
+    ("post /api/shows/{id}/waiting-list", &[PASSES]),
+    ("get /api/shows/{id}/room", &["room_not_found"]),
+    ("put /api/shows/{id}/room", &["show_cancelled"]),
+    ("delete /api/shows/{id}/room", &["room_not_found"]),
+    ("post /api/shows/{id}/room/tokens", &[JOINING]),
+    (
+        "post /api/shows/{id}/room/passes",
+        &[
+            "foreign_token invalid_token not_your_turn own_ticket rank_used room_full",
+            "sale_not_started seller_banned turn_missed",
+            JOINING,
+        ],
+    ),
+    ("get /api/shows/{id}/room/pass", &["pass_required room_not_found"]),
+    ("get /api/shows/{id}/room/record", &["room_not_found"]),
+    ("get /api/shows/{id}/room/record/advances", &["room_not_found"]),
+    ("get /api/shows/{id}/room/record/passes", &["room_not_found"]),
     ("get /api/events", &["events_trimmed"]),
     ("post /api/operator/invariants", &["ledger_too_large"]),
     ("post /api/operator/orders/{id}/release", &[ENDED_ORDERS]),

@@ -14,6 +14,7 @@ mod lost_charges;
 mod orders;
 mod outbox;
 mod payments;
+mod rooms;
 mod shows;
 mod users;
 mod webhooks;
@@ -51,6 +52,8 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(shows::duplicate_seats))
         .routes(routes!(shows::policy, shows::set_policy))
         .routes(routes!(shows::organiser, shows::set_organiser))
+        .routes(routes!(rooms::list))
+        .routes(routes!(rooms::ceiling, rooms::set_ceiling))
         .routes(routes!(outbox::show))
         .routes(routes!(events::show))
         .routes(routes!(audit::list))

@@ -35,6 +35,7 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/tickets.js"),
     include_str!("../../assets/holdfast.js"),
     include_str!("../../assets/import.js"),
+    include_str!("../../assets/room.js"),
 ];
 /// The script that is sent in place of another build's, and the placeholder in it for the URL of this build's script.
 const AGAIN: &str = include_str!("../../assets/again.js");

@@ -238,6 +238,9 @@ fn failure(visit: &Visit, error: &PageError) -> Response {
     if error.wants_sign_in() {
         return go(&visit.way_back());
     }
+    if let Some(show) = error.member("showId").filter(|_| error.code() == "pass_required") {
+        return go(&format!("/shows/{show}/room"));
+    }
     let (status, title, lead) = words(error);
     let waits = error.is_pause() && visit.method.is_safe();
     let back = (!visit.method.is_safe()).then(|| visit.page());

@@ -42,6 +42,7 @@ mod password;
 mod price;
 mod refund_requests;
 mod reminders;
+mod room;
 mod selling;
 mod shows;
 mod sign;
@@ -85,6 +86,7 @@ pub fn around(api: Router, app: App) -> Router {
         .merge(transfers::routes())
         .merge(operator::routes())
         .merge(gates::routes())
+        .merge(room::routes())
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(pages.clone(), visit::open))
         .layer(from_fn_with_state(app.clone(), middleware::outermost))

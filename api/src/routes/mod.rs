@@ -16,6 +16,7 @@ pub mod payments;
 pub mod refund_answers;
 pub mod refund_requests;
 pub mod refunds;
+pub mod room;
 pub mod sales;
 pub mod shows;
 pub mod signed_ticket;

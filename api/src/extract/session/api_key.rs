@@ -66,6 +66,7 @@ impl Need {
             (false, ["api", "tickets", "verify"]) => Need::Read,
             (false, ["api", "tickets", _, "line" | "watch"] | ["api", "orders" | "payments", ..]) => Need::Buy,
             (false, ["api", "shows", _, "orders" | "waiting-list"]) => Need::Buy,
+            (false, ["api", "shows", _, "room", "tokens" | "passes"]) => Need::Buy,
             (false, ["api", "tickets" | "shows", ..]) => Need::Sell,
             _ => Need::SignIn,
         }

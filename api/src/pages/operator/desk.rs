@@ -25,6 +25,7 @@ const TABS: [(&str, &[Entry]); 4] = [
             ("locks", "Held now", "/operator/locks"),
             ("refunds", "Refund requests", "/operator/refunds"),
             ("payments", "Payments", "/operator/payments"),
+            ("rooms", "Waiting rooms", "/operator/rooms"),
         ],
     ),
     ("People", &[("users", "People", "/operator/users")]),

@@ -12,6 +12,7 @@ mod orders;
 mod overview;
 mod payments;
 mod refunds;
+mod rooms;
 mod search;
 mod users;
 mod webhooks;
@@ -46,6 +47,8 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/branding", get(branding::show))
         .route("/operator/branding/save", post(branding::save))
         .route("/operator/branding/remove-logo", post(branding::remove_logo))
+        .route("/operator/rooms", get(rooms::show))
+        .route("/operator/rooms/ceiling", post(rooms::set_ceiling))
         .route("/operator/outbox", get(health::outbox))
         .route("/operator/invariants", get(health::invariants).post(health::check))
         .route("/operator/audit", get(health::audit))

@@ -43,6 +43,8 @@ pub struct OrganisedPage {
     /// The visitor's places on the show's waiting lists.
     waiting: Vec<Waiting>,
     is_organiser: bool,
+    /// The visitor has no pass from the show's waiting room.
+    needs_pass: bool,
     /// The time until the sale starts, in seconds.
     opens_in_s: Option<u64>,
     /// The form, as it was sent.
@@ -105,7 +107,14 @@ impl OrganisedPage {
 
     /// Returns whether the visitor can order now.
     fn is_open(&self) -> bool {
-        self.show.closed.is_none() && !self.is_organiser && !self.needs_sign_in()
+        self.show.closed.is_none() && !self.is_organiser && !self.needs_sign_in() && !self.needs_pass
+    }
+
+    /// Returns whether the page leads to the waiting room.
+    fn offers_room(&self) -> bool {
+        let has_tickets = self.show.counts.free.0 + self.show.counts.locked.0 > 0;
+        let sells = matches!(self.show.closed, None | Some(Closed::NotStarted));
+        self.needs_pass && has_tickets && sells && !self.is_organiser && !self.needs_sign_in()
     }
 
     fn needs_sign_in(&self) -> bool {
@@ -156,6 +165,7 @@ pub async fn page_of(visit: &Visit, show: Show, paused: bool, tickets: usize) ->
         map,
         waiting,
         is_organiser: show.organiser_id.as_ref().is_some_and(|organiser| visit.is(organiser)),
+        needs_pass: crate::pages::room::view::needs_pass(visit, &show).await,
         opens_in_s: opens_ms.map(|ms| ms.saturating_sub(visit.now_ms()) / 1_000 + 1),
         show,
         sheet: Sheet::default(),

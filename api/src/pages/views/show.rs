@@ -108,6 +108,9 @@ pub struct Show {
     pub doors_at: Option<Moment>,
     pub sale_starts_at: Option<Moment>,
     pub closed: Option<Closed>,
+    /// Orders need a pass from its waiting room.
+    #[serde(default)]
+    pub waiting_room: bool,
     pub currency: String,
     pub lowest_price: Option<Amount>,
     #[serde(flatten)]

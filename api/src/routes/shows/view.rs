@@ -122,6 +122,10 @@ pub struct ShowView<'a> {
     sale_ends_at: Option<Rfc3339>,
     #[serde(skip_serializing_if = "Option::is_none")]
     closed: Option<SaleClosed>,
+    /// `true` while orders need a pass from the show's waiting room.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    waiting_room: bool,
     /// The currency of `lowestPrice`, and of all categories.
     #[schema(value_type = CurrencyCode)]
     currency: Currency,
@@ -198,6 +202,7 @@ impl<'a> ShowView<'a> {
             sale_starts_at: details.sale_starts_ms.map(rfc3339),
             sale_ends_at: details.sale_ends_ms.map(rfc3339),
             closed: closed.map(SaleClosed::new),
+            waiting_room: show.room_active,
             currency: lowest.map_or(show.currency, |(_, currency)| currency),
             lowest_price: lowest.map(|(minor, currency)| Price::new(minor, currency)),
             free: stock.free,

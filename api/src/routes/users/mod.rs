@@ -19,6 +19,7 @@ mod retry;
 mod sessions;
 mod sign_in;
 
+pub use agent::label as agent_label;
 pub use claim::new_operator_token;
 pub use credentials::{account_at, check_older_forms, email_refused, new_email};
 pub use email_links::mailed_link;

@@ -13,6 +13,7 @@ use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
 mod refusals;
+mod room_refusals;
 mod show_refusals;
 mod transfer_refusals;
 

@@ -104,6 +104,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
         Transfer(refusal) => super::transfer_refusals::words(refusal),
+        Room(refusal) => super::room_refusals::words(refusal),
 
         IdempotencyKeyReused => (StatusCode::UNPROCESSABLE_ENTITY, "This Idempotency-Key was used for another request"),
         TooManyIdempotencyKeys { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many live idempotency keys"),
@@ -221,6 +222,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         }
         Refusal::TicketReservedByYou { ticket, order } => error.member("ticketId", ticket).member("orderId", order),
         Refusal::Transfer(refusal) => super::transfer_refusals::with_members(error, refusal),
+        Refusal::Room(refusal) => super::room_refusals::with_members(error, refusal),
         Refusal::TicketNotFound { ticket }
         | Refusal::TicketSold { ticket }
         | Refusal::TicketWithdrawn { ticket }
