@@ -102,6 +102,8 @@ enum Command {
     Events(events::EventsCommand),
     #[command(subcommand)]
     Certs(certs::CertsCommand),
+    #[command(subcommand)]
+    Room(commands::room::RoomCommand),
     Top(top::TopArgs),
     Profile(profile::ProfileArgs),
     Version(version::VersionArgs),
@@ -185,6 +187,7 @@ fn execute(command: Command, log_format: LogFormat, otlp: Option<&str>, log: &Lo
             Command::Guard(args) => guard::run(args).await,
             Command::Events(command) => events::run(command).await,
             Command::Certs(command) => certs::run(command).await,
+            Command::Room(command) => commands::room::run(command).await,
             Command::Top(args) => top::run(args).await,
             Command::Profile(args) => profile::run(args).await,
             Command::Version(args) => {

@@ -18,6 +18,7 @@ pub(crate) mod nats_args;
 pub(crate) mod notifications;
 pub(crate) mod payments;
 pub(crate) mod profile;
+pub(crate) mod room;
 pub(crate) mod serve;
 pub(crate) mod service;
 pub(crate) mod top;

@@ -198,6 +198,7 @@ impl Running {
     ) -> Result<Vec<JoinHandle<()>>, Failure> {
         let Running { node, settings, .. } = self;
         let mut tasks = vec![tokio::spawn(carrier.run())];
+        tasks.push(tokio::spawn(app.clone().run_rooms()));
         if let Some(sandbox) = self.sandbox.clone() {
             let service = payments::run(app.clone(), routes.clone(), payments, sandbox);
             tasks.push(tokio::spawn(service));

@@ -105,8 +105,20 @@ const LAYERED: &[&str] = &["api", "bench", "cli", "events", "intake", "ledger", 
 const CIRCLE_FILES_MAX: usize = 7;
 
 /// The directories and files of `api/src` from the bottom up. Each imports only from those before it.
-const API_FLOORS: &[&str] =
-    &["wire", "app", "extract", "routes", "services", "operator", "openapi", "cors", "middleware", "pages", "router"];
+const API_FLOORS: &[&str] = &[
+    "wire",
+    "app",
+    "extract",
+    "routes",
+    "services",
+    "operator",
+    "openapi",
+    "cors",
+    "middleware",
+    "pages",
+    "room_driver",
+    "router",
+];
 
 /// Returns the top-level directory or file of its crate that a module belongs to.
 fn room(module: &str) -> &str {

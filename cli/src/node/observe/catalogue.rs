@@ -135,6 +135,10 @@ pub const CATALOGUE: &[Metric] = &[
     .by(&["code"]),
     counter("holdfast_invariant_checks_total", "Full checks of the ledger's invariants on this node"),
     gauge("holdfast_invariants_violated", "Invariants that the last check found broken"),
+    counter("holdfast_room_tokens_total", "Tokens of waiting rooms that this node has issued"),
+    counter("holdfast_room_passes_total", "Passes of waiting rooms that were issued through this node"),
+    gauge("holdfast_room_waiting", "Tokens that open waiting rooms have not called yet; 0 except on the leader"),
+    gauge("holdfast_room_pace", "Passes per second that the waiting rooms may issue; 0 if idle, or not on the leader"),
     // Events.
     gauge("holdfast_events_emitted", "The number of the last event"),
     gauge("holdfast_events_acknowledged", "The last event that the stream has acknowledged, with all before it"),

@@ -138,6 +138,16 @@ const REFUSALS: &[&str] = &[
     "ticket_is_listing",
     "resale_not_ready",
     "guest_has_order",
+    "room_not_found",
+    "pass_required",
+    "pass_has_order",
+    "not_your_turn",
+    "room_full",
+    "turn_missed",
+    "rank_used",
+    "foreign_token",
+    "account_too_new",
+    "stale_advance",
 ];
 
 /// Registers the counters without incrementing them.
