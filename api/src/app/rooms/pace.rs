@@ -15,11 +15,13 @@ pub const PACE_START: u32 = 10;
 const COMMIT_MAX: Duration = Duration::from_millis(250);
 /// Fewer waiting authorisations say nothing about the provider.
 const AUTHORIZATIONS_MIN: usize = 5;
-/// The median age of waiting authorisations may be twice its baseline and this much, up to the limit, in milliseconds.
-const AGE_SLACK_MS: u64 = 250;
+/// The median age of waiting authorisations may be 1.5 times its baseline and this much, up to the limit, in milliseconds.
+const AGE_SLACK_MS: u64 = 150;
 const AGE_MAX_MS: u64 = 3_000;
 /// The baseline rises by this much each second, so that it follows a provider that has become slower.
-const BASELINE_DRIFT_MS: u64 = 10;
+const BASELINE_DRIFT_MS: u64 = 2;
+/// The highest first baseline: a new leader may find a queue.
+const BASELINE_START_MS: u64 = 500;
 /// The seconds for which the pace stays after a decrease, until its effect shows.
 const HOLD_S: u32 = 2;
 /// The seconds that a called person needs to ask for their pass: a cached status, and the interval of their polls.
@@ -46,6 +48,8 @@ pub struct Load {
 pub struct Pacer {
     per_s: u32,
     hold_s: u32,
+    /// Whether this on-sale has met congestion. The pace then rises half as fast, so that it overshoots less.
+    knows_limit: bool,
     /// The lowest recent median age of waiting authorisations: the provider's own latency, without a queue.
     baseline_ms: Option<u64>,
 }
@@ -57,6 +61,7 @@ impl Pacer {
         Pacer {
             per_s: if at_work(Bug::PaceStuckAtZero) && per_s == 1 { 0 } else { per_s },
             hold_s: 0,
+            knows_limit: false,
             baseline_ms: None,
         }
     }
@@ -69,12 +74,13 @@ impl Pacer {
         } else if self.hold_s > 0 {
             self.hold_s -= 1;
         } else if is_congested {
-            (self.per_s, self.hold_s) = ((self.per_s * 7 / 10).max(1), HOLD_S);
+            (self.per_s, self.hold_s, self.knows_limit) = ((self.per_s * 7 / 10).max(1), HOLD_S, true);
         } else if load.has_backlog || self.per_s < PACE_START {
-            self.per_s += (self.per_s / 16).max(2);
+            self.per_s += (self.per_s / 16).max(2) / if self.knows_limit { 2 } else { 1 };
         } else {
             // An unused pace proves nothing, so the next on-sale does not begin with it.
             self.per_s = (self.per_s - self.per_s.div_ceil(32)).max(PACE_START);
+            self.knows_limit &= self.per_s > PACE_START;
         }
         self.per_s = self.per_s.min(ceiling);
         self.per_s
@@ -85,9 +91,10 @@ impl Pacer {
             return false;
         }
         let median_ms = ages_ms[ages_ms.len() / 2];
-        let baseline_ms = median_ms.min(self.baseline_ms.map_or(AGE_SLACK_MS, |was_ms| was_ms + BASELINE_DRIFT_MS));
+        let baseline_ms =
+            median_ms.min(self.baseline_ms.map_or(BASELINE_START_MS, |was_ms| was_ms + BASELINE_DRIFT_MS));
         self.baseline_ms = Some(baseline_ms);
-        median_ms > (2 * baseline_ms + AGE_SLACK_MS).min(AGE_MAX_MS)
+        median_ms > (baseline_ms * 3 / 2 + AGE_SLACK_MS).min(AGE_MAX_MS)
     }
 }
 
