@@ -270,6 +270,31 @@ fn at_the_door() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+/// Generates commands about waiting rooms, mostly that of a [`crate::shows::Shop`].
+pub fn about_rooms() -> BoxedStrategy<Command> {
+    use holdfast_ledger::entities::{Rank, RoomMode, RoomPace, RoomSecrets, RoomToken, TokenSpan};
+    let show = || prop_oneof![9 => Just(Id::mint(0, SHOW_INDEX, 0)), 1 => id()].prop_map(ShowId);
+    let time = || prop_oneof![2 => NOON_MS..NOON_MS + 2_000_000, 1 => number()];
+    let rank = || (time(), number()).prop_map(|(time_ms, lot)| Rank { time_ms, lot });
+    let account = maybe(number()).prop_map(|created_before_ms| RoomMode::Account { created_before_ms });
+    let mode = prop_oneof![3 => Just(RoomMode::Anonymous), 1 => account];
+    let secrets = RoomSecrets { lottery: [7; 32], mailbox_key: [7; 16] };
+    let span =
+        (time(), time(), small()).prop_map(|(first_ms, last_ms, tokens)| TokenSpan { first_ms, last_ms, tokens });
+    let pace = (small(), small()).prop_map(|(passes_per_s, unused_max)| RoomPace { passes_per_s, unused_max });
+    let token = (0..4u8, time()).prop_map(|(byte, issued_ms)| RoomToken { subject: [byte; 16], issued_ms });
+    prop_oneof![
+        2 => (show(), mode).prop_map(move |(show, mode)| Command::PutRoom { show, mode, secrets }),
+        1 => show().prop_map(|show| Command::CloseRoom { show }),
+        3 => (show(), vec(span, 0..3)).prop_map(|(show, spans)| Command::CountTokens { show, spans }),
+        4 => (show(), rank(), rank(), pace).prop_map(|(show, from, to, pace)| Command::AdvanceRoom { show, from, to, pace }),
+        10 => (show(), token, text(), maybe(0..2u128))
+            .prop_map(|(show, token, agent, retry)| Command::EnterRoom { show, token, agent, retry }),
+        1 => small().prop_map(|passes_per_s| Command::SetRoomCeiling { passes_per_s }),
+    ]
+    .boxed()
+}
+
 /// Generates commands of users and operators about accounts.
 fn accounts() -> BoxedStrategy<Command> {
     let roles = any::<(bool, bool, bool)>().prop_map(|(seller, operator_read, operator_admin)| Roles {
@@ -601,6 +626,7 @@ fn command() -> BoxedStrategy<Command> {
         1 => since_version_3(),
         1 => about_refunds(),
         1 => at_the_door(),
+        1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),
         1 => about_settings(),

@@ -37,6 +37,7 @@ mod describe;
 mod door;
 mod names;
 mod refunds;
+mod rooms;
 mod show_views;
 mod shows;
 mod transfers;
@@ -147,6 +148,7 @@ impl<S: Write> Story<S> {
                 | Command::SignIn { .. }
                 | Command::BeginGuest { .. }
                 | Command::ResumeGuest { .. } => Actor::Anonymous,
+                Command::EnterRoom { .. } if line.name.starts_with("enter_as_guest") => Actor::Anonymous,
                 _ => self.actor(who.as_deref())?,
             };
             let idempotency = line.key.as_ref().map(|(key, request)| IdempotencyKey {
@@ -181,11 +183,11 @@ impl<S: Write> Story<S> {
             Ok(Reply::SignedIn { user, session, epoch }) => {
                 let who = who.ok_or("who signs in? prefix the line with a name")?;
                 let signed_in = SignedIn { user: *user, session: *session, epoch: *epoch };
-                self.names.sign_in(
-                    who,
-                    signed_in,
-                    matches!(line.command, Command::SignUp { .. } | Command::BeginGuest { .. }),
-                );
+                let is_new = match line.command {
+                    Command::EnterRoom { .. } => self.names.of(user.0) == user.0.to_string(),
+                    _ => matches!(line.command, Command::SignUp { .. } | Command::BeginGuest { .. }),
+                };
+                self.names.sign_in(who, signed_in, is_new);
             }
             Ok(Reply::Ticket { ticket, .. }) => self.names.number("t", ticket.0),
             Ok(Reply::Tickets(tickets)) => {
@@ -282,6 +284,8 @@ impl<S: Write> Story<S> {
             "refunds" | "takings" | "refund_sums" | "requests" => self.printed_about_refunds(name, arguments)?,
             "door" => self.printed_door(arguments)?,
             "guests" => self.printed_guests(arguments)?,
+            "room" => self.printed_room(arguments)?,
+            "rank" => self.printed_rank(arguments)?,
             "now" => describe::time(self.state().meta().now_ms),
             _ => return self.printed_about_shows(name, arguments),
         }))
