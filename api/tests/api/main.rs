@@ -32,6 +32,7 @@ mod proxies;
 mod refund_requests;
 mod relisting;
 mod rights;
+mod room;
 mod sale_ends;
 mod scanned;
 mod search;

@@ -144,6 +144,9 @@ impl Things {
             let standing = show.category(json!({"name": "Standing", "price": 20, "capacity": 5})).await;
             let seated = show.category(json!({"name": "Stalls", "price": 30})).await;
             show.publish().await;
+            if is_about("/room") {
+                show.send("PUT", "/room", json!({"mode": "anonymous"})).await.is(200);
+            }
             things.show = Some([show.id, standing, seated]);
             return things;
         }
@@ -210,6 +213,9 @@ impl Things {
             ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
+            ("PUT", "/api/shows/{id}/room") => json!({"mode": "account"}),
+            ("POST", "/api/shows/{id}/room/passes") => json!({"token": "x"}),
+            ("PUT", "/api/operator/room-ceiling") => json!({"passesPerSecond": 25}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
             ("POST", "/api/services/lost-charges") => {

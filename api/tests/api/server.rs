@@ -114,6 +114,7 @@ impl World {
             let app = app(&node, settings());
             ask_as_system(&node, service_key().register()).await;
             tokio::spawn(carry_payments(app.clone(), sandbox.clone()));
+            tokio::spawn(app.clone().run_rooms());
             let url = serve(app).await;
             World { node, sandbox, url, _folder: folder }
         };

@@ -35,6 +35,7 @@ mod ownership;
 mod packages;
 mod proxies;
 mod refusals;
+mod room;
 mod rush;
 mod services;
 mod setup;

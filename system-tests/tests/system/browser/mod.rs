@@ -11,6 +11,7 @@ mod office_jobs;
 mod proxy;
 mod races;
 mod refunds;
+mod room;
 mod screens;
 mod selling;
 mod shows;
