@@ -4,7 +4,7 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use crate::clients::client::{Client, Clients};
-use crate::clients::{after_sale, listings, shows, staff, workload};
+use crate::clients::{after_sale, listings, room, shows, staff, workload};
 use crate::schedule::{Schedule, Workload};
 use crate::setup::become_operator;
 use crate::world::clocks::elapsed;
@@ -27,6 +27,10 @@ pub enum Role {
     Refunder,
     /// Cancels shows.
     Canceller,
+    /// Takes tokens of waiting rooms.
+    Visitor,
+    /// Tries to get past waiting rooms.
+    Gatecrasher,
 }
 
 /// Returns the roles of the clients from number 1 on.
@@ -39,12 +43,14 @@ pub fn roles(work: &Workload) -> Vec<Role> {
         (Role::Reader, u32::from(work.reading_ms > 0)),
         (Role::Door, if work.after_sale_ms > 0 { after_sale::DOORS } else { 0 }),
         (Role::Lister, u32::from(shows.listings > 0)),
-        (Role::Organiser, u32::from(shows.fans + shows.guests > 0)),
+        (Role::Organiser, u32::from(shows.fans + shows.guests > 0 || shows.room.is_some())),
         (Role::Fan, shows.fans),
         (Role::Guest, shows.guests),
         (Role::Gate, if trading.scan_ms > 0 { staff::GATES } else { 0 }),
         (Role::Refunder, u32::from(trading.refund_ms > 0)),
         (Role::Canceller, u32::from(trading.cancel_ms > 0)),
+        (Role::Visitor, shows.room.as_ref().map_or(0, |room| room.visitors)),
+        (Role::Gatecrasher, u32::from(shows.room.is_some())),
     ];
     counts.into_iter().flat_map(|(role, count)| repeat_n(role, count as usize)).collect()
 }
@@ -69,6 +75,8 @@ pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Sche
         Role::Gate => staff::scan(client, trading.scan_ms).await,
         Role::Refunder => staff::refund(client, trading.refund_ms).await,
         Role::Canceller => staff::cancel_shows(client, trading.cancel_ms, began).await,
+        Role::Visitor => room::visit(client, shows.room.expect("only rooms have visitors").token_ms).await,
+        Role::Gatecrasher => room::gatecrash(client).await,
     }
 }
 
@@ -78,8 +86,8 @@ async fn sign_in(role: Role, number: u32, email: &str, clients: Arc<Clients>) ->
         Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller => {
             become_operator(number, email, clients).await
         }
-        Role::Reader | Role::Guest => Some(Client::new(number, clients).await),
-        Role::Buyer | Role::Lister | Role::Organiser | Role::Fan => {
+        Role::Reader | Role::Guest | Role::Visitor => Some(Client::new(number, clients).await),
+        Role::Buyer | Role::Lister | Role::Organiser | Role::Fan | Role::Gatecrasher => {
             let mut client = Client::new(number, clients).await;
             workload::sign_up(&mut client, email).await.then_some(client)
         }

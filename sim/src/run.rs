@@ -16,6 +16,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::cast;
 use crate::checks::evidence::Evidence;
+use crate::checks::room::RoomEvidence;
 use crate::checks::{self, lineages, linearizability};
 use crate::clients::client::Clients;
 use crate::clients::history::History;
@@ -69,6 +70,7 @@ fn run_here(schedule: &Schedule, keeps_lines: bool) -> (Report, Weak<Environment
         restores: AtomicU32::new(0),
         on_sale: Mutex::default(),
         market: Mutex::default(),
+        rooms: Mutex::default(),
         closing: Closing::default(),
     });
     let mut config = madsim::Config::default();
@@ -202,6 +204,7 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
         progress.find(Class::Liveness, format!("not at rest {settling_max:?} after healing: {open}"));
     }
     let mut evidence: Evidence = collect::collect(world).await;
+    evidence.rooms = RoomEvidence { clock_error_ms: schedule.clock_error_ms(), ..world.clients.rooms().clone() };
     evidence.ended_lineages = world.env.ended_lineages.all();
     (evidence.calls, evidence.lost) = lineages::split(world.clients.history.calls().clone(), &evidence.ended_lineages);
     *progress.index.lock().expect("nothing panics while it reports") =

@@ -15,7 +15,8 @@ pub fn real_time(evidence: &Evidence) -> Vec<String> {
         let (Some(returned_ns), Some(index)) = (call.returned_ns, answer.log_index) else { continue };
         moments.push((returned_ns, true, index, call));
         // A replayed response may be older, because an earlier attempt had it already.
-        if !answer.replayed {
+        // A waiting room responds from the node's own state.
+        if !answer.replayed && !matches!(call.request, Request::Room { .. }) {
             moments.push((call.invoked_ns, false, index, call));
         }
     }
@@ -70,7 +71,9 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             // These are rejected below the version with shows.
             Request::CreateShow { .. } | Request::BeginGuest => &[201, 409],
             Request::CreateCategory { .. } => &[201],
+            Request::PlaceBest { show, .. } if evidence.rooms.shows.contains(show) => &[201, 403, 409],
             Request::PlaceBest { .. } => &[201, 409],
+            Request::Room { request, .. } => request.statuses(),
             // The check `guests` judges a success.
             Request::ClaimGuest => &[200, 403, 409],
             Request::ListRequests => &[200],

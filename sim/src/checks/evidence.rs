@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use super::lineages::{self, EndedLineage, lineage_of_event};
 use super::linearizability::Survey;
+use super::room::RoomEvidence;
 use crate::clients::history::{Answer, Call};
 use crate::clients::request::{Place, Request};
 use crate::clients::trade::Code;
@@ -77,6 +78,7 @@ pub struct Evidence {
     /// The intents that the ledger reports to operators, because a restore has lost their orders.
     pub reported_charges: BTreeSet<String>,
     pub shows: ShowEvidence,
+    pub rooms: RoomEvidence,
     /// The codes that the ledger called valid during the run.
     pub probes: Vec<Probe>,
     /// The events of the run, and the results of programs that follow them.

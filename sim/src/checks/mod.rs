@@ -16,6 +16,7 @@ pub mod lineages;
 pub mod linearizability;
 mod listings;
 mod locks;
+pub mod room;
 mod sales;
 mod shows;
 #[cfg(test)]
@@ -89,6 +90,11 @@ pub const CHECKS: &[Check] = &[
     Check::safety("refunds", trading::refunds::refunds),
     Check::safety("resales", trading::refunds::resales),
     Check::safety("cancellations", trading::cancellations::cancellations),
+    Check::safety("passes", room::passes),
+    Check::safety("frontier", room::frontier),
+    Check::safety("ranks", room::ranks),
+    Check::safety("lottery", room::lottery),
+    Check::liveness("room progress", room::progress),
 ];
 
 /// Returns the findings of all checks.

@@ -16,6 +16,7 @@ use super::market::Market;
 use super::request::Request;
 use super::trade::Trade;
 use super::wire::read;
+use crate::checks::room::RoomEvidence;
 use crate::random::stream;
 use crate::trace::Trace;
 use crate::world::clocks::elapsed;
@@ -50,6 +51,7 @@ pub struct Clients {
     /// The show that is on sale.
     pub on_sale: Mutex<Option<OnSale>>,
     pub market: Mutex<Market>,
+    pub rooms: Mutex<RoomEvidence>,
     /// Whether the clients have to finish their work.
     pub closing: Arc<AtomicBool>,
 }
@@ -57,6 +59,10 @@ pub struct Clients {
 impl Clients {
     pub fn on_sale(&self) -> MutexGuard<'_, Option<OnSale>> {
         self.on_sale.lock().expect("nothing panics while it holds the show")
+    }
+
+    pub fn rooms(&self) -> MutexGuard<'_, RoomEvidence> {
+        self.rooms.lock().expect("nothing panics while it holds the rooms")
     }
 
     fn market(&self) -> MutexGuard<'_, Market> {
@@ -97,6 +103,15 @@ impl Client {
         let after_sale = stream(shared.seed, &format!("client {number} after a sale"));
         let node = shared.members.next(number % shared.members.count() as u32);
         Client { number, shared, endpoint, rng, after_sale, node, token: None, calls: 0, guest_email: None }
+    }
+
+    pub fn number(&self) -> u32 {
+        self.number
+    }
+
+    /// Returns the machine that has sent the last response, and gets the next request.
+    pub fn node(&self) -> u32 {
+        self.node
     }
 
     pub fn rng(&mut self) -> &mut SmallRng {

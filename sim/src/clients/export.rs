@@ -119,7 +119,7 @@ fn name(request: &Request) -> (&'static str, Value) {
         Request::ListSeat { listing } => ("list-seat", json!({"listing": listing})),
         Request::ListSeats { listings } => ("list-seats", json!({"listings": listings})),
         Request::MoveSeat { ticket, listing } => ("move-seat", json!({"ticket": ticket, "listing": listing})),
-        Request::CreateShow { number, limit } => ("create-show", json!({"number": number, "limit": limit})),
+        Request::CreateShow { number, limit, .. } => ("create-show", json!({"number": number, "limit": limit})),
         Request::CreateCategory { show, capacity } => ("create-category", json!({"show": show, "capacity": capacity})),
         Request::SetCapacity { show, category, capacity } => {
             ("set-capacity", json!({"show": show, "category": category, "capacity": capacity}))
@@ -132,6 +132,7 @@ fn name(request: &Request) -> (&'static str, Value) {
         Request::PlaceBest { show, category, quantity } => {
             ("place-best", json!({"show": show, "category": category, "quantity": quantity}))
         }
+        Request::Room { show, request } => ("room", json!({"show": show, "request": request})),
         Request::BeginGuest => ("begin-guest", json!({})),
         Request::ClaimGuest => ("claim-guest", json!({})),
         Request::ListLocks => ("list-locks", json!({})),

@@ -83,7 +83,7 @@ impl Call {
 }
 
 /// The codes of rejected orders that the ledger does not keep under their key, because the buyer may retry.
-const NOT_KEPT: [&str; 7] = [
+const NOT_KEPT: [&str; 9] = [
     "ticket_reserved",
     "too_many_locks",
     "all_held",
@@ -91,6 +91,8 @@ const NOT_KEPT: [&str; 7] = [
     "no_adjacent_seats",
     "buyer_limit",
     "guest_has_order",
+    "pass_required",
+    "pass_has_order",
 ];
 
 const UNAUTHORIZED: u16 = 401;

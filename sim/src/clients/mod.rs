@@ -8,6 +8,7 @@ mod holders;
 pub mod listings;
 pub mod market;
 pub mod request;
+pub mod room;
 pub mod shows;
 pub mod staff;
 pub mod trade;

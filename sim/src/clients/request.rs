@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::room::RoomRequest;
 use super::trade::{Code, Trade};
 
 /// A request of a client.
@@ -85,6 +86,8 @@ pub enum Request {
     CreateShow {
         number: u64,
         limit: u32,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        sale_starts: Option<String>,
     },
     /// A standing category has a capacity.
     CreateCategory {
@@ -112,6 +115,10 @@ pub enum Request {
         show: String,
         category: Option<String>,
         quantity: u32,
+    },
+    Room {
+        show: String,
+        request: RoomRequest,
     },
     BeginGuest,
     /// Turns the guest into an account.
@@ -198,6 +205,7 @@ impl Request {
             | Request::CreateCategory { show: id, .. }
             | Request::PublishShow { show: id }
             | Request::ReadShow { show: id }
+            | Request::Room { show: id, .. }
             | Request::PlaceBest { show: id, category: None, .. }
             | Request::Ban { user: id }
             | Request::Unban { user: id } => vec![id],

@@ -7,6 +7,7 @@ use super::client::{Client, OnSale};
 use super::holders;
 use super::market::recent;
 use super::request::{Request, Segment};
+use super::room;
 use super::trade::{Gate, Trade};
 use super::wire::SHOW_PRICE_MINOR;
 use super::workload::{CREATED, UNAUTHORIZED, come_back, id_of, pause, settle};
@@ -45,7 +46,8 @@ pub async fn organise(mut organiser: Client, shows: Shows, trading: Option<Tradi
 
 async fn publish(organiser: &mut Client, shows: &Shows) -> Option<OnSale> {
     let number = organiser.next_seat();
-    let show = succeed(organiser, Request::CreateShow { number, limit: shows.limit }).await??;
+    let sale_starts = shows.room.as_ref().map(|room| room::sale_start(room.opens_after_ms));
+    let show = succeed(organiser, Request::CreateShow { number, limit: shows.limit, sale_starts }).await??;
     let category = |capacity| Request::CreateCategory { show: show.clone(), capacity };
     let standing = succeed(organiser, category(Some(shows.standing))).await??;
     let mut seated = None;
@@ -54,6 +56,9 @@ async fn publish(organiser: &mut Client, shows: &Shows) -> Option<OnSale> {
         let segments = plan(organiser, shows.rows);
         succeed(organiser, Request::AddSeats { show: show.clone(), category: category.clone(), segments }).await?;
         seated = Some(category);
+    }
+    if shows.room.is_some() {
+        room::open(organiser, &show).await?;
     }
     succeed(organiser, Request::PublishShow { show: show.clone() }).await?;
     Some(OnSale { show, seated, standing })
@@ -162,6 +167,9 @@ async fn order(buyer: &mut Client, work: &Workload, known_seats: &mut Vec<String
     holders::trade(buyer, work).await;
     pause(buyer, work.think_ms).await;
     let OnSale { show, seated, standing } = buyer.shared().on_sale().clone()?;
+    if buyer.shared().rooms().shows.contains(&show) {
+        room::enter(buyer, &show).await?;
+    }
     let category = match buyer.rng().random_range(0..6) {
         0 => None,
         1 | 2 => Some(standing),

@@ -43,13 +43,14 @@ fn listed(listing: &Listing) -> Value {
     })
 }
 
-fn show(number: u64, limit: u32) -> Value {
+fn show(number: u64, limit: u32, sale_starts: Option<&str>) -> Value {
     json!({
         "name": format!("Concert {number}"),
         "venue": "New Hall",
         "timeZone": "Europe/Berlin",
         "startsAt": STARTS_AT,
         "currency": "USD",
+        "saleStartsAt": sale_starts,
         "ticketsPerBuyerMax": limit,
     })
 }
@@ -112,7 +113,9 @@ impl Request {
             Request::MoveSeat { ticket, listing } => {
                 wire("PUT", format!("/api/tickets/{ticket}"), listed(listing), true)
             }
-            Request::CreateShow { number, limit } => wire("POST", "/api/shows".into(), show(*number, *limit), true),
+            Request::CreateShow { number, limit, sale_starts } => {
+                wire("POST", "/api/shows".into(), show(*number, *limit, sale_starts.as_deref()), true)
+            }
             Request::CreateCategory { show, capacity } => {
                 wire("POST", format!("/api/shows/{show}/categories"), category(*capacity), true)
             }
@@ -129,6 +132,7 @@ impl Request {
                 let body = json!({"quantity": quantity, "categoryId": category});
                 wire("POST", format!("/api/shows/{show}/orders"), body, true)
             }
+            Request::Room { show, request } => request.wire(show),
             Request::BeginGuest => wire("POST", "/api/users/guest".into(), Value::Null, false),
             Request::ClaimGuest => {
                 wire("POST", "/api/users/guest/claim".into(), json!({"password": "password"}), false)

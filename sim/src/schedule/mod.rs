@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use fault::{COPIES, FaultKind, Harm, Part, Program, ScheduledFault, Scope, Target};
-pub use shows::Shows;
+pub use shows::{Room, Shows};
 pub use trading::Trading;
 
 /// The version of the file's format. A file with another one is rejected.
@@ -40,6 +40,9 @@ pub const LOSING_NODES_MIN: u32 = 3;
 pub const DURATION_MS_MAX: u64 = 24 * 3_600_000;
 /// The oldest version at which a cluster can be founded: the last one without shows.
 pub const FOUNDING_VERSION_MIN: Version = Feature::Shows.since() - 1;
+
+/// The error that the exchange of clocks may add, in milliseconds.
+const CLOCK_EXCHANGE_ERROR_MS: u64 = 500;
 
 /// A whole run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -227,6 +230,14 @@ impl Schedule {
     /// Returns a hash of the run. The story is not included.
     pub fn hash(&self) -> u64 {
         xxh3_64(Schedule { story: String::new(), ..self.clone() }.to_text().as_bytes())
+    }
+
+    /// Returns the most by which the cluster's time may differ from true time, unless a fault changes a clock. The nodes
+    /// measure each other's clocks within a message's delay.
+    pub fn clock_error_ms(&self) -> Option<u64> {
+        let changes_a_clock =
+            |fault: &ScheduledFault| matches!(fault.what, FaultKind::ClockJump { .. } | FaultKind::ClockDrift { .. });
+        (!self.faults.iter().any(changes_a_clock)).then_some(self.cluster.clock_offset_ms + CLOCK_EXCHANGE_ERROR_MS)
     }
 
     /// Returns whether the machine exists from the start.

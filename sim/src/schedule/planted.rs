@@ -55,6 +55,12 @@ traps! {
     RefundRetryPaysAgain in "refunds-are-retried-while-payments-die" by "refunds",
     CompleteAfterCancel in "show-is-cancelled-while-buyers-pay" by "cancellations",
     JobCursorInMemory in "nodes-restart-during-a-cancellation" by "observer",
+    OrderByIdSkipsRoom in "waiting-room-opens-while-leaders-die" by "passes",
+    RankUsedTwice in "waiting-room-opens-while-leaders-die" by "passes",
+    StaleAdvance in "waiting-room-opens-while-leaders-die" by "frontier",
+    RankByArrival in "waiting-room-opens-while-leaders-die" by "ranks",
+    CutOffNodeBackdates in "waiting-room-on-a-node-that-is-cut-off" by "ranks",
+    PaceStuckAtZero in "waiting-room-opens-on-slow-disks" by "room progress",
 }
 
 /// Returns a run with the bug: its scenario under `seed` if it has one, and otherwise the schedule of `seed`.

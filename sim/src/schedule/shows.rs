@@ -22,11 +22,24 @@ pub struct Shows {
     pub listings: u32,
     /// The mean pause of their seller between two edits, in milliseconds.
     pub edit_ms: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub room: Option<Room>,
+}
+
+/// The waiting room of each organised show. Fans and guests wait for a pass, and a gatecrasher tries without one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Room {
+    /// The time from a show's creation to the start of its sale, in milliseconds.
+    pub opens_after_ms: u64,
+    /// The number of clients that take tokens and never use them, and the mean pause of each, in milliseconds.
+    pub visitors: u32,
+    pub token_ms: u64,
 }
 
 impl Default for Shows {
     fn default() -> Shows {
-        Shows { fans: 0, guests: 0, rows: 0, standing: 1, limit: 8, listings: 0, edit_ms: 500 }
+        Shows { fans: 0, guests: 0, rows: 0, standing: 1, limit: 8, listings: 0, edit_ms: 500, room: None }
     }
 }
 
@@ -40,11 +53,19 @@ impl Shows {
             limit: rng.random_range(4..10),
             listings: rng.random_range(3..10),
             edit_ms: rng.random_range(150..800),
+            room: None,
         }
     }
 
     /// Describes the values that are out of their range.
     pub(super) fn problems(&self) -> Vec<String> {
+        let room = self.room.iter().flat_map(|room| {
+            [
+                ("room.opens_after_ms", room.opens_after_ms, 0..=3_600_000),
+                ("room.visitors", room.visitors.into(), 0..=1_000),
+                ("room.token_ms", room.token_ms, 1..=3_600_000),
+            ]
+        });
         let ranges = [
             ("fans", u64::from(self.fans), 0..=1_000),
             ("guests", self.guests.into(), 0..=1_000),
@@ -54,7 +75,7 @@ impl Shows {
             ("listings", self.listings.into(), 0..=1_000),
             ("edit_ms", self.edit_ms, 1..=3_600_000),
         ];
-        let wrong = ranges.into_iter().filter(|(_, value, range)| !range.contains(value));
+        let wrong = ranges.into_iter().chain(room).filter(|(_, value, range)| !range.contains(value));
         wrong.map(|(name, _, range)| format!("workload.shows.{name}: {} to {}", range.start(), range.end())).collect()
     }
 }

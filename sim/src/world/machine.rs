@@ -47,6 +47,7 @@ pub async fn run(env: Arc<Environment>, number: u32) {
         Ok(endpoint) => endpoint,
         Err(error) => return env.stopped(number, format!("cannot listen for clients: {error}")),
     };
+    tokio::spawn(app.clone().run_rooms());
     rpc::serve(&endpoint, node.clone(), holdfast_api::router(app));
     tokio::spawn(register(node.clone(), signing_key(env.seed, number).register()));
     tokio::spawn(relay(env.clone(), number, node.clone()));

@@ -29,6 +29,8 @@ const TELL: &[(&str, &[&str])] = &[
         &["Some(\"transferred\")", "Some(\"admitted\")", "transfer_used", "mail resale-sold", "Trade(Relist"],
     ),
     ("refunds-are-retried-while-payments-die", &["Trade(RefundTicket", "refund_too_large", "payments 2 starts"]),
+    ("waiting-room-opens-while-leaders-die", &["not_your_turn", "pass_required", "rank_used", "asks Pay"]),
+    ("waiting-room-right-after-the-raise", &["operator raises the version: Ok(Ok(6))", "rank_used"]),
     ("show-is-cancelled-while-buyers-pay", &["show_cancelled", "Some(\"cancelled\")"]),
     ("nodes-restart-during-a-cancellation", &["Trade(CancelShow", "strikes n2 at after_apply"]),
     ("tickets-of-version-5-are-traded", &["operator raises the version: Ok(Ok(6))", "mail resale-sold"]),
@@ -94,8 +96,9 @@ const TELL: &[(&str, &[&str])] = &[
 /// single seed can be relied on. Every run that is tried must pass.
 const SEEDS: usize = 20;
 
-/// Scenarios whose subject is an order of events. Each runs in a test of its own.
+/// Scenarios whose subject is an order or a number of events. Each runs in a test of its own.
 const LATE_FIRST_VERSION: &str = "first-version-fails-and-comes-after-the-third";
+const LOTTERY: &str = "ten-thousand-join-a-lottery";
 const SALE_BEFORE_LOCK: &str = "what-was-taken-is-heard-before-what-was-given";
 
 fn read_step(line: &str) -> Option<(&str, u64, &str, bool)> {
@@ -151,6 +154,16 @@ fn a_sale_may_be_written_before_its_lock() {
 }
 
 #[test]
+fn ten_thousand_early_tokens_rank_by_lot() {
+    assert!(shows_subject(LOTTERY, |lines| {
+        // The gatecrasher is told to wait for the sale until the room opens, and to get a pass afterwards.
+        let opening = lines.iter().position(|line| line.contains("pass_required")).unwrap_or(0);
+        let last_early = lines[..opening].iter().rposition(|line| line.contains("sale_not_started")).unwrap_or(0);
+        lines[..last_early].iter().filter(|line| line.contains("TakeToken")).count() > 10_000
+    }));
+}
+
+#[test]
 fn every_named_scenario_passes() {
     let files = fs::read_dir(directory()).expect("the directory of scenarios");
     let stem = |file: fs::DirEntry| file.path().file_stem().unwrap_or_default().to_string_lossy().into_owned();
@@ -162,7 +175,7 @@ fn every_named_scenario_passes() {
         let words = TELL.iter().find(|(scenario, _)| scenario == name).map_or(&[][..], |(_, words)| words);
         !shows_subject(name, |lines| words.iter().all(|word| lines.iter().any(|line| line.contains(word))))
     };
-    let others = names.iter().filter(|name| ![LATE_FIRST_VERSION, SALE_BEFORE_LOCK].contains(&name.as_str()));
+    let others = names.iter().filter(|name| ![LATE_FIRST_VERSION, LOTTERY, SALE_BEFORE_LOCK].contains(&name.as_str()));
     let silent: Vec<&String> = others.filter(is_silent).collect();
     assert!(silent.is_empty(), "these show their subject in none of {SEEDS} seeds: {silent:#?}");
 }
