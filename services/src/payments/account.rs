@@ -2,8 +2,8 @@
 //! later. Authorisations that end after a failed capture belong to it too.
 //!
 //! Webhooks name the charge, and the account's events are read regularly, because a webhook may be missed. In both
-//! cases the service reads the charge, and the ledger records the refunded amount. A charge that could not be looked at
-//! is tried again. A cluster at version 1 cannot record it; there the service writes a line to its log, for operators.
+//! cases the service reads the charge, and the ledger records the refunded amount. A charge that could not be read is
+//! retried. A cluster at version 1 cannot record it; there the service writes a line to its log, for operators.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use super::saga::Saga;
 use super::step::StepError;
 use crate::client::{RequestError, Signed};
 
-/// Types of events after which a charge is looked at.
+/// Types of events after which a charge is checked.
 pub const MONEY_BACK_EVENTS: &[&str] = &[
     "charge.refunded",
     "charge.refund.updated",
@@ -40,11 +40,11 @@ const INTERVAL: Duration = Duration::from_secs(30);
 /// Between two reads of the events where webhooks bring them. Stripe allows an idle account 10,000 reads a month
 /// (<https://docs.stripe.com/rate-limits>), and two instances then make 5,760.
 const INTERVAL_WITH_WEBHOOKS: Duration = Duration::from_secs(15 * 60);
-/// The first look goes back this far, in seconds, because the service may have been away.
+/// The first poll goes back this far, in seconds, because the service may have been down.
 const FIRST_S: u64 = 24 * 3_600;
-/// Each look begins this long before the last one, in seconds, because clocks differ.
+/// Each poll begins this long before the last one, in seconds, because clocks differ.
 const OVERLAP_S: u64 = 60;
-/// Charges that wait to be looked at.
+/// Charges that wait to be checked.
 const QUEUE_MAX: usize = 1_024;
 /// Payments that need attention, among which those with an open dispute are sought.
 const TROUBLED_MAX: usize = 10_000;
@@ -53,13 +53,13 @@ pub fn is_about_money_back(event_type: &str) -> bool {
     MONEY_BACK_EVENTS.contains(&event_type)
 }
 
-/// Takes charges to be looked at. Clones share one queue.
+/// Queues charges to be checked. Clones share one queue.
 #[derive(Clone)]
 pub struct Account(mpsc::Sender<String>);
 
 impl Account {
-    /// Has a charge looked at soon. `false` if too many wait.
-    pub fn look_at(&self, intent_id: String) -> bool {
+    /// Queues a check of a charge. `false` if too many wait.
+    pub fn enqueue(&self, intent_id: String) -> bool {
         self.0.try_send(intent_id).is_ok()
     }
 }
@@ -69,7 +69,7 @@ impl Account {
 struct Unread(Option<ProviderError>);
 
 impl Unread {
-    /// Notes how a look ended. Returns whether the look before it ended otherwise.
+    /// Records the result of a poll. Returns whether it differs from the previous one.
     fn note(&mut self, why: Option<&ProviderError>) -> bool {
         let is_news = self.0.as_ref() != why;
         self.0 = why.cloned();
@@ -77,7 +77,7 @@ impl Unread {
     }
 }
 
-/// Looks at charges whose money went back.
+/// Checks charges that were refunded or disputed.
 pub struct AccountWatch {
     pub api: Signed,
     pub provider: Arc<dyn PaymentProvider>,
@@ -87,7 +87,7 @@ pub struct AccountWatch {
 }
 
 impl AccountWatch {
-    /// Looks until the returned future is dropped.
+    /// Polls until the returned future is dropped.
     pub fn start(self) -> (Account, impl Future<Output = ()>) {
         let (sender, queue) = mpsc::channel(QUEUE_MAX);
         (Account(sender), self.run(queue))
@@ -102,7 +102,7 @@ impl AccountWatch {
         loop {
             tokio::select! {
                 Some(intent_id) = queue.recv() => {
-                    if !self.look(&intent_id).await {
+                    if !self.check(&intent_id).await {
                         waiting.insert(intent_id);
                     }
                 }
@@ -119,7 +119,7 @@ impl AccountWatch {
                         events_due = Instant::now() + if is_down { INTERVAL } else { events_interval };
                     }
                     for intent_id in std::mem::take(&mut waiting) {
-                        if !self.look(&intent_id).await {
+                        if !self.check(&intent_id).await {
                             waiting.insert(intent_id);
                         }
                     }
@@ -129,8 +129,8 @@ impl AccountWatch {
         }
     }
 
-    /// Adds the charges whose disputes are open in the ledger. The bank may have decided them while the service was
-    /// away, longer ago than the first look goes back. Returns whether the ledger has answered.
+    /// Adds the charges whose disputes are open in the ledger. The issuer may have decided them while the service was
+    /// down, before the period of the first poll. Returns whether the ledger has responded.
     async fn add_open_disputes(&self, waiting: &mut BTreeSet<String>) -> bool {
         let path = "/api/services/payments?state=troubled";
         let Ok(rows) = self.api.pages::<PaymentRow>(path, TROUBLED_MAX).await else { return false };
@@ -139,7 +139,7 @@ impl AccountWatch {
         true
     }
 
-    /// Adds the charges of new events, and answers with the time from which the next look reads.
+    /// Adds the charges of new events, and returns the time from which the next poll reads.
     async fn read_events(&self, since_s: u64, waiting: &mut BTreeSet<String>, unread: &mut Unread) -> u64 {
         let now_s = self.api.now_s();
         match self.provider.given_back(since_s).await {
@@ -159,8 +159,8 @@ impl AccountWatch {
         }
     }
 
-    /// Looks at a charge. `false`: it could not be looked at.
-    async fn look(&self, intent_id: &str) -> bool {
+    /// Checks a charge. Returns `false` if it could not be read.
+    async fn check(&self, intent_id: &str) -> bool {
         let intent = match self.provider.inspect(intent_id).await {
             Ok(intent) => intent,
             Err(ProviderError::Unreachable(_)) => return false,
@@ -175,7 +175,7 @@ impl AccountWatch {
     }
 
     /// Handles a charge that its payment does not name. After a restore, another payment of its order may have it, or
-    /// it is a lost charge. `false`: that is to be tried again.
+    /// it is a lost charge. Returns `false` if that must be retried.
     async fn settle_restored(&self, intent: &Intent) -> bool {
         let Some(order) = intent.order else { return true };
         let rows = match payments_of(&self.api, order).await {
@@ -191,7 +191,7 @@ impl AccountWatch {
         }
     }
 
-    /// Brings the ledger in line with the charge. `false`: that is to be tried again.
+    /// Brings the ledger in line with the charge. Returns `false` if that must be retried.
     async fn settle(&self, row: PaymentRow, intent: &Intent) -> bool {
         if !row.refunds.is_empty() && matches!(row.status, PaymentStatus::Captured | PaymentStatus::Refunded) {
             return self.settle_refunds(row, intent).await;
@@ -240,7 +240,7 @@ impl AccountWatch {
         }
     }
 
-    /// Settles a charge that has refunds with ids. `false`: that is to be tried again.
+    /// Settles a charge that has refunds with ids. Returns `false` if that must be retried.
     async fn settle_refunds(&self, row: PaymentRow, intent: &Intent) -> bool {
         let (payment, order) = (row.id, row.order_id);
         match (Refunds { api: &self.api, provider: &*self.provider, intent_id: &intent.id }).synchronise(row).await {
@@ -254,7 +254,8 @@ impl AccountWatch {
         true
     }
 
-    /// Records that the provider no longer holds money whose capture has failed. `false`: that is to be tried again.
+    /// Records that the provider no longer holds money whose capture has failed. Returns `false` if that must be
+    /// retried.
     async fn end_authorization(&self, row: &PaymentRow) -> bool {
         let (payment, order) = (row.id, row.order_id);
         match self.post(row, "authorization-cancelled", json!({})).await {
@@ -263,7 +264,7 @@ impl AccountWatch {
                 true
             }
             Err(RequestError::Unreachable(_)) => false,
-            // The payment has changed meanwhile, or is decided about when its capture is tried again.
+            // The payment has changed meanwhile, or is decided about when its capture is retried.
             Err(_) => true,
         }
     }
@@ -283,7 +284,7 @@ impl AccountWatch {
             row = self.post(&row, "refunded-outside", json!({ "refundedMinor": refunded_minor })).await?;
         }
         if let Some(dispute) = back.dispute.filter(|dispute| row.dispute != Some(*dispute)) {
-            warn!(%payment, %order, ?dispute, "the buyer disputes the payment at their bank");
+            warn!(%payment, %order, ?dispute, "the buyer disputes the payment with the issuer");
             self.post(&row, "dispute", json!({ "status": dispute })).await?;
         }
         Ok(())
@@ -295,7 +296,7 @@ impl AccountWatch {
 }
 
 /// Returns whether the ledger can record the news of a charge only after the payment's next step. A dispute may be
-/// faster than the record of its capture, and it may be opened while a refund is on its way.
+/// faster than the record of its capture, and it may be opened while a refund is pending.
 fn is_early(row: &PaymentRow, step: PaymentStep, intent: &Intent) -> bool {
     step == PaymentStep::Capture || (intent.disputed && row.dispute.is_none())
 }
@@ -355,10 +356,10 @@ mod tests {
 
     #[test]
     fn unread_events_are_news_once_for_each_reason() {
-        let (right, away) = (ProviderError::Fault("a right".into()), ProviderError::Unreachable("away".into()));
+        let (right, down) = (ProviderError::Fault("a right".into()), ProviderError::Unreachable("down".into()));
         let mut unread = Unread::default();
-        let looks = [None, Some(&right), Some(&right), Some(&away), Some(&away), Some(&right), None, None];
-        let news = looks.map(|why| unread.note(why));
+        let polls = [None, Some(&right), Some(&right), Some(&down), Some(&down), Some(&right), None, None];
+        let news = polls.map(|why| unread.note(why));
         assert_eq!(news, [false, true, false, true, false, true, true, false]);
     }
 }

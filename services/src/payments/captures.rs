@@ -1,7 +1,7 @@
-//! Repeats captures that the provider has refused while it holds the money, until the authorisation ends.
+//! Retries captures that the provider has rejected while it holds the money, until the authorisation ends.
 //!
-//! The ledger lists the payments that need attention, with the number and the time of the attempts. So any copy of the
-//! service can make the next attempt, and none needs a memory. Each attempt has a separate key at the provider.
+//! The ledger lists the payments that need attention, with the number and the time of the attempts. So any instance of
+//! the service can make the next attempt, and none keeps state. Each attempt has a separate key at the provider.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,27 +16,27 @@ use super::row::PaymentRow;
 use super::saga::Saga;
 use crate::client::Signed;
 
-/// Between two looks at the ledger's list.
+/// The interval between two polls of the ledger's list.
 const INTERVAL: Duration = Duration::from_secs(5);
-/// The delays after refusals, in ledger time.
+/// The delays after rejections, in ledger time.
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(5), Duration::from_secs(3_600));
-/// Payments of one look. The others have their turn when these are settled.
+/// Payments in one poll. The others have their turn when these are settled.
 const TROUBLED_MAX: usize = 10_000;
 
-/// Requests failed captures again.
+/// Retries failed captures.
 pub struct FailedCaptures {
     pub api: Signed,
     pub provider: Arc<dyn PaymentProvider>,
     pub saga: Saga,
 }
 
-/// Returns whether it is time for the next try.
+/// Returns whether it is time for the next attempt.
 fn is_due(row: &PaymentRow) -> bool {
     row.status == PaymentStatus::CaptureFailed && Duration::from_millis(row.idle_ms) >= BACKOFF.delay(row.tries.into())
 }
 
 impl FailedCaptures {
-    /// Looks until the returned future is dropped.
+    /// Polls until the returned future is dropped.
     pub async fn run(self) {
         loop {
             sleep(INTERVAL).await;
@@ -44,13 +44,13 @@ impl FailedCaptures {
             let path = "/api/services/payments?state=troubled";
             let rows = self.api.pages::<PaymentRow>(path, TROUBLED_MAX).await.unwrap_or_default();
             for row in rows.iter().filter(|row| is_due(row)) {
-                self.try_again(row).await;
+                self.retry(row).await;
             }
         }
     }
 
     /// Decides about a failed capture by the state of its charge.
-    async fn try_again(&self, row: &PaymentRow) {
+    async fn retry(&self, row: &PaymentRow) {
         let Some(intent_id) = &row.intent_id else { return };
         let Ok(intent) = self.provider.inspect(intent_id).await else { return };
         let what = match intent.standing {
@@ -78,8 +78,8 @@ mod tests {
         let failed = |tries, idle_ms| {
             is_due(&PaymentRow { status: PaymentStatus::CaptureFailed, tries, idle_ms, ..PaymentRow::requested(1) })
         };
-        for (tries, pause_ms) in [(0, 5_000), (1, 10_000), (5, 160_000), (10, 3_600_000), (u32::MAX, 3_600_000)] {
-            assert!(!failed(tries, pause_ms - 1) && failed(tries, pause_ms), "{tries}");
+        for (tries, backoff_ms) in [(0, 5_000), (1, 10_000), (5, 160_000), (10, 3_600_000), (u32::MAX, 3_600_000)] {
+            assert!(!failed(tries, backoff_ms - 1) && failed(tries, backoff_ms), "{tries}");
         }
         assert!(!is_due(&PaymentRow { idle_ms: u64::MAX, ..PaymentRow::requested(1) }), "it has not failed");
     }

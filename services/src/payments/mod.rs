@@ -1,13 +1,14 @@
-//! Payments: authorise, let the ledger decide, then capture or let go.
+//! Payments: authorise, let the ledger decide, then capture or void.
 //!
-//! The ledger lists the open payments, each with its next step. The [`saga`] takes one step after the other. It looks
-//! at the charge, asks the [`provider`] for the step, and records the answer by a command that is idempotent by state.
-//! So copies of the service may run at once, and any copy takes over from one that dies. Money is captured only after
-//! the ledger has completed the order.
+//! The ledger lists the open payments, each with its next step. The [`saga`] takes one step after the other. It reads
+//! the charge, calls the [`provider`], and records the result by a command that is idempotent by state. So instances of
+//! the service may run concurrently, and any instance takes over from one that dies. Money is captured only after the
+//! ledger has completed the order.
 //!
-//! Events, webhooks and the sweeper only hint where to look. Ledger and provider decide.
+//! Events, webhooks and the sweeper are only hints. The ledger and provider decide.
 
 pub mod account;
+mod backoffs;
 pub mod captures;
 mod deployment;
 pub mod follow;
@@ -18,7 +19,6 @@ mod recovery;
 mod refund_tag;
 mod refunds;
 mod restores;
-mod rests;
 pub mod row;
 pub mod saga;
 pub mod sandbox;
@@ -31,5 +31,5 @@ mod tokens;
 #[cfg(not(madsim))]
 pub mod webhook;
 
-pub use rests::Pauses;
+pub use backoffs::Pauses;
 pub use saga::{PaymentProgress, Saga, Settings};

@@ -36,16 +36,16 @@ impl std::fmt::Display for ProviderKind {
 /// Why a step was not taken.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProviderError {
-    /// The buyer's bank declined the card, with its code; or the buyer has to enter it again.
+    /// The issuer declined the card, with its code; or the buyer has to enter it again.
     #[error("declined: {0}")]
     Declined(String),
-    /// The state of the charge does not allow the step, or the provider refuses it. The caller has to read the charge.
+    /// The state of the charge does not allow the step, or the provider rejects it. The caller has to read the charge.
     #[error("refused: {0}")]
     Refused(String),
     /// The request itself is wrong: an address, a key, a price. An operator or a seller has to correct it.
     #[error("the provider does not accept our request: {0}")]
     Fault(String),
-    /// No answer: it may or may not have been done. Look at the charge before asking again.
+    /// No response: the step may or may not have been done. Read the charge before a retry.
     #[error("unreachable: {0}")]
     Unreachable(String),
 }
@@ -68,7 +68,7 @@ pub struct Charge {
 pub enum Authorization {
     /// The money is reserved.
     Held,
-    /// The bank, or the buyer at the bank (3-D Secure), has not decided: look again.
+    /// The authorisation is pending, for example during a 3-D Secure challenge. Poll again.
     Waits {
         /// The page that the buyer has to visit, if there is one.
         action_url: Option<String>,
@@ -78,11 +78,11 @@ pub enum Authorization {
 /// The state of a refund.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Refund {
-    /// The money is with the buyer's bank.
+    /// The money is with the issuer.
     Arrived,
-    /// The provider has taken the refund on, and waits for the buyer's bank or for the account's balance.
+    /// The provider has taken the refund on, and waits for the issuer or for the account's balance.
     Pending,
-    /// The money came back to the account: the buyer's bank did not take it. The provider's reason.
+    /// The money came back to the account: the issuer did not take it. The provider's reason.
     Failed(String),
 }
 
@@ -113,7 +113,7 @@ pub struct ProviderRefund {
 }
 
 impl ProviderRefund {
-    /// Returns whether the money has arrived or is on its way.
+    /// Returns whether the money has arrived or is pending.
     pub fn is_live(&self) -> bool {
         !matches!(self.state, Refund::Failed(_))
     }
@@ -124,7 +124,7 @@ impl ProviderRefund {
 pub enum Standing {
     /// Announced, not confirmed.
     Created,
-    /// The buyer or the bank has to decide.
+    /// The buyer or the issuer has to decide.
     Waits,
     /// The money is reserved.
     Held,
@@ -149,16 +149,16 @@ pub struct Intent {
     pub amount_minor: u64,
     /// The refunded part of `amount_minor`, including refunds without the ledger.
     pub refunded_minor: u64,
-    /// The buyer had their bank fetch the money back.
+    /// The buyer has disputed the charge.
     pub disputed: bool,
-    /// Three letters, upper case.
+    /// The ISO 4217 code, in upper case.
     pub currency: String,
     pub standing: Standing,
     pub failure: Option<String>,
     pub action_url: Option<String>,
 }
 
-/// A buyer's complaint at their bank.
+/// A buyer's dispute of a charge with the issuer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Dispute {
     pub status: DisputeStatus,
@@ -227,16 +227,16 @@ impl MoneyBack {
 
 /// A payment provider with manual capture.
 ///
-/// A key is `{order}:{attempt}:{step}:{ledger}`. If a failed capture or refund is requested again, its step has a
-/// number, such as `capture-1`. A repeated key gets the first answer again and has no further effect. Callers read the
-/// charge with [`inspect`](PaymentProvider::inspect) before they repeat a step.
+/// A key is `{order}:{attempt}:{step}:{ledger}`. If a failed capture or refund is retried, its step has a number, such
+/// as `capture-1`. A repeated key gets the first response again and has no further effect. Callers read the charge with
+/// [`inspect`](PaymentProvider::inspect) before they repeat a step.
 pub trait PaymentProvider: Send + Sync + 'static {
     /// Returns which provider this is.
     fn kind(&self) -> ProviderKind {
         ProviderKind::Sandbox
     }
 
-    /// Announces a charge, unconfirmed, and answers with its id at the provider. No money is held yet.
+    /// Announces a charge, unconfirmed, and returns its id at the provider. No money is held yet.
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>>;
 
     /// Confirms the charge, which reserves the money.
@@ -272,7 +272,7 @@ pub trait PaymentProvider: Send + Sync + 'static {
         currency: &'a str,
     ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>>;
 
-    /// Returns the present state of a charge.
+    /// Returns the current state of a charge.
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>>;
 
     /// Returns a page of all charges after the one named, in the provider's own order. An empty page is the end.

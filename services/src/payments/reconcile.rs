@@ -1,4 +1,4 @@
-//! The provider's book against the ledger: every difference, named.
+//! Reconciliation: compares the provider's charges with the ledger, and names every difference.
 //!
 //! The ledger's payments are read before and after the provider's charges. Payments that changed in between are under
 //! way, and are not compared. So a difference that is reported was there while nobody worked on it.

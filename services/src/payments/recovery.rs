@@ -149,7 +149,7 @@ impl<'a> Recovery<'a> {
         match self.provider.inspect(&intent.id).await?.standing {
             Standing::Captured => Ok(false),
             Standing::Held => Err(error),
-            // A charge that its bank is processing cannot be cancelled. Nobody captures it, so it lapses.
+            // A charge that the issuer is processing cannot be cancelled. Nobody captures it, so it lapses.
             Standing::Created | Standing::Waits | Standing::Declined | Standing::Voided | Standing::Refunded => {
                 Ok(true)
             }

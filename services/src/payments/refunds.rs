@@ -141,7 +141,7 @@ impl Refunds<'_> {
         let (payment, order) = (row.id, row.order_id);
         match *step {
             "lost-refund" => warn!(%payment, %order, %body, "the provider has a refund that the restored ledger lacks"),
-            "dispute" => warn!(%payment, %order, %body, "the buyer disputes the payment at their bank"),
+            "dispute" => warn!(%payment, %order, %body, "the buyer disputes the payment with the issuer"),
             "outside-refunds" => info!(%payment, %order, %body, "money was given back at the provider"),
             _ if body["result"] == "failed" => {
                 warn!(%payment, %order, %body, "a refund failed: an operator has to look")

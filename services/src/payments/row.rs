@@ -37,7 +37,7 @@ pub struct PaymentRow {
     pub next: Option<PaymentStep>,
     pub attempt: u32,
     pub amount_minor: u64,
-    /// Three letters, upper case.
+    /// The ISO 4217 code, in upper case.
     pub currency: String,
     /// Opaque; goes back with the authorisation.
     pub fence: String,
@@ -63,16 +63,16 @@ pub struct PaymentRow {
     pub version: u64,
     #[serde(default)]
     pub dispute: Option<DisputeStatus>,
-    /// The recorded fault on our side that keeps the service from asking the provider.
+    /// The recorded fault on our side that keeps the service from calling the provider.
     #[serde(default)]
     pub fault: Option<String>,
-    /// How often a failed capture or refund was requested again.
+    /// How often a failed capture or refund was retried.
     #[serde(default)]
     pub tries: u32,
-    /// The cluster's version. 0 if the node that answered is too old to report it.
+    /// The cluster's version. 0 if the node that responded is too old to report it.
     #[serde(default)]
     pub cluster_version: Version,
-    /// The lineage of the ledger, which a restore raises. 0 if the node that answered is too old to report it.
+    /// The lineage of the ledger, which a restore raises. 0 if the node that responded is too old to report it.
     #[serde(default)]
     pub lineage: u16,
     /// The cluster's provider, where the ledger stores it.

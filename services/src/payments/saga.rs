@@ -1,11 +1,11 @@
-//! Carries payments through, many at once, each one step after the other.
+//! Processes many payments concurrently, and the steps of each in order.
 //!
 //! Payments come from events ([`Saga::follow`]), from webhooks ([`Saga::wake`]), and from the sweeper in [`Saga::run`].
 //! The sweeper reads the ledger's list of open payments, so a lost message loses no payment.
 //!
-//! The saga's memory is only an optimisation. The list of payments under way keeps one copy from working on a payment
-//! twice at the same time. Two copies that do so are as safe as one. The payments that [rest](super::rests) only reduce
-//! the load on the provider.
+//! The saga's memory is only an optimisation. The set of payments in flight keeps one instance from processing a
+//! payment twice at the same time. Two instances that do so are as safe as one. The [backoffs](super::backoffs) only
+//! reduce the load on the provider.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
@@ -19,35 +19,35 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tracing::{debug, info, warn};
 
+use super::backoffs::{Backoffs, Cause, Pauses};
 use super::deployment::{Clearance, Gate};
 use super::provider::PaymentProvider;
 use super::restores::RestoreWatch;
-use super::rests::{Cause, Pauses, Rests};
 use super::row::PaymentRow;
 use super::step::{StepError, advance, report_fault, unknown_tokens};
 use crate::client::{RequestError, Signed};
 
-/// Steps of one payment, repeats included, before it is put back for the next look.
+/// Steps of one payment, retries included, before it is left to the next sweep.
 const STEPS_MAX: u32 = 8;
-/// The interval at which a stopping service checks whether all payments under way are done.
-const DRAIN_LOOK: Duration = Duration::from_millis(10);
+/// The interval at which a stopping service checks whether all payments in flight are done.
+const DRAIN_POLL: Duration = Duration::from_millis(10);
 
 /// How a saga works.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Settings {
-    /// The maximum number of payments under way at the same time.
+    /// The maximum number of payments in flight at the same time.
     pub in_hand_max: usize,
-    /// Interval between two looks at the ledger's open payments. `None`: the saga looks only after [`Saga::ring`].
+    /// Interval between two sweeps of the ledger's open payments. `None`: the saga sweeps only after [`Saga::ring`].
     pub sweep_interval: Option<Duration>,
     /// The age from which a sweep takes up a payment, in milliseconds of ledger time. Events lead to the younger ones.
     pub sweep_age_ms: u64,
-    /// The shortest time between two looks after [`Saga::ring`].
+    /// The shortest time between two sweeps after [`Saga::ring`].
     pub look_again: Duration,
     /// The interval between two checks for a restore, and for lost charges to refund.
     pub recovery_interval: Duration,
-    /// How long payments rest between their steps.
+    /// The backoffs between the steps of a payment.
     pub pauses: Pauses,
-    /// How long steps under way may take to finish when the service stops.
+    /// How long steps in flight may take to finish when the service stops.
     pub drain: Duration,
 }
 
@@ -70,15 +70,15 @@ impl Default for Settings {
 pub enum PaymentProgress {
     /// Nothing is left to do.
     Done,
-    /// The buyer or their bank has to decide, or the cluster does not clear the step yet; the sweeper looks again.
+    /// The buyer or the issuer has to decide, or the cluster does not clear the step yet; the sweeper polls again.
     Waits,
     /// This process already works on the payment or on too many others, or the service stops.
     Busy,
     /// No such payment.
     Unknown,
-    /// The provider or the cluster did not answer. Ask again.
+    /// The provider or the cluster did not respond. The step is retried.
     Away(String),
-    /// The provider refuses the step until an operator has corrected the cause. The step is repeated.
+    /// The provider rejects the step until an operator has corrected the cause. The step is repeated.
     Fault(String),
 }
 
@@ -90,46 +90,46 @@ struct Work {
     api: Signed,
     provider: Arc<dyn PaymentProvider>,
     settings: Settings,
-    /// The payments under way, and whether each has to be read once more.
-    in_hand: Mutex<BTreeMap<PaymentId, bool>>,
-    rests: Rests,
+    /// The payments in flight, and whether each has to be read once more.
+    in_flight: Mutex<BTreeMap<PaymentId, bool>>,
+    backoffs: Backoffs,
     gate: Gate,
     /// The time from which charges were compared after the last restore, in seconds since the Unix epoch.
     reconciled_since: watch::Sender<u64>,
-    bell: Notify,
+    wakeup: Notify,
     stopping: AtomicBool,
-    /// The last look at the ledger was answered.
-    answered: AtomicBool,
+    /// The last poll of the ledger succeeded.
+    is_connected: AtomicBool,
 }
 
-/// Marks a payment as under way until it is dropped.
-struct Held {
+/// Marks a payment as in flight until it is dropped.
+struct Slot {
     payment: PaymentId,
     work: Arc<Work>,
 }
 
-impl Drop for Held {
+impl Drop for Slot {
     fn drop(&mut self) {
-        let mut in_hand = self.work.in_hand();
-        in_hand.remove(&self.payment);
-        // A look that found no room left payments for later.
-        if in_hand.len() == self.work.settings.in_hand_max / 2 {
-            self.work.bell.notify_one();
+        let mut in_flight = self.work.in_flight();
+        in_flight.remove(&self.payment);
+        // A sweep that found no free slot left payments for later.
+        if in_flight.len() == self.work.settings.in_hand_max / 2 {
+            self.work.wakeup.notify_one();
         }
     }
 }
 
-impl Held {
+impl Slot {
     /// Returns whether another event about the payment has arrived since the last call, while a worker was busy with
     /// it.
-    fn is_asked_again(&self) -> bool {
-        self.work.in_hand().insert(self.payment, false) == Some(true)
+    fn take_rerun(&self) -> bool {
+        self.work.in_flight().insert(self.payment, false) == Some(true)
     }
 }
 
 impl Work {
-    fn in_hand(&self) -> MutexGuard<'_, BTreeMap<PaymentId, bool>> {
-        self.in_hand.lock().expect("no panic while payments are counted")
+    fn in_flight(&self) -> MutexGuard<'_, BTreeMap<PaymentId, bool>> {
+        self.in_flight.lock().expect("no panic while payments are counted")
     }
 }
 
@@ -141,22 +141,22 @@ impl Saga {
             api,
             provider,
             settings,
-            in_hand: Mutex::default(),
-            rests: Rests::new(settings.pauses),
-            bell: Notify::new(),
+            in_flight: Mutex::default(),
+            backoffs: Backoffs::new(settings.pauses),
+            wakeup: Notify::new(),
             stopping: AtomicBool::new(false),
-            answered: AtomicBool::new(false),
+            is_connected: AtomicBool::new(false),
         }))
     }
 
-    /// Wakes the service, which then looks at all open payments, whatever their age.
+    /// Wakes the service, which then sweeps all open payments, whatever their age.
     pub fn ring(&self) {
-        self.0.bell.notify_one();
+        self.0.wakeup.notify_one();
     }
 
-    /// Returns whether the cluster answered the last request for open payments.
+    /// Returns whether the cluster responded to the last request for open payments.
     pub fn is_answered(&self) -> bool {
-        self.0.answered.load(Ordering::Relaxed)
+        self.0.is_connected.load(Ordering::Relaxed)
     }
 
     /// Returns whether the cluster has another provider, so that this saga takes no steps.
@@ -169,20 +169,20 @@ impl Saga {
         self.0.reconciled_since.subscribe()
     }
 
-    /// Takes all steps of one payment that are possible now, even if it rests.
+    /// Takes all steps of one payment that are possible now, even during a backoff.
     pub async fn take_up(&self, payment: PaymentId) -> PaymentProgress {
         self.work_on(payment, true).await
     }
 
-    /// Takes all steps of one payment that are possible now, unless it rests.
+    /// Takes all steps of one payment that are possible now, unless it backs off.
     pub async fn follow(&self, payment: PaymentId) -> PaymentProgress {
         self.work_on(payment, false).await
     }
 
-    /// Reports that a charge has changed. The service looks at its payment soon, in a separate task.
+    /// Reports that a charge has changed. The service checks its payment soon, in a separate task.
     pub fn wake(&self, payment: PaymentId) {
-        self.0.rests.end(payment);
-        if let Some(again) = self.0.in_hand().get_mut(&payment) {
+        self.0.backoffs.end(payment);
+        if let Some(again) = self.0.in_flight().get_mut(&payment) {
             *again = true;
             return;
         }
@@ -191,15 +191,15 @@ impl Saga {
     }
 
     async fn work_on(&self, payment: PaymentId, mut is_woken: bool) -> PaymentProgress {
-        let Some(held) = self.take(payment) else { return PaymentProgress::Busy };
+        let Some(slot) = self.take(payment) else { return PaymentProgress::Busy };
         loop {
             let taken = match self.read(payment).await {
-                Ok(row) if !is_woken && !self.0.rests.is_over(&row) => PaymentProgress::Waits,
-                Ok(row) => self.carry(row).await,
+                Ok(row) if !is_woken && !self.0.backoffs.is_due(&row) => PaymentProgress::Waits,
+                Ok(row) => self.process(row).await,
                 Err(RequestError::Refused { status: 404, .. }) => PaymentProgress::Unknown,
                 Err(error) => PaymentProgress::Away(error.to_string()),
             };
-            is_woken = held.is_asked_again();
+            is_woken = slot.take_rerun();
             if !is_woken {
                 return taken;
             }
@@ -226,60 +226,60 @@ impl Saga {
         let mut min_age_ms = 0;
         loop {
             let begun = Instant::now();
-            self.look(min_age_ms).await;
+            self.poll_open(min_age_ms).await;
             let took = begun.elapsed();
             let next = async {
                 match settings.sweep_interval {
-                    Some(interval) => timeout(interval, self.0.bell.notified()).await.is_ok(),
+                    Some(interval) => timeout(interval, self.0.wakeup.notified()).await.is_ok(),
                     None => {
-                        self.0.bell.notified().await;
+                        self.0.wakeup.notified().await;
                         true
                     }
                 }
             };
-            let rung = tokio::select! {
+            let is_notified = tokio::select! {
                 biased;
                 () = &mut stop => break,
-                rung = next => rung,
+                is_notified = next => is_notified,
             };
-            min_age_ms = if rung { 0 } else { settings.sweep_age_ms };
-            // A long list is read again after a longer pause, so that the payments themselves have the time.
+            min_age_ms = if is_notified { 0 } else { settings.sweep_age_ms };
+            // A long list is read again after a longer delay, so that the payments themselves have the time.
             sleep(settings.look_again.max(took)).await;
         }
     }
 
-    /// Waits for the steps under way, and begins no others.
+    /// Waits for the steps in flight, and begins no others.
     pub async fn drain(&self) {
         self.0.stopping.store(true, Ordering::Relaxed);
         let deadline = Instant::now() + self.0.settings.drain;
-        while self.in_hand() > 0 && Instant::now() < deadline {
-            sleep(DRAIN_LOOK).await;
+        while self.in_flight() > 0 && Instant::now() < deadline {
+            sleep(DRAIN_POLL).await;
         }
-        match self.in_hand() {
-            0 => info!("all steps under way are done"),
-            left => warn!(left, "stopped with steps under way; another copy, or the next start, continues them"),
+        match self.in_flight() {
+            0 => info!("all steps in flight are done"),
+            left => warn!(left, "stopped with steps in flight; another instance, or the next start, continues them"),
         }
     }
 
-    fn in_hand(&self) -> usize {
-        self.0.in_hand().len()
+    fn in_flight(&self) -> usize {
+        self.0.in_flight().len()
     }
 
-    fn take(&self, payment: PaymentId) -> Option<Held> {
+    fn take(&self, payment: PaymentId) -> Option<Slot> {
         if self.0.stopping.load(Ordering::Relaxed) {
             return None;
         }
-        let mut in_hand = self.0.in_hand();
-        if in_hand.len() >= self.0.settings.in_hand_max || in_hand.contains_key(&payment) {
+        let mut in_flight = self.0.in_flight();
+        if in_flight.len() >= self.0.settings.in_hand_max || in_flight.contains_key(&payment) {
             return None;
         }
-        in_hand.insert(payment, false);
-        Some(Held { payment, work: self.0.clone() })
+        in_flight.insert(payment, false);
+        Some(Slot { payment, work: self.0.clone() })
     }
 
-    /// Works on every open payment that is old enough, not under way, and does not rest, the oldest first. Ends early if
-    /// no more payments fit.
-    async fn look(&self, min_age_ms: u64) {
+    /// Works on every open payment that is old enough, not in flight, and due, the oldest first. Ends early if no more
+    /// payments fit.
+    async fn poll_open(&self, min_age_ms: u64) {
         let mut cursor: Option<String> = None;
         let mut open = BTreeSet::new();
         loop {
@@ -287,21 +287,21 @@ impl Saga {
             let (rows, next) = match page {
                 Ok(page) => page,
                 Err(error) => {
-                    if self.0.answered.swap(false, Ordering::Relaxed) {
-                        warn!(%error, "the open payments cannot be read; asked again");
+                    if self.0.is_connected.swap(false, Ordering::Relaxed) {
+                        warn!(%error, "the open payments cannot be read; retrying");
                     }
                     return;
                 }
             };
-            self.0.answered.store(true, Ordering::Relaxed);
+            self.0.is_connected.store(true, Ordering::Relaxed);
             open.extend(rows.iter().map(|row| row.id));
-            for row in rows.into_iter().filter(|row| row.age_ms >= min_age_ms && self.0.rests.is_over(row)) {
-                if let Some(held) = self.take(row.id) {
+            for row in rows.into_iter().filter(|row| row.age_ms >= min_age_ms && self.0.backoffs.is_due(row)) {
+                if let Some(slot) = self.take(row.id) {
                     let saga = self.clone();
                     tokio::spawn(async move {
-                        saga.carry(row).await;
-                        let (payment, again) = (held.payment, held.is_asked_again());
-                        drop(held);
+                        saga.process(row).await;
+                        let (payment, again) = (slot.payment, slot.take_rerun());
+                        drop(slot);
                         if again {
                             saga.take_up(payment).await;
                         }
@@ -309,9 +309,9 @@ impl Saga {
                 }
             }
             match next {
-                Some(_) if self.in_hand() >= self.0.settings.in_hand_max => return,
+                Some(_) if self.in_flight() >= self.0.settings.in_hand_max => return,
                 Some(next) => cursor = Some(next),
-                None => return self.0.rests.keep(&open),
+                None => return self.0.backoffs.keep(&open),
             }
         }
     }
@@ -320,7 +320,7 @@ impl Saga {
         self.0.api.get(&format!("/api/services/payments/{payment}")).await
     }
 
-    async fn carry(&self, mut row: PaymentRow) -> PaymentProgress {
+    async fn process(&self, mut row: PaymentRow) -> PaymentProgress {
         let id = row.id;
         let mut just_seen = false;
         for _ in 0..STEPS_MAX {
@@ -331,19 +331,19 @@ impl Saga {
             let ledger_name = match self.0.gate.clear(&row).await {
                 Ok(Clearance::Granted { ledger_name }) => ledger_name,
                 Ok(Clearance::Withheld) => return PaymentProgress::Waits,
-                Err(error) => return self.rest(&row, step, StepError::Away(error.to_string())).await,
+                Err(error) => return self.back_off(&row, step, StepError::Unavailable(error.to_string())).await,
             };
             let advanced = advance(&self.0.api, &*self.0.provider, &row, step, just_seen, ledger_name).await;
             steps(step, outcome_name(&advanced)).increment(1);
             just_seen = advanced.is_ok();
-            let halt = match advanced {
+            let error = match advanced {
                 Ok(next) => {
                     row = next;
                     continue;
                 }
-                Err(halt) => halt,
+                Err(error) => error,
             };
-            match halt {
+            match error {
                 StepError::Overtaken(code) => {
                     debug!(payment = %id, ?step, %code, "the ledger is at another step; the payment is read again");
                     match self.read(id).await {
@@ -351,28 +351,28 @@ impl Saga {
                         Err(error) => return PaymentProgress::Away(error.to_string()),
                     }
                 }
-                halt => return self.rest(&row, step, halt).await,
+                error => return self.back_off(&row, step, error).await,
             }
         }
-        self.0.rests.begin(&row, Cause::Failed);
+        self.0.backoffs.begin(&row, Cause::Failed);
         PaymentProgress::Away(format!("still open after {STEPS_MAX} steps"))
     }
 
-    /// Puts a payment back until its next look.
-    async fn rest(&self, row: &PaymentRow, step: PaymentStep, halt: StepError) -> PaymentProgress {
+    /// Starts the backoff of a payment.
+    async fn back_off(&self, row: &PaymentRow, step: PaymentStep, error: StepError) -> PaymentProgress {
         let payment = row.id;
-        let (cause, taken) = match halt {
+        let (cause, taken) = match error {
             StepError::Waits => (Cause::Waits, PaymentProgress::Waits),
             StepError::Fault(why) => {
                 report_fault(&self.0.api, row, step, &why).await;
                 (Cause::Failed, PaymentProgress::Fault(why))
             }
-            StepError::Away(why) | StepError::Overtaken(why) => {
-                warn!(%payment, ?step, %why, "a step was not answered; it is asked again");
+            StepError::Unavailable(why) | StepError::Overtaken(why) => {
+                warn!(%payment, ?step, %why, "payment step failed; retrying with backoff");
                 (Cause::Failed, PaymentProgress::Away(why))
             }
         };
-        self.0.rests.begin(row, cause);
+        self.0.backoffs.begin(row, cause);
         taken
     }
 }
@@ -398,7 +398,7 @@ fn outcome_name(advanced: &Result<PaymentRow, StepError>) -> &'static str {
         Ok(_) => "recorded",
         Err(StepError::Waits) => "waits",
         Err(StepError::Overtaken(_)) => "overtaken",
-        Err(StepError::Away(_)) => "away",
+        Err(StepError::Unavailable(_)) => "away",
         Err(StepError::Fault(_)) => "fault",
     }
 }

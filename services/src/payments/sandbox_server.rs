@@ -1,10 +1,10 @@
-//! The sandbox as a separate program: the part of Stripe's HTTP API that [`stripe`](super::stripe) speaks.
+//! The sandbox as a separate process: the part of Stripe's HTTP API that [`stripe`](super::stripe) speaks.
 //!
 //! Workers that share it share its charges. So if one dies in the middle of a step, another takes over, as with the
 //! real provider. Steps are idempotent by the charge's state, as the sandbox is; a key names the intent.
 //!
-//! Refunds can also be requested here without the ledger, as in Stripe's dashboard, and buyers can dispute a charge at
-//! their bank. Both are reported as events.
+//! Refunds can also be requested here without the ledger, as in Stripe's dashboard, and buyers can dispute a charge.
+//! Both are reported as events.
 //!
 //! It is not Stripe: routes that the client does not use are 404.
 
@@ -33,7 +33,7 @@ const BODY_BYTES_MAX: usize = 16 << 10;
 /// Events of one page.
 const PAGE: usize = 100;
 
-/// One charge in the answer of `GET /sandbox/charges`.
+/// One charge in the response of `GET /sandbox/charges`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChargeView {
     pub intent_id: String,
@@ -43,7 +43,7 @@ pub struct ChargeView {
     pub amount_minor: u64,
     /// Whether the money was captured and not refunded.
     pub captured: bool,
-    /// The money is reserved, and neither taken nor let go.
+    /// The money is reserved, and neither captured nor voided.
     pub held: bool,
     /// How often money was taken. More than once is a fault.
     pub captures: u32,
@@ -83,9 +83,9 @@ pub fn routes(sandbox: Arc<Sandbox>) -> Router {
         .merge(book(sandbox))
 }
 
-/// `/sandbox/bank/{id}`: the page at which the bank asks a buyer to confirm a payment (3-D Secure).
+/// `/sandbox/bank/{id}`: the page of a 3-D Secure challenge.
 pub fn bank(sandbox: Arc<Sandbox>) -> Router {
-    let page = get(ask_buyer).post(decide).layer(DefaultBodyLimit::max(BODY_BYTES_MAX));
+    let page = get(challenge).post(decide).layer(DefaultBodyLimit::max(BODY_BYTES_MAX));
     Router::new().route("/sandbox/bank/{id}", page.with_state(sandbox))
 }
 
@@ -95,11 +95,11 @@ pub fn book(sandbox: Arc<Sandbox>) -> Router {
 }
 
 /// An error in Stripe's shape.
-struct ErrorAnswer(StatusCode, &'static str, String);
+struct ErrorResponse(StatusCode, &'static str, String);
 
-impl IntoResponse for ErrorAnswer {
+impl IntoResponse for ErrorResponse {
     fn into_response(self) -> Response {
-        let ErrorAnswer(status, kind, code) = self;
+        let ErrorResponse(status, kind, code) = self;
         let error = match kind {
             "card_error" => json!({ "type": kind, "code": "card_declined", "decline_code": code }),
             _ => json!({ "type": kind, "code": code }),
@@ -108,20 +108,20 @@ impl IntoResponse for ErrorAnswer {
     }
 }
 
-impl From<ProviderError> for ErrorAnswer {
-    fn from(error: ProviderError) -> ErrorAnswer {
+impl From<ProviderError> for ErrorResponse {
+    fn from(error: ProviderError) -> ErrorResponse {
         match error {
-            ProviderError::Declined(code) => ErrorAnswer(StatusCode::PAYMENT_REQUIRED, "card_error", code),
+            ProviderError::Declined(code) => ErrorResponse(StatusCode::PAYMENT_REQUIRED, "card_error", code),
             ProviderError::Refused(code) | ProviderError::Fault(code) => {
-                ErrorAnswer(StatusCode::BAD_REQUEST, "invalid_request_error", code)
+                ErrorResponse(StatusCode::BAD_REQUEST, "invalid_request_error", code)
             }
-            ProviderError::Unreachable(why) => ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, "api_error", why),
+            ProviderError::Unreachable(why) => ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, "api_error", why),
         }
     }
 }
 
-fn invalid(code: &str) -> ErrorAnswer {
-    ErrorAnswer(StatusCode::BAD_REQUEST, "invalid_request_error", code.into())
+fn invalid(code: &str) -> ErrorResponse {
+    ErrorResponse(StatusCode::BAD_REQUEST, "invalid_request_error", code.into())
 }
 
 type Fields = Vec<(String, String)>;
@@ -132,11 +132,11 @@ fn field<'a>(form: &'a Fields, name: &str) -> Option<&'a str> {
 }
 
 /// Allows every caller whose key has the form of a secret key.
-fn signed_in(headers: &HeaderMap) -> Result<(), ErrorAnswer> {
+fn signed_in(headers: &HeaderMap) -> Result<(), ErrorResponse> {
     let key = headers.get("authorization").and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
     match key {
         Some(key) if key.starts_with("sk_") || key.starts_with("rk_") => Ok(()),
-        _ => Err(ErrorAnswer(StatusCode::UNAUTHORIZED, "invalid_request_error", "api_key_missing".into())),
+        _ => Err(ErrorResponse(StatusCode::UNAUTHORIZED, "invalid_request_error", "api_key_missing".into())),
     }
 }
 
@@ -182,12 +182,12 @@ fn units(intent: &Intent, minor: u64) -> u64 {
     currency.and_then(|currency| card_amounts::to_stripe(currency, minor)).unwrap_or(minor)
 }
 
-fn shown(sandbox: &Sandbox, id: &str, headers: &HeaderMap) -> Result<Json<Value>, ErrorAnswer> {
+fn shown(sandbox: &Sandbox, id: &str, headers: &HeaderMap) -> Result<Json<Value>, ErrorResponse> {
     Ok(Json(view(&sandbox.known(id)?, headers)))
 }
 
-/// Shows the question for the buyer, or the page after their answer.
-async fn ask_buyer(State(sandbox): State<Arc<Sandbox>>, Path(id): Path<String>) -> Result<Html<String>, ErrorAnswer> {
+/// Shows the challenge, or the page that follows it.
+async fn challenge(State(sandbox): State<Arc<Sandbox>>, Path(id): Path<String>) -> Result<Html<String>, ErrorResponse> {
     let intent = sandbox.known(&id)?;
     let amount = match intent.currency.parse::<Currency>() {
         Ok(currency) => format!("{} {currency}", currency.display(intent.amount_minor)),
@@ -207,16 +207,16 @@ async fn ask_buyer(State(sandbox): State<Arc<Sandbox>>, Path(id): Path<String>) 
     )))
 }
 
-/// Takes the answer, and sends the buyer back to their order.
+/// Records the buyer's response, and redirects the buyer back to their order.
 async fn decide(
     State(sandbox): State<Arc<Sandbox>>,
     Path(id): Path<String>,
     Form(form): Form<Fields>,
-) -> Result<Response, ErrorAnswer> {
+) -> Result<Response, ErrorResponse> {
     sandbox.decide(&id, field(&form, "answer") == Some("yes"));
     match sandbox.order_page(&id) {
         Some(url) => Ok(Redirect::to(&url).into_response()),
-        None => Ok(ask_buyer(State(sandbox), Path(id)).await?.into_response()),
+        None => Ok(challenge(State(sandbox), Path(id)).await?.into_response()),
     }
 }
 
@@ -224,7 +224,7 @@ async fn create(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
     Form(form): Form<Fields>,
-) -> Result<Json<Value>, ErrorAnswer> {
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
     let key = key_of(&headers);
     let text = |name: &str| field(&form, name).ok_or_else(|| invalid("parameter_missing"));
@@ -247,7 +247,7 @@ async fn show(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
     Path(id): Path<String>,
-) -> Result<Json<Value>, ErrorAnswer> {
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
     shown(&sandbox, &id, &headers)
 }
@@ -256,7 +256,7 @@ async fn step(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
     Path((id, step)): Path<(String, String)>,
-) -> Result<Json<Value>, ErrorAnswer> {
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
     sandbox.known(&id)?;
     match step.as_str() {
@@ -266,7 +266,7 @@ async fn step(
         }
         "capture" => sandbox.capture(key_of(&headers), &id).await?,
         "cancel" => sandbox.void("", &id).await?,
-        _ => return Err(ErrorAnswer(StatusCode::NOT_FOUND, "invalid_request_error", "resource_missing".into())),
+        _ => return Err(ErrorResponse(StatusCode::NOT_FOUND, "invalid_request_error", "resource_missing".into())),
     }
     shown(&sandbox, &id, &headers)
 }
@@ -275,7 +275,7 @@ async fn refund(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
     Form(form): Form<Fields>,
-) -> Result<Json<Value>, ErrorAnswer> {
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
     let intent = sandbox.known(field(&form, "payment_intent").ok_or_else(|| invalid("parameter_missing"))?)?;
     let metadata = form.iter().filter_map(|(key, value)| {
@@ -287,7 +287,7 @@ async fn refund(
             let currency = intent.currency.parse().map_err(|_| invalid("invalid_currency"))?;
             let refund = NewRefund { tag, amount_minor, currency };
             if sandbox.refund_part(key_of(&headers), &intent.id, &refund).await? == Submission::KeyUsed {
-                return Err(ErrorAnswer(StatusCode::BAD_REQUEST, "idempotency_error", "key_reused".into()));
+                return Err(ErrorResponse(StatusCode::BAD_REQUEST, "idempotency_error", "key_reused".into()));
             }
             amount_minor
         }
@@ -298,7 +298,7 @@ async fn refund(
 }
 
 /// Returns the part of a charge that `amount` names, in the ledger's minor units.
-fn part_minor(form: &Fields, intent: &Intent) -> Result<Option<u64>, ErrorAnswer> {
+fn part_minor(form: &Fields, intent: &Intent) -> Result<Option<u64>, ErrorResponse> {
     let part = field(form, "amount").map(|units| {
         let (units, currency) = (units.parse().ok()?, intent.currency.parse().ok()?);
         card_amounts::from_stripe(currency, units)
@@ -325,10 +325,10 @@ fn page(data: Vec<Value>, has_more: bool) -> Json<Value> {
 async fn refunds(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
-    Query(asked): Query<Asked>,
-) -> Result<Json<Value>, ErrorAnswer> {
+    Query(query): Query<ListQuery>,
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
-    let intent = sandbox.known(&asked.payment_intent.ok_or_else(|| invalid("parameter_missing"))?)?;
+    let intent = sandbox.known(&query.payment_intent.ok_or_else(|| invalid("parameter_missing"))?)?;
     let refunds = sandbox.refunds_of(&intent.id);
     let views = refunds.iter().zip((1..=refunds.len()).rev()).map(|(it, number)| refund_view(&intent, number, it));
     Ok(page(views.collect(), false))
@@ -354,24 +354,24 @@ fn dispute_view(intent: &Intent, dispute: Dispute) -> Value {
 async fn disputes(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
-    Query(asked): Query<Asked>,
-) -> Result<Json<Value>, ErrorAnswer> {
+    Query(query): Query<ListQuery>,
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
-    let intent = sandbox.known(&asked.payment_intent.ok_or_else(|| invalid("parameter_missing"))?)?;
+    let intent = sandbox.known(&query.payment_intent.ok_or_else(|| invalid("parameter_missing"))?)?;
     let dispute = sandbox.dispute_of(&intent.id);
     Ok(page(dispute.map(|dispute| dispute_view(&intent, dispute)).into_iter().collect(), false))
 }
 
-/// Lets a buyer dispute a charge or a part of it, and their bank decide. Stripe has no such request.
+/// Lets a buyer dispute a charge or a part of it, and the issuer decide. Stripe has no such request.
 async fn dispute(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
     Form(form): Form<Fields>,
-) -> Result<Json<Value>, ErrorAnswer> {
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
     let intent = sandbox.known(field(&form, "payment_intent").ok_or_else(|| invalid("parameter_missing"))?)?;
-    let asked = field(&form, "status").unwrap_or("needs_response");
-    let status = DISPUTES.iter().find(|(_, name)| *name == asked).ok_or_else(|| invalid("parameter_invalid"))?.0;
+    let wanted = field(&form, "status").unwrap_or("needs_response");
+    let status = DISPUTES.iter().find(|(_, name)| *name == wanted).ok_or_else(|| invalid("parameter_invalid"))?.0;
     let former_minor = sandbox.dispute_of(&intent.id).map_or(intent.amount_minor, |dispute| dispute.amount_minor);
     let amount_minor = part_minor(&form, &intent)?.unwrap_or(former_minor);
     let dispute = Dispute { status, amount_minor };
@@ -383,16 +383,16 @@ async fn dispute(
 async fn events(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
-    Query(asked): Query<Asked>,
-) -> Result<Json<Value>, ErrorAnswer> {
+    Query(query): Query<ListQuery>,
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
     let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     let event =
         |line: ChargeLine| Some((now_s.saturating_sub(line.money_back_at?.elapsed().as_secs()), line.intent_id));
     let mut events: Vec<(u64, String)> = sandbox.charges().into_iter().filter_map(event).collect();
-    events.retain(|(created_s, _)| *created_s >= asked.since_s.unwrap_or_default());
+    events.retain(|(created_s, _)| *created_s >= query.since_s.unwrap_or_default());
     events.sort_unstable_by(|one, other| other.cmp(one));
-    let after = asked.starting_after.as_deref().and_then(|id| id.strip_prefix("evt_"));
+    let after = query.starting_after.as_deref().and_then(|id| id.strip_prefix("evt_"));
     let begin = events.iter().position(|(_, id)| Some(id.as_str()) == after).map_or(0, |at| at + 1);
     let rest = &events[begin..];
     let view = |(created_s, id): &(u64, String)| {
@@ -409,7 +409,7 @@ async fn events(
 
 /// The parameters of lists.
 #[derive(Deserialize)]
-struct Asked {
+struct ListQuery {
     starting_after: Option<String>,
     payment_intent: Option<String>,
     /// Seconds since the Unix epoch.
@@ -420,10 +420,10 @@ struct Asked {
 async fn list(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
-    Query(asked): Query<Asked>,
-) -> Result<Json<Value>, ErrorAnswer> {
+    Query(query): Query<ListQuery>,
+) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
-    let intents = sandbox.list(asked.starting_after.as_deref()).await?;
+    let intents = sandbox.list(query.starting_after.as_deref()).await?;
     Ok(Json(
         json!({ "object": "list", "data": intents.iter().map(|intent| view(intent, &headers)).collect::<Vec<_>>() }),
     ))

@@ -1,14 +1,15 @@
-//! One step of one payment: the request to the provider, and the record of its answer.
+//! One step of one payment: the request to the provider, and the record of its result.
 //!
 //! If a charge may have changed since the last request, the service first reads it, and its state decides. So a lost
-//! answer, a failure that the provider repeats under its key, and the work of another copy all lead to the same result.
+//! response, a failure that the provider repeats under its key, and the work of another instance all lead to the same
+//! result.
 //!
 //! No payment begins for an order that no longer waits. The ledger first records this and requests a void. So a later
 //! authorisation cannot complete the order while its money is being released.
 //!
-//! A capture or refund that the provider refuses finally is recorded as failed. It ends until
-//! [`captures`](super::captures) or an operator requests it again. A cluster at version 1 has no such record, so the
-//! step is repeated there.
+//! A capture or refund that the provider rejects permanently is recorded as failed. It ends until
+//! [`captures`](super::captures) or an operator retries it. A cluster at version 1 has no such record, so the step is
+//! repeated there.
 
 use holdfast_events::wire::types::{PaymentStep, RefundStatus};
 use holdfast_ledger::id::PaymentId;
@@ -23,19 +24,19 @@ use super::refunds::Refunds;
 use super::row::PaymentRow;
 use crate::client::{RequestError, Signed};
 
-/// A fence that no lock ever has. The ledger answers it by requesting a void.
+/// A fence that no lock ever has. The ledger responds by requesting a void.
 const NO_FENCE: &str = "0.0";
 
 /// The reason why a payment cannot continue now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum StepError {
-    /// The buyer, their bank or the provider's balance decides when the payment continues.
+    /// The buyer, the issuer or the provider's balance decides when the payment continues.
     Waits,
-    /// Nobody answered, or the step cannot be taken at the moment: ask again.
-    Away(String),
+    /// There was no response, or the step is not possible at the moment. It is retried.
+    Unavailable(String),
     /// The ledger has another state of the payment. Read it again.
     Overtaken(String),
-    /// The provider refuses for a reason that an operator has to correct, not the buyer. The step is repeated.
+    /// The provider rejects the step for a reason that an operator has to correct, not the buyer. It is retried.
     Fault(String),
 }
 
@@ -45,7 +46,7 @@ impl From<RequestError> for StepError {
             RequestError::Refused { status: 404 | 409, code, .. } => StepError::Overtaken(code),
             // Anything else is an error of configuration, such as a key that is not registered. It lasts until an
             // operator corrects it.
-            other => StepError::Away(other.to_string()),
+            other => StepError::Unavailable(other.to_string()),
         }
     }
 }
@@ -53,7 +54,7 @@ impl From<RequestError> for StepError {
 impl From<ProviderError> for StepError {
     fn from(error: ProviderError) -> StepError {
         match error {
-            ProviderError::Unreachable(why) => StepError::Away(why),
+            ProviderError::Unreachable(why) => StepError::Unavailable(why),
             ProviderError::Declined(code) | ProviderError::Refused(code) | ProviderError::Fault(code) => {
                 StepError::Fault(code)
             }
@@ -105,9 +106,9 @@ impl Work<'_> {
         format!("{order_id}:{attempt}:{step}:{}-{}", self.api.key_id(), self.row.created_digits())
     }
 
-    /// Names a step that may have failed before. The provider repeats its first answer to a key, so each try has its
-    /// own.
-    fn key_of_try(&self, step: &str) -> String {
+    /// Names a step that may have failed before. The provider repeats its first response to a key, so each attempt has
+    /// its own.
+    fn retry_key(&self, step: &str) -> String {
         match self.row.tries {
             0 => self.key(step),
             tries => self.key(&format!("{step}-{tries}")),
@@ -171,10 +172,10 @@ impl Work<'_> {
                 }
                 self.held(intent_id).await
             }
-            Ok(Authorization::Waits { action_url: Some(url) }) => self.send_to_bank(url).await,
-            Err(ProviderError::Unreachable(why)) => Err(StepError::Away(why)),
+            Ok(Authorization::Waits { action_url: Some(url) }) => self.record_challenge(url).await,
+            Err(ProviderError::Unreachable(why)) => Err(StepError::Unavailable(why)),
             Ok(Authorization::Waits { action_url: None }) => self.settle(self.inspect(intent_id).await?, None).await,
-            Err(refusal) => self.settle(self.inspect(intent_id).await?, Some(refusal)).await,
+            Err(rejection) => self.settle(self.inspect(intent_id).await?, Some(rejection)).await,
         }
     }
 
@@ -194,14 +195,14 @@ impl Work<'_> {
         self.record("authorized", json!({ "fence": self.row.fence })).await
     }
 
-    /// Decides about an authorisation by the state of its charge. `refusal` is the provider's answer if it did not
+    /// Decides about an authorisation by the state of its charge. `rejection` is the provider's response if it did not
     /// confirm.
-    async fn settle(&self, intent: Intent, refusal: Option<ProviderError>) -> Result<PaymentRow, StepError> {
+    async fn settle(&self, intent: Intent, rejection: Option<ProviderError>) -> Result<PaymentRow, StepError> {
         match intent.standing {
             Standing::Held => self.held(&intent.id).await,
             Standing::Captured => self.record_authorized().await,
             Standing::Declined => {
-                let code = match refusal {
+                let code = match rejection {
                     Some(ProviderError::Declined(code)) => Some(code),
                     _ => intent.failure,
                 };
@@ -209,28 +210,28 @@ impl Work<'_> {
             }
             Standing::Voided if !self.row.is_awaited() => self.record_done("voided").await,
             Standing::Voided => self.record_failure("declined", "canceled").await,
-            // Nothing is left to let go. The void finds that out, and ends the payment.
+            // Nothing is left to release. The void finds that out, and ends the payment.
             Standing::Refunded if !self.row.is_awaited() => self.give_up().await,
             Standing::Refunded => {
-                Err(StepError::Fault("the provider gave the money back before it was asked for".into()))
+                Err(StepError::Fault("the provider gave the money back before a refund was requested".into()))
             }
             Standing::Created | Standing::Waits if !self.row.is_awaited() => self.give_up().await,
-            Standing::Created => match refusal {
+            Standing::Created => match rejection {
                 Some(ProviderError::Declined(code)) => self.record_failure("declined", &code).await,
                 Some(error) => Err(error.into()),
-                None => Err(StepError::Away("the provider has not begun".into())),
+                None => Err(StepError::Unavailable("the provider has not begun".into())),
             },
-            Standing::Waits => match (intent.action_url, refusal) {
-                (Some(url), _) => self.send_to_bank(url).await,
-                // The bank wants to ask the buyer and cannot.
+            Standing::Waits => match (intent.action_url, rejection) {
+                (Some(url), _) => self.record_challenge(url).await,
+                // The issuer requires a 3-D Secure challenge, which cannot be shown.
                 (None, Some(ProviderError::Fault(why))) => Err(StepError::Fault(why)),
                 (None, _) => Err(StepError::Waits),
             },
         }
     }
 
-    /// Records the page on which the bank asks the buyer. Only the buyer can then continue.
-    async fn send_to_bank(&self, url: String) -> Result<PaymentRow, StepError> {
+    /// Records the URL of the 3-D Secure challenge. Only the buyer can then continue.
+    async fn record_challenge(&self, url: String) -> Result<PaymentRow, StepError> {
         if self.row.action_url.as_ref() != Some(&url) {
             self.record("action", json!({ "url": url })).await?;
         }
@@ -246,14 +247,14 @@ impl Work<'_> {
     async fn capture(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         if !self.just_seen {
             let standing = self.inspect(intent_id).await?.standing;
-            // The built-in bank of a node that leads since a moment ago does not remember that it holds the money.
+            // The sandbox of a node that has just become the leader does not remember that it holds the money.
             if !matches!(standing, Standing::Held | Standing::Created) {
                 return self.settle_capture(standing, "canceled".into()).await;
             }
         }
-        match self.provider.capture(&self.key_of_try("capture"), intent_id).await {
+        match self.provider.capture(&self.retry_key("capture"), intent_id).await {
             Ok(()) => self.record_done("captured").await,
-            Err(ProviderError::Unreachable(why)) => Err(StepError::Away(why)),
+            Err(ProviderError::Unreachable(why)) => Err(StepError::Unavailable(why)),
             Err(ProviderError::Declined(code) | ProviderError::Refused(code) | ProviderError::Fault(code)) => {
                 self.settle_capture(self.inspect(intent_id).await?.standing, code).await
             }
@@ -265,7 +266,7 @@ impl Work<'_> {
         match standing {
             Standing::Captured | Standing::Refunded => self.record_done("captured").await,
             Standing::Held if !self.row.takes_reports() => {
-                Err(StepError::Fault(format!("a capture is refused while the money is held: {code}")))
+                Err(StepError::Fault(format!("a capture is rejected while the money is held: {code}")))
             }
             Standing::Voided | Standing::Declined if self.row.takes_reports() => {
                 warn!(payment = %self.row.id, order = %self.row.order_id, %code,
@@ -279,19 +280,19 @@ impl Work<'_> {
     async fn void(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let code = match self.provider.void(&self.key("void"), intent_id).await {
             Ok(()) => return self.record_done("voided").await,
-            Err(ProviderError::Unreachable(why)) => return Err(StepError::Away(why)),
+            Err(ProviderError::Unreachable(why)) => return Err(StepError::Unavailable(why)),
             Err(error) => error.to_string(),
         };
         match self.inspect(intent_id).await?.standing {
             Standing::Voided | Standing::Declined | Standing::Refunded => self.record_done("voided").await,
-            Standing::Captured => self.give_back(intent_id).await,
-            standing => Err(StepError::Fault(format!("a void is refused ({code}) of a charge that is {standing:?}"))),
+            Standing::Captured => self.refund_orphan(intent_id).await,
+            standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
         }
     }
 
     /// Refunds money that was taken for an order which a restored ledger did not complete. The buyer has got nothing
     /// for it.
-    async fn give_back(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
+    async fn refund_orphan(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         match self.provider.refund(&self.key("refund"), intent_id).await? {
             Refund::Arrived => self.record_done("voided").await,
             Refund::Pending => Err(StepError::Waits),
@@ -303,24 +304,24 @@ impl Work<'_> {
 
     /// Refunds all that is left, as clusters below version 6 request it.
     async fn refund(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
-        let refusal = match self.provider.refund(&self.key_of_try("refund"), intent_id).await {
+        let rejection = match self.provider.refund(&self.retry_key("refund"), intent_id).await {
             Ok(Refund::Arrived) => return self.record_done("refunded").await,
             Ok(Refund::Pending) => return self.wait_for_refund().await,
             Ok(Refund::Failed(why)) => return self.fail_refund(&why).await,
-            Err(ProviderError::Unreachable(why)) => return Err(StepError::Away(why)),
-            Err(refusal) => refusal,
+            Err(ProviderError::Unreachable(why)) => return Err(StepError::Unavailable(why)),
+            Err(rejection) => rejection,
         };
-        match (self.inspect(intent_id).await?.standing, refusal) {
+        match (self.inspect(intent_id).await?.standing, rejection) {
             (Standing::Refunded, _) => self.record_done("refunded").await,
             // A disputed charge, for example: the provider will not change its mind.
             (_, ProviderError::Refused(code) | ProviderError::Declined(code)) => self.fail_refund(&code).await,
-            (standing, refusal) => {
-                Err(StepError::Fault(format!("a refund is refused ({refusal}) of a charge that is {standing:?}")))
+            (standing, rejection) => {
+                Err(StepError::Fault(format!("a refund is rejected ({rejection}) of a charge that is {standing:?}")))
             }
         }
     }
 
-    /// Records that the money is on its way, once, and waits until it has arrived or come back.
+    /// Records that the refund is pending, once, and waits until it has arrived or come back.
     async fn wait_for_refund(&self) -> Result<PaymentRow, StepError> {
         if self.row.takes_reports() && self.row.refund != Some(RefundStatus::Pending) {
             self.record_done("refund-pending").await?;
@@ -328,7 +329,7 @@ impl Work<'_> {
         Err(StepError::Waits)
     }
 
-    /// Records that the refund did not arrive. An operator may request it again.
+    /// Records that the refund did not arrive. An operator may retry it.
     async fn fail_refund(&self, why: &str) -> Result<PaymentRow, StepError> {
         if !self.row.takes_reports() {
             return Err(StepError::Fault(format!("a refund failed: {why}")));
@@ -342,7 +343,7 @@ impl Work<'_> {
         }
     }
 
-    /// Looks at the charge, and makes sure that it is this payment's.
+    /// Reads the charge, and checks that it is this payment's.
     async fn inspect(&self, intent_id: &str) -> Result<Intent, StepError> {
         let intent = self.provider.inspect(intent_id).await?;
         // After a restore, a payment may have taken over the charge of a lost payment of its order.
@@ -357,7 +358,7 @@ impl Work<'_> {
     }
 }
 
-/// Reports the reason why the provider refuses a step to operators, once for each reason. The payment waits unchanged,
+/// Reports the reason why the provider rejects a step to operators, once for each reason. The payment waits unchanged,
 /// and its next change clears the reason.
 pub async fn report_fault(api: &Signed, row: &PaymentRow, step: PaymentStep, why: &str) {
     let reason = cut(why);
@@ -365,7 +366,7 @@ pub async fn report_fault(api: &Signed, row: &PaymentRow, step: PaymentStep, why
         return;
     }
     let payment = row.id;
-    error!(%payment, ?step, %why, "the payment provider refuses, and not because of the buyer: an operator has to look");
+    error!(%payment, ?step, %why, "the payment provider rejects a step, and not because of the buyer: an operator has to look");
     if !row.takes_reports() {
         return;
     }

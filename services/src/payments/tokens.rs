@@ -1,6 +1,6 @@
 //! The test tokens that the field knows, and a few of ours.
 
-/// The longest delay that a slow token can ask for, in milliseconds.
+/// The longest delay that a slow token can request, in milliseconds.
 const DELAY_MS_MAX: u64 = 120_000;
 
 /// Tokens that pay.
@@ -42,23 +42,23 @@ const DECLINES: &[(&str, &str)] = &[
 pub enum Behaviour {
     Pays,
     Declines(&'static str),
-    /// The bank answers after this number of milliseconds, and pays.
+    /// The issuer approves after this number of milliseconds.
     PaysAfter(u64),
     /// Is authorised, but the capture fails.
     CaptureFails,
-    /// 3-D Secure: the buyer takes `ms` milliseconds at their bank, and succeeds or not.
+    /// 3-D Secure: the buyer takes `ms` milliseconds for the challenge, and succeeds or not.
     Asks {
         ms: u64,
         pays: bool,
     },
-    /// The bank asks the buyer (3-D Secure), and only the buyer decides.
+    /// A 3-D Secure challenge that only the buyer completes.
     AsksForEver,
 }
 
 /// Returns the behaviour of a test token; `None` if it is unknown. A token begins with `tok_` or `pm_card_`.
 ///
 /// Besides the field's names there are ours: `slow` (15 s), `slow_{ms}`, `captureFails`, `3ds_{ms}`, `3dsFails_{ms}`,
-/// `3ds` and `3dsNever`. With `3ds` the buyer answers at the sandbox bank's page.
+/// `3ds` and `3dsNever`. With `3ds` the buyer completes the challenge on the sandbox's page.
 pub fn behaviour(token: &str) -> Option<Behaviour> {
     let name = token.strip_prefix("tok_").or_else(|| token.strip_prefix("pm_card_"))?;
     if PAYS.contains(&name) {

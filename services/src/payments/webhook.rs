@@ -1,11 +1,11 @@
 //! Webhooks of the provider: hints that something has happened to a charge.
 //!
 //! A hint needs a good signature (`Stripe-Signature: t=…,v1=…`, HMAC-SHA256 over `t.body`, at most 300 s old). Even
-//! then it only makes the saga look at the payment, and the saga asks the ledger and the provider. So a hint that is
+//! then it only makes the saga check the payment, and the saga queries the ledger and the provider. So a hint that is
 //! late, comes twice or in the wrong order changes nothing that it should not.
 //!
-//! It is answered at once, as the provider wants it, and looked at afterwards. A look that is lost with the process is
-//! made up for by the saga's own looks and by the [account's events](super::account).
+//! It is acknowledged at once, as the provider requires, and processed afterwards. A hint that is lost with the process
+//! is covered by the saga's sweeps and by the [account's events](super::account).
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -139,7 +139,7 @@ struct EventMetadata {
 
 impl Webhooks {
     /// Makes the endpoint. The provider signs with `secret`. Without an `account`, charges with refunds and disputes
-    /// are not looked at.
+    /// are not checked.
     pub fn new(saga: Saga, account: Option<Account>, secret: &[u8], clock: WallClock) -> Webhooks {
         Webhooks(Arc::new(Shared { saga, account, secret: secret.to_vec(), clock, inbox: Mutex::default() }))
     }
@@ -147,7 +147,7 @@ impl Webhooks {
     /// Returns the route `POST /webhooks/stripe`.
     pub fn routes(self) -> Router {
         for status in [StatusCode::OK, StatusCode::BAD_REQUEST, StatusCode::SERVICE_UNAVAILABLE] {
-            answered(status).increment(0);
+            responses(status).increment(0);
         }
         Router::new()
             .route("/webhooks/stripe", post(receive))
@@ -158,19 +158,19 @@ impl Webhooks {
 
 async fn receive(State(webhooks): State<Webhooks>, headers: HeaderMap, body: Bytes) -> Response {
     let (status, said) = handle(&webhooks.0, &headers, &body).await;
-    answered(status).increment(1);
+    responses(status).increment(1);
     (status, axum::Json(serde_json::json!({ "result": said }))).into_response()
 }
 
-/// Returns the counter of webhooks with this answer. All of them begin at 0.
-fn answered(status: StatusCode) -> metrics::Counter {
+/// Returns the counter of webhooks with this status. All of them begin at 0.
+fn responses(status: StatusCode) -> metrics::Counter {
     metrics::counter!("holdfast_payments_webhooks_total", "status" => status.as_u16().to_string())
 }
 
 async fn handle(shared: &Shared, headers: &HeaderMap, body: &[u8]) -> (StatusCode, String) {
     let header = headers.get("stripe-signature").and_then(|value| value.to_str().ok()).unwrap_or_default();
     if let Err(unsigned) = check_signature(&shared.secret, header, body, (shared.clock)() / 1_000) {
-        warn!(%unsigned, "a webhook is refused");
+        warn!(%unsigned, "a webhook was rejected");
         return (StatusCode::BAD_REQUEST, unsigned.to_string());
     }
     let event: Event = match serde_json::from_slice(body) {
@@ -191,7 +191,7 @@ async fn handle(shared: &Shared, headers: &HeaderMap, body: &[u8]) -> (StatusCod
         _ => None,
     };
     if let (Some(account), Some(intent_id)) = (&shared.account, intent_id)
-        && !account.look_at(intent_id)
+        && !account.enqueue(intent_id)
     {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many at once; send it again".into());
     }

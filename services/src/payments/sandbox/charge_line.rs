@@ -44,7 +44,7 @@ pub struct ChargeLine {
     /// The means of payment with which the charge was created.
     pub(super) token: Option<String>,
     capture_fails: bool,
-    /// When the buyer comes back from their bank, and whether they succeeded; `None` with `Waits`: never.
+    /// When the buyer completes the 3-D Secure challenge, and whether they succeeded; `None` with `Waits`: never.
     decision: Option<(Instant, bool)>,
 }
 
@@ -103,7 +103,7 @@ impl ChargeLine {
         self.token = Some(charge.token.clone());
     }
 
-    /// Records the buyer's decision at their bank.
+    /// Records the buyer's response to the 3-D Secure challenge.
     pub(super) fn decide(&mut self, pays: bool) {
         self.decision = Some((Instant::now(), pays));
         self.settle();
@@ -147,11 +147,11 @@ impl ChargeLine {
         }
     }
 
-    /// Takes the money. `is_second_try`: the capture is requested again after a failure.
+    /// Takes the money. `is_second_try`: the capture is retried after a failure.
     pub(super) fn capture(&mut self, is_second_try: bool) -> Result<(), ProviderError> {
         match self.standing {
             Standing::Voided | Standing::Declined | Standing::Waits => refused(UNEXPECTED),
-            // The bank keeps holding the money, and gives it at the second try.
+            // The authorisation stays, and the second attempt succeeds.
             Standing::Held if self.capture_fails && !is_second_try => refused("capture_failed"),
             Standing::Created | Standing::Held => {
                 self.standing = Standing::Captured;
@@ -195,7 +195,7 @@ impl ChargeLine {
         Ok(part_minor)
     }
 
-    /// Records a dispute, or the bank's decision about it.
+    /// Records a dispute, or the issuer's decision about it.
     pub(super) fn set_dispute(&mut self, dispute: Dispute) -> Result<(), ProviderError> {
         if !matches!(self.standing, Standing::Captured | Standing::Refunded) {
             return refused(UNEXPECTED);

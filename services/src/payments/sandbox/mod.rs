@@ -1,9 +1,9 @@
 //! The built-in provider: no money, and the test tokens that the field knows.
 //!
 //! The token alone decides whether it pays, and the idempotency key determines the id of an intent. So a sandbox that
-//! has just started, such as that of a new leader, answers a repeated step like the first one. Charges are stored by
-//! intent, so a repeated step is one record. They are in memory, for tests and demonstrations, and the oldest ones are
-//! dropped when there are too many. Several processes share one sandbox through
+//! has just started, such as that of a new leader, responds to a repeated step like the first one. Charges are stored
+//! by intent, so a repeated step is one record. They are in memory, for tests and demonstrations, and the oldest ones
+//! are dropped when there are too many. Several processes share one sandbox through
 //! [`sandbox_server`](super::sandbox_server).
 
 mod charge_line;
@@ -37,7 +37,7 @@ const MISSING: &str = "resource_missing";
 #[derive(Default)]
 pub struct Sandbox {
     book: Mutex<BTreeMap<String, ChargeLine>>,
-    /// Where buyers reach the shop, and the bank's own page beside it.
+    /// Where buyers reach the shop, and the sandbox's 3-D Secure page.
     site: Option<String>,
 }
 
@@ -47,12 +47,12 @@ impl Sandbox {
         Sandbox { site: Some(site.trim_end_matches('/').to_string()), ..Sandbox::default() }
     }
 
-    /// Returns the page at which the bank asks the buyer.
+    /// Returns the URL of the 3-D Secure challenge.
     fn action_url(&self, intent_id: &str) -> Option<String> {
         self.site.as_ref().map(|site| format!("{site}/sandbox/bank/{intent_id}"))
     }
 
-    /// Returns the page to which a buyer returns after the answer, if it is known.
+    /// Returns the page to which a buyer returns after the challenge, if it is known.
     pub fn order_page(&self, intent_id: &str) -> Option<String> {
         let order = self.book().get(intent_id)?.order_id()?;
         self.site.as_ref().map(|site| format!("{site}/orders/{order}"))
@@ -83,7 +83,7 @@ impl Sandbox {
         }
     }
 
-    /// Gives money back: all that is left of a charge, or a part of it. Answers with the part.
+    /// Gives money back: all that is left of a charge, or a part of it. Returns the part.
     ///
     /// # Errors
     /// The money was not taken, or not so much of it is left.
@@ -101,7 +101,7 @@ impl Sandbox {
         self.book().get(intent_id).map(|line| line.refunds.iter().rev().cloned().collect()).unwrap_or_default()
     }
 
-    /// Records the buyer's dispute about money that was taken, or the bank's decision about it.
+    /// Records the buyer's dispute about money that was taken, or the issuer's decision about it.
     ///
     /// # Errors
     /// The money was not taken.
@@ -114,7 +114,7 @@ impl Sandbox {
         self.book().get(intent_id)?.dispute
     }
 
-    /// Records the buyer's decision at their bank.
+    /// Records the buyer's response to the 3-D Secure challenge.
     pub fn decide(&self, intent_id: &str, pays: bool) {
         if let Some(line) = self.book().get_mut(intent_id) {
             line.decide(pays);
@@ -151,7 +151,7 @@ fn intent_id(key: &str) -> String {
     format!("{INTENT_PREFIX}{}", attempt.join("_"))
 }
 
-/// Returns whether a step is requested again after a failure. Its name in the key then has a number.
+/// Returns whether a step is retried after a failure. Its name in the key then has a number.
 fn is_second_try(key: &str) -> bool {
     key.split(':').nth(2).is_some_and(|step| step.contains('-'))
 }
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn another_process_gives_the_same_answers_under_the_same_keys() {
+    fn another_process_gives_the_same_responses_under_the_same_keys() {
         let (first, second) = (Sandbox::default(), Sandbox::default());
         let id = |sandbox: &Sandbox| now(sandbox.create_intent("o1:1:intent:key", &charge("tok_visa"))).unwrap();
         assert_eq!(id(&first), id(&second));
@@ -324,8 +324,8 @@ mod tests {
     #[test]
     fn an_unknown_token_is_refused_before_anything_is_begun() {
         let sandbox = Sandbox::default();
-        let refusal = now(sandbox.create_intent("o1:1:intent:key", &charge("tok_nonsense")));
-        assert_eq!(refusal, Err(ProviderError::Declined("resource_missing".into())));
+        let rejection = now(sandbox.create_intent("o1:1:intent:key", &charge("tok_nonsense")));
+        assert_eq!(rejection, Err(ProviderError::Declined("resource_missing".into())));
         assert!(sandbox.charges().is_empty());
     }
 }

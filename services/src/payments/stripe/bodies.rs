@@ -1,4 +1,4 @@
-//! Stripe's answers, as far as payments read them, and their meaning.
+//! Stripe's responses, as far as payments read them, and their meaning.
 //!
 //! Members that another version of the API leaves out, or writes as `null`, are read as absent.
 
@@ -57,7 +57,7 @@ struct RedirectToUrl {
     url: Option<String>,
 }
 
-/// A charge, or only its id if the answer was not expanded.
+/// A charge, or only its id if the response was not expanded.
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum ChargeField {
@@ -122,7 +122,7 @@ impl EventBody {
 }
 
 #[derive(Deserialize)]
-pub struct RefusalBody {
+pub struct ErrorEnvelope {
     pub error: ErrorBody,
 }
 
@@ -138,7 +138,7 @@ pub struct ErrorBody {
 
 impl ErrorBody {
     fn code(&self) -> String {
-        // A bank that may not ask its buyer has two codes. The general one is clearer.
+        // A required challenge that cannot be shown has two codes. The general one is clearer.
         let decline = self.decline_code.as_ref().filter(|code| code.as_str() != "authentication_not_handled");
         let code = decline.or(self.code.as_ref()).or(self.kind.as_ref());
         code.cloned().unwrap_or_else(|| "refused".into())
@@ -181,8 +181,9 @@ impl ErrorBody {
         self.message.as_ref().is_some_and(|message| message.contains(words))
     }
 
-    /// Returns the meaning of a refusal. Only `card_error` is about the buyer's card
-    /// (<https://docs.stripe.com/api/errors>), and a token that is unknown or was used before is the buyer's to replace.
+    /// Returns the meaning of a rejection. Only `card_error` is about the buyer's card
+    /// (<https://docs.stripe.com/api/errors>), and a token that is unknown or was used before is the buyer's to
+    /// replace.
     pub fn meaning(&self) -> ProviderError {
         let code = self.code();
         match code.as_str() {
@@ -402,7 +403,7 @@ mod tests {
         assert_eq!(meaning(used), ProviderError::Declined("token_already_used".into()));
         for code in ["charge_disputed", "refund_disputed_payment", "charge_not_refundable"] {
             let refund = format!(r#"{{"type":"invalid_request_error","code":"{code}"}}"#);
-            assert_eq!(meaning(&refund), ProviderError::Refused(code.into()), "asking again does not help");
+            assert_eq!(meaning(&refund), ProviderError::Refused(code.into()), "a retry does not help");
         }
         let state = r#"{"type":"invalid_request_error","code":"payment_intent_unexpected_state"}"#;
         assert_eq!(meaning(state), ProviderError::Refused("payment_intent_unexpected_state".into()));

@@ -1,17 +1,17 @@
 //! Stripe's HTTP API, as far as payments need it: payment intents with manual capture, and refunds.
 //!
-//! Every post carries its idempotency key, so that a repeat has the first answer and no further effect. Stripe also
-//! stores failures under a key for a day, and refuses a key with other parameters. Callers read a charge before they
-//! repeat a step, so such an answer contains nothing new. The step is then requested once more, under a key with the
-//! present time.
+//! Every post carries its idempotency key, so that a repeat has the first response and no further effect. Stripe also
+//! stores failures under a key for a day, and rejects a key with other parameters. Callers read a charge before they
+//! repeat a step, so such a response contains nothing new. The step is then requested once more, under a key with the
+//! current time.
 //!
 //! The client does not retry, because the saga does so, and knows when no order waits any more. It follows no
 //! redirects, and logs no requests.
 
-mod answer;
 mod bodies;
 mod pace;
 mod refunds;
+mod response;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -24,7 +24,7 @@ use http::Method;
 use serde::de::DeserializeOwned;
 use tracing::warn;
 
-use self::answer::Answer;
+use self::response::Response;
 use self::bodies::{AccountBody, DisputeBody, EventBody, IntentBody, ListBody, RefundBody};
 use self::pace::{Endpoint, Pace};
 use super::account::MONEY_BACK_EVENTS;
@@ -39,19 +39,19 @@ pub const STRIPE_URL: &str = "https://api.stripe.com";
 /// The version of the API that this client is written for. Without it, the account's own version would count, and that
 /// of an old account has other names for statuses (<https://docs.stripe.com/upgrades>).
 const API_VERSION: &str = "2025-08-27.basil";
-/// Requests a second to one endpoint: two copies of the service stay below the 25 that Stripe takes.
+/// Requests a second to one endpoint: two instances of the service stay below the 25 that Stripe takes.
 pub const RATE: usize = 10;
 /// With a key of live mode, all endpoints together may get this many times the requests of one. In test mode they may
 /// get only as many as one.
 const RATE_ALL_LIVE: usize = 4;
-/// How long one answer may take: a slow bank answers a confirmation late.
-const ANSWER_WAIT: Duration = Duration::from_secs(60);
-const CONNECT_WAIT: Duration = Duration::from_secs(5);
+/// The timeout of one request. A slow issuer delays a confirmation.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Charges of one page of a list.
 const PAGE: usize = 100;
-/// Charges of one answer about money that went back.
+/// Charges of one response about money that went back.
 const MONEY_BACK_MAX: usize = 10_000;
-/// Keys of the present time change this often, in seconds. Copies that ask again at the same time use the same key.
+/// Keys of the current time change this often, in seconds. Instances that retry at the same time use the same key.
 const KEY_S: u64 = 5;
 
 /// A client of Stripe's API.
@@ -71,7 +71,7 @@ pub struct Stripe {
 pub struct StripeError(String);
 
 impl Stripe {
-    /// Returns a client of the API at `url`: [`STRIPE_URL`], or that of a stand-in.
+    /// Returns a client of the API at `url`: [`STRIPE_URL`], or that of a fake.
     ///
     /// # Errors
     /// A URL or a key that cannot be used. A secret key goes over plain HTTP to loopback only.
@@ -94,12 +94,12 @@ impl Stripe {
             return Err(StripeError("not a secret key: one begins with sk_ or rk_".into()));
         }
         let mut builder = reqwest::Client::builder()
-            .connect_timeout(CONNECT_WAIT)
-            .timeout(ANSWER_WAIT)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .timeout(REQUEST_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .no_proxy();
         if parsed.scheme() == "http" {
-            // A machine without a certificate store can still talk to a stand-in.
+            // A machine without a certificate store can still talk to a fake.
             builder = builder.tls_certs_only([]);
         }
         let http = builder.build().map_err(|error| StripeError(format!("HTTP client: {error}")))?;
@@ -109,11 +109,11 @@ impl Stripe {
         Ok(stripe.at_most(RATE))
     }
 
-    /// Sends buyers whose bank wants to ask them back to `{public_url}/orders/{order}`. Without, Stripe declines the
-    /// cards of such banks.
+    /// Redirects buyers to `{public_url}/orders/{order}` after a 3-D Secure challenge. Without it, Stripe declines
+    /// cards that require one.
     ///
     /// # Errors
-    /// An address that Stripe would refuse.
+    /// An address that Stripe would reject.
     pub fn returning_to(self, public_url: &str) -> Result<Stripe, StripeError> {
         let is_web = reqwest::Url::parse(public_url)
             .is_ok_and(|url| matches!(url.scheme(), "http" | "https") && url.host_str().is_some());
@@ -123,7 +123,7 @@ impl Stripe {
         Ok(Stripe { return_url: Some(public_url.trim_end_matches('/').to_string()), ..self })
     }
 
-    /// Returns where buyers return to from their bank, if they can.
+    /// Returns where buyers return to after a challenge, if they can.
     pub fn return_url(&self) -> Option<&str> {
         self.return_url.as_deref()
     }
@@ -139,7 +139,7 @@ impl Stripe {
         self.secret_key.starts_with("sk_live_") || self.secret_key.starts_with("rk_live_")
     }
 
-    /// Checks that the key of the card form has the mode of the secret key, test or live. Stripe refuses the card's
+    /// Checks that the key of the card form has the mode of the secret key, test or live. Stripe rejects the card's
     /// token otherwise.
     ///
     /// # Errors
@@ -179,11 +179,11 @@ impl Stripe {
         path: &str,
         key: &str,
         form: &[(&str, &str)],
-    ) -> Result<Answer, ProviderError> {
+    ) -> Result<Response, ProviderError> {
         let request = |key: &str| self.request(Method::POST, path).header("idempotency-key", key).form(form);
-        let answer = self.send(endpoint, request(key)).await?;
-        if !answer.is_of_the_key() {
-            return Ok(answer);
+        let response = self.send(endpoint, request(key)).await?;
+        if !response.is_key_conflict() {
+            return Ok(response);
         }
         let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
         self.send(endpoint, request(&format!("{key}:{}", now_s / KEY_S))).await
@@ -210,16 +210,16 @@ impl Stripe {
         request.bearer_auth(&self.secret_key).header("stripe-version", API_VERSION)
     }
 
-    async fn send(&self, endpoint: Endpoint, request: reqwest::RequestBuilder) -> Result<Answer, ProviderError> {
+    async fn send(&self, endpoint: Endpoint, request: reqwest::RequestBuilder) -> Result<Response, ProviderError> {
         self.pace.enter(endpoint).await;
-        let no_answer = |error: reqwest::Error| ProviderError::Unreachable(innermost(&error));
-        let response = request.send().await.map_err(no_answer)?;
+        let unreachable = |error: reqwest::Error| ProviderError::Unreachable(innermost(&error));
+        let response = request.send().await.map_err(unreachable)?;
         let status = response.status();
         let repeated = response.headers().get("idempotent-replayed");
         let is_repeated = repeated.is_some_and(|value| value.as_bytes() == b"true");
-        let answer = Answer { status, is_repeated, body: response.bytes().await.map_err(no_answer)? };
-        self.pace.note(answer.is_of_the_pace());
-        Ok(answer)
+        let response = Response { status, is_repeated, body: response.bytes().await.map_err(unreachable)? };
+        self.pace.note(response.is_rate_limited());
+        Ok(response)
     }
 
     /// Returns the disputes of a charge. If the key may not read them, they count as one that is open.
@@ -270,8 +270,8 @@ impl PaymentProvider for Stripe {
             } else {
                 form.push(("payment_method", &charge.token));
             }
-            let answer = self.post(Endpoint::Create, "/v1/payment_intents", key, &form).await?;
-            Ok(answer.read::<IntentBody>()?.id)
+            let response = self.post(Endpoint::Create, "/v1/payment_intents", key, &form).await?;
+            Ok(response.read::<IntentBody>()?.id)
         }
         .boxed()
     }
@@ -286,7 +286,7 @@ impl PaymentProvider for Stripe {
             // Keys begin with the order.
             let order = key.split(':').next().unwrap_or_default();
             let back = self.return_url.as_ref().map(|url| format!("{url}/orders/{order}"));
-            // A buyer who cannot be asked learns at once that they need another card.
+            // A buyer who cannot be shown a challenge learns at once that they need another card.
             let form =
                 [back.as_ref().map_or(("error_on_requires_action", "true"), |back| ("return_url", back.as_str()))];
             let intent = self.step(Endpoint::Confirm, (intent_id, "confirm"), key, &form).await?.intent();
@@ -322,10 +322,10 @@ impl PaymentProvider for Stripe {
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
         async move {
-            let answer = self.post(Endpoint::Refund, "/v1/refunds", key, &[("payment_intent", intent_id)]).await?;
-            match answer.read::<RefundBody>() {
-                // Stripe repeats its first answer, so only the refund itself shows its present state.
-                Ok(refund) if answer.is_repeated => {
+            let response = self.post(Endpoint::Refund, "/v1/refunds", key, &[("payment_intent", intent_id)]).await?;
+            match response.read::<RefundBody>() {
+                // Stripe repeats its first response, so only the refund itself shows its current state.
+                Ok(refund) if response.is_repeated => {
                     let path = format!("/v1/refunds/{}", path_part(&refund.id)?);
                     Ok(self.get::<RefundBody>(&path).await?.refund())
                 }

@@ -1,8 +1,8 @@
-//! Requests a second, kept below what Stripe takes.
+//! Client-side rate limiting, below Stripe's limits.
 //!
-//! Stripe counts requests to each endpoint and to the account, and answers 429 beyond its limits
-//! (<https://docs.stripe.com/rate-limits>). Requests wait here in their order instead. After a 429, which another copy
-//! or another program on the same account may have caused, all of them pause, twice as long each time.
+//! Stripe counts requests to each endpoint and to the account, and responds with 429 beyond its limits
+//! (<https://docs.stripe.com/rate-limits>). Requests wait here in their order instead. After a 429, which another
+//! instance or another client on the same account may have caused, all of them back off, twice as long each time.
 //!
 //! Only one request about refunds at a time queues for the account's limit, so a buyer waits behind at most one.
 
@@ -97,14 +97,14 @@ impl Pace {
         }
     }
 
-    /// Notes whether the last answer was a 429.
-    pub fn note(&self, is_refused: bool) {
+    /// Records whether the last response was a 429.
+    pub fn note(&self, is_rate_limited: bool) {
         let mut pause = self.pause();
-        // Answers to requests that were under way when the pause began neither lengthen nor end it.
+        // Responses to requests that were in flight when the backoff began neither lengthen nor end it.
         if pause.until.is_some_and(|until| until > Instant::now()) {
             return;
         }
-        if is_refused {
+        if is_rate_limited {
             let length = Backoff::new(PAUSE_MIN, PAUSE_MAX).after(pause.length);
             *pause = Pause { until: Some(Instant::now() + length), length: Some(length) };
         } else {
@@ -113,7 +113,7 @@ impl Pace {
     }
 
     fn pause(&self) -> std::sync::MutexGuard<'_, Pause> {
-        self.pause.lock().expect("no panic while a pause is counted")
+        self.pause.lock().expect("no panic while the backoff is locked")
     }
 }
 
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn pauses_grow_while_requests_are_refused() {
+    async fn the_backoff_grows_while_requests_are_rejected() {
         let (pace, started) = (Pace::new(0, 0), Instant::now());
         for _ in 0..3 {
             pace.note(true);
@@ -158,6 +158,6 @@ mod tests {
         pace.note(true);
         pace.note(false);
         pace.enter(Endpoint::Read).await;
-        assert_eq!(started.elapsed(), PAUSE_MIN * 8, "the second answer is to an earlier request");
+        assert_eq!(started.elapsed(), PAUSE_MIN * 8, "the second response is to an earlier request");
     }
 }

@@ -42,7 +42,7 @@ impl Stripe {
         form.extend(refund.tag.metadata().into_iter().map(|(key, value)| (format!("metadata[{key}]"), value)));
         let request = self.request(Method::POST, "/v1/refunds").header("idempotency-key", key).form(&form);
         let response = self.send(Endpoint::Refund, request).await?;
-        if response.is_of_the_key() {
+        if response.is_key_conflict() {
             return Ok(Submission::KeyUsed);
         }
         let mut made: RefundBody = response.read_about_one_charge()?;

@@ -1,45 +1,45 @@
-//! One answer of Stripe, and its meaning.
+//! One response of Stripe, and its meaning.
 
 use http::StatusCode;
 use serde::de::DeserializeOwned;
 
-use super::bodies::{ErrorBody, RefusalBody};
+use super::bodies::{ErrorBody, ErrorEnvelope};
 use crate::payments::provider::ProviderError;
 
-/// An answer that was read whole.
-pub struct Answer {
+/// A response that was read completely.
+pub struct Response {
     pub status: StatusCode,
-    /// Stripe has repeated its first answer to the key.
+    /// Stripe has repeated its first response to the key.
     pub is_repeated: bool,
     pub body: bytes::Bytes,
 }
 
-impl Answer {
+impl Response {
     fn error(&self) -> Option<ErrorBody> {
-        serde_json::from_slice::<RefusalBody>(&self.body).ok().map(|refused| refused.error)
+        serde_json::from_slice::<ErrorEnvelope>(&self.body).ok().map(|body| body.error)
     }
 
-    /// Returns whether the idempotency key caused the refusal: it repeats an old failure, or was sent with other
+    /// Returns whether the idempotency key caused the rejection: it repeats an old failure, or was sent with other
     /// parameters before.
-    pub fn is_of_the_key(&self) -> bool {
+    pub fn is_key_conflict(&self) -> bool {
         let error = self.error();
         let is_decline = error.as_ref().is_some_and(ErrorBody::is_card_error);
         let is_about_the_key = error.as_ref().is_some_and(ErrorBody::is_about_the_key);
-        let is_under_way = self.status == StatusCode::CONFLICT;
-        !self.status.is_success() && !is_decline && !is_under_way && (self.is_repeated || is_about_the_key)
+        let is_in_progress = self.status == StatusCode::CONFLICT;
+        !self.status.is_success() && !is_decline && !is_in_progress && (self.is_repeated || is_about_the_key)
     }
 
     /// Returns whether Stripe gets too many requests. A lock on one object has the same status, and proves nothing
     /// about requests for others.
-    pub fn is_of_the_pace(&self) -> bool {
+    pub fn is_rate_limited(&self) -> bool {
         self.status == StatusCode::TOO_MANY_REQUESTS && !self.error().is_some_and(|error| error.is_about_a_lock())
     }
 
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, ProviderError> {
         if !self.status.is_success() {
-            return Err(self.refusal());
+            return Err(self.rejection());
         }
-        let malformed = |error| ProviderError::Unreachable(format!("an answer that is not Stripe's: {error}"));
+        let malformed = |error| ProviderError::Unreachable(format!("a response that is not Stripe's: {error}"));
         serde_json::from_slice(&self.body).map_err(malformed)
     }
 
@@ -52,9 +52,9 @@ impl Answer {
         })
     }
 
-    /// Returns the meaning of a status other than success. 409 (the key is in use), 424, 429 and 5xx count as no
-    /// answer. So do answers that do not look like Stripe's.
-    fn refusal(&self) -> ProviderError {
+    /// Returns the meaning of a status other than success. 409 (the key is in use), 424, 429 and 5xx are treated as no
+    /// response. So are responses that do not look like Stripe's.
+    fn rejection(&self) -> ProviderError {
         match (self.status.as_u16(), self.error()) {
             (401, _) => ProviderError::Fault("Stripe does not accept the secret key".into()),
             (403, _) => ProviderError::Fault("the secret key lacks a right: see docs/SERVICES.md".into()),
@@ -69,34 +69,34 @@ mod tests {
     use super::*;
     use crate::payments::stripe::bodies::ListBody;
 
-    fn answer(status: u16, is_repeated: bool, body: &str) -> Answer {
-        Answer { status: StatusCode::from_u16(status).unwrap(), is_repeated, body: body.to_string().into() }
+    fn response(status: u16, is_repeated: bool, body: &str) -> Response {
+        Response { status: StatusCode::from_u16(status).unwrap(), is_repeated, body: body.to_string().into() }
     }
 
     #[test]
-    fn missing_answers_are_told_apart_from_refusals() {
+    fn missing_responses_differ_from_rejections() {
         let declined = r#"{"error":{"type":"card_error","code":"card_declined","decline_code":"lost_card"}}"#;
-        assert_eq!(answer(402, false, declined).refusal(), ProviderError::Declined("lost_card".into()));
+        assert_eq!(response(402, false, declined).rejection(), ProviderError::Declined("lost_card".into()));
         for (status, body) in [(409, declined), (424, declined), (429, declined), (500, declined), (404, "<html>")] {
-            assert!(matches!(answer(status, false, body).refusal(), ProviderError::Unreachable(_)), "{status}");
+            assert!(matches!(response(status, false, body).rejection(), ProviderError::Unreachable(_)), "{status}");
         }
-        assert!(matches!(answer(401, false, declined).refusal(), ProviderError::Fault(_)));
+        assert!(matches!(response(401, false, declined).rejection(), ProviderError::Fault(_)));
     }
 
     #[test]
     fn only_limits_of_requests_slow_all_requests_down() {
         let (limit, lock) = (r#"{"error":{"code":"rate_limit"}}"#, r#"{"error":{"code":"lock_timeout"}}"#);
         for (status, body, expected) in [(429, limit, true), (429, "", true), (429, lock, false), (409, lock, false)] {
-            let answer = answer(status, false, body);
-            assert_eq!((answer.is_of_the_pace(), answer.is_of_the_key()), (expected, false), "{status} {body}");
-            assert!(matches!(answer.refusal(), ProviderError::Unreachable(_)), "it is asked again: {status} {body}");
+            let response = response(status, false, body);
+            assert_eq!((response.is_rate_limited(), response.is_key_conflict()), (expected, false), "{status} {body}");
+            assert!(matches!(response.rejection(), ProviderError::Unreachable(_)), "it is retried: {status} {body}");
         }
     }
 
     #[test]
-    fn half_an_answer_counts_as_none() {
+    fn a_truncated_response_is_treated_as_none() {
         for body in ["", "{", r#"{"data":[{}"#, "<html>", "null", "[]"] {
-            let read = answer(200, false, body).read::<ListBody<serde::de::IgnoredAny>>();
+            let read = response(200, false, body).read::<ListBody<serde::de::IgnoredAny>>();
             assert!(matches!(read, Err(ProviderError::Unreachable(_))), "{body}");
         }
     }
@@ -114,7 +114,7 @@ mod tests {
             (400, false, other, true),
             (409, false, other, false),
         ] {
-            assert_eq!(answer(status, is_repeated, body).is_of_the_key(), expected, "{status} {body}");
+            assert_eq!(response(status, is_repeated, body).is_key_conflict(), expected, "{status} {body}");
         }
     }
 }
