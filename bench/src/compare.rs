@@ -1,8 +1,8 @@
-//! `holdfast-bench compare`: who does what when.
+//! `holdfast-bench compare`: the schedule of the comparison.
 //!
 //! In each round every system has one turn, and each round begins with another one. So a slow minute of the machine
-//! hits all of them, and ratios within a round are fair. Before a turn the machine calms down, since systems put work
-//! off. The other systems stay idle meanwhile.
+//! hits all of them, and ratios within a round are fair. A turn waits until the machine is idle, because systems defer
+//! work. The other systems stay idle meanwhile.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -15,7 +15,7 @@ use tokio::time::timeout;
 use crate::Outcome;
 use crate::load::{Measured, Turn};
 use crate::machine::usage::Usage;
-use crate::machine::{Folder, disk, processors, whole_path};
+use crate::machine::{WorkDir, disk, processors, whole_path};
 use crate::report::page::Page;
 use crate::report::{Results, Round, Series, median, table};
 use crate::systems::{DIRECT_CLIENTS, Lane, Systems};
@@ -30,12 +30,12 @@ const TURN_TIMEOUT: Duration = Duration::from_secs(60);
 const SPARE: f64 = 1.3;
 /// How long the disk is measured in each round.
 const DISK_DURATION: Duration = Duration::from_millis(200);
-/// Between two looks at the systems' processor time.
-const CALM_LOOK: Duration = Duration::from_millis(250);
-/// How long a turn waits for a calm machine; a short turn waits less.
-const CALM_TIMEOUT: Duration = Duration::from_secs(5);
-/// The share of one processor that all systems together may use beyond what they use at rest.
-const CALM_SHARE: f64 = 0.1;
+/// The interval between two samples of the systems' CPU time.
+const IDLE_SAMPLE: Duration = Duration::from_millis(250);
+/// How long a turn waits for an idle machine; a short turn waits less.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The share of one CPU that all systems together may use beyond what they use at rest.
+const IDLE_SHARE: f64 = 0.1;
 
 /// Compare Holdfast with PostgreSQL and etcd
 #[derive(Debug, Args)]
@@ -58,10 +58,10 @@ pub struct CompareArgs {
     /// Measure only this work, such as lock
     #[arg(long, value_name = "WORK", value_delimiter = ',', conflicts_with = "write")]
     only: Vec<Work>,
-    /// Folder for the data, on a disk; it is cleared up
+    /// Directory for the data, on a disk; it is removed afterwards
     #[arg(long, default_value = "/var/tmp", value_name = "DIR")]
     dir: PathBuf,
-    /// Put the tables between the markers of this page, and the plots into a folder beside it
+    /// Put the tables between the markers of this page, and the plots into a directory next to it
     #[arg(long, value_name = "FILE")]
     write: Option<PathBuf>,
     /// Write all figures to this file, as JSON
@@ -74,8 +74,8 @@ pub async fn run(mut args: CompareArgs) -> Outcome<()> {
     args.before = args.before.map(|before| whole_path("--before", &before)).transpose()?;
     // A page without markers is noticed before the run, not after it.
     let page = args.write.as_deref().map(|path| Page::open(path, "make bench")).transpose()?;
-    let folder = Folder::make(&args.dir)?;
-    let results = folder.keep_logs_of(compare(&args, folder.path())).await?;
+    let directory = WorkDir::make(&args.dir)?;
+    let results = directory.keep_logs_of(compare(&args, directory.path())).await?;
     println!("{}", table::all(&results));
     if let Some(json) = &args.json {
         fs::write(json, serde_json::to_vec_pretty(&results)?)?;
@@ -96,7 +96,7 @@ async fn compare(args: &CompareArgs, dir: &Path) -> Outcome<Results> {
         rounds: BTreeMap::new(),
         fdatasyncs_us: Vec::new(),
     };
-    comparison.at_rest = comparison.busy_share(8 * CALM_LOOK).await?;
+    comparison.at_rest = comparison.busy_share(8 * IDLE_SAMPLE).await?;
     for work in Work::ALL.into_iter().filter(|work| args.only.is_empty() || args.only.contains(work)) {
         if let Err(error) = comparison.measure(work).await {
             // The page keeps the figures of the last whole run. These took minutes as well.
@@ -114,7 +114,7 @@ struct Comparison<'a> {
     dir: &'a Path,
     started: Instant,
     systems: Systems,
-    /// The share of one processor that all systems together use when nobody asks them for anything.
+    /// The share of one CPU that all systems together use without requests.
     at_rest: f64,
     /// Pieces a second in the last turn.
     rates: BTreeMap<(Work, Lane), f64>,
@@ -176,7 +176,7 @@ impl Comparison<'_> {
         median(rounds.iter().map(|round| round.per_second))
     }
 
-    /// Gives one system a turn on a calm machine.
+    /// Gives one system a turn on an idle machine.
     async fn turn(&mut self, lane: Lane, work: Work, duration: Duration) -> Outcome<Measured> {
         let seconds = duration.as_secs_f64();
         let rate = (work == Work::HalfRate).then(|| self.median_rate(Work::Lock, lane) / 2.0);
@@ -186,36 +186,36 @@ impl Comparison<'_> {
             (None, Some(rate)) => (rate * seconds * SPARE).ceil() as usize,
             (None, None) => (WARM_UP_RATE * seconds).ceil() as usize,
         };
-        self.calm_down(CALM_TIMEOUT.min(2 * duration)).await?;
+        self.wait_until_idle(IDLE_TIMEOUT.min(2 * duration)).await?;
         let turn = Turn { work, clients: lane.clients(), pieces: pieces.max(lane.clients()), duration, rate };
         let limit = TURN_TIMEOUT + 10 * duration;
         let measured = timeout(limit, self.systems.turn(lane, &turn)).await;
         let measured = measured.map_err(|_| format!("{}: {}: no end after {limit:?}", lane.name(), work.title()))?;
         let measured = measured.map_err(|error| format!("{}: {error}", lane.name()))?;
-        let answered = measured.done + measured.refused;
-        if answered == 0 {
+        let completed = measured.done + measured.refused;
+        if completed == 0 {
             return Err(format!("{}: {}: nothing was done: {:?}", lane.name(), work.title(), measured.failed).into());
         }
-        self.rates.insert((work, lane), answered as f64 / measured.took.as_secs_f64());
+        self.rates.insert((work, lane), completed as f64 / measured.took.as_secs_f64());
         Ok(measured)
     }
 
-    /// Waits until no system works on what it has put off, such as a compaction.
-    async fn calm_down(&self, patience: Duration) -> Outcome<()> {
+    /// Waits until no system runs deferred work, such as a compaction.
+    async fn wait_until_idle(&self, patience: Duration) -> Outcome<()> {
         let started = Instant::now();
         loop {
-            let share = self.busy_share(CALM_LOOK).await?;
-            if share <= self.at_rest + CALM_SHARE {
+            let share = self.busy_share(IDLE_SAMPLE).await?;
+            if share <= self.at_rest + IDLE_SHARE {
                 return Ok(());
             }
             if started.elapsed() > patience {
-                eprintln!("the systems still use {:.0} % of a processor", 100.0 * share);
+                eprintln!("the systems still use {:.0} % of a CPU", 100.0 * share);
                 return Ok(());
             }
         }
     }
 
-    /// Returns the share of one processor that all systems together use in the next moment.
+    /// Returns the share of one CPU that all systems together use in the next moment.
     async fn busy_share(&self, moment: Duration) -> Outcome<f64> {
         let processes = self.systems.processes();
         let (before, began) = (Usage::of(&processes)?, Instant::now());

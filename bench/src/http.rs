@@ -1,4 +1,4 @@
-//! One HTTP connection with one request under way.
+//! One HTTP connection with one request in flight.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -14,14 +14,14 @@ use tokio::net::TcpStream;
 use crate::Outcome;
 use crate::machine::process::Process;
 
-/// How long a program may take until it answers as it should.
+/// How long a program may take until it responds as expected.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
-/// How long it may take to open a large folder.
+/// How long it may take to open a large directory.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(300);
-/// How long it may take for one answer meanwhile.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-/// Between two questions to a program that starts.
-const LOOK_INTERVAL: Duration = Duration::from_millis(20);
+/// How long it may take for one response meanwhile.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The interval between two polls of a process that starts.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 pub struct Http {
     sender: SendRequest<Full<Bytes>>,
@@ -36,7 +36,7 @@ pub struct Reply {
 
 impl Reply {
     /// Returns the status and the beginning of the body, for people.
-    pub fn complaint(&self) -> String {
+    pub fn summary(&self) -> String {
         let body: String = String::from_utf8_lossy(&self.body).chars().take(200).collect();
         format!("{} {body}", self.status.as_u16())
     }
@@ -88,7 +88,7 @@ impl Http {
     }
 }
 
-/// Asks until the answer is good, while the program that was just started runs. `what` names the wait in the error.
+/// Polls until the response is good, while the process that was just started runs. `what` names the wait in the error.
 pub async fn wait_for(
     started: &mut Process,
     place: (SocketAddr, &str),
@@ -98,7 +98,7 @@ pub async fn wait_for(
     wait_up_to(START_TIMEOUT, started, place, what, is_good).await
 }
 
-/// Waits until a node that was started again on its folder is ready.
+/// Waits until a node that was started again on its directory is ready.
 pub async fn wait_for_restart(started: &mut Process, address: SocketAddr) -> Outcome<()> {
     let is_ready = |reply: &Reply| reply.status == StatusCode::OK;
     wait_up_to(RESTART_TIMEOUT, started, (address, "/readyz"), "a node is ready again", is_ready).await
@@ -113,22 +113,22 @@ async fn wait_up_to(
 ) -> Outcome<()> {
     let began = Instant::now();
     loop {
-        let last = match tokio::time::timeout(ANSWER_TIMEOUT, ask(address, path)).await {
+        let last = match tokio::time::timeout(RESPONSE_TIMEOUT, poll(address, path)).await {
             Ok(Ok(reply)) if is_good(&reply) => return Ok(()),
-            Ok(Ok(reply)) => reply.complaint(),
+            Ok(Ok(reply)) => reply.summary(),
             Ok(Err(error)) => error.to_string(),
-            Err(_) => format!("none within {ANSWER_TIMEOUT:?}"),
+            Err(_) => format!("none within {RESPONSE_TIMEOUT:?}"),
         };
-        if let Some(words) = started.last_words() {
-            return Err(format!("{what}: the program has ended: {words}").into());
+        if let Some(words) = started.exit_log() {
+            return Err(format!("{what}: the process has exited: {words}").into());
         }
         if began.elapsed() > timeout {
-            return Err(format!("{what}: waited {timeout:?}, and the last answer was: {last}").into());
+            return Err(format!("{what}: waited {timeout:?}, and the last response was: {last}").into());
         }
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-async fn ask(address: SocketAddr, path: &str) -> Outcome<Reply> {
+async fn poll(address: SocketAddr, path: &str) -> Outcome<Reply> {
     Http::open(address).await?.get(path).await
 }

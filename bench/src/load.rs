@@ -1,7 +1,7 @@
-//! The load generator: clients with one request under way each, the same for all systems.
+//! The load generator: clients with one request in flight each, the same for all systems.
 //!
-//! Requests are sent as fast as the answers come, or at fixed times. At fixed times, a latency counts from the moment
-//! at which the request was due. So the requests that wait while a system stalls count as slow.
+//! Requests are sent as fast as the responses arrive, or at fixed times. At fixed times, a latency counts from the
+//! moment at which the request was due. So the requests that wait while a system stalls count as slow.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -23,21 +23,21 @@ const LATENCY_US_MAX: u64 = 60_000_000;
 #[derive(Debug, Clone, Copy)]
 pub struct Turn {
     pub work: Work,
-    /// Connections, each with one request under way.
+    /// Connections, each with one request in flight.
     pub clients: usize,
     /// Pieces of the work that are prepared. Each is done once.
     pub pieces: usize,
     pub duration: Duration,
-    /// Pieces a second, at fixed times. `None`: as fast as the answers come.
+    /// Pieces a second, at fixed times. `None`: as fast as the responses arrive.
     pub rate: Option<f64>,
 }
 
-/// The answer to a piece of the work.
+/// The result of a piece of the work.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Answer {
+pub enum Response {
     Done,
     /// Another buyer was faster.
-    Refused,
+    Rejected,
     /// Anything else, in words for people.
     Failed(String),
 }
@@ -45,7 +45,7 @@ pub enum Answer {
 /// One client of a system.
 pub trait Client: Send + 'static {
     /// Does one piece of the work. An error means that the connection is of no more use, and ends the benchmark.
-    fn work(&mut self, piece: usize) -> impl Future<Output = Outcome<Answer>> + Send;
+    fn work(&mut self, piece: usize) -> impl Future<Output = Outcome<Response>> + Send;
 }
 
 /// The figures of a turn.
@@ -53,12 +53,12 @@ pub struct Measured {
     pub done: u64,
     pub refused: u64,
     pub failed: BTreeMap<String, u64>,
-    /// Of pieces that were done or refused, in microseconds.
+    /// Of pieces that were done or rejected, in microseconds.
     pub latencies_us: Histogram<u64>,
     pub took: Duration,
     /// The system's processes.
     pub system: Usage,
-    /// Processor time of this process, in microseconds.
+    /// CPU time of this process, in microseconds.
     pub generator_us: u64,
 }
 
@@ -75,11 +75,11 @@ impl Measured {
         }
     }
 
-    fn count(&mut self, answer: Answer, latency: Duration) {
-        match answer {
-            Answer::Done => self.done += 1,
-            Answer::Refused => self.refused += 1,
-            Answer::Failed(why) => {
+    fn count(&mut self, response: Response, latency: Duration) {
+        match response {
+            Response::Done => self.done += 1,
+            Response::Rejected => self.refused += 1,
+            Response::Failed(why) => {
                 *self.failed.entry(why).or_default() += 1;
                 return;
             }
@@ -106,7 +106,7 @@ struct Pieces {
 
 impl Pieces {
     /// Returns the next piece and the time from which its latency counts, when it is due. `None`: the turn is over.
-    /// `reserved`: the further pieces of the client's present buyer, who keeps their connection. At fixed times, the
+    /// `reserved`: the further pieces of the client's current buyer, who keeps their connection. At fixed times, the
     /// next free client takes each piece.
     async fn next(&self, reserved: &mut Range<usize>) -> Option<(usize, Instant)> {
         if reserved.start == reserved.end {
@@ -140,7 +140,7 @@ impl Pieces {
 
 /// Lets the clients do their work, and measures them and the system's `processes`.
 pub async fn drive<C: Client>(clients: Vec<C>, turn: &Turn, processes: &[u32]) -> Outcome<Measured> {
-    let (system, generator_us) = (Usage::of(processes)?, usage::own_processor_us());
+    let (system, generator_us) = (Usage::of(processes)?, usage::own_cpu_us());
     let pieces = Arc::new(Pieces { next: AtomicUsize::new(0), turn: *turn, started: Instant::now() });
     let mut running = JoinSet::new();
     for client in clients {
@@ -153,7 +153,7 @@ pub async fn drive<C: Client>(clients: Vec<C>, turn: &Turn, processes: &[u32]) -
         connected.push(client);
     }
     measured.took = pieces.started.elapsed();
-    measured.generator_us = usage::own_processor_us().saturating_sub(generator_us);
+    measured.generator_us = usage::own_cpu_us().saturating_sub(generator_us);
     measured.system = Usage::of(processes)?.since(system);
     // Not before: a server's process for one connection takes its figures along when that closes.
     drop(connected);
@@ -163,8 +163,8 @@ pub async fn drive<C: Client>(clients: Vec<C>, turn: &Turn, processes: &[u32]) -
 async fn run<C: Client>(mut client: C, pieces: Arc<Pieces>) -> Outcome<(C, Measured)> {
     let (mut measured, mut reserved) = (Measured::new(), 0..0);
     while let Some((piece, since)) = pieces.next(&mut reserved).await {
-        let answer = client.work(piece).await?;
-        measured.count(answer, since.elapsed());
+        let response = client.work(piece).await?;
+        measured.count(response, since.elapsed());
     }
     Ok((client, measured))
 }
@@ -173,16 +173,16 @@ async fn run<C: Client>(mut client: C, pieces: Arc<Pieces>) -> Outcome<(C, Measu
 mod tests {
     use super::*;
 
-    /// Answers after a fixed time; every third piece is refused, and the first of all fails.
+    /// Responds after a fixed time; every third piece is rejected, and the first of all fails.
     struct Fake(Duration);
 
     impl Client for Fake {
-        async fn work(&mut self, piece: usize) -> Outcome<Answer> {
+        async fn work(&mut self, piece: usize) -> Outcome<Response> {
             tokio::time::sleep(self.0).await;
             Ok(match piece {
-                0 => Answer::Failed("503".into()),
-                piece if piece % 3 == 0 => Answer::Refused,
-                _ => Answer::Done,
+                0 => Response::Failed("503".into()),
+                piece if piece % 3 == 0 => Response::Rejected,
+                _ => Response::Done,
             })
         }
     }

@@ -1,10 +1,11 @@
-//! The benchmark: Holdfast beside PostgreSQL and etcd, with the same work, in turns. `make bench` starts it.
+//! The benchmark: Holdfast compared with PostgreSQL and etcd, with the same workloads, in turns. `make bench` starts
+//! it.
 //!
 //! One load generator drives all systems, so its cost is the same for all of them. Every system is a process on
-//! loopback with its own folder, and writes to the disk before it answers.
+//! loopback with its own directory, and writes to the disk before it responds.
 //!
-//! This program deliberately imports nothing of Holdfast. A change of Holdfast does not rebuild it, and it measures two
-//! builds of Holdfast in one run.
+//! This crate deliberately imports nothing of Holdfast. So a change of Holdfast does not rebuild it, and it can measure
+//! any build.
 
 mod aims;
 mod compare;
@@ -26,7 +27,7 @@ use systems::service::ServiceArgs;
 /// The result of a step. The error is a line for people.
 pub type Outcome<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
-/// Measure Holdfast beside PostgreSQL and etcd
+/// Compare Holdfast with PostgreSQL and etcd
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-bench", version, max_term_width = 110)]
 enum CommandLine {

@@ -9,7 +9,7 @@ fn every_aim_has_its_figure() {
     let bench = Path::new(env!("CARGO_BIN_EXE_holdfast-bench"));
     let holdfast = bench.with_file_name("holdfast");
     assert!(holdfast.exists(), "{} is missing: build the whole workspace", holdfast.display());
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let page = dir.path().join("page.md");
     fs::write(&page, "<!-- holdfast-bench aims: begin -->\n<!-- holdfast-bench aims: end -->\n").expect("written");
     let output = Command::new(bench)
@@ -31,7 +31,7 @@ fn every_aim_has_its_figure() {
     for what in ["idle node with 100 tickets", "locks a second with 1,000 tickets", "a part of the first", "SIGKILL"] {
         assert!(figure(what) > 0.0, "{what}: {page}");
     }
-    assert!(page.contains("slowest lock while 250 run out in one second"), "{page}");
+    assert!(page.contains("slowest lock while 250 expire in one second"), "{page}");
     assert!(figure("slowest lock while 250") > 0.0, "{page}");
     assert_eq!(page.matches(": reached |").count() + page.matches(": missed |").count(), 5, "{page}");
     assert!(!page.contains("has not come to its end"), "{page}");

@@ -13,7 +13,7 @@ fn all_systems_do_the_same_work() {
     let bench = Path::new(env!("CARGO_BIN_EXE_holdfast-bench"));
     let holdfast = bench.with_file_name("holdfast");
     assert!(holdfast.exists(), "{} is missing: build the whole workspace", holdfast.display());
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let (json, page) = (dir.path().join("figures.json"), dir.path().join("page.md"));
     fs::write(&page, "# Figures\n<!-- make bench: begin -->\n<!-- make bench: end -->\n").expect("written");
     let output = Command::new(bench)
@@ -55,11 +55,11 @@ fn systems<'a>(series: &'a [Value], work: &str) -> BTreeSet<&'a str> {
 /// Compares the figures of one turn with each other.
 fn check(series: &Value, round: &Value) {
     let figure = |name: &str| round[name].as_f64().unwrap_or_else(|| panic!("{name}: {series}"));
-    let answers = figure("done") + figure("refused");
-    assert!(answers >= 1.0 && figure("seconds") > 0.0, "{series}");
-    assert!((figure("per_second") * figure("seconds") - answers).abs() < 0.01 * answers, "{series}");
+    let responses = figure("done") + figure("refused");
+    assert!(responses >= 1.0 && figure("seconds") > 0.0, "{series}");
+    assert!((figure("per_second") * figure("seconds") - responses).abs() < 0.01 * responses, "{series}");
     assert!(figure("p50_us") <= figure("p99_us") && figure("p99_us") <= figure("p999_us"), "{series}");
-    // With one request under way for each client, nobody waits longer than the turn.
+    // With one request in flight for each client, nobody waits longer than the turn.
     assert!(figure("p50_us") <= 1_010_000.0 * figure("seconds"), "{series}");
     match series["work"].as_str() {
         Some("hot") => assert_eq!(figure("done"), 1.0, "one buyer gets the ticket: {series}"),

@@ -1,4 +1,4 @@
-//! Locks that run out in the same second, while others buy.
+//! Locks that expire in the same second, while others buy.
 //!
 //! The length of a lock is a rule of the sale. This part changes it several times a second, to the time that is left
 //! until one moment. So all locks end at that moment, although it takes minutes to make them. Before that moment and
@@ -26,7 +26,7 @@ use crate::work::{LOCK_S, PRICE, Work};
 /// frees whole orders, so large ones would make each release longer.
 const ORDER_TICKETS: usize = 2;
 const BUYER_LOCKS: usize = 20;
-/// Minimum number of locks a second. If the cluster makes fewer, fewer run out, and the table has their number.
+/// Minimum number of locks a second. If the cluster makes fewer, fewer expire, and the table has their number.
 const LOCKS_PER_S_MIN: f64 = 6_000.0;
 /// Interval between two changes of the lock's length.
 const RULE_INTERVAL: Duration = Duration::from_millis(250);
@@ -34,7 +34,7 @@ const RULE_INTERVAL: Duration = Duration::from_millis(250);
 const RULE_FAILURES_MAX: u32 = 8;
 /// Minimum time for making the locks.
 const LOCKING_MIN: Duration = Duration::from_secs(5);
-/// From the last lock to the moment at which all run out, with time for the quiet turn.
+/// From the last lock to the moment at which all expire, with time for the quiet turn.
 const LEAD: Duration = Duration::from_secs(10);
 const QUIET: Duration = Duration::from_secs(6);
 /// How long the other buyers come before the moment. After it, they come for as long as the releases take at this rate.
@@ -62,21 +62,21 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
     if locks < 1.0 {
         return Err("no ticket was locked in time".into());
     }
-    // The last change of the rule may still be under way.
+    // The last change of the rule may still be in flight.
     sleep(RULE_INTERVAL).await;
     cluster.set_policy(format!(r#"{{"lock_ttl_ms":{}}}"#, 1_000 * LOCK_S)).await?;
 
     let locks = grouped(locks);
-    eprintln!("{locks} locks run out in {:.0?} …", moment.saturating_duration_since(Instant::now()));
-    // This turn is as late as possible, because the node first does the work that it has put off.
+    eprintln!("{locks} locks expire in {:.0?} …", moment.saturating_duration_since(Instant::now()));
+    // This turn is as late as possible, because the node first does its deferred work.
     sleep_until((moment - BEFORE - QUIET - RULE_INTERVAL).into()).await;
     let quiet = slowest(&cluster.work(quiet_stock, &quiet).await?)?;
-    rows.add("slowest lock while none runs out".into(), quiet.text, "–");
+    rows.add("slowest lock while none expires".into(), quiet.text, "–");
     sleep_until((moment - BEFORE).into()).await;
     let (busy, released) = tokio::join!(cluster.work(busy_stock, &busy), released(&cluster, moment, watched));
     let busy = slowest(&busy?)?;
     let aim = judged("at most 100 ms more", busy.max_ms <= quiet.max_ms + DELAY_MS_MAX);
-    rows.add(format!("slowest lock while {locks} run out in one second"), busy.text, aim);
+    rows.add(format!("slowest lock while {locks} expire in one second"), busy.text, aim);
     let released = released.map_or(format!("not after {watched:.0?}"), |after| format!("{:.1} s", after.as_secs_f64()));
     rows.add("all of them are released after".into(), released, "–");
     Ok(())
@@ -175,7 +175,7 @@ async fn place(address: SocketAddr, orders: Vec<(HeaderValue, String)>, until: I
         let reply = http.post("/api/orders", Some(&session), body).await?;
         // After a 503 nobody knows whether the tickets are locked. They are counted later.
         if !matches!(reply.status, StatusCode::CREATED | StatusCode::SERVICE_UNAVAILABLE) {
-            return Err(format!("locking tickets: {}", reply.complaint()).into());
+            return Err(format!("locking tickets: {}", reply.summary()).into());
         }
     }
     Ok(())
@@ -187,7 +187,7 @@ async fn released(cluster: &HoldfastCluster, moment: Instant, patience: Duration
     // The last ones were made with a rule that was a little old.
     sleep_until((moment + Duration::from_secs(1)).into()).await;
     while moment.elapsed() < patience {
-        // A question without an answer is no reason to lose the other figures.
+        // A failed poll is no reason to lose the other measurements.
         if cluster.figure("holdfast_lock_expiry_lag_seconds").await.is_ok_and(|lag| lag <= 0.0) {
             return Some(moment.elapsed());
         }

@@ -1,8 +1,8 @@
-//! `holdfast-bench aims`: a ledger with ten million tickets, and a million locks that run out in the same second.
+//! `holdfast-bench aims`: a ledger with ten million tickets, and a million locks that expire in the same second.
 //!
 //! Filling a ledger takes too long for `make bench`. Both parts have separate clusters, one after the other, so that
-//! neither takes memory or processor time from the other. A step that takes longer than planned is cut short, and the
-//! table names the size that was reached.
+//! neither takes memory or CPU time from the other. A step that takes longer than planned is cut short, and the table
+//! names the size that was reached.
 
 mod expiry;
 mod size;
@@ -14,16 +14,16 @@ use clap::{Args, value_parser};
 use tokio::time::timeout;
 
 use crate::Outcome;
-use crate::machine::{Folder, disk, output_of, processors, whole_path};
+use crate::machine::{WorkDir, disk, output_of, processors, whole_path};
 use crate::report::page::Page;
 
-/// How long each part may take, if one of its requests has no answer. Both usually need half of it.
+/// How long each part may take, if one of its requests has no response. Both usually need half of it.
 const SIZE_MAX: Duration = Duration::from_secs(1_800);
 const EXPIRY_MAX: Duration = Duration::from_secs(900);
 /// Bytes on the disk for each ticket, with the log, a snapshot, and files that are being merged.
 const TICKET_BYTES: u64 = 2_500;
 
-/// Measure a ledger with many tickets, and many locks that run out at once
+/// Measure a ledger with many tickets, and many locks that expire at once
 #[derive(Debug, Args)]
 pub struct AimsArgs {
     /// The program `holdfast`
@@ -38,10 +38,10 @@ pub struct AimsArgs {
     /// Turns of the small and of the large ledger
     #[arg(long, default_value_t = 5, value_name = "N", value_parser = value_parser!(u32).range(1..=8))]
     rounds: u32,
-    /// Locks that run out in the same second
+    /// Locks that expire in the same second
     #[arg(long, default_value_t = 1_000_000, value_name = "N", value_parser = value_parser!(u32).range(100..=1_500_000))]
     locks: u32,
-    /// Folder for the data, on a disk; it is cleared up
+    /// Directory for the data, on a disk; it is removed afterwards
     #[arg(long, default_value = "/var/tmp", value_name = "DIR")]
     dir: PathBuf,
     /// Put the table between the markers of this page
@@ -85,9 +85,9 @@ pub async fn run(mut args: AimsArgs) -> Outcome<()> {
     let page = args.write.as_deref().map(|path| Page::open(path, "holdfast-bench aims")).transpose()?;
     let version = output_of(&args.holdfast, &["--version"])?;
     disk::check_room(&args.dir, u64::from(args.tickets.max(args.locks)) * TICKET_BYTES)?;
-    let folder = Folder::make(&args.dir)?;
+    let directory = WorkDir::make(&args.dir)?;
     let mut rows = Rows { head: head(args.nodes, &version), rows: Vec::new(), page };
-    let ended = folder.keep_logs_of(measure(&args, folder.path(), &mut rows)).await;
+    let ended = directory.keep_logs_of(measure(&args, directory.path(), &mut rows)).await;
     if !rows.rows.is_empty() {
         println!("{}", rows.text());
     }
@@ -98,7 +98,7 @@ pub async fn run(mut args: AimsArgs) -> Outcome<()> {
 fn head(nodes: u32, version: &str) -> String {
     let nodes = if nodes == 1 { "one node".to_string() } else { format!("{nodes} nodes") };
     let (processors, model) = processors();
-    format!("Measured with {nodes} of {version} on {processors} processors ({model}).")
+    format!("Measured with {nodes} of {version} on {processors} CPUs ({model}).")
 }
 
 /// Measures both parts. A failure of the first does not cost the figures of the second.

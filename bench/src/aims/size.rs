@@ -1,4 +1,4 @@
-//! A small ledger beside a large one: the rate of locks in turns, memory, and a restart.
+//! A small ledger compared with a large one: the rate of locks in turns, memory, and a restart.
 
 use std::fs;
 use std::path::Path;
@@ -28,12 +28,12 @@ const SPARE: usize = 4;
 const TURN_MAX: Duration = Duration::from_secs(30);
 /// How long a node is left alone before its memory at rest is read.
 const REST: Duration = Duration::from_secs(3);
-/// How long the nodes may take to do what they have put off, such as compactions: after the filling, and before a turn.
+/// How long the nodes may take for deferred work, such as compactions: after the filling, and before a turn.
 const FILLED_PATIENCE: Duration = Duration::from_secs(180);
 const TURN_PATIENCE: Duration = Duration::from_secs(20);
-/// Processor time a second that all nodes together use at rest, in microseconds.
-const CALM_US: u64 = 200_000;
-/// The aims: memory of a node in bytes, rates beside each other, and the time of a restart in seconds.
+/// CPU time a second that all nodes together use at rest, in microseconds.
+const IDLE_US: u64 = 200_000;
+/// The aims: memory of a node in bytes, the ratio of the throughputs, and the time of a restart in seconds.
 const SMALL_BYTES_MAX: u64 = 150_000_000;
 const LARGE_BYTES_MAX: u64 = 4 << 30;
 const RATIO_MIN: f64 = 0.8;
@@ -54,7 +54,7 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
     let (filled, chosen) = fill(&mut large, wanted - small, small * rounds).await?;
     let rate = filled as f64 / began.elapsed().as_secs_f64();
     rows.add("tickets put on sale a second, in bulk".into(), grouped(rate), "–");
-    calm_down(&large, FILLED_PATIENCE).await?;
+    wait_until_idle(&large, FILLED_PATIENCE).await?;
 
     let sizes = [small, small + filled];
     let turn = Turn { work: Work::Lock, clients: CLIENTS, pieces: small, duration: TURN_MAX, rate: None };
@@ -63,7 +63,7 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
         eprintln!("round {} of {rounds} …", round + 1);
         // The small and the large ledger begin a round by turns.
         for at in [round % 2, (round + 1) % 2] {
-            calm_down(&large, TURN_PATIENCE).await?;
+            wait_until_idle(&large, TURN_PATIENCE).await?;
             let measured = if at == 0 {
                 let dir = dir.join(format!("small-{round}"));
                 HoldfastCluster::start(&args.holdfast, &dir, args.nodes as usize).await?.turn(&turn).await?
@@ -156,12 +156,12 @@ fn memory(cluster: &HoldfastCluster) -> Outcome<[u64; 2]> {
 }
 
 /// Waits until the nodes are at rest, but no longer than `patience`.
-async fn calm_down(cluster: &HoldfastCluster, patience: Duration) -> Outcome<()> {
+async fn wait_until_idle(cluster: &HoldfastCluster, patience: Duration) -> Outcome<()> {
     let (processes, started) = (cluster.processes(), Instant::now());
     while started.elapsed() < patience {
         let before = Usage::of(&processes)?;
         sleep(Duration::from_secs(1)).await;
-        if Usage::of(&processes)?.since(before).processor_us < CALM_US {
+        if Usage::of(&processes)?.since(before).processor_us < IDLE_US {
             return Ok(());
         }
     }

@@ -1,4 +1,4 @@
-//! The speed of the disk, beside which all other figures are to be read.
+//! The speed of the disk, which is the baseline for all other measurements.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -30,16 +30,16 @@ pub fn fdatasync_us(dir: &Path, duration: Duration) -> Outcome<u64> {
     Ok(times_us[times_us.len() / 2].max(1))
 }
 
-/// Refuses a folder that is in memory, because nothing in it is durable.
+/// Rejects a directory that is in memory, because nothing in it is durable.
 pub fn check(dir: &Path) -> Outcome<()> {
     let kind = rustix::fs::statfs(dir)?.f_type as u32;
     match kind == MEMORY {
-        true => Err(format!("--dir {}: this folder is in memory, not on a disk", dir.display()).into()),
+        true => Err(format!("--dir {}: this directory is in memory, not on a disk", dir.display()).into()),
         false => Ok(()),
     }
 }
 
-/// Refuses a folder whose disk has less free space than a run needs. So a long run does not fail in the middle.
+/// Rejects a directory whose disk has less free space than a run needs. So a long run does not fail in the middle.
 pub fn check_room(dir: &Path, needed_bytes: u64) -> Outcome<()> {
     let disk = rustix::fs::statvfs(dir)?;
     let free_bytes = disk.f_bavail.saturating_mul(disk.f_frsize);

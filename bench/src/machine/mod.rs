@@ -1,11 +1,11 @@
 //! The machine below the systems: their processes, what these use, and the disk.
 
 pub mod disk;
-mod folder;
+mod directory;
 pub mod process;
 pub mod usage;
 
-pub use folder::Folder;
+pub use directory::WorkDir;
 
 use std::fs;
 use std::net::TcpListener;
@@ -33,7 +33,7 @@ pub fn free_ports<const N: usize>() -> Outcome<[u16; N]> {
     Ok(ports)
 }
 
-/// Returns the whole path of a program, which is started from another folder.
+/// Returns the whole path of a program, which is started from another directory.
 pub fn whole_path(flag: &str, program: &Path) -> Outcome<PathBuf> {
     program.canonicalize().map_err(|error| format!("{flag} {}: {error}", program.display()).into())
 }
@@ -43,8 +43,8 @@ pub fn first_file(files: impl IntoIterator<Item = PathBuf>) -> Option<PathBuf> {
     files.into_iter().find(|file| file.is_file())
 }
 
-/// Returns the folders of `PATH`.
-pub fn path_folders() -> Vec<PathBuf> {
+/// Returns the directories of `PATH`.
+pub fn path_directories() -> Vec<PathBuf> {
     std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()).collect()
 }
 
@@ -53,13 +53,13 @@ pub fn output_of(program: &Path, args: &[&str]) -> Outcome<String> {
     let output =
         Command::new(program).args(args).output().map_err(|error| format!("{}: {error}", program.display()))?;
     if !output.status.success() {
-        let complaint = String::from_utf8_lossy(&output.stderr).trim().to_string();
-        return Err(format!("{} {}: {complaint}", program.display(), args.join(" ")).into());
+        let summary = String::from_utf8_lossy(&output.stderr).trim().to_string();
+        return Err(format!("{} {}: {summary}", program.display(), args.join(" ")).into());
     }
     Ok(String::from_utf8_lossy(&output.stdout).trim().to_string())
 }
 
-/// Returns the number of processors and their model.
+/// Returns the number of CPUs and their model.
 pub fn processors() -> (usize, String) {
     let count = std::thread::available_parallelism().map_or(1, usize::from);
     let text = fs::read_to_string("/proc/cpuinfo").unwrap_or_default();

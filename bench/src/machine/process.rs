@@ -68,7 +68,7 @@ impl Process {
     }
 
     /// Returns the end of the program's log, if it has ended.
-    pub fn last_words(&mut self) -> Option<String> {
+    pub fn exit_log(&mut self) -> Option<String> {
         matches!(self.child.try_wait(), Ok(Some(_))).then(|| last_lines(&self.log))
     }
 
@@ -98,7 +98,7 @@ fn command(program: &Path, log: &Path) -> Outcome<Command> {
             command.env_remove(name);
         }
     }
-    // A server that runs as another user must be able to enter the folder that it starts in.
+    // A server that runs as another user must be able to enter the directory that it starts in.
     command.current_dir("/").stdin(Stdio::piped()).stderr(File::options().create(true).append(true).open(log)?);
     Ok(command)
 }
@@ -112,7 +112,7 @@ fn last_lines(log: &Path) -> String {
     format!("{} ({})", if last.is_empty() { "it did not start" } else { last.as_str() }, log.display())
 }
 
-/// Returns whether this process runs as root. Some servers refuse that.
+/// Returns whether this process runs as root. Some servers do not run as root.
 pub fn is_root() -> bool {
     std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0)
 }

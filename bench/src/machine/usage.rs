@@ -1,4 +1,4 @@
-//! Processor time and written bytes of processes, as Linux counts them in `/proc`.
+//! CPU time and written bytes of processes, as Linux counts them in `/proc`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -29,7 +29,7 @@ impl Usage {
         let mut all = BTreeMap::new();
         for entry in fs::read_dir("/proc")? {
             let pid = entry?.file_name().to_str().and_then(|name| name.parse::<u32>().ok());
-            // A process may end between the two looks.
+            // A process may end between the two reads.
             if let Some((pid, stat)) = pid.and_then(|pid| Some((pid, read_stat(&pid.to_string())?))) {
                 all.insert(pid, stat);
             }
@@ -51,8 +51,8 @@ impl Usage {
     }
 }
 
-/// Returns the processor time of this process alone, in microseconds.
-pub fn own_processor_us() -> u64 {
+/// Returns the CPU time of this process alone, in microseconds.
+pub fn own_cpu_us() -> u64 {
     read_stat("self").map_or(0, |stat| stat.own_ticks * TICK_US)
 }
 
@@ -114,7 +114,7 @@ mod tests {
     #[test]
     fn this_process_is_among_its_own_figures() {
         let mut sum = 0_u64;
-        while own_processor_us() < 2 * TICK_US {
+        while own_cpu_us() < 2 * TICK_US {
             sum = std::hint::black_box(sum + 1);
         }
         let all = Usage::of(&[std::process::id()]).unwrap();

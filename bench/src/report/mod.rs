@@ -1,6 +1,5 @@
 //! The figures of a run, and what follows from them.
 
-mod aims;
 pub mod cells;
 pub mod page;
 mod plot;
@@ -18,7 +17,7 @@ use crate::work::Work;
 #[derive(Debug, Clone, Serialize)]
 pub struct Results {
     pub processors: usize,
-    /// The processors' name.
+    /// The CPU model.
     pub model: String,
     /// The version of each program.
     pub versions: Vec<String>,
@@ -44,24 +43,24 @@ pub struct Round {
     pub refused: u64,
     pub failed: BTreeMap<String, u64>,
     pub seconds: f64,
-    /// Answers a second, refusals among them.
+    /// Responses per second, including rejections.
     pub per_second: f64,
     pub p50_us: f64,
     pub p99_us: f64,
     pub p999_us: f64,
     /// One 8 kB write with fdatasync, just before the round.
     pub fdatasync_us: f64,
-    /// Of the system's processes, for each answer.
+    /// Of the system's processes, for each response.
     pub processor_us: f64,
-    /// Of the load generator, for each answer.
+    /// Of the load generator, for each response.
     pub generator_us: f64,
-    /// For each answer. `None`: the system does not show them.
+    /// For each response. `None`: the system does not show them.
     pub written_bytes: Option<f64>,
 }
 
 impl Round {
     pub fn of(measured: &Measured, fdatasync_us: f64) -> Round {
-        let answers = (measured.done + measured.refused) as f64;
+        let responses = (measured.done + measured.refused) as f64;
         let latency = |quantile: f64| measured.latencies_us.value_at_quantile(quantile) as f64;
         let seconds = measured.took.as_secs_f64();
         Round {
@@ -69,14 +68,14 @@ impl Round {
             refused: measured.refused,
             failed: measured.failed.clone(),
             seconds,
-            per_second: answers / seconds,
+            per_second: responses / seconds,
             p50_us: latency(0.5),
             p99_us: latency(0.99),
             p999_us: latency(0.999),
             fdatasync_us,
-            processor_us: measured.system.processor_us as f64 / answers,
-            generator_us: measured.generator_us as f64 / answers,
-            written_bytes: measured.system.written_bytes.map(|bytes| bytes as f64 / answers),
+            processor_us: measured.system.processor_us as f64 / responses,
+            generator_us: measured.generator_us as f64 / responses,
+            written_bytes: measured.system.written_bytes.map(|bytes| bytes as f64 / responses),
         }
     }
 }
@@ -153,7 +152,7 @@ pub fn sample() -> Results {
     };
     Results {
         processors: 2,
-        model: "a processor".into(),
+        model: "a CPU".into(),
         versions: vec!["postgres (PostgreSQL) 15.18".into()],
         fdatasync_us: 230.0,
         series: vec![

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::{Results, plot, table};
 use crate::Outcome;
 
-/// The folder of the plots, beside the page.
+/// The directory of the plots, next to the page.
 const PLOTS: &str = "performance";
 
 pub struct Page {
@@ -36,10 +36,10 @@ impl Page {
 
     /// Puts the tables and the plots of a run into the page.
     pub fn write(&self, results: &Results) -> Outcome<()> {
-        let folder = self.path.parent().unwrap_or(Path::new("")).join(PLOTS);
-        fs::create_dir_all(&folder)?;
-        fs::write(folder.join("rates.svg"), plot::rates(results))?;
-        fs::write(folder.join("latencies.svg"), plot::latencies(results))?;
+        let directory = self.path.parent().unwrap_or(Path::new("")).join(PLOTS);
+        fs::create_dir_all(&directory)?;
+        fs::write(directory.join("rates.svg"), plot::rates(results))?;
+        fs::write(directory.join("latencies.svg"), plot::latencies(results))?;
         let plots = format!(
             "\n![Locks a second, by system]({PLOTS}/rates.svg)\n\n![Latencies at half of the highest rate, by system]({PLOTS}/latencies.svg)\n"
         );

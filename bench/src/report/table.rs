@@ -3,21 +3,20 @@
 use std::collections::BTreeMap;
 
 use super::cells::grouped;
-use super::{Results, Series, aims};
+use super::{Results, Series};
 use crate::systems::Lane;
 use crate::work::Work;
 
 /// Returns all tables of a run.
 pub fn all(results: &Results) -> String {
     let mut text = format!(
-        "Measured on {} processors ({}).\nOne 8 kB write with fdatasync took {:.0} µs in the same minutes.\nVersions: {}.\n",
+        "Measured on {} CPUs ({}).\nOne 8 kB write with fdatasync took {:.0} µs in the same minutes.\nVersions: {}.\n",
         results.processors,
         results.model,
         results.fdatasync_us,
         results.versions.join("; ")
     );
     text += &format!("\n{}", ratios(results));
-    text += &format!("\n{}", aims::table(results));
     for work in Work::ALL.into_iter().filter(|work| results.of(*work).next().is_some()) {
         let rounds = results.of(work).map(|series| series.rounds.len()).max().unwrap_or_default();
         text += &format!("\n### {}\n\nRounds: {rounds}.\n\n{}", work.title(), one(results, work));
@@ -52,7 +51,7 @@ fn ratios(results: &Results) -> String {
 /// Returns the table of one kind of work.
 fn one(results: &Results, work: Work) -> String {
     let mut text = String::from(
-        "| system | a second | lowest to highest | p50 | p99 | p99.9 | processor time | written | client's processor time |\n\
+        "| system | a second | lowest to highest | p50 | p99 | p99.9 | CPU time | written | client's CPU time |\n\
          |---|---|---|---|---|---|---|---|---|\n",
     );
     results.of(work).for_each(|series| text += &row(series));
@@ -76,10 +75,10 @@ fn remark(results: &Results, work: Work, ours: &Series) -> String {
             ours.median(|round| round.p999_us / round.fdatasync_us)
         ),
         (Work::Hot, Some(reading)) => format!(
-            "\nThree nodes of Holdfast answer {:.2} times as many losing buyers as linearizable reads of a ticket.\n",
+            "\nThree nodes of Holdfast serve {:.2} times as many losing buyers as linearizable reads of a ticket.\n",
             rate(ours) / rate(reading)
         ),
-        (Work::Nothing, _) => "\nThe thin service answers this with a bare axum handler.\n".into(),
+        (Work::Nothing, _) => "\nThe thin service serves this with a bare axum handler.\n".into(),
         _ => String::new(),
     }
 }
@@ -128,7 +127,7 @@ mod tests {
         let row = "| PostgreSQL without HTTP, 16 clients | 9,000 | 8,000 to 10,000 | 1.50 ms | 12 ms | 130 ms | 190 µs | 2,345 B | 21 µs |";
         assert!(text.contains(row) && text.contains("### One lock a request\n\nRounds: 3.\n"), "{text}");
         assert!(text.contains("p99 is 52 and p99.9 is 565 times as long as one fdatasync"), "{text}");
-        assert!(text.contains("answer 1.60 times as many losing buyers as linearizable reads"), "{text}");
+        assert!(text.contains("serve 1.60 times as many losing buyers as linearizable reads"), "{text}");
         assert!(!text.contains("### A page of 20 tickets\n"), "work that nobody did has no table");
     }
 

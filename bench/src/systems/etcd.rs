@@ -13,9 +13,9 @@ use tonic::transport::{Channel, Endpoint};
 use super::etcd_wire::{Compare, Etcd, Put, Range, Txn};
 use crate::Outcome;
 use crate::http::wait_for;
-use crate::load::{Answer, Client, Measured, Turn, drive};
+use crate::load::{Response, Client, Measured, Turn, drive};
 use crate::machine::process::Process;
-use crate::machine::{first_file, free_ports, output_of, path_folders};
+use crate::machine::{first_file, free_ports, output_of, path_directories};
 use crate::work::{LOCK_S, PRICE, buyer};
 
 const NODES: usize = 3;
@@ -23,9 +23,9 @@ const NODES: usize = 3;
 const PAGE: usize = 100;
 /// The space for its database. The default of 2 GB is not enough for a long run.
 const QUOTA_BYTES: u64 = 8 << 30;
-/// How long a request that prepares a turn is repeated. Nodes that got no processor for a second elect a new leader.
+/// How long a request that prepares a turn is repeated. Nodes that got no CPU for a second elect a new leader.
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(30);
-const LOOK_INTERVAL: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Settings that some versions do not know as flags. Version 3.4 starts on ARM only if a variable allows it.
 const VARIABLES: [(&str, &str); 2] = [("ETCD_LOG_LEVEL", "error"), ("ETCD_UNSUPPORTED_ARCH", "arm64")];
 
@@ -38,7 +38,7 @@ pub struct EtcdCluster {
 }
 
 impl EtcdCluster {
-    /// Starts three nodes on new folders below `dir`.
+    /// Starts three nodes on new directories below `dir`.
     pub async fn start(holdfast: &Path, dir: &Path) -> Outcome<EtcdCluster> {
         let program = find()?;
         let version = output_of(&program, &["--version"])?.lines().next().unwrap_or_default().to_string();
@@ -80,8 +80,8 @@ impl EtcdCluster {
     /// Returns the number of orders.
     pub async fn orders(&mut self) -> Outcome<u64> {
         let all = Range { key: b"order/".to_vec(), range_end: b"order0".to_vec(), count_only: true };
-        let answer = prepare(async || self.client(0).range(all.clone()).await).await?;
-        Ok(u64::try_from(answer.count)?)
+        let response = prepare(async || self.client(0).range(all.clone()).await).await?;
+        Ok(u64::try_from(response.count)?)
     }
 
     /// Does one turn.
@@ -116,7 +116,7 @@ struct Buyer {
 }
 
 impl Client for Buyer {
-    async fn work(&mut self, piece: usize) -> Outcome<Answer> {
+    async fn work(&mut self, piece: usize) -> Outcome<Response> {
         let ticket = self.first + piece % self.tickets;
         let buyer = buyer(piece, self.buyers);
         let until = SystemTime::now().duration_since(UNIX_EPOCH)? + Duration::from_secs(LOCK_S as u64);
@@ -131,32 +131,32 @@ impl Client for Buyer {
                 format!(r#"{{"ticket":{ticket},"buyer":{buyer},"price":{PRICE},"until_s":{}}}"#, until.as_secs()),
             ),
         ];
-        // Without a leader for a moment, etcd refuses; that is a figure, and no end of the benchmark.
+        // Without a leader for a moment, etcd rejects the request; that is counted, and the benchmark continues.
         Ok(match self.etcd.txn(Txn::new(is_free_at_its_price, lock)).await {
-            Ok(answer) if answer.succeeded => Answer::Done,
-            Ok(_) => Answer::Refused,
-            Err(error) => Answer::Failed(error.to_string()),
+            Ok(response) if response.succeeded => Response::Done,
+            Ok(_) => Response::Rejected,
+            Err(error) => Response::Failed(error.to_string()),
         })
     }
 }
 
-/// Repeats a request that may be sent twice until it is answered.
+/// Retries an idempotent request until it succeeds.
 async fn prepare<T>(request: impl AsyncFn() -> Outcome<T>) -> Outcome<T> {
     let started = Instant::now();
     loop {
         match request().await {
-            Err(_) if started.elapsed() < PREPARE_TIMEOUT => tokio::time::sleep(LOOK_INTERVAL).await,
-            answer => return answer,
+            Err(_) if started.elapsed() < PREPARE_TIMEOUT => tokio::time::sleep(POLL_INTERVAL).await,
+            response => return response,
         }
     }
 }
 
-/// Finds the program: beside other tools of the build, or in `PATH`.
+/// Finds the binary: with the other tools of the build, or in `PATH`.
 fn find() -> Outcome<PathBuf> {
     let own = std::env::current_exe()?;
     let told = std::env::var_os("HOLDFAST_TOOLS").map(PathBuf::from);
-    let tools = own.ancestors().skip(1).take(3).map(|folder| folder.join("tools"));
-    let folders = told.into_iter().chain(tools).chain(path_folders());
-    let program = first_file(folders.map(|folder| folder.join("etcd")));
+    let tools = own.ancestors().skip(1).take(3).map(|directory| directory.join("tools"));
+    let directories = told.into_iter().chain(tools).chain(path_directories());
+    let program = first_file(directories.map(|directory| directory.join("etcd")));
     program.ok_or_else(|| "etcd is not installed: `make tools-bench` does it".into())
 }

@@ -51,7 +51,7 @@ pub struct Txn {
 }
 
 #[derive(Clone, PartialEq, Message)]
-pub struct TxnAnswer {
+pub struct TxnResponse {
     #[prost(bool, tag = "2")]
     pub succeeded: bool,
 }
@@ -68,7 +68,7 @@ pub struct Range {
 }
 
 #[derive(Clone, PartialEq, Message)]
-pub struct RangeAnswer {
+pub struct RangeResponse {
     #[prost(int64, tag = "4")]
     pub count: i64,
 }
@@ -106,24 +106,24 @@ impl Etcd {
         Etcd(tonic::client::Grpc::new(channel))
     }
 
-    pub async fn txn(&mut self, request: Txn) -> Outcome<TxnAnswer> {
-        self.ask("/etcdserverpb.KV/Txn", request).await
+    pub async fn txn(&mut self, request: Txn) -> Outcome<TxnResponse> {
+        self.call("/etcdserverpb.KV/Txn", request).await
     }
 
-    pub async fn range(&mut self, request: Range) -> Outcome<RangeAnswer> {
-        self.ask("/etcdserverpb.KV/Range", request).await
+    pub async fn range(&mut self, request: Range) -> Outcome<RangeResponse> {
+        self.call("/etcdserverpb.KV/Range", request).await
     }
 
-    async fn ask<Q, A>(&mut self, path: &str, request: Q) -> Outcome<A>
+    async fn call<Q, A>(&mut self, path: &str, request: Q) -> Outcome<A>
     where
         Q: Message + 'static,
         A: Message + Default + 'static,
     {
         self.0.ready().await?;
         let codec = Protobuf::<Q, A>(PhantomData);
-        let answer = self.0.unary(Request::new(request), path.parse()?, codec).await;
+        let response = self.0.unary(Request::new(request), path.parse()?, codec).await;
         // The status itself would show headers as well.
-        Ok(answer.map_err(|status| format!("{:?}: {}", status.code(), status.message()))?.into_inner())
+        Ok(response.map_err(|status| format!("{:?}: {}", status.code(), status.message()))?.into_inner())
     }
 }
 

@@ -12,7 +12,7 @@ use serde::Deserialize;
 
 use crate::Outcome;
 use crate::http::{Http, Reply, wait_for, wait_for_restart};
-use crate::load::{Answer, Client, Measured, Turn, drive};
+use crate::load::{Response, Client, Measured, Turn, drive};
 use crate::machine::free_ports;
 use crate::machine::process::Process;
 use crate::work::{PAGE_TICKETS, PRICE, Work, buyer};
@@ -26,8 +26,8 @@ const BULK_TICKETS: usize = 500;
 const FLAGS: [&str; 5] = ["--stop-with-stdin", "--password-memory-kib", "8", "--password-passes", "1"];
 /// How long a node may take to apply what another one has acknowledged.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
-const LOOK_INTERVAL: Duration = Duration::from_millis(20);
-/// How long a request that prepares a turn is repeated while the cluster answers 503, as without a leader.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// How long a request that prepares a turn is retried while the cluster responds with 503, as without a leader.
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct HoldfastCluster {
@@ -69,7 +69,7 @@ struct Member {
 }
 
 impl HoldfastCluster {
-    /// Starts `count` nodes of the build `program` on new folders below `dir`, and waits until all of them vote.
+    /// Starts `count` nodes of the build `program` on new directories below `dir`, and waits until all of them vote.
     pub async fn start(program: &Path, dir: &Path, count: usize) -> Outcome<HoldfastCluster> {
         std::fs::create_dir(dir)?;
         let mut nodes: Vec<Node> = Vec::with_capacity(count);
@@ -83,7 +83,7 @@ impl HoldfastCluster {
                 None => args.push("--bootstrap".into()),
                 Some(first) => args.extend(["--join".into(), first.operator.to_string()]),
             }
-            // Logs are beside the folders, which are removed.
+            // Logs are outside the data directories, which are removed.
             let log = PathBuf::from(format!("{}-{number}.log", dir.display()));
             let mut process = Process::start(program, &args, &log)?;
             let first = nodes.first().map_or(operator, |first| first.operator);
@@ -99,7 +99,7 @@ impl HoldfastCluster {
         Ok(HoldfastCluster { nodes, sellers: 0, buyers: 0 })
     }
 
-    /// Ends a node at once, starts it again on its folder, and returns the time until it is ready.
+    /// Ends a node at once, starts it again on its directory, and returns the time until it is ready.
     pub async fn restart(&mut self, number: usize) -> Outcome<Duration> {
         let node = &mut self.nodes[number];
         node.process.stop();
@@ -121,7 +121,7 @@ impl HoldfastCluster {
             if orders >= expected || started.elapsed() > APPLY_TIMEOUT {
                 return Ok(orders);
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -138,7 +138,7 @@ impl HoldfastCluster {
         let reply = Http::open(self.nodes[0].operator).await?.put("/cluster/policy", changes).await?;
         match reply.status {
             StatusCode::OK => Ok(()),
-            _ => Err(format!("changing the policy: {}", reply.complaint()).into()),
+            _ => Err(format!("changing the policy: {}", reply.summary()).into()),
         }
     }
 
@@ -219,7 +219,7 @@ async fn sell(address: SocketAddr, seller: HeaderValue, count: usize) -> Outcome
         let body = format!("[{}]", page.join(","));
         let reply = prepare(&mut http, "/api/tickets/bulk", Some(&seller), |_| body.clone()).await?;
         if !reply.status.is_success() {
-            return Err(format!("putting tickets on sale: {}", reply.complaint()).into());
+            return Err(format!("putting tickets on sale: {}", reply.summary()).into());
         }
         let created: Vec<Created> = serde_json::from_slice(&reply.body)?;
         ids.extend(created.into_iter().map(|ticket| ticket.id));
@@ -251,7 +251,7 @@ async fn prepare(
             return Ok(reply);
         }
         tries += 1;
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -263,7 +263,7 @@ async fn sign_up(http: &mut Http, email: &str) -> Outcome<HeaderValue> {
     let cookie = reply.headers.get(SET_COOKIE).and_then(|cookie| cookie.to_str().ok()?.split(';').next());
     match cookie {
         Some(cookie) if reply.status == StatusCode::CREATED => Ok(HeaderValue::from_str(cookie)?),
-        _ => Err(format!("sign-up: {}", reply.complaint()).into()),
+        _ => Err(format!("sign-up: {}", reply.summary()).into()),
     }
 }
 
@@ -275,7 +275,7 @@ struct Visitor {
 }
 
 impl Client for Visitor {
-    async fn work(&mut self, piece: usize) -> Outcome<Answer> {
+    async fn work(&mut self, piece: usize) -> Outcome<Response> {
         let reply = match self.work {
             Work::Lock | Work::HalfRate | Work::Hot => self.lock(piece).await?,
             Work::Ticket => self.look(piece).await?,
@@ -285,14 +285,14 @@ impl Client for Visitor {
                 self.look(piece).await?;
                 let locked = self.lock(piece).await?;
                 if locked.status != StatusCode::CREATED {
-                    return Ok(answer(&locked));
+                    return Ok(response(&locked));
                 }
                 let Created { id } = serde_json::from_slice(&locked.body)?;
                 let (session, body) = (self.session(piece), format!(r#"{{"orderId":"{id}","token":"tok_visa"}}"#));
                 self.http.post("/api/payments", session.as_ref(), body).await?
             }
         };
-        Ok(answer(&reply))
+        Ok(response(&reply))
     }
 }
 
@@ -317,7 +317,7 @@ impl Visitor {
     }
 }
 
-fn answer(reply: &Reply) -> Answer {
+fn response(reply: &Reply) -> Response {
     #[derive(Deserialize)]
     struct ErrorList {
         errors: Vec<ErrorCode>,
@@ -327,13 +327,13 @@ fn answer(reply: &Reply) -> Answer {
         code: String,
     }
     if matches!(reply.status, StatusCode::OK | StatusCode::CREATED) {
-        return Answer::Done;
+        return Response::Done;
     }
     let list = serde_json::from_slice::<ErrorList>(&reply.body).ok();
     let code = list.and_then(|list| Some(list.errors.into_iter().next()?.code)).unwrap_or_default();
     match code.as_str() {
-        "ticket_reserved" | "ticket_reserved_by_you" | "ticket_sold" => Answer::Refused,
-        _ => Answer::Failed(format!("{} {code}", reply.status.as_u16())),
+        "ticket_reserved" | "ticket_reserved_by_you" | "ticket_sold" => Response::Rejected,
+        _ => Response::Failed(format!("{} {code}", reply.status.as_u16())),
     }
 }
 

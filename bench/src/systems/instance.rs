@@ -1,4 +1,5 @@
-//! One PostgreSQL on its own folder: the programs that are installed, and how they make, copy and run a server's files.
+//! One PostgreSQL on its own directory: the programs that are installed, and how they make, copy and run a server's
+//! files.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -7,13 +8,13 @@ use rustix::process::Signal;
 
 use crate::Outcome;
 use crate::machine::process::{self, Process};
-use crate::machine::{first_file, output_of, path_folders};
+use crate::machine::{first_file, output_of, path_directories};
 
-/// The user that Debian's package makes. PostgreSQL refuses to run as root.
+/// The user that Debian's package makes. PostgreSQL does not run as root.
 pub const USER: &str = "postgres";
 /// The oldest supported version, which Ubuntu 22.04 has as a package.
 const VERSION_MIN: u32 = 14;
-/// The settings that a team would change. Durability is as by default: each answer waits for the disk.
+/// The settings that a team would change. Durability is as by default: each response waits for the disk.
 const SETTINGS: [&str; 7] = [
     "fsync=on",
     "synchronous_commit=on",
@@ -26,25 +27,25 @@ const SETTINGS: [&str; 7] = [
 
 /// PostgreSQL as it is installed.
 pub struct Programs {
-    folder: PathBuf,
+    directory: PathBuf,
     pub version: String,
 }
 
 impl Programs {
-    /// Finds the programs, which Debian does not put into `PATH`. Refuses an old version.
+    /// Finds the programs, which Debian does not put into `PATH`. Rejects an old version.
     pub fn find() -> Outcome<Programs> {
         let versions = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-        let mut folders: Vec<(u32, PathBuf)> = versions
+        let mut directories: Vec<(u32, PathBuf)> = versions
             .filter_map(|entry| Some((entry.file_name().to_str()?.parse().ok()?, entry.path().join("bin"))))
             .collect();
-        folders.sort();
-        let folders = folders.into_iter().rev().map(|(_, folder)| folder).chain(path_folders());
-        let program = first_file(folders.map(|folder| folder.join("initdb")));
+        directories.sort();
+        let directories = directories.into_iter().rev().map(|(_, directory)| directory).chain(path_directories());
+        let program = first_file(directories.map(|directory| directory.join("initdb")));
         let program = program.ok_or("PostgreSQL is not installed: `make tools-bench` does it")?;
-        let folder = program.parent().map(Path::to_path_buf).unwrap_or_default();
-        let version = output_of(&folder.join("postgres"), &["--version"])?;
+        let directory = program.parent().map(Path::to_path_buf).unwrap_or_default();
+        let version = output_of(&directory.join("postgres"), &["--version"])?;
         check_version(&version)?;
-        Ok(Programs { folder, version })
+        Ok(Programs { directory, version })
     }
 
     /// Makes the files of a new server. `secret`: the file with its password.
@@ -83,14 +84,14 @@ impl Programs {
             let group = format!("--regid={USER}");
             command.extend(["setpriv".to_string(), format!("--reuid={USER}"), group, "--clear-groups".to_string()]);
         }
-        command.push(self.folder.join(program).display().to_string());
+        command.push(self.directory.join(program).display().to_string());
         command
     }
 
     fn command(&self, program: &str) -> Command {
         let words = self.as_user(program);
         let mut command = Command::new(&words[0]);
-        // The server's user may not be allowed to enter the present folder.
+        // The server's user may not be allowed to enter the current directory.
         command.args(&words[1..]).current_dir("/");
         command
     }
@@ -105,7 +106,7 @@ fn finish(command: &mut Command, name: &str) -> Outcome<()> {
     }
 }
 
-/// Refuses an old server. `version`: such as "postgres (PostgreSQL) 15.18 (Debian 15.18-0+deb12u1)".
+/// Rejects an old server. `version`: such as "postgres (PostgreSQL) 15.18 (Debian 15.18-0+deb12u1)".
 fn check_version(version: &str) -> Outcome<()> {
     let number = |word: &str| word.chars().take_while(char::is_ascii_digit).collect::<String>().parse::<u32>().ok();
     match version.split_whitespace().find_map(number) {
@@ -119,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_old_server_is_refused() {
+    fn an_old_server_is_rejected() {
         assert!(check_version("postgres (PostgreSQL) 15.18 (Debian 15.18-0+deb12u1)").is_ok());
         assert!(check_version("postgres (PostgreSQL) 19beta1").is_ok());
         assert!(check_version("postgres (PostgreSQL) 13.9").is_err());

@@ -15,7 +15,7 @@ use sqlx_postgres::{PgConnectOptions, PgConnection, PgSslMode};
 use super::instance::{Programs, USER};
 use super::sql;
 use crate::Outcome;
-use crate::load::{Answer, Client, Measured, Turn, drive};
+use crate::load::{Response, Client, Measured, Turn, drive};
 use crate::machine::process::{self, Process};
 use crate::machine::{free_ports, output_of};
 use crate::work::{Work, buyer};
@@ -23,7 +23,7 @@ use crate::work::{Work, buyer};
 /// The names of the standbys, where there are any.
 pub const STANDBYS: [&str; 2] = ["one", "two"];
 const START_TIMEOUT: Duration = Duration::from_secs(60);
-const LOOK_INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 pub struct PostgresServer {
     admin: PgConnection,
@@ -39,7 +39,7 @@ pub struct PostgresServer {
 }
 
 impl PostgresServer {
-    /// Starts the server on a new folder, with a standby for each of the names.
+    /// Starts the server on a new directory, with a standby for each of the names.
     pub async fn start(holdfast: &Path, dir: &Path, standbys: &[&str]) -> Outcome<PostgresServer> {
         let programs = Programs::find()?;
         // Nobody else on this machine may read the password.
@@ -100,13 +100,13 @@ impl PostgresServer {
             if ready == self.standbys.len() {
                 return Ok(());
             }
-            if let Some(words) = self.standbys.iter_mut().find_map(Process::last_words) {
+            if let Some(words) = self.standbys.iter_mut().find_map(Process::exit_log) {
                 return Err(format!("a standby of PostgreSQL has ended: {words}").into());
             }
             if started.elapsed() > START_TIMEOUT {
                 return Err(format!("{ready} of PostgreSQL's {} standbys follow it", self.standbys.len()).into());
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -154,22 +154,22 @@ struct Direct {
 }
 
 impl Client for Direct {
-    async fn work(&mut self, piece: usize) -> Outcome<Answer> {
+    async fn work(&mut self, piece: usize) -> Outcome<Response> {
         let ticket = self.first + (piece % self.tickets) as i64;
         match self.work {
             Work::Lock | Work::HalfRate | Work::Hot => {
-                Ok(if self.lock(ticket, piece).await?.is_some() { Answer::Done } else { Answer::Refused })
+                Ok(if self.lock(ticket, piece).await?.is_some() { Response::Done } else { Response::Rejected })
             }
             Work::Ticket => self.look(ticket).await,
             Work::Page => {
                 let rows = sql::page().fetch_all(&mut self.connection).await?;
-                Ok(if rows.is_empty() { Answer::Failed("an empty page".into()) } else { Answer::Done })
+                Ok(if rows.is_empty() { Response::Failed("an empty page".into()) } else { Response::Done })
             }
             Work::Purchase => {
                 self.look(ticket).await?;
-                let Some(order) = self.lock(ticket, piece).await? else { return Ok(Answer::Refused) };
+                let Some(order) = self.lock(ticket, piece).await? else { return Ok(Response::Rejected) };
                 let paid = sql::pay(order, "tok_visa".into()).fetch_optional(&mut self.connection).await?;
-                Ok(if paid.is_some() { Answer::Done } else { Answer::Failed("not paid".into()) })
+                Ok(if paid.is_some() { Response::Done } else { Response::Failed("not paid".into()) })
             }
             Work::Nothing => Err("a database has no request that does nothing".into()),
         }
@@ -183,9 +183,9 @@ impl Direct {
         Ok(row.map(|row| row.try_get(0)).transpose()?)
     }
 
-    async fn look(&mut self, ticket: i64) -> Outcome<Answer> {
+    async fn look(&mut self, ticket: i64) -> Outcome<Response> {
         let row = sql::ticket(ticket).fetch_optional(&mut self.connection).await?;
-        Ok(if row.is_some() { Answer::Done } else { Answer::Failed("no such ticket".into()) })
+        Ok(if row.is_some() { Response::Done } else { Response::Failed("no such ticket".into()) })
     }
 }
 
@@ -207,13 +207,13 @@ async fn connect(options: &PgConnectOptions, process: &mut Process) -> Outcome<P
             Ok(connection) => return Ok(connection),
             Err(error) => error,
         };
-        if let Some(words) = process.last_words() {
+        if let Some(words) = process.exit_log() {
             return Err(format!("PostgreSQL has ended: {words}").into());
         }
         if started.elapsed() > START_TIMEOUT {
             return Err(format!("PostgreSQL does not let anybody in: {error}").into());
         }
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

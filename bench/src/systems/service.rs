@@ -26,7 +26,7 @@ use crate::work::LOCK_S;
 
 /// The variable with the password, which no list of processes shows.
 pub const PASSWORD: &str = "BENCH_PASSWORD";
-/// Connections to PostgreSQL. More let it gather more commits into one write, until they only take processor time.
+/// Connections to PostgreSQL. More let it gather more commits into one write, until they only take CPU time.
 const POOL: u32 = 32;
 
 /// The service itself
@@ -82,7 +82,7 @@ pub async fn run(args: ServiceArgs) -> Outcome<()> {
         .database("postgres")
         .ssl_mode(PgSslMode::Disable)
         .disable_statement_logging();
-    // A question to the database before each use of a connection would double the round trips.
+    // A ping before each use of a connection would double the round trips.
     let pool = PgPoolOptions::new().min_connections(POOL).max_connections(POOL).test_before_acquire(false);
     let pool = pool.connect_with(options).await?;
     let router = Router::new()
@@ -105,7 +105,7 @@ fn broken(_: Error) -> StatusCode {
     StatusCode::INTERNAL_SERVER_ERROR
 }
 
-/// Answers with the id that a statement returned; 409 if it returned none.
+/// Responds with the id that a statement returned; 409 if it returned none.
 fn created(row: Option<PgRow>, expires_in_s: Option<i64>) -> Result<(StatusCode, Json<Created>), StatusCode> {
     let row = row.ok_or(StatusCode::CONFLICT)?;
     Ok((StatusCode::CREATED, Json(Created { id: row.try_get(0).map_err(broken)?, expires_in_s })))

@@ -10,7 +10,7 @@ use super::postgres::PostgresServer;
 use super::service::PASSWORD;
 use crate::Outcome;
 use crate::http::{Http, Reply, wait_for};
-use crate::load::{Answer, Client, Measured, Turn, drive};
+use crate::load::{Response, Client, Measured, Turn, drive};
 use crate::machine::free_ports;
 use crate::machine::process::Process;
 use crate::work::{Work, buyer};
@@ -69,7 +69,7 @@ struct Created {
 }
 
 impl Client for Visitor {
-    async fn work(&mut self, piece: usize) -> Outcome<Answer> {
+    async fn work(&mut self, piece: usize) -> Outcome<Response> {
         let ticket = self.first + (piece % self.tickets) as i64;
         let reply = match self.work {
             Work::Lock | Work::HalfRate | Work::Hot => self.lock(ticket, piece).await?,
@@ -80,13 +80,13 @@ impl Client for Visitor {
                 self.http.get(&format!("/tickets/{ticket}")).await?;
                 let locked = self.lock(ticket, piece).await?;
                 if locked.status != StatusCode::CREATED {
-                    return Ok(answer(&locked));
+                    return Ok(response(&locked));
                 }
                 let Created { id } = serde_json::from_slice(&locked.body)?;
                 self.http.post("/payments", None, format!(r#"{{"order":{id},"token":"tok_visa"}}"#)).await?
             }
         };
-        Ok(answer(&reply))
+        Ok(response(&reply))
     }
 }
 
@@ -97,10 +97,10 @@ impl Visitor {
     }
 }
 
-fn answer(reply: &Reply) -> Answer {
+fn response(reply: &Reply) -> Response {
     match reply.status {
-        StatusCode::OK | StatusCode::CREATED => Answer::Done,
-        StatusCode::CONFLICT => Answer::Refused,
-        status => Answer::Failed(status.as_u16().to_string()),
+        StatusCode::OK | StatusCode::CREATED => Response::Done,
+        StatusCode::CONFLICT => Response::Rejected,
+        status => Response::Failed(status.as_u16().to_string()),
     }
 }

@@ -1,4 +1,4 @@
-//! The folder with the data of all systems. Only their logs outlive a run, and only one that failed.
+//! The directory with the data of all systems. Only their logs outlive a run, and only one that failed.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -9,17 +9,17 @@ use tokio::signal::unix::{SignalKind, signal};
 use super::disk;
 use crate::Outcome;
 
-pub struct Folder(PathBuf);
+pub struct WorkDir(PathBuf);
 
-impl Folder {
-    /// Makes a new folder in `dir`, which must be on a disk.
-    pub fn make(dir: &Path) -> Outcome<Folder> {
+impl WorkDir {
+    /// Makes a new directory in `dir`, which must be on a disk.
+    pub fn make(dir: &Path) -> Outcome<WorkDir> {
         disk::check(dir)?;
         let path = dir.canonicalize()?.join(format!("holdfast-bench-{}", std::process::id()));
         fs::create_dir(&path)?;
-        // PostgreSQL may run as another user, and has to reach its folder.
+        // PostgreSQL may run as another user, and has to reach its directory.
         fs::set_permissions(&path, Permissions::from_mode(0o755))?;
-        Ok(Folder(path))
+        Ok(WorkDir(path))
     }
 
     pub fn path(&self) -> &Path {
@@ -59,17 +59,17 @@ mod tests {
 
     #[tokio::test]
     async fn only_the_logs_of_a_failure_stay() {
-        // The usual folder for temporary files may be in memory, where nothing is measured.
+        // The usual directory for temporary files may be in memory, where nothing is measured.
         let dir = tempfile::tempdir_in("/var/tmp").unwrap();
         for fails in [false, true] {
-            let folder = Folder::make(dir.path()).unwrap();
-            fs::create_dir(folder.path().join("data")).unwrap();
-            fs::write(folder.path().join("node.log"), "why").unwrap();
+            let directory = WorkDir::make(dir.path()).unwrap();
+            fs::create_dir(directory.path().join("data")).unwrap();
+            fs::write(directory.path().join("node.log"), "why").unwrap();
             let ends: Outcome<()> = if fails { Err("no leader".into()) } else { Ok(()) };
-            let ended = folder.keep_logs_of(std::future::ready(ends)).await;
+            let ended = directory.keep_logs_of(std::future::ready(ends)).await;
             assert_eq!(ended.is_err(), fails);
-            assert_eq!(folder.path().join("node.log").exists(), fails);
-            assert!(!folder.path().join("data").exists());
+            assert_eq!(directory.path().join("node.log").exists(), fails);
+            assert!(!directory.path().join("data").exists());
         }
     }
 }
