@@ -118,6 +118,10 @@ impl Backoffs {
         }
     }
 
+    pub fn contains(&self, payment: PaymentId) -> bool {
+        self.lock().contains_key(&payment)
+    }
+
     /// Makes the payment due now. Its next backoff still doubles.
     pub fn end(&self, payment: PaymentId) {
         if let Some(entry) = self.lock().get_mut(&payment) {
@@ -158,7 +162,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn five_hundred_pending_challenges_cost_two_polls_per_second() {
         let backoffs = Backoffs::new(Pauses::default());
-        let challenged = |number| PaymentRow { action_url: Some("https://bank".into()), ..PaymentRow::requested(number) };
+        let challenged =
+            |number| PaymentRow { action_url: Some("https://bank".into()), ..PaymentRow::requested(number) };
         let buyers: Vec<_> = (0..500).map(challenged).collect();
         let mut polls = 0;
         for _ in 0..600 {

@@ -1,23 +1,19 @@
-//! Following the ledger's events about payments: each one is a hint that a payment may have a step to take.
+//! Follows the ledger's events about payments: each one is a hint that a payment may have a step to take.
 //!
-//! The order of events does not matter here, since a payment is read from the ledger each time. A slow bank must not
-//! delay the events of other payments. So long steps continue in the background, and the sweep repeats them if this
-//! process dies.
-
-use std::time::Duration;
+//! The order of events does not matter here, since a payment is read from the ledger each time. An event is
+//! acknowledged without waiting for the steps, so a slow provider or a busy cluster does not delay the events of other
+//! payments. The sweeper retries steps that fail, and those of an instance that dies.
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::consumer::{Handler, HandlerError, OnGap, Received};
 use holdfast_ledger::id::PaymentId;
-use tokio::time::timeout;
 
-use super::saga::{PaymentProgress, Saga};
+use super::row::Revision;
+use super::saga::Saga;
 
-/// The consumer's name: all copies of the service share its messages.
+/// The consumer's name: all instances of the service share its messages.
 pub const DURABLE: &str = "payments";
-/// How long an event waits for the steps of its payment. It is then acknowledged in any case.
-const HAND_OVER: Duration = Duration::from_secs(1);
 
 /// Passes events to the saga.
 pub struct Follow {
@@ -26,17 +22,9 @@ pub struct Follow {
 
 impl Handler for Follow {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
-        let payment = PaymentId(received.message.envelope.entity);
-        let saga = self.saga.clone();
-        async move {
-            let taken = tokio::spawn(async move { saga.follow(payment).await });
-            match timeout(HAND_OVER, taken).await {
-                Ok(Ok(PaymentProgress::Away(why))) => Err(HandlerError::Away(why)),
-                Ok(Err(panicked)) => Err(HandlerError::Failed(panicked.to_string())),
-                _ => Ok(()),
-            }
-        }
-        .boxed()
+        let event = &received.message.envelope;
+        self.saga.hint(PaymentId(event.entity), Revision { lineage: event.lineage, version: event.version });
+        std::future::ready(Ok(())).boxed()
     }
 
     fn gap<'a>(&'a self, _received: &'a Received, _seen: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {

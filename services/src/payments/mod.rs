@@ -24,6 +24,7 @@ pub mod saga;
 pub mod sandbox;
 #[cfg(not(madsim))]
 pub mod sandbox_server;
+mod slots;
 mod step;
 #[cfg(not(madsim))]
 pub mod stripe;

@@ -24,6 +24,13 @@ pub struct RefundRow {
     pub untagged: bool,
 }
 
+/// A state of a payment. Versions can be compared only within a lineage, because a restore sets them back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Revision {
+    pub lineage: u16,
+    pub version: u64,
+}
+
 /// One attempt to pay for an order.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -89,6 +96,10 @@ pub struct PaymentRow {
 }
 
 impl PaymentRow {
+    pub fn revision(&self) -> Revision {
+        Revision { lineage: self.lineage, version: self.version }
+    }
+
     /// Returns the next step.
     pub fn step(&self) -> Option<PaymentStep> {
         self.current_refund().map(|_| PaymentStep::Refund).or(self.next)

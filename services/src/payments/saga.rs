@@ -1,21 +1,20 @@
 //! Processes many payments concurrently, and the steps of each in order.
 //!
-//! Payments come from events ([`Saga::follow`]), from webhooks ([`Saga::wake`]), and from the sweeper in [`Saga::run`].
+//! Payments come from events ([`Saga::hint`]), from webhooks ([`Saga::wake`]), and from the sweeper in [`Saga::run`].
 //! The sweeper reads the ledger's list of open payments, so a lost message loses no payment.
 //!
-//! The saga's memory is only an optimisation. The set of payments in flight keeps one instance from processing a
-//! payment twice at the same time. Two instances that do so are as safe as one. The [backoffs](super::backoffs) only
-//! reduce the load on the provider.
+//! The saga's memory is only an optimisation. The slots keep an instance from processing a payment twice at the same
+//! time. Two instances that do so are as safe as one. The backoffs only reduce the load on the provider.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::future::Future;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use holdfast_events::wire::types::PaymentStep;
 use holdfast_ledger::id::PaymentId;
-use tokio::sync::{Notify, watch};
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::{debug, info, warn};
 
@@ -23,7 +22,8 @@ use super::backoffs::{Backoffs, Cause, Pauses};
 use super::deployment::{Clearance, Gate};
 use super::provider::PaymentProvider;
 use super::restores::RestoreWatch;
-use super::row::PaymentRow;
+use super::row::{PaymentRow, Revision};
+use super::slots::{Slot, Slots};
 use super::step::{StepError, advance, report_fault, unknown_tokens};
 use crate::client::{RequestError, Signed};
 
@@ -90,47 +90,13 @@ struct Work {
     api: Signed,
     provider: Arc<dyn PaymentProvider>,
     settings: Settings,
-    /// The payments in flight, and whether each has to be read once more.
-    in_flight: Mutex<BTreeMap<PaymentId, bool>>,
+    slots: Arc<Slots>,
     backoffs: Backoffs,
     gate: Gate,
     /// The time from which charges were compared after the last restore, in seconds since the Unix epoch.
     reconciled_since: watch::Sender<u64>,
-    wakeup: Notify,
-    stopping: AtomicBool,
     /// The last poll of the ledger succeeded.
     is_connected: AtomicBool,
-}
-
-/// Marks a payment as in flight until it is dropped.
-struct Slot {
-    payment: PaymentId,
-    work: Arc<Work>,
-}
-
-impl Drop for Slot {
-    fn drop(&mut self) {
-        let mut in_flight = self.work.in_flight();
-        in_flight.remove(&self.payment);
-        // A sweep that found no free slot left payments for later.
-        if in_flight.len() == self.work.settings.in_hand_max / 2 {
-            self.work.wakeup.notify_one();
-        }
-    }
-}
-
-impl Slot {
-    /// Returns whether another event about the payment has arrived since the last call, while a worker was busy with
-    /// it.
-    fn take_rerun(&self) -> bool {
-        self.work.in_flight().insert(self.payment, false) == Some(true)
-    }
-}
-
-impl Work {
-    fn in_flight(&self) -> MutexGuard<'_, BTreeMap<PaymentId, bool>> {
-        self.in_flight.lock().expect("no panic while payments are counted")
-    }
 }
 
 impl Saga {
@@ -141,17 +107,15 @@ impl Saga {
             api,
             provider,
             settings,
-            in_flight: Mutex::default(),
+            slots: Arc::new(Slots::new(settings.in_hand_max)),
             backoffs: Backoffs::new(settings.pauses),
-            wakeup: Notify::new(),
-            stopping: AtomicBool::new(false),
             is_connected: AtomicBool::new(false),
         }))
     }
 
     /// Wakes the service, which then sweeps all open payments, whatever their age.
     pub fn ring(&self) {
-        self.0.wakeup.notify_one();
+        self.0.slots.sweep_wanted.notify_one();
     }
 
     /// Returns whether the cluster responded to the last request for open payments.
@@ -171,29 +135,33 @@ impl Saga {
 
     /// Takes all steps of one payment that are possible now, even during a backoff.
     pub async fn take_up(&self, payment: PaymentId) -> PaymentProgress {
-        self.work_on(payment, true).await
+        match self.0.slots.take(payment) {
+            Some(slot) => self.work_on(slot, true).await,
+            None => PaymentProgress::Busy,
+        }
     }
 
-    /// Takes all steps of one payment that are possible now, unless it backs off.
-    pub async fn follow(&self, payment: PaymentId) -> PaymentProgress {
-        self.work_on(payment, false).await
+    /// Reports an event of a payment. Its steps are taken in a separate task, unless it backs off, this instance has
+    /// already dealt with that revision, or older payments wait for a slot.
+    pub fn hint(&self, payment: PaymentId, revision: Revision) {
+        if let Some(slot) = self.0.slots.take_for_event(payment, revision) {
+            let saga = self.clone();
+            tokio::spawn(async move { saga.work_on(slot, false).await });
+        }
     }
 
     /// Reports that a charge has changed. The service checks its payment soon, in a separate task.
     pub fn wake(&self, payment: PaymentId) {
         self.0.backoffs.end(payment);
-        if let Some(again) = self.0.in_flight().get_mut(&payment) {
-            *again = true;
-            return;
+        if !self.0.slots.request_rerun(payment) {
+            let saga = self.clone();
+            tokio::spawn(async move { saga.take_up(payment).await });
         }
-        let saga = self.clone();
-        tokio::spawn(async move { saga.take_up(payment).await });
     }
 
-    async fn work_on(&self, payment: PaymentId, mut is_woken: bool) -> PaymentProgress {
-        let Some(slot) = self.take(payment) else { return PaymentProgress::Busy };
+    async fn work_on(&self, slot: Slot, mut is_woken: bool) -> PaymentProgress {
         loop {
-            let taken = match self.read(payment).await {
+            let progress = match self.read(slot.payment).await {
                 Ok(row) if !is_woken && !self.0.backoffs.is_due(&row) => PaymentProgress::Waits,
                 Ok(row) => self.process(row).await,
                 Err(RequestError::Refused { status: 404, .. }) => PaymentProgress::Unknown,
@@ -201,7 +169,7 @@ impl Saga {
             };
             is_woken = slot.take_rerun();
             if !is_woken {
-                return taken;
+                return progress;
             }
         }
     }
@@ -230,9 +198,9 @@ impl Saga {
             let took = begun.elapsed();
             let next = async {
                 match settings.sweep_interval {
-                    Some(interval) => timeout(interval, self.0.wakeup.notified()).await.is_ok(),
+                    Some(interval) => timeout(interval, self.0.slots.sweep_wanted.notified()).await.is_ok(),
                     None => {
-                        self.0.wakeup.notified().await;
+                        self.0.slots.sweep_wanted.notified().await;
                         true
                     }
                 }
@@ -242,7 +210,7 @@ impl Saga {
                 () = &mut stop => break,
                 is_notified = next => is_notified,
             };
-            min_age_ms = if is_notified { 0 } else { settings.sweep_age_ms };
+            min_age_ms = if is_notified || self.0.slots.has_backlog() { 0 } else { settings.sweep_age_ms };
             // A long list is read again after a longer delay, so that the payments themselves have the time.
             sleep(settings.look_again.max(took)).await;
         }
@@ -250,31 +218,15 @@ impl Saga {
 
     /// Waits for the steps in flight, and begins no others.
     pub async fn drain(&self) {
-        self.0.stopping.store(true, Ordering::Relaxed);
+        self.0.slots.close();
         let deadline = Instant::now() + self.0.settings.drain;
-        while self.in_flight() > 0 && Instant::now() < deadline {
+        while self.0.slots.in_flight() > 0 && Instant::now() < deadline {
             sleep(DRAIN_POLL).await;
         }
-        match self.in_flight() {
+        match self.0.slots.in_flight() {
             0 => info!("all steps in flight are done"),
             left => warn!(left, "stopped with steps in flight; another instance, or the next start, continues them"),
         }
-    }
-
-    fn in_flight(&self) -> usize {
-        self.0.in_flight().len()
-    }
-
-    fn take(&self, payment: PaymentId) -> Option<Slot> {
-        if self.0.stopping.load(Ordering::Relaxed) {
-            return None;
-        }
-        let mut in_flight = self.0.in_flight();
-        if in_flight.len() >= self.0.settings.in_hand_max || in_flight.contains_key(&payment) {
-            return None;
-        }
-        in_flight.insert(payment, false);
-        Some(Slot { payment, work: self.0.clone() })
     }
 
     /// Works on every open payment that is old enough, not in flight, and due, the oldest first. Ends early if no more
@@ -295,24 +247,26 @@ impl Saga {
             };
             self.0.is_connected.store(true, Ordering::Relaxed);
             open.extend(rows.iter().map(|row| row.id));
-            for row in rows.into_iter().filter(|row| row.age_ms >= min_age_ms && self.0.backoffs.is_due(row)) {
-                if let Some(slot) = self.take(row.id) {
-                    let saga = self.clone();
-                    tokio::spawn(async move {
-                        saga.process(row).await;
-                        let (payment, again) = (slot.payment, slot.take_rerun());
-                        drop(slot);
-                        if again {
-                            saga.take_up(payment).await;
-                        }
-                    });
+            // No event follows a failed step, so it is retried whatever the payment's age.
+            let is_swept = |row: &PaymentRow| row.age_ms >= min_age_ms || self.0.backoffs.contains(row.id);
+            for row in rows.into_iter().filter(|row| is_swept(row) && self.0.backoffs.is_due(row)) {
+                if let Some(slot) = self.0.slots.take_for_listed(row.id, row.revision()) {
+                    tokio::spawn(self.clone().work_on_listed(slot, row));
+                } else if self.0.slots.is_full() && self.0.slots.has_backlog() {
+                    return;
                 }
             }
-            match next {
-                Some(_) if self.in_flight() >= self.0.settings.in_hand_max => return,
-                Some(next) => cursor = Some(next),
-                None => return self.0.backoffs.keep(&open),
-            }
+            let Some(next) = next else { break };
+            cursor = Some(next);
+        }
+        self.0.backoffs.keep(&open);
+        self.0.slots.end_backlog();
+    }
+
+    async fn work_on_listed(self, slot: Slot, row: PaymentRow) {
+        self.process(row).await;
+        if slot.take_rerun() {
+            self.work_on(slot, true).await;
         }
     }
 
@@ -324,10 +278,13 @@ impl Saga {
         let id = row.id;
         let mut just_seen = false;
         for _ in 0..STEPS_MAX {
-            if self.0.stopping.load(Ordering::Relaxed) {
+            if self.0.slots.is_closed() {
                 return PaymentProgress::Busy;
             }
-            let Some(step) = row.step() else { return PaymentProgress::Done };
+            let Some(step) = row.step() else {
+                self.0.slots.record_finished(id, row.revision());
+                return PaymentProgress::Done;
+            };
             let ledger_name = match self.0.gate.clear(&row).await {
                 Ok(Clearance::Granted { ledger_name }) => ledger_name,
                 Ok(Clearance::Withheld) => return PaymentProgress::Waits,

@@ -24,9 +24,9 @@ use http::Method;
 use serde::de::DeserializeOwned;
 use tracing::warn;
 
-use self::response::Response;
 use self::bodies::{AccountBody, DisputeBody, EventBody, IntentBody, ListBody, RefundBody};
 use self::pace::{Endpoint, Pace};
+use self::response::Response;
 use super::account::MONEY_BACK_EVENTS;
 use super::provider::{
     Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderKind,

@@ -3,6 +3,7 @@
 mod credentials;
 mod deployment;
 mod money_back;
+mod ordering;
 mod pages;
 mod partial_refunds;
 mod provider;
