@@ -40,7 +40,12 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
                 Arrival::Begin => request.map(|body| app.arrivals.count_once_sent(body)),
                 Arrival::Stream | Arrival::Look => request,
             };
-            let response = next.run(request).await;
+            let (parts, body) = request.into_parts();
+            // Without a leader, requests wait for the election and not for the CPU.
+            let needs_slot = app.priority.is_limited(arrival)
+                && app.node.status().leader.is_some()
+                && session::service(&app, &parts.headers).await.is_none();
+            let response = app.priority.run(arrival, needs_slot, next.run(Request::from_parts(parts, body))).await;
             // A node without a leader returns 503 while its CPU may be idle, so server errors do not count as
             // throughput.
             if !response.status().is_server_error() {

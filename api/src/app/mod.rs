@@ -11,6 +11,7 @@ pub mod limits;
 pub mod metering;
 pub mod once_a_minute;
 pub mod password;
+pub mod priority;
 pub mod request_metrics;
 pub mod rooms;
 pub mod scans;
@@ -145,6 +146,7 @@ pub struct Shared {
     pub ledger_clock: LedgerClock,
     pub streams: Slots,
     pub arrivals: Arrivals,
+    pub priority: priority::Priority,
     pub checks: Checks,
     pub request_metrics: RequestMetrics,
     pub ended_sales: EndedSales,
@@ -235,6 +237,7 @@ impl App {
             ledger_clock: LedgerClock::default(),
             streams: Slots::default(),
             arrivals: Arrivals::default(),
+            priority: priority::Priority::default(),
             checks: Checks::default(),
             request_metrics: RequestMetrics::default(),
             ended_sales: EndedSales::default(),

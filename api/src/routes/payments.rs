@@ -307,6 +307,7 @@ fn token(raw: Raw, complaints: &mut Complaints) -> Option<String> {
 
 /// Waits until the ledger has the result of a payment, for at most the configured `payment_wait`.
 async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Response, ApiError> {
+    let waiting = app.priority.payment();
     let deadline = Instant::now() + app.settings.payment_wait;
     let take = |subject| match subject {
         Subject::Payment { payment, order } => Some((payment, order)),
@@ -341,7 +342,7 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
             () = sleep(left) => return undecided(),
             () = app.removed() => return undecided(),
         }
-        sleep(POLL_INTERVAL).await;
+        sleep(POLL_INTERVAL.max(waiting.poll_interval())).await;
         seen = match app.read_own(index, |state| payment_and_order(state, id)).await {
             Ok(seen) => seen,
             // The payment has begun, and continues even if this node stops.

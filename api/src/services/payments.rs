@@ -117,21 +117,15 @@ struct PaymentAndOrder {
 
 impl PaymentAndOrder {
     fn read(state: &Ledger, id: PaymentId) -> Result<Option<PaymentAndOrder>, StoreError> {
-        payment_and_order(state, id)?.map(|(payment, order)| PaymentAndOrder::new(state, payment, order)).transpose()
+        let Some((payment, order)) = payment_and_order(state, id)? else { return Ok(None) };
+        PaymentAndOrder::new(state, payment, order, state.deployment()?.provider).map(Some)
     }
 
-    fn new(state: &Ledger, payment: Payment, order: Order) -> Result<PaymentAndOrder, StoreError> {
+    fn new(state: &Ledger, payment: Payment, order: Order, provider: Provider) -> Result<PaymentAndOrder, StoreError> {
         let is_last = payment.attempt as usize == order.payments.len();
         let refunds = if is_last { query::refunds_of_order(state, payment.order, &order)? } else { Vec::new() };
         let (cluster_version, lineage) = (state.meta().version, state.meta().lineage);
-        Ok(PaymentAndOrder {
-            payment,
-            order,
-            refunds,
-            cluster_version,
-            lineage,
-            provider: state.deployment()?.provider,
-        })
+        Ok(PaymentAndOrder { payment, order, refunds, cluster_version, lineage, provider })
     }
 
     /// Returns whether the next step is a partial refund of the remaining amount.
@@ -236,10 +230,11 @@ fn page_of(
     limit: usize,
 ) -> Result<Page<(PaymentId, PaymentAndOrder)>, StoreError> {
     let page = list(state, after, limit)?;
+    let provider = state.deployment()?.provider;
     let mut rows = Vec::with_capacity(page.rows.len());
     for (id, payment) in page.rows {
         let Some(order) = query::order(state, payment.order)? else { continue };
-        rows.push((id, PaymentAndOrder::new(state, payment, order)?));
+        rows.push((id, PaymentAndOrder::new(state, payment, order, provider)?));
     }
     Ok(Page { rows, next: page.next })
 }

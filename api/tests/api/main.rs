@@ -28,6 +28,7 @@ mod overload;
 mod pages;
 mod partial_refunds;
 mod payments;
+mod priority;
 mod proxies;
 mod refund_requests;
 mod relisting;

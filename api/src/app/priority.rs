@@ -1,0 +1,132 @@
+//! Puts buyers who hold tickets before new arrivals, on a node that is short of CPU.
+//!
+//! The runtime runs its tasks in order. A payment needs a dozen turns on several nodes, and each turn waits behind all
+//! requests that are running. So while a payment waits on this node, only a few [arrivals](Arrival) run at a time. The
+//! others wait here, where they cost no CPU and delay nobody else. Nothing is rejected here: they count as in flight,
+//! so [load shedding](super::arrivals) bounds their number.
+//!
+//! If the CPU is not the bottleneck, requests are short and the limits are rarely reached.
+
+use std::pin::pin;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::time::{Instant, timeout};
+
+use super::arrivals::Arrival;
+
+/// Pages and streams that run at a time, for each core. They mostly compute.
+const READS_PER_CORE: usize = 4;
+/// Writes that run at a time, for each core. They mostly wait for the log.
+const WRITES_PER_CORE: usize = 32;
+/// A request that takes longer gives up its slot and continues, so that a few slow ones cannot block the others. A
+/// client decides how long a write takes to arrive, so its lease is short.
+const READ_LEASE: Duration = Duration::from_secs(1);
+const WRITE_LEASE: Duration = Duration::from_millis(100);
+/// With more reads in flight, they are limited even without a payment. Otherwise the first payments of an on-sale would
+/// wait behind all pages that arrived before them.
+const READS_UNLIMITED_MAX: usize = 128;
+/// A waiting payment is polled after this fraction of its wait, up to the maximum.
+const POLL_DIVISOR: u32 = 8;
+const POLL_INTERVAL_MAX: Duration = Duration::from_millis(250);
+
+/// The payments that wait on one node, and the slots of its arrivals.
+pub struct Priority {
+    payments: AtomicUsize,
+    reads: Lane,
+    writes: Lane,
+}
+
+struct Lane {
+    slots: Semaphore,
+    lease: Duration,
+    /// Requests that run or wait for a slot.
+    in_flight: AtomicUsize,
+}
+
+/// Counts something until it is dropped.
+struct Counted<'a>(&'a AtomicUsize);
+
+/// A buyer who waits for the decision about their payment, until this is dropped.
+pub struct WaitingPayment<'a> {
+    since: Instant,
+    _counted: Counted<'a>,
+}
+
+impl Default for Priority {
+    fn default() -> Priority {
+        let cores = if cfg!(madsim) { 1 } else { std::thread::available_parallelism().map_or(1, usize::from) };
+        let lane = |per_core, lease| Lane { slots: Semaphore::new(cores * per_core), lease, in_flight: 0.into() };
+        Priority {
+            payments: 0.into(),
+            reads: lane(READS_PER_CORE, READ_LEASE),
+            writes: lane(WRITES_PER_CORE, WRITE_LEASE),
+        }
+    }
+}
+
+impl Priority {
+    /// Records that a buyer waits for their payment.
+    pub fn payment(&self) -> WaitingPayment<'_> {
+        WaitingPayment { since: Instant::now(), _counted: Counted::new(&self.payments) }
+    }
+
+    /// Returns whether a request of this kind needs a slot now.
+    pub fn is_limited(&self, arrival: Arrival) -> bool {
+        self.payments.load(Ordering::Relaxed) > 0
+            || arrival != Arrival::Begin && self.in_flight(arrival) >= READS_UNLIMITED_MAX
+    }
+
+    /// Returns the number of requests that run or wait in the lane of this kind.
+    pub fn in_flight(&self, arrival: Arrival) -> usize {
+        self.lane(arrival).in_flight.load(Ordering::Relaxed)
+    }
+
+    /// Waits for a slot, in the order of arrival.
+    pub async fn slot(&self, arrival: Arrival) -> SemaphorePermit<'_> {
+        self.lane(arrival).slots.acquire().await.expect("the slots are never closed")
+    }
+
+    /// Runs the request of an arrival, after waiting for a slot if it `needs_slot`.
+    pub async fn run<F: Future>(&self, arrival: Arrival, needs_slot: bool, request: F) -> F::Output {
+        let lane = self.lane(arrival);
+        let _counted = Counted::new(&lane.in_flight);
+        let mut request = pin!(request);
+        if needs_slot {
+            let _slot = self.slot(arrival).await;
+            if let Ok(response) = timeout(lane.lease, &mut request).await {
+                return response;
+            }
+        }
+        request.await
+    }
+
+    fn lane(&self, arrival: Arrival) -> &Lane {
+        match arrival {
+            Arrival::Stream | Arrival::Look => &self.reads,
+            Arrival::Begin => &self.writes,
+        }
+    }
+}
+
+impl WaitingPayment<'_> {
+    /// Returns the time until the payment is read again. It grows with the wait, because reading thousands of slow
+    /// payments after every log entry would take the CPU that their steps need.
+    pub fn poll_interval(&self) -> Duration {
+        (self.since.elapsed() / POLL_DIVISOR).min(POLL_INTERVAL_MAX)
+    }
+}
+
+impl Counted<'_> {
+    fn new(count: &AtomicUsize) -> Counted<'_> {
+        count.fetch_add(1, Ordering::Relaxed);
+        Counted(count)
+    }
+}
+
+impl Drop for Counted<'_> {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Ordering::Relaxed);
+    }
+}
