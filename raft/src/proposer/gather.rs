@@ -11,10 +11,10 @@ use std::future::Future;
 use std::time::Duration;
 
 use openraft::type_config::TypeConfigExt;
-use tokio::sync::mpsc;
 
 use super::Proposal;
 use super::pace::InFlight;
+use super::queue::Receiver;
 use crate::settings::Settings;
 use crate::stop::Stop;
 use crate::types::TypeConfig;
@@ -44,7 +44,7 @@ impl LastBatches {
     }
 }
 
-/// Proposals that share one entry, in the order of their arrival.
+/// Proposals that share one entry, in the queue's order.
 pub struct Batch {
     pub proposals: Vec<Proposal>,
     commands: usize,
@@ -55,7 +55,7 @@ pub struct Batch {
 
 impl Batch {
     /// Begins a batch with `first` and takes the waiting proposals that fit.
-    pub fn new(first: Proposal, queue: &mut mpsc::Receiver<Proposal>, settings: &Settings) -> Batch {
+    pub fn new(first: Proposal, queue: &mut Receiver, settings: &Settings) -> Batch {
         let (commands, bytes) = (first.group.commands(), first.group.bytes());
         let mut batch = Batch { proposals: vec![first], commands, bytes, left_over: None };
         while batch.left_over.is_none()
@@ -86,7 +86,7 @@ impl Batch {
     pub async fn fill<F: Future<Output = Duration>>(
         &mut self,
         last: &LastBatches,
-        queue: &mut mpsc::Receiver<Proposal>,
+        queue: &mut Receiver,
         in_flight: &mut InFlight<F>,
         settings: &Settings,
         stop: &Stop,

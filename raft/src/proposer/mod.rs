@@ -1,7 +1,7 @@
 //! Batches proposals into log entries. Those that arrive together share one entry.
 //!
-//! A proposal waits in a bounded queue until a batch can start. A batch takes the waiting proposals in the order of
-//! arrival, and never only a part of a group. [Few](pace) batches are in flight at once. On the leader a batch is
+//! A proposal waits in a bounded queue until a batch can start. A batch takes the waiting proposals in the [queue's
+//! order](queue), and never only a part of a group. [Few](pace) batches are in flight at once. On the leader a batch is
 //! stamped and written as one entry. Other nodes forward it unchanged to the leader, where it joins the leader's own
 //! queue: one hop, never two.
 //!
@@ -13,6 +13,7 @@ mod admission;
 pub mod batch;
 mod gather;
 mod pace;
+mod queue;
 mod slow;
 
 use std::future::Future;
@@ -151,7 +152,7 @@ impl Unsettled {
 /// The queue's front end. Clones share the queue.
 #[derive(Clone)]
 pub struct Proposer {
-    queue: mpsc::Sender<Proposal>,
+    queue: queue::Sender,
     admission: Arc<AdmissionControl>,
     retries: Arc<AtomicU64>,
     entry_bytes_max: usize,
@@ -160,7 +161,7 @@ pub struct Proposer {
 impl Proposer {
     /// Starts the task that carries proposals until `stop` is raised.
     pub fn start<C: Replicator>(replicator: Arc<C>, settings: &Settings, stop: Stop) -> Proposer {
-        let (queue, proposals) = mpsc::channel(settings.proposals_queued_max);
+        let (queue, proposals) = queue::channel(settings.proposals_queued_max);
         let (admission, retries) = (Arc::new(AdmissionControl::new()), Arc::new(AtomicU64::new(0)));
         tokio::spawn(run(replicator, proposals, admission.clone(), retries.clone(), settings.clone(), stop));
         Proposer { queue, admission, retries, entry_bytes_max: settings.entry_bytes_max }
@@ -206,7 +207,7 @@ impl Proposer {
 
 async fn run<C: Replicator>(
     replicator: Arc<C>,
-    mut queue: mpsc::Receiver<Proposal>,
+    mut queue: queue::Receiver,
     admission: Arc<AdmissionControl>,
     retries: Arc<AtomicU64>,
     settings: Settings,
@@ -239,8 +240,9 @@ async fn run<C: Replicator>(
             continue;
         }
         let Some(proposal) = first.take() else { continue };
-        let waited = TypeConfig::now() - proposal.at;
         let mut batch = Batch::new(proposal, &mut queue, &settings);
+        let now = TypeConfig::now();
+        let waited = batch.proposals.iter().map(|proposal| now - proposal.at).max().unwrap_or_default();
         if !batch.fill(&last, &mut queue, &mut in_flight, &settings, &stop).await {
             fail_all(batch.proposals, Unavailable::Stopping);
             first = batch.left_over;

@@ -132,6 +132,23 @@ async fn proposals_that_arrive_together_share_an_entry_but_not_an_answer() {
 }
 
 #[tokio::test]
+async fn new_arrivals_are_proposed_after_all_other_commands() {
+    let fake = Fake::leading();
+    // Only the first two entries succeed.
+    fake.writes.lock().unwrap().extend([Carried::Answered(()), Carried::Answered(())]);
+    fake.writes.lock().unwrap().extend([Carried::Unknown, Carried::Unknown]);
+    let settings = Settings { entry_commands_max: 1, batches_in_flight_max: 1, ..settings() };
+    let proposer = Proposer::start(fake.clone(), &settings, Stop::default());
+    let command = Command::JoinLine { ticket: TicketId::default() };
+    let arrival = Group::encode(&[Submitted { actor: Actor::System, idempotency: None, command }]);
+    // All are queued before the proposer's task runs.
+    let proposals = [arrival.clone(), group(&[1]), arrival, group(&[2])].map(|group| proposer.propose(group, false));
+    let results = futures_util::future::join_all(proposals).await;
+    let results: Vec<_> = results.into_iter().map(|result| result.map(|outcomes| outcomes[0].index)).collect();
+    assert_eq!(results, [Err(Unavailable::Unknown), Ok(1), Err(Unavailable::Unknown), Ok(2)]);
+}
+
+#[tokio::test]
 async fn a_group_is_never_torn_apart_and_entries_have_a_limit() {
     let fake = Fake::leading();
     let settings = Settings { entry_commands_max: 4, ..settings() };
