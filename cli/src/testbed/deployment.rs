@@ -146,6 +146,10 @@ impl Worker {
         }
     }
 
+    pub fn pid(&self) -> Option<u32> {
+        self.running.as_ref().map(Guarded::pid)
+    }
+
     pub fn pause(&self) -> std::io::Result<()> {
         self.running.as_ref().map_or(Ok(()), |running| running.signal(Signal::STOP))
     }

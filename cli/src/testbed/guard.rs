@@ -120,6 +120,10 @@ impl Guarded {
         }
     }
 
+    pub fn pid(&self) -> u32 {
+        self.pid.as_raw_pid() as u32
+    }
+
     /// Sends a signal to the program.
     pub fn signal(&self, signal: Signal) -> io::Result<()> {
         Ok(kill_process(self.pid, signal)?)

@@ -55,6 +55,10 @@ impl NatsServer {
         format!("nats://{}", self.address)
     }
 
+    pub fn pid(&self) -> Option<u32> {
+        self.running.as_ref().map(Guarded::pid)
+    }
+
     pub fn address(&self) -> SocketAddr {
         self.address
     }

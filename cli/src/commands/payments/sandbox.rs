@@ -16,6 +16,9 @@ pub struct SandboxArgs {
     /// Address; port 0: any free one. Workers use it with --provider stripe --stripe-url http://ADDR
     #[arg(long, env = "HOLDFAST_LISTEN", default_value = "127.0.0.1:8420", value_name = "ADDR")]
     listen: ListenAddress,
+    /// Requests per second beyond which it responds with 429, as Stripe does [default: no limit]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
+    rate_limit: Option<u32>,
     /// Stop when standard input is closed, so that the process does not outlive its parent
     #[arg(long, hide = true)]
     stop_with_stdin: bool,
@@ -24,7 +27,11 @@ pub struct SandboxArgs {
 pub async fn run(args: SandboxArgs) -> Result<(), Failure> {
     let stopping = stop::flag(args.stop_with_stdin);
     let address = args.listen.resolve("--listen")?;
-    let served = listen(address, sandbox_server::routes(Arc::new(Sandbox::default())), stopping).await?;
+    let mut routes = sandbox_server::routes(Arc::new(Sandbox::default()));
+    if let Some(per_second) = args.rate_limit {
+        routes = sandbox_server::rate_limited(routes, per_second as usize);
+    }
+    let served = listen(address, routes, stopping).await?;
     let _ = served.await;
     Ok(())
 }
