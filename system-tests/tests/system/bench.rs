@@ -1,28 +1,61 @@
-//! `holdfast bench sale` in a short form: every buyer is counted once, and nobody gets a ticket twice. Speed is never
-//! tested.
+//! The benchmarks of `holdfast bench` in a short form: they work, and their counts add up. Speed is never tested.
+
+use std::fs;
 
 use serde_json::Value;
 
 use crate::support::{holdfast, text};
 
+/// Runs `holdfast bench sale` on one node, and returns its JSON.
+fn sale(flags: &str) -> Value {
+    let args: Vec<&str> = "bench sale --nodes 1 --json".split(' ').chain(flags.split(' ')).collect();
+    let output = holdfast(&args);
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    serde_json::from_slice(&output.stdout).expect("JSON")
+}
+
+/// Checks that every buyer is counted once, and that every winner got an email. Returns the number of buyers.
+fn buyers_of(part: &Value) -> u64 {
+    let count = |value: &Value| value.as_u64().unwrap_or_else(|| panic!("{part}"));
+    let sum = |name: &str| part[name].as_object().expect("counts").values().map(count).sum::<u64>();
+    assert_eq!(sum("failed"), 0, "{part}");
+    assert_eq!(count(&part["bought"]) + count(&part["lost"]) + sum("gave_up"), count(&part["buyers"]), "{part}");
+    for latency in ["winners_paid", "payment", "email"] {
+        assert_eq!(part[latency]["count"], part["bought"], "{latency}: {part}");
+    }
+    assert_eq!(part["sales"].as_array().expect("a list").iter().map(count).sum::<u64>(), part["bought"], "{part}");
+    count(&part["buyers"]) + count(&part["not_sent"])
+}
+
 #[test]
 fn every_buyer_of_an_opening_is_counted_once() {
-    let said =
-        holdfast(&["bench", "sale", "--nodes", "1", "--seconds", "2", "--capacity", "20", "--load", "1,3", "--json"]);
-    assert!(said.status.success(), "{}", text(&said.stderr));
-    let figures: Value = serde_json::from_slice(&said.stdout).expect("JSON");
-    let parts = figures["parts"].as_array().expect("a list");
-    assert_eq!(parts.len(), 2);
-    for (part, buyers) in parts.iter().zip([40, 120]) {
-        let count = |value: &Value| value.as_u64().unwrap_or_else(|| panic!("{part}"));
-        let sum = |name: &str| part[name].as_object().expect("counts").values().map(count).sum::<u64>();
-        let (bought, lost) = (count(&part["bought"]), count(&part["lost"]));
-        assert_eq!(bought + lost + sum("gave_up") + sum("failed") + count(&part["not_sent"]), buyers, "{part}");
-        // There are 20 tickets, and each has a buyer.
-        assert!((1..=20).contains(&bought), "{part}");
-        assert_eq!((&part["winners_paid"]["count"], &part["losers"]["count"]), (&part["bought"], &part["lost"]));
-        assert_eq!(sum("failed"), 0, "{part}");
+    let report = sale("--seats 8 --standing 4 --seconds 1 --capacity 4 --load 1,3 --provider-rate 25");
+    let parts = report["parts"].as_array().expect("a list");
+    assert_eq!(parts.iter().map(buyers_of).collect::<Vec<_>>(), [4, 12]);
+    for part in parts {
+        assert!((1..=6).contains(&part["bought"].as_u64().expect("a count")), "there are six pairs: {part}");
+        assert_eq!([&part["releasing"], &part["released"]], [5, 5], "{part}");
     }
+}
+
+#[test]
+fn a_stadium_is_sold_out_and_the_page_gets_its_tables_and_chart() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let page = dir.path().join("page.md");
+    fs::write(&page, "<!-- holdfast bench sale: begin -->\n<!-- holdfast bench sale: end -->\n").expect("written");
+    let report = sale(&format!("--seats 8 --standing 4 --seconds 1 --load 1 --write {}", page.display()));
+    let sell_out = &report["sell_out"];
+    assert!(buyers_of(sell_out) > 6 && sell_out["sold_out_ms"].is_u64(), "{sell_out}");
+    assert_eq!([&sell_out["bought"], &sell_out["tickets_sold"]], [6, 12], "{sell_out}");
+    let stages = report["stages"].as_array().expect("a list");
+    let names: Vec<&Value> = stages.iter().map(|stage| &stage["stage"]).collect();
+    assert_eq!(names, ["page", "lock", "checkout", "payment", "tickets"]);
+    for process in ["leader", "broker", "payments", "notifications", "provider"] {
+        assert!(stages.iter().all(|stage| stage["cpu_us"][process].is_u64()), "{process}: {stages:?}");
+    }
+    let page = fs::read_to_string(page).expect("the page");
+    assert!(page.contains("| all stages ") && page.contains("(performance/sales.svg)\n<!--"), "{page}");
+    assert!(fs::read_to_string(dir.path().join("performance/sales.svg")).expect("a chart").contains("<polyline"));
 }
 
 #[test]

@@ -108,19 +108,19 @@ impl Connection {
             request.headers_mut().insert(HeaderName::from_static("idempotency-key"), key);
         }
         let asked = Instant::now();
-        let answer = exchange(sender, request).await?;
-        if answer.status != StatusCode::CREATED {
-            *measured.errors.entry(format!("{} {}", answer.status.as_u16(), answer.code())).or_default() += 1;
+        let response = exchange(sender, request).await?;
+        if response.status != StatusCode::CREATED {
+            *measured.errors.entry(format!("{} {}", response.status.as_u16(), response.code())).or_default() += 1;
             return Ok(());
         }
         measured.latencies_us.saturating_record(asked.elapsed().as_micros() as u64);
         if self.recycle
-            && let Some(order) = answer.id()
+            && let Some(order) = response.id()
             && let Ok(uri) = Uri::try_from(format!("/api/orders/{order}"))
         {
-            let answer = exchange(sender, self.target.request(Method::DELETE, uri, session, Bytes::new())).await?;
-            if answer.status != StatusCode::NO_CONTENT {
-                let why = format!("cancel: {} {}", answer.status.as_u16(), answer.code());
+            let response = exchange(sender, self.target.request(Method::DELETE, uri, session, Bytes::new())).await?;
+            if response.status != StatusCode::NO_CONTENT {
+                let why = format!("cancel: {} {}", response.status.as_u16(), response.code());
                 *measured.errors.entry(why).or_default() += 1;
             }
         }

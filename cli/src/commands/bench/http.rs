@@ -1,12 +1,11 @@
 //! HTTP connections to a node, with requests made from ready parts: clients share the machine with what they measure.
 
 use std::io;
-use std::time::Duration;
 
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
 use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::header::{CONTENT_TYPE, COOKIE, HOST, HeaderValue, RETRY_AFTER};
+use hyper::header::{CONTENT_TYPE, COOKIE, HOST, HeaderMap, HeaderValue};
 use hyper::{Method, Request, StatusCode, Uri};
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
@@ -20,13 +19,13 @@ pub type Sender = SendRequest<Full<Bytes>>;
 pub struct Target {
     /// `host:port`.
     authority: String,
-    host: HeaderValue,
+    pub host: HeaderValue,
 }
 
 /// A response, read to its end.
-pub struct Answer {
+pub struct Response {
     pub status: StatusCode,
-    pub retry_after: Option<Duration>,
+    pub headers: HeaderMap,
     pub body: Bytes,
 }
 
@@ -66,7 +65,7 @@ impl Target {
     }
 }
 
-impl Answer {
+impl Response {
     /// Returns the code of the first error.
     pub fn code(&self) -> String {
         let body: serde_json::Value = serde_json::from_slice(&self.body).unwrap_or_default();
@@ -84,10 +83,9 @@ impl Answer {
 }
 
 /// Sends a request and reads its response.
-pub async fn exchange(sender: &mut Sender, request: Request<Full<Bytes>>) -> Result<Answer, hyper::Error> {
+pub async fn exchange(sender: &mut Sender, request: Request<Full<Bytes>>) -> Result<Response, hyper::Error> {
     sender.ready().await?;
     let (head, body) = sender.send_request(request).await?.into_parts();
-    let retry_after = head.headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
     let body = body.collect().await?.to_bytes();
-    Ok(Answer { status: head.status, retry_after: retry_after.map(Duration::from_secs), body })
+    Ok(Response { status: head.status, headers: head.headers, body })
 }

@@ -21,6 +21,7 @@ mod prepare;
 mod relay;
 mod sale;
 mod shows;
+mod usage;
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};

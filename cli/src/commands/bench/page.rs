@@ -30,6 +30,15 @@ impl Page {
         written.map_err(|error| Failure::failed(format!("--write {}: {error}", self.path.display())))
     }
 
+    /// Writes a chart into the directory `performance` next to the page. Returns the Markdown that shows it.
+    pub fn put_chart(&self, name: &str, title: &str, svg: &str) -> Result<String, Failure> {
+        let relative = format!("performance/{name}.svg");
+        let file = self.path.with_file_name(&relative);
+        let written = file.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&file, svg));
+        written.map_err(|error| Failure::failed(format!("--write {}: {error}", file.display())))?;
+        Ok(format!("\n![{title}]({relative})\n"))
+    }
+
     /// Returns the text up to the first marker, and from the second one on.
     fn around(&self) -> Result<[String; 2], Failure> {
         let refused = |why: String| Failure::usage(format!("--write {}: {why}", self.path.display()));

@@ -11,6 +11,7 @@ use holdfast_ledger::limits::LOCKS_PER_USER_MAX;
 use serde_json::{Value, json};
 
 use super::prepare::{PATIENCE, create_tickets, in_own_folder, sign_up_users};
+use super::usage;
 use crate::client::{Account, Ask, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -23,8 +24,6 @@ const ROW_SEATS: u32 = 100;
 /// The party size with which the stadium is filled.
 const PARTY: u32 = 10;
 const REQUESTS_IN_FLIGHT: usize = 16;
-/// The unit of the times in `/proc/PID/stat`, which Linux fixes at a hundredth of a second.
-const TICK_US: u64 = 10_000;
 
 /// Measure the CPU time of best available and of the shop's pages, on one node of its own (Linux)
 #[derive(Debug, Args)]
@@ -122,21 +121,13 @@ impl Bench {
 
     /// Sends `count` requests that must succeed, and returns the node's CPU time for each, in microseconds.
     async fn cpu_us<'a>(&'a self, count: usize, request: impl Fn(usize) -> Ask<'a>) -> Result<u64, Failure> {
-        let before = self.ticks()?;
+        let before = usage::cpu_us(self.pid)?;
         let sent = stream::iter(0..count).map(|at| self.client.send(request(at))).buffer_unordered(REQUESTS_IN_FLIGHT);
         let check = async |reply: crate::client::Reply| match reply.status {
             200 | 201 => Ok(()),
             _ => Err(Failure::failed(reply.complaint())),
         };
         sent.map_err(Failure::from).try_for_each(check).await?;
-        Ok((self.ticks()? - before) * TICK_US / count as u64)
-    }
-
-    /// Returns the node's user and system time so far: fields 14 and 15 of `/proc/PID/stat` (proc_pid_stat(5)).
-    fn ticks(&self) -> Result<u64, Failure> {
-        let path = format!("/proc/{}/stat", self.pid);
-        let stat = std::fs::read_to_string(&path).map_err(|error| Failure::cannot_start(format!("{path}: {error}")))?;
-        let after_name = stat.rsplit(')').next().unwrap_or_default();
-        Ok(after_name.split_whitespace().skip(11).take(2).filter_map(|ticks| ticks.parse::<u64>().ok()).sum())
+        Ok((usage::cpu_us(self.pid)? - before) / count as u64)
     }
 }

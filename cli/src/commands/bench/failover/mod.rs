@@ -24,14 +24,15 @@
 
 mod act;
 mod report;
-pub mod stream;
+mod stream;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
 use serde::Serialize;
 
+use super::page::Page;
 use super::prepare::{PATIENCE, in_own_folder};
 use crate::client::Client;
 use crate::failure::Failure;
@@ -81,6 +82,9 @@ pub struct FailoverArgs {
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
+    /// Put the table between the markers of this page
+    #[arg(long, value_name = "FILE")]
+    pub write: Option<PathBuf>,
 }
 
 /// The result of one round.
@@ -100,6 +104,7 @@ pub struct Round {
 }
 
 pub async fn run(args: FailoverArgs) -> Result<(), Failure> {
+    let page = args.write.as_deref().map(|path| Page::open(path, "holdfast bench failover")).transpose()?;
     let (reports, ended) = in_own_folder(async |dir: &Path| measure(&args, dir).await).await?;
     match args.json {
         true => say!("{}", report::json(&reports)),
@@ -111,7 +116,7 @@ pub async fn run(args: FailoverArgs) -> Result<(), Failure> {
             let failed: usize = reports.iter().map(|report| report.failed.len()).sum();
             Err(Failure::failed(format!("rounds that failed: {failed}; the first: {first}")))
         }
-        None => Ok(()),
+        None => page.map_or(Ok(()), |page| page.put(&report::markdown(&reports))),
     }
 }
 

@@ -93,7 +93,15 @@ pub fn json(reports: &[Report]) -> Value {
     json!({ "failover": reports.iter().map(one).collect::<Vec<_>>() })
 }
 
-pub fn print(reports: &[Report]) {
+/// Returns the table for a page.
+pub fn markdown(reports: &[Report]) -> String {
+    let over_limit: usize = reports.iter().map(Report::over_limit).sum();
+    let (mut table, version) = (table(reports), env!("CARGO_PKG_VERSION"));
+    table.load_style(presets::ASCII_MARKDOWN);
+    format!("Measured with version {version}. Rounds over the limit: {over_limit}.\n\n{table}\n")
+}
+
+fn table(reports: &[Report]) -> Table {
     let mut table = Table::new();
     table.load_style(presets::UTF8_FULL_CONDENSED);
     table.set_header(["what", "times", "milliseconds", "min", "median", "p90", "p99", "max"]);
@@ -109,7 +117,11 @@ pub fn print(reports: &[Report]) {
             values.set_cell_alignment(CellAlignment::Right);
         }
     }
-    say!("{table}");
+    table
+}
+
+pub fn print(reports: &[Report]) {
+    say!("{}", table(reports));
     for report in reports {
         let (kind, late, limit) = (report.kind, report.over_limit(), report.limit);
         if late > 0 {
@@ -134,7 +146,10 @@ mod tests {
         let round = |over_limit| Round { over_limit, writes: ms(7), reads: ms(8), slowest: ms(9), terms: 1 };
         let rounds = vec![round(false), round(true), round(true)];
         let report = Report { kind: Kind::Stop, limit: ms(1_000), rounds, failed: vec!["no end".into()] };
-        let object = &json(&[report])["failover"][0];
+        let reports = [report];
+        let page = markdown(&reports);
+        assert!(page.contains("over the limit: 2.") && page.contains("| stop | 3     | without a write |"), "{page}");
+        let object = &json(&reports)["failover"][0];
         assert_eq!(
             (&object["times"], &object["over_limit"], &object["limit_ms"]),
             (&json!(3), &json!(2), &json!(1_000))

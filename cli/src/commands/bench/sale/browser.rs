@@ -1,24 +1,29 @@
-//! One browser of an opening. If the response is "not now" (429, or 502 to 504), it waits for `Retry-After` and asks
-//! again, with the same idempotency key.
+//! One buyer's browser: it keeps cookies, submits the forms of the last page, and follows a page's live stream.
+//!
+//! After 429 or 502 to 504 it waits for `Retry-After` and retries, with the same idempotency key.
 
+use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use http_body_util::Full;
-use hyper::header::{HeaderName, HeaderValue};
-use hyper::{Method, Request, Uri};
+use http_body_util::{BodyExt, Full};
+use hyper::header::{ACCEPT, CONTENT_TYPE, COOKIE, HOST, HeaderName, RETRY_AFTER, SET_COOKIE};
+use hyper::{Method, Request};
 use serde::Serialize;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep, timeout_at};
 
-use crate::commands::bench::http::{Answer, Sender, Target, exchange};
+use super::pool::Pool;
+use crate::commands::bench::http::{Response, exchange};
 
-/// The wait after a response without `Retry-After`, and between two looks at a payment.
-pub const ASK_AGAIN: Duration = Duration::from_secs(1);
-/// The wait after a connection was refused or lost. No other wait is shorter.
-const RECONNECT_PAUSE: Duration = Duration::from_millis(200);
+/// The backoff after a rejection without `Retry-After`.
+const BACKOFF: Duration = Duration::from_secs(1);
+/// The backoff after a connection error. No other one is shorter.
+const BACKOFF_MIN: Duration = Duration::from_millis(200);
+/// The hidden fields that every form has: its token, and its idempotency key.
+const HIDDEN: [&str; 2] = ["csrf", "key"];
 
 /// A step of a visit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -26,138 +31,148 @@ const RECONNECT_PAUSE: Duration = Duration::from_millis(200);
 pub enum Step {
     Page,
     Order,
+    Checkout,
     Payment,
     Release,
 }
 
-/// A response with a request to try again later.
+/// A response that asks for a retry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct PutOff {
+pub struct Rejection {
     pub step: Step,
     pub status: u16,
-    /// How long the response took.
-    pub after: Duration,
+    pub latency: Duration,
 }
 
-/// The connections to a node. They stay open, and serve one buyer after the other, as those of a load balancer do.
-pub struct Pool {
-    pub target: Target,
-    /// Places for the connections to all nodes.
-    places: Arc<Semaphore>,
-    /// Open connections that nobody uses, the last used one at the end.
-    idle: Mutex<Vec<Connection>>,
-    idle_max: usize,
-}
-
-/// An open connection, which occupies one of the places.
-pub struct Connection {
-    pub sender: Sender,
-    _place: OwnedSemaphorePermit,
-}
-
-impl Pool {
-    /// Makes a pool that keeps at most `idle_max` unused connections.
-    pub fn new(target: Target, places: Arc<Semaphore>, idle_max: usize) -> Pool {
-        Pool { target, places, idle: Mutex::default(), idle_max }
-    }
-
-    /// Returns an idle connection, or a new one if there is none.
-    pub async fn connect(&self) -> io::Result<Connection> {
-        if let Some(connection) = self.reuse() {
-            return Ok(connection);
-        }
-        let place = self.places.clone().acquire_owned().await.map_err(io::Error::other)?;
-        Ok(Connection { sender: self.target.connect().await?, _place: place })
-    }
-
-    fn reuse(&self) -> Option<Connection> {
-        let mut idle = self.idle();
-        while let Some(connection) = idle.pop() {
-            if !connection.sender.is_closed() {
-                return Some(connection);
-            }
-        }
-        None
-    }
-
-    /// Keeps a connection for the next buyer. Its last response must be read to the end.
-    pub fn keep(&self, connection: Connection) {
-        let mut idle = self.idle();
-        if idle.len() < self.idle_max {
-            idle.push(connection);
-        }
-    }
-
-    fn idle(&self) -> MutexGuard<'_, Vec<Connection>> {
-        self.idle.lock().expect("nothing panics while it holds the connections")
-    }
+/// Counts the live streams of all buyers.
+#[derive(Debug, Default)]
+pub struct Streams {
+    pub opened: AtomicU64,
+    pub rejected: AtomicU64,
 }
 
 pub struct Browser {
-    pub pool: Arc<Pool>,
-    session: HeaderValue,
-    /// Makes the idempotency keys.
-    key: String,
-    pub put_off: Vec<PutOff>,
+    pool: Arc<Pool>,
+    cookies: BTreeMap<String, String>,
+    /// The values of [`HIDDEN`] on the last page that had them.
+    hidden: [String; 2],
+    pub rejections: Vec<Rejection>,
 }
 
 impl Browser {
-    /// Makes a browser with a session. `key` must differ from that of every other browser.
-    pub fn new(pool: Arc<Pool>, session: HeaderValue, key: String) -> Browser {
-        Browser { pool, session, key, put_off: Vec::new() }
+    pub fn new(pool: Arc<Pool>) -> Browser {
+        Browser { pool, cookies: BTreeMap::new(), hidden: Default::default(), rejections: Vec::new() }
     }
 
-    /// Sends a request until the response is not "not now". Returns `None` if there is none by `deadline`.
-    pub async fn ask(&mut self, step: Step, deadline: Instant, request: Request<Full<Bytes>>) -> Option<Answer> {
-        loop {
-            let asked = Instant::now();
-            let tried = timeout_at(deadline, self.try_once(request.clone())).await.ok()?;
-            let wait = match tried {
-                Ok(answer) if !matches!(answer.status.as_u16(), 429 | 502..=504) => return Some(answer),
-                Ok(answer) => {
-                    self.put_off.push(PutOff { step, status: answer.status.as_u16(), after: asked.elapsed() });
-                    answer.retry_after.unwrap_or(ASK_AGAIN).max(RECONNECT_PAUSE)
-                }
-                Err(_) => RECONNECT_PAUSE,
+    /// Opens a page. Returns `None` if all attempts until `deadline` were rejected.
+    pub async fn get(&mut self, step: Step, deadline: Instant, path: &str) -> Option<Response> {
+        self.send(step, deadline, |browser| browser.request(Method::GET, path, String::new())).await
+    }
+
+    /// Submits a form of the last page. `fields` is URL-encoded.
+    pub async fn submit(&mut self, step: Step, deadline: Instant, path: &str, fields: &str) -> Option<Response> {
+        // A rejection may come with a new session, which has another token.
+        let request = |browser: &Browser| {
+            let [token, key] = &browser.hidden;
+            browser.request(Method::POST, path, format!("csrf={token}&key={key}&{fields}"))
+        };
+        self.send(step, deadline, request).await
+    }
+
+    /// Returns a future that follows a live stream until it is dropped.
+    pub fn follow(&self, path: &str, streams: Arc<Streams>) -> impl Future<Output = ()> + use<> {
+        let (pool, mut request) = (self.pool.clone(), self.request(Method::GET, path, String::new()));
+        request.headers_mut().remove(ACCEPT);
+        async move {
+            let opened = async {
+                let mut connection = pool.connect().await.ok()?;
+                connection.sender.ready().await.ok()?;
+                let response = connection.sender.send_request(request).await.ok()?;
+                response.status().is_success().then(|| (connection, response.into_body()))
             };
-            if Instant::now() + wait > deadline {
-                return None;
-            }
-            sleep(wait).await;
+            let Some((_connection, mut events)) = opened.await else {
+                streams.rejected.fetch_add(1, Ordering::Relaxed);
+                return;
+            };
+            streams.opened.fetch_add(1, Ordering::Relaxed);
+            while let Some(Ok(_)) = events.frame().await {}
         }
     }
 
-    async fn try_once(&self, request: Request<Full<Bytes>>) -> io::Result<Answer> {
+    async fn send(
+        &mut self,
+        step: Step,
+        deadline: Instant,
+        request: impl Fn(&Browser) -> Request<Full<Bytes>>,
+    ) -> Option<Response> {
+        loop {
+            let (sent, request) = (Instant::now(), request(self));
+            let backoff = match timeout_at(deadline, self.attempt(request)).await.ok()? {
+                Ok(response) if !matches!(response.status.as_u16(), 429 | 502..=504) => return Some(response),
+                Ok(response) => {
+                    self.rejections.push(Rejection { step, status: response.status.as_u16(), latency: sent.elapsed() });
+                    header(&response, RETRY_AFTER).parse().map_or(BACKOFF, Duration::from_secs).max(BACKOFF_MIN)
+                }
+                Err(_) => BACKOFF_MIN,
+            };
+            if Instant::now() + backoff > deadline {
+                return None;
+            }
+            sleep(backoff).await;
+        }
+    }
+
+    async fn attempt(&mut self, request: Request<Full<Bytes>>) -> io::Result<Response> {
         let mut connection = self.pool.connect().await?;
-        let answer = exchange(&mut connection.sender, request).await.map_err(io::Error::other)?;
+        let response = exchange(&mut connection.sender, request).await.map_err(io::Error::other)?;
         self.pool.keep(connection);
-        Ok(answer)
+        let cookies = response.headers.get_all(SET_COOKIE).into_iter();
+        let cookies = cookies.filter_map(|cookie| cookie.to_str().ok()?.split(';').next()?.split_once('='));
+        self.cookies.extend(cookies.map(|(name, value)| (name.to_string(), value.to_string())));
+        let page = html(&response);
+        for (name, value) in HIDDEN.into_iter().zip(&mut self.hidden) {
+            if let Some(found) = quoted_after(page, &format!("name=\"{name}\" value=")) {
+                *value = found.to_string();
+            }
+        }
+        Ok(response)
     }
 
-    pub fn get(&self, path: &str) -> Request<Full<Bytes>> {
-        self.request(Method::GET, path, Bytes::new())
+    fn request(&self, method: Method, path: &str, body: String) -> Request<Full<Bytes>> {
+        let mut request = Request::builder().uri(path).header(HOST, &self.pool.target.host).header(ACCEPT, "text/html");
+        if !self.cookies.is_empty() {
+            let cookies: Vec<String> = self.cookies.iter().map(|(name, value)| format!("{name}={value}")).collect();
+            request = request.header(COOKIE, cookies.join("; "));
+        }
+        if method == Method::POST {
+            request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        }
+        request.method(method).body(Full::from(body)).expect("paths and cookies come from our own nodes")
     }
+}
 
-    /// Returns a write that can be sent again, because its idempotency key does not change.
-    pub fn write(&self, step: Step, method: Method, path: &str, body: String) -> Request<Full<Bytes>> {
-        let key = HeaderValue::try_from(format!("\"{}-{step:?}\"", self.key)).expect("digits and letters");
-        let mut request = self.request(method, path, body.into());
-        request.headers_mut().insert(HeaderName::from_static("idempotency-key"), key);
-        request
-    }
+/// Returns a header of a response; empty if it has none.
+pub fn header(response: &Response, name: HeaderName) -> &str {
+    response.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
 
-    fn request(&self, method: Method, path: &str, body: Bytes) -> Request<Full<Bytes>> {
-        let uri = Uri::try_from(path).expect("ids are digits and letters");
-        self.pool.target.request(method, uri, &self.session, body)
-    }
+pub fn html(response: &Response) -> &str {
+    std::str::from_utf8(&response.body).unwrap_or_default()
+}
+
+/// Returns the quoted value that follows the first occurrence of `prefix`.
+pub fn quoted_after<'a>(html: &'a str, prefix: &str) -> Option<&'a str> {
+    html.split_once(prefix)?.1.split('"').nth(1)
 }
 
 #[cfg(test)]
 mod tests {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpListener;
+    use tokio::sync::Semaphore;
 
     use super::*;
+    use crate::commands::bench::http::Target;
 
     #[tokio::test]
     async fn one_connection_serves_one_buyer_after_the_other() {
@@ -169,16 +184,16 @@ mod tests {
             let mut request = [0; 4_096];
             for head in ["200 OK", "503 Service Unavailable\r\nretry-after: 0", "200 OK"] {
                 assert!(stream.read(&mut request).await.unwrap() > 0, "the connection stays open");
-                let answer = format!("HTTP/1.1 {head}\r\ncontent-length: 0\r\n\r\n");
-                stream.write_all(answer.as_bytes()).await.unwrap();
+                let response = format!("HTTP/1.1 {head}\r\ncontent-length: 0\r\n\r\n");
+                stream.write_all(response.as_bytes()).await.unwrap();
             }
         });
         let pool = Arc::new(Pool::new(target, Arc::new(Semaphore::new(8)), 1));
-        for put_off in [0, 1] {
-            let mut browser = Browser::new(pool.clone(), HeaderValue::from_static("session=1"), "key".into());
+        for rejections in [0, 1] {
+            let mut browser = Browser::new(pool.clone());
             let deadline = Instant::now() + Duration::from_secs(60);
-            let answer = browser.ask(Step::Page, deadline, browser.get("/tickets/1")).await.expect("an answer in time");
-            assert_eq!((answer.status.as_u16(), browser.put_off.len()), (200, put_off));
+            let response = browser.get(Step::Page, deadline, "/shows/1").await.expect("a response in time");
+            assert_eq!((response.status.as_u16(), browser.rejections.len()), (200, rejections));
         }
         serving.await.unwrap();
     }

@@ -1,0 +1,198 @@
+//! The processes of an on-sale, with default settings: nodes, the broker, both services and a payment provider.
+//!
+//! The provider is the sandbox, behind Stripe's API. Where no `nats-server` is installed, the nodes run alone. They then
+//! take payments themselves, and no emails are sent.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde::Serialize;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, sleep};
+
+use super::args::SaleArgs;
+use super::browser::Browser;
+use super::mailbox::Mailbox;
+use super::pool::Pool;
+use crate::client::Client;
+use crate::commands::bench::http::Target;
+use crate::commands::bench::prepare::PATIENCE;
+use crate::commands::bench::usage;
+use crate::failure::Failure;
+use crate::node::open_files::OpenFiles;
+use crate::testbed::cluster::{Cluster, Plan};
+use crate::testbed::deployment::{Deployment, DeploymentPlan};
+use crate::testbed::guard::Guarded;
+use crate::testbed::tools;
+
+/// Connections of all buyers. Each needs at most two, and none during a backoff.
+const CONNECTIONS_MAX: u64 = 40_000;
+const CONNECTIONS_MIN: u64 = 200;
+/// One in so many connections is kept for buyers who retry.
+const RESERVED_PART: usize = 8;
+/// One in so many connections stays open while nobody uses it.
+const IDLE_PART: usize = 4;
+/// Open files of the benchmark other than its buyers' connections.
+const OTHER_FILES: u64 = 500;
+/// The processes are idle if they use no more CPU time than this in one sample.
+const IDLE_SAMPLE: Duration = Duration::from_millis(250);
+const IDLE_US_MAX: u64 = 30_000;
+const IDLE_TIMEOUT_MAX: Duration = Duration::from_secs(30);
+
+/// The role of a process.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Role {
+    /// The node that led at the start.
+    Leader,
+    Followers,
+    Broker,
+    Payments,
+    Notifications,
+    Provider,
+    /// The buyers. It is no part of any total.
+    Benchmark,
+}
+
+/// CPU time by role, in microseconds.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct CpuUs(pub BTreeMap<Role, u64>);
+
+impl CpuUs {
+    /// Returns the time since `before`, divided among `buyers`.
+    pub fn since(&self, before: &CpuUs, buyers: u64) -> CpuUs {
+        let each = |role: &Role, us: u64| us.saturating_sub(before.0.get(role).copied().unwrap_or(0)) / buyers.max(1);
+        CpuUs(self.0.iter().map(|(role, us)| (*role, each(role, *us))).collect())
+    }
+
+    pub fn total(&self) -> u64 {
+        self.0.iter().filter(|(role, _)| **role != Role::Benchmark).map(|(_, us)| us).sum()
+    }
+}
+
+enum Processes {
+    All { deployment: Box<Deployment>, provider: Guarded },
+    NodesOnly(Box<Cluster>),
+}
+
+pub struct Site {
+    processes: Processes,
+    pids: Vec<(Role, u32)>,
+    pub client: Client,
+    /// `None` without a broker.
+    pub mailbox: Option<Mailbox>,
+    pools: Vec<Arc<Pool>>,
+    connections: Arc<Semaphore>,
+    connections_reserved: usize,
+    idle_timeout: Duration,
+}
+
+impl Site {
+    pub async fn start(args: &SaleArgs, dir: &Path) -> Result<Site, Failure> {
+        let files = OpenFiles::claim().limit.saturating_sub(OTHER_FILES);
+        let connections_max = files.clamp(CONNECTIONS_MIN, CONNECTIONS_MAX) as usize;
+        let outbox = dir.join("outbox");
+        let processes = Processes::start(args, dir, &outbox).await?;
+        let urls = processes.cluster().urls();
+        let connections = Arc::new(Semaphore::new(connections_max));
+        let pool = |target| Arc::new(Pool::new(target, connections.clone(), connections_max / IDLE_PART / urls.len()));
+        Ok(Site {
+            pools: urls.iter().map(|url| Target::parse(url).map(pool)).collect::<Result<_, _>>()?,
+            pids: processes.pids().await?,
+            client: Client::new(&urls, PATIENCE)?,
+            mailbox: matches!(processes, Processes::All { .. }).then(|| Mailbox::watch(outbox)),
+            processes,
+            connections,
+            connections_reserved: connections_max / RESERVED_PART,
+            idle_timeout: args.duration().min(IDLE_TIMEOUT_MAX),
+        })
+    }
+
+    /// Returns a new browser. Buyers are spread over the nodes by their number, and stay with theirs.
+    pub fn browser(&self, number: usize) -> Browser {
+        Browser::new(self.pools[number % self.pools.len()].clone())
+    }
+
+    /// Returns whether the benchmark has a connection for another buyer.
+    pub fn has_connections(&self) -> bool {
+        self.connections.available_permits() > self.connections_reserved
+    }
+
+    /// Returns the CPU time so far; none on a system that does not report it.
+    pub fn cpu_us(&self) -> CpuUs {
+        let mut cpu = CpuUs::default();
+        for (role, us) in self.pids.iter().filter_map(|(role, pid)| Some((role, usage::cpu_us(*pid).ok()?))) {
+            *cpu.0.entry(*role).or_default() += us;
+        }
+        cpu
+    }
+
+    /// Returns the highest memory use of a node since its start.
+    pub fn node_memory_bytes(&self) -> Option<u64> {
+        self.processes.cluster().members.iter().filter_map(|node| usage::peak_memory_bytes(node.pid()?)).max()
+    }
+
+    /// Waits until the processes have done their deferred work, such as publishing events, or for a limited time.
+    pub async fn wait_until_idle(&self) {
+        let deadline = Instant::now() + self.idle_timeout;
+        while Instant::now() < deadline {
+            let before = self.cpu_us();
+            sleep(IDLE_SAMPLE).await;
+            if self.cpu_us().since(&before, 1).total() <= IDLE_US_MAX {
+                return;
+            }
+        }
+    }
+}
+
+impl Processes {
+    async fn start(args: &SaleArgs, dir: &Path, outbox: &Path) -> Result<Processes, Failure> {
+        let cannot_start = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", dir.display()));
+        let program = std::env::current_exe().map_err(cannot_start)?;
+        let nodes = Plan { program: program.clone(), dir: dir.into(), nodes: args.nodes as usize, flags: Vec::new() };
+        let broker = match args.nats_server.clone().map_or_else(|| tools::find("nats-server", &program), Ok) {
+            Ok(broker) => broker,
+            Err(failure) if args.provider_rate.is_some() => return Err(failure),
+            Err(failure) => {
+                say_aside!("{failure}; the nodes run without a broker, services and emails");
+                return Ok(Processes::NodesOnly(Box::new(Cluster::start(nodes).await?)));
+            }
+        };
+        let key = dir.join("provider.key");
+        std::fs::create_dir_all(dir).and_then(|()| std::fs::write(&key, "sk_test_bench")).map_err(cannot_start)?;
+        let rate = args.provider_rate.unwrap_or(0).to_string();
+        let mut flags = vec!["payments", "sandbox", "--listen", "127.0.0.1:0"];
+        flags.extend(args.provider_rate.map(|_| ["--rate-limit", &rate]).into_iter().flatten());
+        let mut provider = Guarded::start(&program, &program, flags, &[], &dir.join("provider.log"))?;
+        let ready = provider.wait_for_line("ready: ", PATIENCE).await?;
+        let (url, key) = (ready.rsplit(' ').next().unwrap_or_default(), key.display().to_string());
+        let flags = ["--provider", "stripe", "--stripe-url", url, "--stripe-key-file", &key, "--provider-rate", &rate];
+        let payments = (1, flags.map(str::to_string).to_vec());
+        let notifications = (1, vec!["--outbox".into(), outbox.display().to_string()]);
+        let deployment = Deployment::start(DeploymentPlan { nodes, broker, payments, notifications }).await?;
+        Ok(Processes::All { deployment: Box::new(deployment), provider })
+    }
+
+    fn cluster(&self) -> &Cluster {
+        match self {
+            Processes::All { deployment, .. } => &deployment.cluster,
+            Processes::NodesOnly(cluster) => cluster,
+        }
+    }
+
+    async fn pids(&self) -> Result<Vec<(Role, u32)>, Failure> {
+        let leader = self.cluster().wait_for_leader().await?;
+        let role = |index| if index == leader { Role::Leader } else { Role::Followers };
+        let nodes = self.cluster().members.iter().enumerate();
+        let mut pids: Vec<_> = nodes.map(|(index, node)| (role(index), node.pid())).collect();
+        pids.push((Role::Benchmark, Some(std::process::id())));
+        if let Processes::All { deployment, provider } = self {
+            pids.extend([(Role::Broker, deployment.broker.pid()), (Role::Provider, Some(provider.pid()))]);
+            pids.extend(deployment.payments.iter().map(|worker| (Role::Payments, worker.pid())));
+            pids.extend(deployment.notifications.iter().map(|worker| (Role::Notifications, worker.pid())));
+        }
+        Ok(pids.into_iter().filter_map(|(role, pid)| Some((role, pid?))).collect())
+    }
+}

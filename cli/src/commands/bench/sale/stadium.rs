@@ -1,0 +1,44 @@
+//! The show that goes on sale.
+
+use serde_json::{Value, json};
+
+use super::site::Site;
+use crate::failure::Failure;
+use crate::testbed::sale::Seller;
+use crate::testbed::shows::{id_of, post};
+
+const ROW_SEATS: u32 = 50;
+const SECTION_ROWS: u32 = 20;
+
+/// Creates and publishes a show with a seated and a standing category, and returns its id. It has a new organiser,
+/// because a session ends after a quarter of an hour.
+pub async fn publish(site: &Site, seats: u32, standing: u32) -> Result<String, Failure> {
+    let name = format!("{:08x}", rand::random::<u32>());
+    let organiser = Seller::sign_up(&site.client, &format!("{name}@holdfast.example"), "bench-password").await?;
+    let send = async |path: String, body: Option<Value>| post(&site.client, &organiser.account, &path, body).await;
+    let show = json!({
+        "name": format!("Tour {name}"), "venue": "Stadium", "timeZone": "UTC", "startsAt": "2099-06-01T19:00:00Z",
+        "currency": "USD",
+    });
+    let id = id_of(&send("/api/shows".into(), Some(show)).await?);
+    let categories = format!("/api/shows/{id}/categories");
+    if seats > 0 {
+        let category = id_of(&send(categories.clone(), Some(json!({ "name": "Seats", "price": "80.00" }))).await?);
+        let rows: Vec<Value> = (0..seats.div_ceil(ROW_SEATS)).map(|number| row(&category, number, seats)).collect();
+        for section in rows.chunks(SECTION_ROWS as usize) {
+            send(format!("/api/shows/{id}/seats"), Some(json!({ "segments": section }))).await?;
+        }
+    }
+    if standing > 0 {
+        send(categories, Some(json!({ "name": "Standing", "price": "50.00", "capacity": standing }))).await?;
+    }
+    send(format!("/api/shows/{id}/publish"), None).await?;
+    Ok(id)
+}
+
+/// Returns row `number` of a stadium with `seats` in all.
+fn row(category: &str, number: u32, seats: u32) -> Value {
+    let labels: Vec<String> = (1..=ROW_SEATS.min(seats - number * ROW_SEATS)).map(|seat| seat.to_string()).collect();
+    let (section, row) = ((number / SECTION_ROWS + 1).to_string(), (number % SECTION_ROWS + 1).to_string());
+    json!({ "categoryId": category, "section": section, "row": row, "seats": labels })
+}
