@@ -19,7 +19,7 @@ use crate::machine::{WorkDir, disk, processors, whole_path};
 use crate::report::page::Page;
 use crate::report::{Results, Round, Series, median, table};
 use crate::systems::{DIRECT_CLIENTS, Lane, Systems};
-use crate::work::Work;
+use crate::work::{Work, hall_pairs};
 
 /// Pieces for each second of a system's first turn, which is not counted. It shows how many tickets the next one needs.
 const WARM_UP_RATE: f64 = 1_000.0;
@@ -43,9 +43,6 @@ pub struct CompareArgs {
     /// The program `holdfast`
     #[arg(long, value_name = "FILE")]
     holdfast: PathBuf,
-    /// Another build of it, which is measured as well
-    #[arg(long, value_name = "FILE")]
-    before: Option<PathBuf>,
     /// Turns of each system with one lock a request; other work has half as many
     #[arg(long, default_value_t = 5, value_name = "N", value_parser = value_parser!(u32).range(1..=100))]
     rounds: u32,
@@ -55,7 +52,7 @@ pub struct CompareArgs {
     /// Length of the run: where it would take longer, some work has fewer rounds, but at least one
     #[arg(long, default_value_t = 13, value_name = "MIN", value_parser = value_parser!(u32).range(1..=600))]
     minutes: u32,
-    /// Measure only this work, such as lock
+    /// Measure only this work, such as standing,adjacent
     #[arg(long, value_name = "WORK", value_delimiter = ',', conflicts_with = "write")]
     only: Vec<Work>,
     /// Directory for the data, on a disk; it is removed afterwards
@@ -71,7 +68,10 @@ pub struct CompareArgs {
 
 pub async fn run(mut args: CompareArgs) -> Outcome<()> {
     args.holdfast = whole_path("--holdfast", &args.holdfast)?;
-    args.before = args.before.map(|before| whole_path("--before", &before)).transpose()?;
+    // Its rate is derived from that of the locks.
+    if args.only.contains(&Work::HalfRate) {
+        args.only.push(Work::Lock);
+    }
     // A page without markers is noticed before the run, not after it.
     let page = args.write.as_deref().map(|path| Page::open(path, "make bench")).transpose()?;
     let directory = WorkDir::make(&args.dir)?;
@@ -85,7 +85,7 @@ pub async fn run(mut args: CompareArgs) -> Outcome<()> {
 
 async fn compare(args: &CompareArgs, dir: &Path) -> Outcome<Results> {
     let started = Instant::now();
-    let systems = Systems::start(&args.holdfast, args.before.as_ref(), dir).await?;
+    let systems = Systems::start(&args.holdfast, dir).await?;
     let mut comparison = Comparison {
         args,
         dir,
@@ -133,7 +133,7 @@ impl Comparison<'_> {
             _ => (self.args.rounds.div_ceil(2), self.args.turn_ms / 2),
         };
         let duration = Duration::from_millis(duration_ms.into());
-        if work.takes_tickets() && work != Work::HalfRate {
+        if work.takes_tickets() && !matches!(work, Work::HalfRate | Work::Adjacent) {
             for lane in &lanes {
                 self.turn(*lane, work, duration).await?;
             }
@@ -160,12 +160,13 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    /// Returns the systems that do this work, and only the better one of PostgreSQL's direct ones once it is known.
+    /// Returns the systems that do this work, and of PostgreSQL's direct ones only the better at locks, unless the work
+    /// has other contention.
     fn lanes(&self, work: Work) -> Vec<Lane> {
         let rate = |clients: usize| self.median_rate(Work::Lock, Lane::Direct(clients));
         let best = DIRECT_CLIENTS.into_iter().max_by(|one, other| rate(*one).total_cmp(&rate(*other)));
         let counts = |lane: &Lane| match lane {
-            Lane::Direct(clients) => work == Work::Lock || Some(*clients) == best,
+            Lane::Direct(clients) => work == Work::Lock || work.is_best_available() || Some(*clients) == best,
             _ => true,
         };
         self.systems.lanes().into_iter().filter(|lane| lane.does(work) && counts(lane)).collect()
@@ -182,6 +183,7 @@ impl Comparison<'_> {
         let rate = (work == Work::HalfRate).then(|| self.median_rate(Work::Lock, lane) / 2.0);
         let pieces = match (rate, self.rates.get(&(work, lane))) {
             _ if !work.takes_tickets() => usize::MAX,
+            _ if work == Work::Adjacent => hall_pairs(seconds),
             (Some(rate), _) => (rate * seconds).ceil() as usize,
             (None, Some(rate)) => (rate * seconds * SPARE).ceil() as usize,
             (None, None) => (WARM_UP_RATE * seconds).ceil() as usize,

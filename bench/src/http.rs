@@ -22,6 +22,8 @@ const RESTART_TIMEOUT: Duration = Duration::from_secs(300);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The interval between two polls of a process that starts.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// How long a request that prepares a turn is retried while the cluster responds with 503, as without a leader.
+const PREPARE_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct Http {
     sender: SendRequest<Full<Bytes>>,
@@ -85,6 +87,25 @@ impl Http {
         self.sender.ready().await?;
         let (head, body) = self.sender.send_request(request).await?.into_parts();
         Ok(Reply { status: head.status, headers: head.headers, body: body.collect().await?.to_bytes() })
+    }
+}
+
+/// Sends a request that prepares a turn. `body` gets the number of tries before.
+pub async fn prepare(
+    http: &mut Http,
+    path: &str,
+    session: Option<&HeaderValue>,
+    body: impl Fn(u32) -> String,
+) -> Outcome<Reply> {
+    let started = Instant::now();
+    let mut tries = 0;
+    loop {
+        let reply = http.post(path, session, body(tries)).await?;
+        if reply.status != StatusCode::SERVICE_UNAVAILABLE || started.elapsed() > PREPARE_TIMEOUT {
+            return Ok(reply);
+        }
+        tries += 1;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -9,6 +9,7 @@
 
 mod aims;
 mod compare;
+mod failover;
 mod http;
 mod load;
 mod machine;
@@ -22,6 +23,7 @@ use clap::Parser;
 
 use aims::AimsArgs;
 use compare::CompareArgs;
+use failover::FailoverArgs;
 use systems::service::ServiceArgs;
 
 /// The result of a step. The error is a line for people.
@@ -32,6 +34,7 @@ pub type Outcome<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 #[command(name = "holdfast-bench", version, max_term_width = 110)]
 enum CommandLine {
     Compare(CompareArgs),
+    Failover(FailoverArgs),
     Aims(AimsArgs),
     #[command(hide = true)]
     Service(ServiceArgs),
@@ -41,6 +44,7 @@ enum CommandLine {
 async fn main() -> ExitCode {
     let result = match CommandLine::parse() {
         CommandLine::Compare(args) => compare::run(args).await,
+        CommandLine::Failover(args) => failover::run(args).await,
         CommandLine::Aims(args) => aims::run(args).await,
         CommandLine::Service(args) => systems::service::run(args).await,
     };

@@ -14,6 +14,14 @@ pub const LOCKS_PER_BUYER: usize = 2;
 /// Tickets on sale for work that takes none.
 const TICKETS_SHOWN: usize = 1_000;
 
+/// Seats in a row of a hall.
+pub const ROW_SEATS: usize = 50;
+/// Seats of the hall for each second of a turn, and at most. All systems fill the same hall.
+const HALL_SEATS_PER_SECOND: f64 = 20_000.0;
+const HALL_SEATS_MAX: usize = 200_000;
+/// The part of the hall after which a turn ends.
+const HALL_FILLED: f64 = 0.9;
+
 /// One kind of work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, ValueEnum)]
 #[serde(rename_all = "snake_case")]
@@ -30,13 +38,26 @@ pub enum Work {
     Page,
     /// Reads a ticket, locks it and pays for it.
     Purchase,
+    /// Locks one standing ticket of a show.
+    Standing,
+    /// Locks the best two adjacent seats in a hall that is filling up.
+    Adjacent,
     /// Sends a request that needs no data.
     Nothing,
 }
 
 impl Work {
-    pub const ALL: [Work; 7] =
-        [Work::Lock, Work::HalfRate, Work::Hot, Work::Ticket, Work::Page, Work::Purchase, Work::Nothing];
+    pub const ALL: [Work; 9] = [
+        Work::Lock,
+        Work::HalfRate,
+        Work::Hot,
+        Work::Ticket,
+        Work::Page,
+        Work::Purchase,
+        Work::Standing,
+        Work::Adjacent,
+        Work::Nothing,
+    ];
 
     /// Returns the heading of its table.
     pub fn title(self) -> &'static str {
@@ -47,13 +68,20 @@ impl Work {
             Work::Ticket => "A ticket",
             Work::Page => "A page of 20 tickets",
             Work::Purchase => "A whole purchase",
+            Work::Standing => "A standing ticket",
+            Work::Adjacent => "Two adjacent seats in a filling hall",
             Work::Nothing => "A request that does nothing",
         }
     }
 
     /// Returns whether each piece of the work takes a new ticket.
     pub fn takes_tickets(self) -> bool {
-        matches!(self, Work::Lock | Work::HalfRate | Work::Purchase)
+        matches!(self, Work::Lock | Work::HalfRate | Work::Purchase) || self.is_best_available()
+    }
+
+    /// Returns whether the system chooses the tickets.
+    pub fn is_best_available(self) -> bool {
+        matches!(self, Work::Standing | Work::Adjacent)
     }
 
     /// Returns whether the work locks tickets.
@@ -64,12 +92,14 @@ impl Work {
     /// Returns the part of a run after which no further round of this work begins.
     pub fn ends_at(self) -> f64 {
         match self {
-            Work::Lock => 0.45,
-            Work::HalfRate => 0.6,
-            Work::Hot => 0.68,
-            Work::Ticket => 0.76,
-            Work::Page => 0.82,
-            Work::Purchase => 0.95,
+            Work::Lock => 0.3,
+            Work::HalfRate => 0.42,
+            Work::Hot => 0.5,
+            Work::Ticket => 0.55,
+            Work::Page => 0.6,
+            Work::Purchase => 0.72,
+            Work::Standing => 0.85,
+            Work::Adjacent => 0.97,
             Work::Nothing => 1.0,
         }
     }
@@ -77,7 +107,10 @@ impl Work {
     /// Returns how many new tickets a turn needs.
     pub fn tickets(self, pieces: usize) -> usize {
         match self {
-            Work::Lock | Work::HalfRate | Work::Purchase => pieces,
+            Work::Lock | Work::HalfRate | Work::Purchase | Work::Standing => pieces,
+            Work::Adjacent => {
+                ((2 * pieces) as f64 / HALL_FILLED / ROW_SEATS as f64).round().max(1.0) as usize * ROW_SEATS
+            }
             Work::Hot => 1,
             Work::Ticket | Work::Page | Work::Nothing => TICKETS_SHOWN,
         }
@@ -86,11 +119,19 @@ impl Work {
     /// Returns how many buyers a turn needs. Reading needs no account.
     pub fn buyers(self, pieces: usize, clients: usize) -> usize {
         match self {
-            Work::Lock | Work::HalfRate | Work::Purchase => pieces.div_ceil(LOCKS_PER_BUYER),
+            Work::Lock | Work::HalfRate | Work::Purchase | Work::Standing | Work::Adjacent => {
+                pieces.div_ceil(LOCKS_PER_BUYER)
+            }
             Work::Hot => clients,
             Work::Ticket | Work::Page | Work::Nothing => 0,
         }
     }
+}
+
+/// Returns the number of pairs that fill the hall of a turn of this length.
+pub fn hall_pairs(seconds: f64) -> usize {
+    let seats = ((HALL_SEATS_PER_SECOND * seconds) as usize).min(HALL_SEATS_MAX);
+    (seats as f64 * HALL_FILLED / 2.0) as usize
 }
 
 /// Returns the buyer of a piece, of so many.
@@ -101,6 +142,13 @@ pub fn buyer(piece: usize, buyers: usize) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_turn_fills_nine_tenths_of_its_hall() {
+        for (seconds, pairs, seats) in [(0.05, 450, 1_000), (1.5, 13_500, 30_000), (30.0, 90_000, 200_000)] {
+            assert_eq!((hall_pairs(seconds), Work::Adjacent.tickets(pairs)), (pairs, seats));
+        }
+    }
 
     #[test]
     fn a_buyer_holds_two_locks_at_most() {

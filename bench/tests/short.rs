@@ -19,8 +19,6 @@ fn all_systems_do_the_same_work() {
     let output = Command::new(bench)
         .args(["compare", "--rounds", "1", "--turn-ms", "200", "--holdfast"])
         .arg(&holdfast)
-        .arg("--before")
-        .arg(&holdfast)
         .arg("--json")
         .arg(&json)
         .arg("--write")
@@ -35,16 +33,34 @@ fn all_systems_do_the_same_work() {
         check(one, &one["rounds"][0]);
     }
     let locking = systems(series, "lock");
-    assert_eq!(locking.len(), 10, "{locking:?}");
-    for work in ["lock", "half_rate", "hot", "purchase"] {
+    assert_eq!(locking.len(), 8, "{locking:?}");
+    for work in ["lock", "half_rate", "hot", "purchase", "standing", "adjacent"] {
         let replicated = systems(series, work).iter().filter(|system| system.contains("replicated")).count();
         assert_eq!(replicated, 2, "{work}: without HTTP, and behind the thin service");
     }
-    for work in ["half_rate", "hot", "ticket", "page", "purchase", "nothing"] {
+    for work in ["half_rate", "hot", "ticket", "page", "purchase", "standing", "adjacent", "nothing"] {
         assert!(systems(series, work).contains("Holdfast, 3 nodes"), "{work}");
     }
     let page = fs::read_to_string(&page).expect("the page");
     assert!(locking.iter().all(|system| page.contains(&format!("| {system} | "))), "{page}");
+}
+
+#[test]
+fn both_systems_fail_over_after_both_faults() {
+    let bench = Path::new(env!("CARGO_BIN_EXE_holdfast-bench"));
+    let mut command = Command::new(bench);
+    command.args(["failover", "--times", "1", "--holdfast"]).arg(bench.with_file_name("holdfast"));
+    let output = command.output().expect("it starts");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let table = String::from_utf8_lossy(&output.stdout);
+    for row in [
+        "killed (SIGKILL) | Holdfast",
+        "killed (SIGKILL) | etcd",
+        "halted (SIGSTOP) | Holdfast",
+        "halted (SIGSTOP) | etcd",
+    ] {
+        assert!(table.contains(&format!("| {row} | 1 | ")), "{table}");
+    }
 }
 
 /// Returns the names of the systems that did this work.

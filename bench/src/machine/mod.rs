@@ -1,7 +1,7 @@
 //! The machine below the systems: their processes, what these use, and the disk.
 
-pub mod disk;
 mod directory;
+pub mod disk;
 pub mod process;
 pub mod usage;
 

@@ -67,6 +67,10 @@ impl Process {
         self.pid.as_raw_pid() as u32
     }
 
+    pub fn signal(&self, signal: Signal) -> Outcome<()> {
+        Ok(kill_process(self.pid, signal)?)
+    }
+
     /// Returns the end of the program's log, if it has ended.
     pub fn exit_log(&mut self) -> Option<String> {
         matches!(self.child.try_wait(), Ok(Some(_))).then(|| last_lines(&self.log))

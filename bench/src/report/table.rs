@@ -24,26 +24,24 @@ pub fn all(results: &Results) -> String {
     text
 }
 
-/// Returns the table that compares Holdfast, with three nodes and with one, with each other system.
+/// Returns the table that compares like with like: one node with the single PostgreSQL, three with the replicated systems.
 fn ratios(results: &Results) -> String {
     let mut text = String::from(
-        "| times as many a second as | PostgreSQL | PostgreSQL behind a thin service | replicated PostgreSQL | replicated PostgreSQL behind a thin service | etcd | Holdfast before |\n\
-         |---|---|---|---|---|---|---|\n",
+        "| Holdfast's relative throughput | 1 node to PostgreSQL | 1 node to PostgreSQL behind a thin service | 3 nodes to replicated PostgreSQL | 3 nodes to replicated PostgreSQL behind a thin service | 3 nodes to etcd |\n\
+         |---|---|---|---|---|---|\n",
     );
-    let ours = results.series.iter().filter(|series| series.work != Work::HalfRate);
-    for own in ours {
-        let Lane::Holdfast(nodes) = own.lane else { continue };
-        let work = own.work;
-        let others = [
-            results.direct(work),
-            results.find(work, Lane::Service),
-            results.find(work, Lane::Replicated),
-            results.find(work, Lane::ReplicatedService),
-            results.find(work, Lane::Etcd),
-            results.find(work, Lane::Before(nodes)),
+    for work in Work::ALL.into_iter().filter(|work| *work != Work::HalfRate && results.of(*work).next().is_some()) {
+        let find = |lane: Lane| results.find(work, lane);
+        let (one, three) = (find(Lane::Holdfast(1)), find(Lane::Holdfast(3)));
+        let pairs = [
+            one.zip(results.direct(work)),
+            one.zip(find(Lane::Service)),
+            three.zip(find(Lane::Replicated)),
+            three.zip(find(Lane::ReplicatedService)),
+            three.zip(find(Lane::Etcd)),
         ];
-        let cells = others.map(|other| other.map_or("–".to_string(), |other| format!("{:.2}", own.ratio(other))));
-        text += &format!("| {}: {} | {} |\n", work.title(), own.system, cells.join(" | "));
+        let cells = pairs.map(|pair| pair.map_or("–".to_string(), |(own, other)| format!("{:.2}", own.ratio(other))));
+        text += &format!("| {} | {} |\n", work.title(), cells.join(" | "));
     }
     text
 }
@@ -51,7 +49,7 @@ fn ratios(results: &Results) -> String {
 /// Returns the table of one kind of work.
 fn one(results: &Results, work: Work) -> String {
     let mut text = String::from(
-        "| system | a second | lowest to highest | p50 | p99 | p99.9 | CPU time | written | client's CPU time |\n\
+        "| system | requests/s | lowest to highest | p50 | p99 | p99.9 | CPU per request | written per request | client's CPU per request |\n\
          |---|---|---|---|---|---|---|---|---|\n",
     );
     results.of(work).for_each(|series| text += &row(series));
@@ -123,7 +121,7 @@ mod tests {
     #[test]
     fn the_tables_of_known_figures() {
         let text = all(&sample());
-        assert!(text.contains("| One lock a request: Holdfast, 3 nodes | 0.50 | – | 2.00 | – | 5.00 | – |"), "{text}");
+        assert!(text.contains("| One lock a request | – | – | 2.00 | – | 5.00 |\n"), "{text}");
         let row = "| PostgreSQL without HTTP, 16 clients | 9,000 | 8,000 to 10,000 | 1.50 ms | 12 ms | 130 ms | 190 µs | 2,345 B | 21 µs |";
         assert!(text.contains(row) && text.contains("### One lock a request\n\nRounds: 3.\n"), "{text}");
         assert!(text.contains("p99 is 52 and p99.9 is 565 times as long as one fdatasync"), "{text}");

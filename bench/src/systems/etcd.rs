@@ -12,8 +12,8 @@ use tonic::transport::{Channel, Endpoint};
 
 use super::etcd_wire::{Compare, Etcd, Put, Range, Txn};
 use crate::Outcome;
-use crate::http::wait_for;
-use crate::load::{Response, Client, Measured, Turn, drive};
+use crate::http::{Http, wait_for};
+use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::process::Process;
 use crate::machine::{first_file, free_ports, output_of, path_directories};
 use crate::work::{LOCK_S, PRICE, buyer};
@@ -32,9 +32,17 @@ const VARIABLES: [(&str, &str); 2] = [("ETCD_LOG_LEVEL", "error"), ("ETCD_UNSUPP
 pub struct EtcdCluster {
     /// One connection a node, which its clients share, as etcd's own client does.
     channels: Vec<Channel>,
+    holdfast: PathBuf,
     pub version: String,
     tickets: usize,
-    processes: Vec<Process>,
+    nodes: Vec<Node>,
+}
+
+struct Node {
+    client: SocketAddr,
+    command: Vec<String>,
+    log: PathBuf,
+    process: Process,
 }
 
 impl EtcdCluster {
@@ -46,8 +54,9 @@ impl EtcdCluster {
         let url = |port: u16| format!("http://127.0.0.1:{port}");
         let (clients, peers) = ports.split_at(NODES);
         let members: Vec<String> = peers.iter().enumerate().map(|(at, peer)| format!("n{at}={}", url(*peer))).collect();
-        let mut processes = Vec::with_capacity(NODES);
+        let mut nodes = Vec::with_capacity(NODES);
         for (at, (client, peer)) in clients.iter().zip(peers).enumerate() {
+            let address = SocketAddr::from(([127, 0, 0, 1], *client));
             let (client, peer) = (url(*client), url(*peer));
             let flags = [
                 ("name", format!("n{at}")),
@@ -62,19 +71,43 @@ impl EtcdCluster {
             let mut command = vec![program.display().to_string()];
             command.extend(flags.into_iter().map(|(flag, value)| format!("--{flag}={value}")));
             let log = dir.join(format!("etcd-{at}.log"));
-            processes.push(Process::guarded(holdfast, &command, &VARIABLES, &log)?);
+            let process = Process::guarded(holdfast, &command, &VARIABLES, &log)?;
+            nodes.push(Node { client: address, command, log, process });
         }
         let mut channels = Vec::with_capacity(NODES);
-        for (client, process) in clients.iter().zip(&mut processes) {
-            let address = SocketAddr::from(([127, 0, 0, 1], *client));
-            wait_for(process, (address, "/health"), "etcd", |reply| reply.status == StatusCode::OK).await?;
-            channels.push(Endpoint::from_shared(url(*client))?.connect().await?);
+        for node in &mut nodes {
+            channels.push(node.connect().await?);
         }
-        Ok(EtcdCluster { channels, version, tickets: 0, processes })
+        Ok(EtcdCluster { channels, holdfast: holdfast.into(), version, tickets: 0, nodes })
+    }
+
+    /// Kills a node, starts it again on its directory, and waits until it is healthy.
+    pub async fn restart(&mut self, number: usize) -> Outcome<()> {
+        let node = &mut self.nodes[number];
+        node.process.stop();
+        node.process = Process::guarded(&self.holdfast, &node.command, &VARIABLES, &node.log)?;
+        self.channels[number] = node.connect().await?;
+        Ok(())
+    }
+
+    pub fn process(&self, node: usize) -> &Process {
+        &self.nodes[node].process
+    }
+
+    /// Returns whether a node reports that it leads.
+    pub async fn leads(&self, node: usize) -> Outcome<bool> {
+        let reply = Http::open(self.nodes[node].client).await?.get("/metrics").await?;
+        Ok(String::from_utf8_lossy(&reply.body).lines().any(|line| line == "etcd_server_is_leader 1"))
+    }
+
+    /// Returns one write through a node.
+    pub fn write(&self, node: usize) -> impl Future<Output = Outcome<()>> + Send + use<> {
+        let mut client = self.client(node);
+        async move { client.txn(Txn::new(Vec::new(), [Put::new("probe".into(), "1".into())])).await.map(drop) }
     }
 
     pub fn processes(&self) -> Vec<u32> {
-        self.processes.iter().map(Process::pid).collect()
+        self.nodes.iter().map(|node| node.process.pid()).collect()
     }
 
     /// Returns the number of orders.
@@ -103,6 +136,14 @@ impl EtcdCluster {
 
     fn client(&self, number: usize) -> Etcd {
         Etcd::new(self.channels[number % NODES].clone())
+    }
+}
+
+impl Node {
+    /// Waits until the node is healthy, and connects to it.
+    async fn connect(&mut self) -> Outcome<Channel> {
+        wait_for(&mut self.process, (self.client, "/health"), "etcd", |reply| reply.status == StatusCode::OK).await?;
+        Ok(Endpoint::from_shared(format!("http://{}", self.client))?.connect().await?)
     }
 }
 

@@ -10,9 +10,10 @@ use hyper::StatusCode;
 use hyper::header::{HeaderValue, SET_COOKIE};
 use serde::Deserialize;
 
+use super::show;
 use crate::Outcome;
-use crate::http::{Http, Reply, wait_for, wait_for_restart};
-use crate::load::{Response, Client, Measured, Turn, drive};
+use crate::http::{Http, Reply, prepare, wait_for, wait_for_restart};
+use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::free_ports;
 use crate::machine::process::Process;
 use crate::work::{PAGE_TICKETS, PRICE, Work, buyer};
@@ -27,8 +28,6 @@ const FLAGS: [&str; 5] = ["--stop-with-stdin", "--password-memory-kib", "8", "--
 /// How long a node may take to apply what another one has acknowledged.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// How long a request that prepares a turn is retried while the cluster responds with 503, as without a leader.
-const PREPARE_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct HoldfastCluster {
     nodes: Vec<Node>,
@@ -48,6 +47,7 @@ struct Node {
 
 /// The tickets and the buyers of one turn.
 pub struct Stock {
+    /// Their ids, or that of the show if Holdfast chooses the tickets.
     tickets: Vec<String>,
     sessions: Vec<HeaderValue>,
 }
@@ -109,6 +109,17 @@ impl HoldfastCluster {
         Ok(began.elapsed())
     }
 
+    pub fn process(&self, node: usize) -> &Process {
+        &self.nodes[node].process
+    }
+
+    /// Returns whether a node reports that it leads.
+    pub async fn leads(&self, node: usize) -> Outcome<bool> {
+        let reply = Http::open(self.nodes[node].operator).await?.get("/cluster/status").await?;
+        let status: serde_json::Value = serde_json::from_slice(&reply.body)?;
+        Ok(status["ready"] == true && status["leader"] == status["node_id"])
+    }
+
     pub fn processes(&self) -> Vec<u32> {
         self.nodes.iter().map(|node| node.process.pid()).collect()
     }
@@ -144,7 +155,11 @@ impl HoldfastCluster {
 
     /// Does one turn with new tickets.
     pub async fn turn(&mut self, turn: &Turn) -> Outcome<Measured> {
-        let tickets = self.put_on_sale(turn.work.tickets(turn.pieces)).await?;
+        let count = turn.work.tickets(turn.pieces);
+        let tickets = match turn.work.is_best_available() {
+            true => vec![show::publish(self.address(0), &self.new_seller().await?, turn.work, count).await?],
+            false => self.put_on_sale(count).await?,
+        };
         let stock = self.stock(tickets, turn).await?;
         self.work(stock, turn).await
     }
@@ -171,12 +186,16 @@ impl HoldfastCluster {
         self.nodes[number % self.nodes.len()].http
     }
 
-    /// Puts new tickets on sale, and returns their ids.
-    pub async fn put_on_sale(&mut self, count: usize) -> Outcome<Vec<String>> {
-        // Each time by another seller: a session ends after a quarter of an hour.
+    /// Returns the session of a new seller. One seller would not do: a session ends after a quarter of an hour.
+    async fn new_seller(&mut self) -> Outcome<HeaderValue> {
         let email = format!("seller-{}@bench.example", self.sellers);
         self.sellers += 1;
-        let seller = sign_up(&mut Http::open(self.address(0)).await?, &email).await?;
+        sign_up(&mut Http::open(self.address(0)).await?, &email).await
+    }
+
+    /// Puts new tickets on sale, and returns their ids.
+    pub async fn put_on_sale(&mut self, count: usize) -> Outcome<Vec<String>> {
+        let seller = self.new_seller().await?;
         let mut selling = Vec::new();
         for (number, share) in shares(0..count, SELLING_CLIENTS).enumerate() {
             selling.push(tokio::spawn(sell(self.address(number), seller.clone(), share.len())));
@@ -236,25 +255,6 @@ async fn sign_up_all(address: SocketAddr, numbers: Range<usize>) -> Outcome<Vec<
     Ok(sessions)
 }
 
-/// Sends a request that prepares a turn. `body` gets the number of tries before.
-async fn prepare(
-    http: &mut Http,
-    path: &str,
-    session: Option<&HeaderValue>,
-    body: impl Fn(u32) -> String,
-) -> Outcome<Reply> {
-    let started = Instant::now();
-    let mut tries = 0;
-    loop {
-        let reply = http.post(path, session, body(tries)).await?;
-        if reply.status != StatusCode::SERVICE_UNAVAILABLE || started.elapsed() > PREPARE_TIMEOUT {
-            return Ok(reply);
-        }
-        tries += 1;
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
-}
-
 /// Makes an account and returns its session, as a `Cookie` header.
 async fn sign_up(http: &mut Http, email: &str) -> Outcome<HeaderValue> {
     // After a 503 the account may exist, so each attempt uses another address.
@@ -278,6 +278,11 @@ impl Client for Visitor {
     async fn work(&mut self, piece: usize) -> Outcome<Response> {
         let reply = match self.work {
             Work::Lock | Work::HalfRate | Work::Hot => self.lock(piece).await?,
+            Work::Standing | Work::Adjacent => {
+                let (path, body) = show::order(self.ticket(piece), self.work);
+                let session = self.session(piece);
+                self.http.post(&path, session.as_ref(), body).await?
+            }
             Work::Ticket => self.look(piece).await?,
             Work::Page => self.http.get(&format!("/api/tickets?limit={PAGE_TICKETS}")).await?,
             Work::Nothing => self.http.get("/livez").await?,

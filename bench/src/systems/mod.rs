@@ -2,14 +2,16 @@
 
 pub mod etcd;
 mod etcd_wire;
+mod hall;
 pub mod holdfast;
 mod instance;
 pub mod postgres;
 pub mod service;
 pub mod shop;
+mod show;
 mod sql;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use crate::Outcome;
 use crate::load::{Measured, Turn};
@@ -40,8 +42,6 @@ pub enum Lane {
     ReplicatedService,
     /// etcd with three nodes.
     Etcd,
-    /// The other build of Holdfast, with so many nodes.
-    Before(usize),
     /// Holdfast, with so many nodes.
     Holdfast(usize),
 }
@@ -55,7 +55,6 @@ impl Lane {
             Lane::Replicated => format!("PostgreSQL, replicated, {CLIENTS} clients"),
             Lane::ReplicatedService => "PostgreSQL, replicated, thin service".into(),
             Lane::Etcd => "etcd, 3 nodes".into(),
-            Lane::Before(count) => format!("Holdfast before, {}", nodes(count)),
             Lane::Holdfast(count) => format!("Holdfast, {}", nodes(count)),
         }
     }
@@ -92,26 +91,19 @@ pub struct Systems {
 }
 
 impl Systems {
-    /// Starts all systems below `dir`. `before`: another build of Holdfast.
-    pub async fn start(holdfast: &Path, before: Option<&PathBuf>, dir: &Path) -> Outcome<Systems> {
+    /// Starts all systems below `dir`.
+    pub async fn start(holdfast: &Path, dir: &Path) -> Outcome<Systems> {
         eprintln!("starting PostgreSQL, etcd and Holdfast …");
         let postgres = PostgresServer::start(holdfast, &dir.join("postgres"), &[]).await?;
         let shop = Shop::start(holdfast, &dir.join("service.log"), &postgres).await?;
         let replicated = PostgresServer::start(holdfast, &dir.join("postgres-replicated"), &STANDBYS).await?;
         let replicated_shop = Shop::start(holdfast, &dir.join("service-replicated.log"), &replicated).await?;
         let etcd = EtcdCluster::start(holdfast, dir).await?;
-        let mut versions = vec![postgres.version.clone(), etcd.version.clone(), output_of(holdfast, &["--version"])?];
+        let versions = vec![postgres.version.clone(), etcd.version.clone(), output_of(holdfast, &["--version"])?];
         let mut clusters = Vec::new();
         for nodes in NODES {
-            if let Some(before) = before {
-                let cluster = HoldfastCluster::start(before, &dir.join(format!("before-{nodes}")), nodes).await?;
-                clusters.push((Lane::Before(nodes), cluster));
-            }
             let cluster = HoldfastCluster::start(holdfast, &dir.join(format!("holdfast-{nodes}")), nodes).await?;
             clusters.push((Lane::Holdfast(nodes), cluster));
-        }
-        if let Some(before) = before {
-            versions.push(format!("before: {}", output_of(before, &["--version"])?));
         }
         Ok(Systems { shop, postgres, replicated_shop, replicated, etcd, holdfast: clusters, versions })
     }
@@ -143,7 +135,7 @@ impl Systems {
             Lane::Replicated => self.replicated.turn(turn).await?,
             Lane::ReplicatedService => self.replicated_shop.turn(&mut self.replicated, turn).await?,
             Lane::Etcd => self.etcd.turn(turn).await?,
-            Lane::Before(_) | Lane::Holdfast(_) => self.cluster(lane)?.turn(turn).await?,
+            Lane::Holdfast(_) => self.cluster(lane)?.turn(turn).await?,
         };
         let locks = if turn.work.locks() { measured.done } else { 0 };
         let recorded = self.orders(lane, before + locks).await?.saturating_sub(before);
@@ -165,7 +157,7 @@ impl Systems {
             Lane::Direct(_) | Lane::Service => self.postgres.orders().await,
             Lane::Replicated | Lane::ReplicatedService => self.replicated.orders().await,
             Lane::Etcd => self.etcd.orders().await,
-            Lane::Before(_) | Lane::Holdfast(_) => self.cluster(lane)?.orders(expected).await,
+            Lane::Holdfast(_) => self.cluster(lane)?.orders(expected).await,
         }
     }
 

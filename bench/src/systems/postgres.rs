@@ -13,9 +13,9 @@ use sqlx_core::row::Row;
 use sqlx_postgres::{PgConnectOptions, PgConnection, PgSslMode};
 
 use super::instance::{Programs, USER};
-use super::sql;
+use super::{hall, sql};
 use crate::Outcome;
-use crate::load::{Response, Client, Measured, Turn, drive};
+use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::process::{self, Process};
 use crate::machine::{free_ports, output_of};
 use crate::work::{Work, buyer};
@@ -31,7 +31,7 @@ pub struct PostgresServer {
     pub port: u16,
     pub password: String,
     pub version: String,
-    /// Tickets so far: their ids are 1 to this.
+    /// The highest id of a ticket or counter so far.
     tickets: i64,
     process: Process,
     /// The servers that copy each change.
@@ -114,13 +114,33 @@ impl PostgresServer {
         self.standbys.iter().chain([&self.process]).map(Process::pid).collect()
     }
 
-    /// Puts new tickets on sale, and returns the id of the first.
-    pub async fn put_on_sale(&mut self, count: usize) -> Outcome<i64> {
+    /// Returns the first of `count` new ids.
+    async fn reserve_ids(&mut self, count: i64) -> Outcome<i64> {
         // With one standby less, the turn would show another system.
         self.wait_for_standbys().await?;
         let first = self.tickets + 1;
-        self.tickets += count as i64;
+        self.tickets += count;
+        Ok(first)
+    }
+
+    /// Puts new tickets on sale, and returns the id of the first.
+    async fn put_on_sale(&mut self, count: usize) -> Outcome<i64> {
+        let first = self.reserve_ids(count as i64).await?;
         sql::put_on_sale(first, count as i64).execute(&mut self.admin).await?;
+        Ok(first)
+    }
+
+    /// Prepares the tickets of a turn, and returns the id of the first. That is also the id of their show.
+    pub async fn prepare(&mut self, turn: &Turn) -> Outcome<i64> {
+        let count = turn.work.tickets(turn.pieces);
+        let first = match turn.work {
+            // Standing tickets have no rows; the ids are those of the counters.
+            Work::Standing => self.reserve_ids(hall::COUNTERS).await?,
+            _ => self.put_on_sale(count).await?,
+        };
+        for statement in hall::prepare(turn.work, first, count as i64) {
+            statement.execute(&mut self.admin).await?;
+        }
         Ok(first)
     }
 
@@ -132,7 +152,7 @@ impl PostgresServer {
     /// Does one turn without HTTP.
     pub async fn turn(&mut self, turn: &Turn) -> Outcome<Measured> {
         let tickets = turn.work.tickets(turn.pieces);
-        let first = self.put_on_sale(tickets).await?;
+        let first = self.prepare(turn).await?;
         let buyers = turn.work.buyers(turn.pieces, turn.clients);
         let mut clients = Vec::with_capacity(turn.clients);
         for _ in 0..turn.clients {
@@ -159,6 +179,11 @@ impl Client for Direct {
         match self.work {
             Work::Lock | Work::HalfRate | Work::Hot => {
                 Ok(if self.lock(ticket, piece).await?.is_some() { Response::Done } else { Response::Rejected })
+            }
+            Work::Standing | Work::Adjacent => {
+                let buyer = buyer(piece, self.buyers) as i64;
+                let order = hall::lock(&mut self.connection, self.work == Work::Adjacent, self.first, buyer).await?;
+                Ok(if order.is_some() { Response::Done } else { Response::Rejected })
             }
             Work::Ticket => self.look(ticket).await,
             Work::Page => {

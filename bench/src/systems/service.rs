@@ -20,7 +20,7 @@ use sqlx_core::row::Row;
 use sqlx_postgres::{PgConnectOptions, PgPool, PgPoolOptions, PgRow, PgSslMode};
 use tokio::net::TcpListener;
 
-use super::sql;
+use super::{hall, sql};
 use crate::Outcome;
 use crate::work::LOCK_S;
 
@@ -44,6 +44,13 @@ pub struct ServiceArgs {
 struct Wanted {
     ticket: i64,
     buyer: i64,
+}
+
+#[derive(Deserialize)]
+struct Party {
+    show: i64,
+    buyer: i64,
+    seated: bool,
 }
 
 #[derive(Deserialize)]
@@ -90,6 +97,7 @@ pub async fn run(args: ServiceArgs) -> Outcome<()> {
         .route("/tickets", get(page))
         .route("/tickets/{id}", get(ticket))
         .route("/orders", post(lock))
+        .route("/best", post(best))
         .route("/payments", post(pay))
         .with_state(pool);
     let listener = TcpListener::bind(args.listen).await?;
@@ -116,6 +124,12 @@ async fn lock(
     Json(wanted): Json<Wanted>,
 ) -> Result<(StatusCode, Json<Created>), StatusCode> {
     let row = sql::lock(wanted.ticket, wanted.buyer).fetch_optional(&pool).await.map_err(broken)?;
+    created(row, Some(LOCK_S))
+}
+
+async fn best(State(pool): State<PgPool>, Json(party): Json<Party>) -> Result<(StatusCode, Json<Created>), StatusCode> {
+    let mut connection = pool.acquire().await.map_err(broken)?;
+    let row = hall::lock(&mut connection, party.seated, party.show, party.buyer).await.map_err(broken)?;
     created(row, Some(LOCK_S))
 }
 

@@ -10,7 +10,7 @@ use super::postgres::PostgresServer;
 use super::service::PASSWORD;
 use crate::Outcome;
 use crate::http::{Http, Reply, wait_for};
-use crate::load::{Response, Client, Measured, Turn, drive};
+use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::free_ports;
 use crate::machine::process::Process;
 use crate::work::{Work, buyer};
@@ -37,7 +37,7 @@ impl Shop {
     /// Does one turn over HTTP.
     pub async fn turn(&mut self, postgres: &mut PostgresServer, turn: &Turn) -> Outcome<Measured> {
         let tickets = turn.work.tickets(turn.pieces);
-        let first = postgres.put_on_sale(tickets).await?;
+        let first = postgres.prepare(turn).await?;
         let buyers = turn.work.buyers(turn.pieces, turn.clients);
         let mut clients = Vec::with_capacity(turn.clients);
         for _ in 0..turn.clients {
@@ -73,6 +73,10 @@ impl Client for Visitor {
         let ticket = self.first + (piece % self.tickets) as i64;
         let reply = match self.work {
             Work::Lock | Work::HalfRate | Work::Hot => self.lock(ticket, piece).await?,
+            Work::Standing | Work::Adjacent => {
+                let (show, buyer, seated) = (self.first, buyer(piece, self.buyers), self.work == Work::Adjacent);
+                self.http.post("/best", None, format!(r#"{{"show":{show},"buyer":{buyer},"seated":{seated}}}"#)).await?
+            }
             Work::Ticket => self.http.get(&format!("/tickets/{ticket}")).await?,
             Work::Page => self.http.get("/tickets").await?,
             Work::Nothing => self.http.get("/livez").await?,

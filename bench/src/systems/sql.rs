@@ -9,7 +9,7 @@ use sqlx_postgres::{PgArguments, Postgres};
 use crate::work::{PAGE_TICKETS, PRICE};
 
 /// Makes the tables.
-pub const SCHEMA: [&str; 3] = [
+pub const SCHEMA: [&str; 6] = [
     "CREATE TABLE tickets (
         id bigint PRIMARY KEY, title text NOT NULL, price bigint NOT NULL,
         holder bigint, held_until timestamptz, sold boolean NOT NULL DEFAULT false
@@ -22,6 +22,12 @@ pub const SCHEMA: [&str; 3] = [
         id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, order_id bigint NOT NULL, token text NOT NULL,
         amount bigint NOT NULL
     )",
+    "CREATE TABLE counters (id bigint PRIMARY KEY, price bigint NOT NULL, free bigint NOT NULL) WITH (fillfactor = 10)",
+    "CREATE TABLE runs (
+        id bigint PRIMARY KEY, show bigint NOT NULL, rank bigint NOT NULL, price bigint NOT NULL,
+        first_free bigint NOT NULL, free bigint NOT NULL, has_pair boolean NOT NULL DEFAULT true
+    ) WITH (fillfactor = 20)",
+    "CREATE INDEX runs_with_pair ON runs (show, rank) WHERE has_pair",
 ];
 
 pub type Statement = Query<'static, Postgres, PgArguments>;
