@@ -37,7 +37,7 @@ NEXTEST := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSO
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench
+.PHONY: run check test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-failover
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -117,12 +117,27 @@ sim-build: setup
 screens: tools-tests
 	cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 
-# Measures Holdfast, PostgreSQL and etcd in turns, with the build that people install. BEFORE=FILE names another build to measure.
-bench: tools-bench
+# Measures the build that people install, and rewrites the tables of docs/PERFORMANCE.md. QUICK=1 has fewer rounds and
+# shorter loads.
+RELEASE := $(CARGO_TARGET_DIR)/release
+WRITE := --write docs/PERFORMANCE.md
+bench: bench-compare bench-sale bench-failover
+
+bench-build: tools-bench tools-run
 	cargo build --release --locked -p holdfast
 	cargo build --release --locked -p holdfast-bench
-	"$(CARGO_TARGET_DIR)/release/holdfast-bench" compare --holdfast "$(CARGO_TARGET_DIR)/release/holdfast" \
-		$(if $(BEFORE),--before "$(BEFORE)") --write docs/PERFORMANCE.md
+
+# Holdfast, PostgreSQL and etcd in turns. ONLY=standing,adjacent measures single workloads, and only prints their tables.
+bench-compare: bench-build
+	"$(RELEASE)/holdfast-bench" compare --holdfast "$(RELEASE)/holdfast" \
+		$(if $(QUICK),--rounds 3 --minutes 6) $(if $(ONLY),--only $(ONLY),$(WRITE))
+
+bench-sale: bench-build
+	"$(RELEASE)/holdfast" bench sale $(if $(QUICK),--seconds 30) $(WRITE)
+
+bench-failover: bench-build
+	"$(RELEASE)/holdfast-bench" failover --holdfast "$(RELEASE)/holdfast" --times $(if $(QUICK),5,20) $(WRITE)
+	"$(RELEASE)/holdfast" bench failover --times $(if $(QUICK),5,20) $(WRITE)
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup
