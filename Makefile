@@ -37,7 +37,7 @@ NEXTEST := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSO
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-failover
+.PHONY: run check test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -134,6 +134,10 @@ bench-compare: bench-build
 
 bench-sale: bench-build
 	"$(RELEASE)/holdfast" bench sale $(if $(QUICK),--seconds 30) $(WRITE)
+
+# The provider allows eight purchases per second, so a whole stadium would take an hour.
+bench-room: bench-build
+	"$(RELEASE)/holdfast" bench sale --room --provider-rate 25 --seats 1000 --standing 200 $(if $(QUICK),--seconds 30) $(WRITE)
 
 bench-failover: bench-build
 	"$(RELEASE)/holdfast-bench" failover --holdfast "$(RELEASE)/holdfast" --times $(if $(QUICK),5,20) $(WRITE)

@@ -59,6 +59,14 @@ fn a_stadium_is_sold_out_and_the_page_gets_its_tables_and_chart() {
 }
 
 #[test]
+fn buyers_get_their_tickets_through_a_waiting_room() {
+    let report = sale("--seats 8 --standing 4 --seconds 1 --capacity 4 --load 1 --room");
+    let part = &report["parts"][0];
+    assert_eq!(buyers_of(part), 4, "{part}");
+    assert!(part["tickets_sold"].as_u64() >= Some(2), "{part}");
+}
+
+#[test]
 fn the_benchmark_of_shows_measures_every_request() {
     let said = holdfast(&["bench", "shows", "--seats", "1000", "--shows", "20"]);
     assert!(said.status.success(), "{}", text(&said.stderr));

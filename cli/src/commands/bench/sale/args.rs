@@ -32,6 +32,9 @@ pub struct SaleArgs {
     /// Requests per second that the payment provider accepts; a payment takes three [default: no limit]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=100_000))]
     pub provider_rate: Option<u32>,
+    /// Put a waiting room before each load. Those who still wait in it 15 seconds after the load give up
+    #[arg(long)]
+    pub room: bool,
     /// The nats-server binary [default: the one that setup installed, or that is in PATH; else no broker]
     #[arg(long, value_name = "FILE")]
     pub nats_server: Option<PathBuf>,

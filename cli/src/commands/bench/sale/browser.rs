@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
-use hyper::header::{ACCEPT, CONTENT_TYPE, COOKIE, HOST, HeaderName, RETRY_AFTER, SET_COOKIE};
+use hyper::header::{ACCEPT, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, RETRY_AFTER, SET_COOKIE};
 use hyper::{Method, Request};
 use serde::Serialize;
 use tokio::time::{Instant, sleep, timeout_at};
@@ -29,6 +29,7 @@ const HIDDEN: [&str; 2] = ["csrf", "key"];
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Step {
+    Room,
     Page,
     Order,
     Checkout,
@@ -75,6 +76,26 @@ impl Browser {
         let request = |browser: &Browser| {
             let [token, key] = &browser.hidden;
             browser.request(Method::POST, path, format!("csrf={token}&key={key}&{fields}"))
+        };
+        self.send(step, deadline, request).await
+    }
+
+    /// Posts to the API, as a page's script does. `key` is the idempotency key, and has only digits.
+    pub async fn post_json(
+        &mut self,
+        step: Step,
+        deadline: Instant,
+        path: &str,
+        key: &str,
+        body: &str,
+    ) -> Option<Response> {
+        let request = |browser: &Browser| {
+            let mut request = browser.request(Method::POST, path, body.to_string());
+            let headers = request.headers_mut();
+            headers.remove(ACCEPT);
+            headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+            headers.insert("idempotency-key", HeaderValue::from_str(key).expect("digits"));
+            request
         };
         self.send(step, deadline, request).await
     }

@@ -58,7 +58,7 @@ pub struct Buyer {
     show: String,
     number: usize,
     /// The end of their patience for the page and the lock.
-    deadline: Instant,
+    pub deadline: Instant,
     /// The category that they chose on the last page, as the form names it.
     category: String,
     pub order: String,
@@ -86,6 +86,12 @@ impl Buyer {
     pub async fn visit(mut self, arrived: Instant) -> Visit {
         let result = self.buy().await.map(|()| self.order);
         Visit { arrived, ended: Instant::now(), timeline: self.timeline, result, rejections: self.browser.rejections }
+    }
+
+    /// Ends a visit before its first step.
+    pub fn leave(self, arrived: Instant, exit: Exit) -> Visit {
+        let (timeline, rejections) = (self.timeline, self.browser.rejections);
+        Visit { arrived, ended: Instant::now(), timeline, result: Err(exit), rejections }
     }
 
     async fn buy(&mut self) -> Result<(), Exit> {

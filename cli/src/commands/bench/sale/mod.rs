@@ -18,6 +18,7 @@ mod mailbox;
 mod on_sale;
 mod pool;
 mod report;
+mod room;
 mod site;
 mod stadium;
 mod tally;
@@ -33,7 +34,8 @@ use report::Report;
 use site::Site;
 
 pub async fn run(args: SaleArgs) -> Result<(), Failure> {
-    let page = args.write.as_deref().map(|path| Page::open(path, "holdfast bench sale")).transpose()?;
+    let section = if args.room { "holdfast bench sale with a room" } else { "holdfast bench sale" };
+    let page = args.write.as_deref().map(|path| Page::open(path, section)).transpose()?;
     let mut report = Report::default();
     let ended = in_own_folder(async |dir: &Path| measure(&args, dir, page.as_ref(), &mut report).await).await;
     // Each part takes minutes. Its results are shown even if the next one fails.
@@ -67,6 +69,7 @@ async fn measure(args: &SaleArgs, dir: &Path, page: Option<&Page>, report: &mut 
 }
 
 fn write(page: &Page, args: &SaleArgs, report: &Report, remark: &str) -> Result<(), Failure> {
-    let chart = page.put_chart("sales", chart::TITLE, &chart::sales(&report.loads))?;
+    let chart =
+        page.put_chart(if args.room { "sales-room" } else { "sales" }, chart::TITLE, &chart::sales(&report.loads))?;
     page.put(&(report.markdown(args) + &chart + remark))
 }

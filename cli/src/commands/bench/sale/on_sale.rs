@@ -11,6 +11,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::args::SaleArgs;
 use super::browser::{Rejection, Step, Streams};
 use super::buyer::{Buyer, Exit, HOLDER_PATIENCE, PARTY, PATIENCE, Visit};
+use super::room::Room;
 use super::site::{CpuUs, Site};
 use super::stadium;
 use super::tally::Tally;
@@ -36,7 +37,7 @@ const RECOVERY_MAX: Duration = Duration::from_secs(90);
 /// Sells a stadium to a few buyers at a time. Returns the capacity too: the purchases per second until the last email.
 pub async fn sell_out(site: &Site, args: &SaleArgs) -> Result<(Tally, f64), Failure> {
     say_aside!("selling {} tickets to {CLOSED_LOOP_BUYERS} buyers at a time …", args.seats + args.standing);
-    let mut sale = OnSale::prepare(site, args).await?;
+    let mut sale = OnSale::prepare(site, args, false).await?;
     sale.begin();
     let deadline = sale.start + SELL_OUT_FACTOR * args.duration();
     for number in 0.. {
@@ -65,11 +66,14 @@ pub async fn under_load(site: &Site, args: &SaleArgs, load: u32, capacity: f64) 
     let buyers = (rate * f64::from(args.seconds)).ceil() as usize;
     say_aside!("{load} ×: {buyers} buyers in {} s …", args.seconds);
     let holders = holders(site, args).await?;
-    let mut sale = OnSale::prepare(site, args).await?;
+    let mut sale = OnSale::prepare(site, args, args.room).await?;
     let show = sale.show.clone();
     let normal = NORMAL_MIN.max(2 * probe(site, &show).await);
     sale.tally = Tally { load: Some(load), rate, duration: args.duration(), ..Tally::default() };
     sale.begin();
+    let (closes, mut polling) = (sale.start + args.duration(), JoinSet::new());
+    // The last arrivals have the time to get through an empty room.
+    sale.room = args.room.then(|| Room::watch(site.browser(0), &show, closes + PATIENCE, &mut polling));
     let releases = (0..).zip(holders).map(|(number, holder)| release(holder, sale.start + RELEASE_INTERVAL * number));
     let releases: JoinSet<_> = releases.collect();
     for number in 0..buyers {
@@ -90,6 +94,7 @@ pub async fn under_load(site: &Site, args: &SaleArgs, load: u32, capacity: f64) 
 struct OnSale<'a> {
     site: &'a Site,
     show: String,
+    room: Option<Room>,
     start: Instant,
     cpu_before: CpuUs,
     streams: Arc<Streams>,
@@ -98,11 +103,20 @@ struct OnSale<'a> {
 }
 
 impl<'a> OnSale<'a> {
-    async fn prepare(site: &'a Site, args: &SaleArgs) -> Result<OnSale<'a>, Failure> {
-        let show = stadium::publish(site, args.seats, args.standing).await?;
+    async fn prepare(site: &'a Site, args: &SaleArgs, has_room: bool) -> Result<OnSale<'a>, Failure> {
+        let show = stadium::publish(site, args.seats, args.standing, has_room).await?;
         site.wait_until_idle().await;
         let (start, cpu_before, streams) = (Instant::now(), CpuUs::default(), Arc::default());
-        Ok(OnSale { site, show, start, cpu_before, streams, visits: JoinSet::new(), tally: Tally::default() })
+        Ok(OnSale {
+            site,
+            show,
+            room: None,
+            start,
+            cpu_before,
+            streams,
+            visits: JoinSet::new(),
+            tally: Tally::default(),
+        })
     }
 
     fn begin(&mut self) {
@@ -110,8 +124,18 @@ impl<'a> OnSale<'a> {
     }
 
     fn admit(&mut self, number: usize, arrived: Instant, patience: Duration) {
-        let buyer = Buyer::new(self.site.browser(number), &self.show, number, arrived + patience, self.streams.clone());
-        self.visits.spawn(buyer.visit(arrived));
+        let mut buyer =
+            Buyer::new(self.site.browser(number), &self.show, number, arrived + patience, self.streams.clone());
+        let room = self.room.clone();
+        self.visits.spawn(async move {
+            if let Some(room) = room {
+                if let Err(exit) = room.enter(&mut buyer.browser).await {
+                    return buyer.leave(arrived, exit);
+                }
+                buyer.deadline = Instant::now() + patience;
+            }
+            buyer.visit(arrived).await
+        });
     }
 
     /// Lets a buyer of the open loop arrive when they are due.
@@ -180,7 +204,7 @@ impl<'a> OnSale<'a> {
 /// Returns buyers who hold tickets of another show, one for each release during a load.
 async fn holders(site: &Site, args: &SaleArgs) -> Result<Vec<Buyer>, Failure> {
     let count = (args.duration().div_duration_f64(RELEASE_INTERVAL) as u32).min(RELEASES_MAX);
-    let show = stadium::publish(site, 0, count * PARTY).await?;
+    let show = stadium::publish(site, 0, count * PARTY, false).await?;
     let hold = async |number: usize| {
         let mut buyer =
             Buyer::new(site.browser(number), &show, number, Instant::now() + HOLDER_PATIENCE, Arc::default());

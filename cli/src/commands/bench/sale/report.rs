@@ -52,10 +52,11 @@ impl Report {
             (true, None) => "The provider has no rate limit.".into(),
             (true, Some(rate)) => format!("The provider accepts {rate} requests per second."),
         };
+        let room = if args.room { " Before that, they wait in a waiting room." } else { "" };
         format!(
             "Measured with version {version}. Nodes: {nodes}. CPUs, shared with the buyers: {cores}.\n\
              The stadium has {seats} seats and {standing} standing tickets, and each buyer takes {PARTY}.\n{services}\n\
-             Each load lasts {seconds} s, and its buyers wait at most {} s for the page and the lock.\n",
+             Each load lasts {seconds} s, and its buyers wait at most {} s for the page and the lock.{room}\n",
             PATIENCE.as_secs()
         )
     }

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::site::Site;
+use crate::client::Ask;
 use crate::failure::Failure;
 use crate::testbed::sale::Seller;
 use crate::testbed::shows::{id_of, post};
@@ -12,7 +13,7 @@ const SECTION_ROWS: u32 = 20;
 
 /// Creates and publishes a show with a seated and a standing category, and returns its id. It has a new organiser,
 /// because a session ends after a quarter of an hour.
-pub async fn publish(site: &Site, seats: u32, standing: u32) -> Result<String, Failure> {
+pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> Result<String, Failure> {
     let name = format!("{:08x}", rand::random::<u32>());
     let organiser = Seller::sign_up(&site.client, &format!("{name}@holdfast.example"), "bench-password").await?;
     let send = async |path: String, body: Option<Value>| post(&site.client, &organiser.account, &path, body).await;
@@ -33,6 +34,10 @@ pub async fn publish(site: &Site, seats: u32, standing: u32) -> Result<String, F
         send(categories, Some(json!({ "name": "Standing", "price": "50.00", "capacity": standing }))).await?;
     }
     send(format!("/api/shows/{id}/publish"), None).await?;
+    if has_room {
+        let room = Ask::put(format!("/api/shows/{id}/room"), json!({ "mode": "anonymous" })).by(&organiser.account);
+        site.client.send(room).await?.expect(200, "the waiting room")?;
+    }
     Ok(id)
 }
 
