@@ -135,8 +135,8 @@ async fn proposals_that_arrive_together_share_an_entry_but_not_an_answer() {
 async fn new_arrivals_are_proposed_after_all_other_commands() {
     let fake = Fake::leading();
     // Only the first two entries succeed.
-    fake.writes.lock().unwrap().extend([Carried::Answered(()), Carried::Answered(())]);
-    fake.writes.lock().unwrap().extend([Carried::Unknown, Carried::Unknown]);
+    fake.writes.lock().unwrap().extend([Attempt::Completed(()), Attempt::Completed(())]);
+    fake.writes.lock().unwrap().extend([Attempt::Unknown, Attempt::Unknown]);
     let settings = Settings { entry_commands_max: 1, batches_in_flight_max: 1, ..settings() };
     let proposer = Proposer::start(fake.clone(), &settings, Stop::default());
     let command = Command::JoinLine { ticket: TicketId::default() };
