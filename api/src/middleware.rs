@@ -44,7 +44,8 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
             // Without a leader, requests wait for the election and not for the CPU.
             let needs_slot = app.priority.is_limited(arrival)
                 && app.node.status().leader.is_some()
-                && session::service(&app, &parts.headers).await.is_none();
+                && session::service(&app, &parts.headers).await.is_none()
+                && !crate::extract::pass_holder::is_pass_holder(&app, &parts).await;
             let response = app.priority.run(arrival, needs_slot, next.run(Request::from_parts(parts, body))).await;
             // A node without a leader returns 503 while its CPU may be idle, so server errors do not count as
             // throughput.
