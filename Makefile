@@ -43,8 +43,7 @@ run: tools-run build
 	"$(PROGRAM)" demo
 
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
-# Our own crates are not optimised here, because compiling takes longer than these tests.
-check: export CARGO_PROFILE_QUICK_OPT_LEVEL := 0
+# Small codegen units let the compiler reuse most of its work after a change.
 check: export CARGO_PROFILE_QUICK_CODEGEN_UNITS := 256
 check: tools-check
 	@$(STAGE) format cargo fmt --all --check
