@@ -89,7 +89,9 @@ impl Driver {
             "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
                      "--disable-background-networking", "--no-first-run", "--lang=en-GB", "--accept-lang=en-GB", size],
         });
-        options["args"].as_array_mut().expect("a list").extend(flags.iter().map(|flag| json!(flag)));
+        // A browser exits when this pipe closes. The driver's signal would reach only Debian's wrapper script.
+        let flags = flags.iter().chain(&["--remote-debugging-pipe"]);
+        options["args"].as_array_mut().expect("a list").extend(flags.map(|flag| json!(flag)));
         let mut capabilities = fantoccini::wd::Capabilities::new();
         capabilities.insert("goog:chromeOptions".into(), options);
         capabilities.insert("timeouts".into(), json!({ "script": WAIT.as_secs() * 1_000 }));
