@@ -79,7 +79,8 @@ async fn assert_tampering_is_found(client: &Client, show: &str) {
     };
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let page = format!("http://{}/shows/copy", listener.local_addr().expect("an address"));
-    let server = tokio::spawn(axum::serve(listener, Router::new().route("/{*path}", get(respond))).into_future());
+    let routes = Router::new().route("/{*path}", get(respond));
+    let server = tokio::spawn(holdfast_api::server::serve(listener, routes, std::future::pending()));
     for (pointer, value, finding) in [
         ("/record/secret", json!("00".repeat(32)), "the secret is not the committed one"),
         ("/record/passes", json!(BUYERS + 2), "the record lacks some"),

@@ -120,7 +120,7 @@ async fn money_given_back_at_the_bank_reaches_the_order() {
     let intent = bank.charges()[0].intent_id.clone();
     for (part_minor, status) in [(Some(500), "complete"), (None, "refunded")] {
         bank.give_back(&intent, part_minor).unwrap();
-        assert!(account.look_at(intent.clone()));
+        assert!(account.enqueue(intent.clone()));
         let given_back = part_minor.unwrap_or(2_000);
         world.payment_until(&payment, |payment| payment["refundedMinor"] == given_back).await;
         assert_eq!(buyer.order_status(&order).await, status);

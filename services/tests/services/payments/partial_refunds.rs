@@ -68,7 +68,7 @@ impl Paid {
     async fn watch_until(&self, refunded_minor: u64) {
         let (api, saga) = (self.world.signed(Service::Payments), self.world.saga(self.bank.clone()));
         let (account, watching) = AccountWatch { api, provider: self.bank.clone(), saga, has_webhooks: true }.start();
-        assert!(account.look_at(self.intent.clone()));
+        assert!(account.enqueue(self.intent.clone()));
         tokio::select! {
             () = watching => unreachable!("it watches until it is dropped"),
             _ = self.world.payment_until(&self.payment, |row| row["refundedMinor"] == refunded_minor) => {}

@@ -257,7 +257,7 @@ async fn a_lost_dispute_about_a_part_leaves_the_order_complete() {
         (DisputeStatus::Lost, 1_950, "lost", "refunded"),
     ] {
         bank.dispute(&intent_id, Dispute { status, amount_minor }).unwrap();
-        assert!(account.look_at(intent_id.clone()));
+        assert!(account.enqueue(intent_id.clone()));
         let shown = world.payment_until(&payment, |payment| payment["dispute"] == recorded).await;
         assert_eq!(buyer.order_status(&order).await, order_status);
         if recorded == "won" {
