@@ -63,14 +63,14 @@ export interface TicketUpdated {
 /** A buyer locked tickets. */
 export interface OrderCreated {
   currency: string;
-  /** The end of the lock, in ledger time. */
+  /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
   id: string;
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** Present if this event is the buyer's request for a refund, or the answer to it. */
+  /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
-    /** The answer to a buyer's request for a refund. */
+    /** The decision on a buyer's refund request. */
     answer?: 'granted' | 'refused';
     askedAt: string;
   };
@@ -96,14 +96,14 @@ export interface OrderCreated {
 /** An order ended without a sale. Its tickets are free again. */
 export interface OrderCancelled {
   currency: string;
-  /** The end of the lock, in ledger time. */
+  /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
   id: string;
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** Present if this event is the buyer's request for a refund, or the answer to it. */
+  /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
-    /** The answer to a buyer's request for a refund. */
+    /** The decision on a buyer's refund request. */
     answer?: 'granted' | 'refused';
     askedAt: string;
   };
@@ -137,11 +137,11 @@ export interface PaymentCreated {
   /** The number of the attempt, from 1. */
   attempt: number;
   currency: string;
-  /** The status of a buyer's complaint at their bank. If it is lost, the bank has returned the money to the buyer. */
+  /** The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer. */
   dispute?: 'opened' | 'won' | 'lost';
   /** The provider's code of a decline or a failed capture. */
   failure?: string;
-  /** The reason why the provider cannot be asked, if an operator has to correct it. */
+  /** Why the provider rejects the request, if an operator has to fix the cause. */
   fault?: string;
   id: string;
   /** The next step of the payments service. */
@@ -166,14 +166,14 @@ export interface PaymentCreated {
 /** An order changed: it has a new deadline, its payment has begun, or its buyer has asked for a refund. */
 export interface OrderUpdated {
   currency: string;
-  /** The end of the lock, in ledger time. */
+  /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
   id: string;
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** Present if this event is the buyer's request for a refund, or the answer to it. */
+  /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
-    /** The answer to a buyer's request for a refund. */
+    /** The decision on a buyer's refund request. */
     answer?: 'granted' | 'refused';
     askedAt: string;
   };
@@ -199,14 +199,14 @@ export interface OrderUpdated {
 /** An order was paid. Its tickets are sold. */
 export interface OrderCompleted {
   currency: string;
-  /** The end of the lock, in ledger time. */
+  /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
   id: string;
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** Present if this event is the buyer's request for a refund, or the answer to it. */
+  /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
-    /** The answer to a buyer's request for a refund. */
+    /** The decision on a buyer's refund request. */
     answer?: 'granted' | 'refused';
     askedAt: string;
   };
@@ -232,14 +232,14 @@ export interface OrderCompleted {
 /** An expired order is complete after all: a late payment found its tickets still free. */
 export interface OrderReinstated {
   currency: string;
-  /** The end of the lock, in ledger time. */
+  /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
   id: string;
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** Present if this event is the buyer's request for a refund, or the answer to it. */
+  /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
-    /** The answer to a buyer's request for a refund. */
+    /** The decision on a buyer's refund request. */
     answer?: 'granted' | 'refused';
     askedAt: string;
   };
@@ -268,11 +268,11 @@ export interface PaymentRequested {
   /** The number of the attempt, from 1. */
   attempt: number;
   currency: string;
-  /** The status of a buyer's complaint at their bank. If it is lost, the bank has returned the money to the buyer. */
+  /** The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer. */
   dispute?: 'opened' | 'won' | 'lost';
   /** The provider's code of a decline or a failed capture. */
   failure?: string;
-  /** The reason why the provider cannot be asked, if an operator has to correct it. */
+  /** Why the provider rejects the request, if an operator has to fix the cause. */
   fault?: string;
   id: string;
   /** The next step of the payments service. */
@@ -300,11 +300,11 @@ export interface PaymentUpdated {
   /** The number of the attempt, from 1. */
   attempt: number;
   currency: string;
-  /** The status of a buyer's complaint at their bank. If it is lost, the bank has returned the money to the buyer. */
+  /** The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer. */
   dispute?: 'opened' | 'won' | 'lost';
   /** The provider's code of a decline or a failed capture. */
   failure?: string;
-  /** The reason why the provider cannot be asked, if an operator has to correct it. */
+  /** Why the provider rejects the request, if an operator has to fix the cause. */
   fault?: string;
   id: string;
   /** The next step of the payments service. */
@@ -370,7 +370,7 @@ export interface UserBanned {
 
 /** A user asked for a link to choose a new password. */
 export interface UserResetRequested {
-  /** The end of the request, in ledger time. */
+  /** The expiry time of the request, in ledger time. */
   expiresAt: string;
   /** The account. */
   id: string;
@@ -381,7 +381,7 @@ export interface UserResetRequested {
 
 /** A user asked for a link to confirm their address. */
 export interface UserVerificationRequested {
-  /** The end of the request, in ledger time. */
+  /** The expiry time of the request, in ledger time. */
   expiresAt: string;
   /** The account. */
   id: string;
@@ -393,7 +393,7 @@ export interface UserVerificationRequested {
 /** A buyer joined the line for a ticket that another buyer has. */
 export interface LineJoined {
   id: string;
-  /** The end of the offer, in ledger time, if there is one. */
+  /** The expiry time of the offer, in ledger time, if there is one. */
   offeredUntil?: string;
   /** The order that locked the ticket, if the place was taken. */
   orderId?: string;
@@ -411,7 +411,7 @@ export interface LineJoined {
 /** The ticket is free again, and offered to the next buyer in line. */
 export interface LineOffered {
   id: string;
-  /** The end of the offer, in ledger time, if there is one. */
+  /** The expiry time of the offer, in ledger time, if there is one. */
   offeredUntil?: string;
   /** The order that locked the ticket, if the place was taken. */
   orderId?: string;
@@ -429,7 +429,7 @@ export interface LineOffered {
 /** The buyer with the offer has locked the ticket. */
 export interface LineTaken {
   id: string;
-  /** The end of the offer, in ledger time, if there is one. */
+  /** The expiry time of the offer, in ledger time, if there is one. */
   offeredUntil?: string;
   /** The order that locked the ticket, if the place was taken. */
   orderId?: string;
@@ -447,7 +447,7 @@ export interface LineTaken {
 /** A place in the line ended: the buyer left, or the ticket is no longer for sale. */
 export interface LineLeft {
   id: string;
-  /** The end of the offer, in ledger time, if there is one. */
+  /** The expiry time of the offer, in ledger time, if there is one. */
   offeredUntil?: string;
   /** The order that locked the ticket, if the place was taken. */
   orderId?: string;
@@ -465,7 +465,7 @@ export interface LineLeft {
 /** An offer expired, and the next buyer in line gets it. */
 export interface LinePassed {
   id: string;
-  /** The end of the offer, in ledger time, if there is one. */
+  /** The expiry time of the offer, in ledger time, if there is one. */
   offeredUntil?: string;
   /** The order that locked the ticket, if the place was taken. */
   orderId?: string;
@@ -483,14 +483,14 @@ export interface LinePassed {
 /** Money of an order was returned: all of it, or a part while the order stays complete. */
 export interface OrderRefunded {
   currency: string;
-  /** The end of the lock, in ledger time. */
+  /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
   id: string;
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
-  /** Present if this event is the buyer's request for a refund, or the answer to it. */
+  /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
-    /** The answer to a buyer's request for a refund. */
+    /** The decision on a buyer's refund request. */
     answer?: 'granted' | 'refused';
     askedAt: string;
   };
@@ -798,7 +798,7 @@ export interface RefundRequested {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
-  /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the payer's bank. */
+  /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
   tickets: Array<{
     amount: number;
@@ -826,7 +826,7 @@ export interface RefundUpdated {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
-  /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the payer's bank. */
+  /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
   tickets: Array<{
     amount: number;
