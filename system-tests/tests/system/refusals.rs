@@ -52,7 +52,9 @@ impl Shop {
         for (name, line) in [
             ("node-1", "events are not relayed at the moment"),
             ("payments", "consumer payments"),
-            ("notifications", "consumer notifications"),
+            ("notifications", "consumer notifications:"),
+            ("notifications", "consumer notifications-locks:"),
+            ("notifications", "consumer notifications-notices:"),
         ] {
             self.says(name, line, words).await;
         }

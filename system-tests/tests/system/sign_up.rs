@@ -18,7 +18,7 @@ async fn post(cluster: &Cluster, node: usize, path: &str, body: Value) -> (u16, 
     until("a leader is found", async || {
         let response = http(WAIT).post(&url).json(&body).send().await.expect("a response");
         let status = response.status().as_u16();
-        result = (status, response.json::<Value>().await.expect("JSON")["errors"][0]["code"].take());
+        result = (status, response.json::<Value>().await.expect("JSON")["errors"][0]["code"].clone());
         result.1 != "no_leader"
     })
     .await;
