@@ -146,11 +146,19 @@ impl Door {
 
     /// Forwards traffic in both directions until either side closes.
     async fn carry(self, near: TcpStream, from: SocketAddr) -> io::Result<()> {
-        let caller = self.shared.caller(from, self.address);
         let mut flows = self.shared.flows.subscribe();
+        // Finding the caller reads the kernel's whole table of sockets, which is slow on a busy machine. It must neither
+        // delay the refusals of a dead node, whose peers reconnect many times per second, nor block other connections.
+        let is_faultless = flows.borrow().is_empty();
+        let far = if is_faultless { Some(TcpStream::connect(self.target).await?) } else { None };
+        let (shared, address) = (self.shared.clone(), self.address);
+        let caller = tokio::task::spawn_blocking(move || shared.caller(from, address)).await?;
         // A partitioned node accepts no new connections either.
         flow::passable(&mut flows, (caller, self.node)).await;
-        let far = TcpStream::connect(self.target).await?;
+        let far = match far {
+            Some(far) => far,
+            None => TcpStream::connect(self.target).await?,
+        };
         near.set_nodelay(true)?;
         far.set_nodelay(true)?;
         let ((near_in, near_out), (far_in, far_out)) = (near.into_split(), far.into_split());
