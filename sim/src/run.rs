@@ -16,7 +16,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::cast;
 use crate::checks::evidence::Evidence;
-use crate::checks::room::RoomEvidence;
+use crate::checks::room_evidence::RoomEvidence;
 use crate::checks::{self, lineages, linearizability};
 use crate::clients::client::Clients;
 use crate::clients::history::History;

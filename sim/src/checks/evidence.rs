@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::lineages::{self, EndedLineage, lineage_of_event};
 use super::linearizability::Survey;
-use super::room::RoomEvidence;
+use super::room_evidence::RoomEvidence;
 use crate::clients::history::{Answer, Call};
 use crate::clients::request::{Place, Request};
 use crate::clients::trade::Code;

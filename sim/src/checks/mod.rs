@@ -16,7 +16,8 @@ pub mod lineages;
 pub mod linearizability;
 mod listings;
 mod locks;
-pub mod room;
+mod room;
+pub mod room_evidence;
 mod sales;
 mod shows;
 #[cfg(test)]

@@ -16,7 +16,7 @@ use super::market::Market;
 use super::request::Request;
 use super::trade::Trade;
 use super::wire::read;
-use crate::checks::room::RoomEvidence;
+use crate::checks::room_evidence::RoomEvidence;
 use crate::random::stream;
 use crate::trace::Trace;
 use crate::world::clocks::elapsed;

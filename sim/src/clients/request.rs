@@ -4,7 +4,6 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::room::RoomRequest;
 use super::trade::{Code, Trade};
 
 /// A request of a client.
@@ -217,6 +216,29 @@ impl Request {
             }
             Request::Trade(trade) => trade.names(),
             _ => self.wants().into_iter().map(|(ticket, _)| ticket).collect(),
+        }
+    }
+}
+
+/// A request about the waiting room of a show.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RoomRequest {
+    PutRoom,
+    ReadRoom,
+    TakeToken,
+    EnterRoom { token: String },
+}
+
+impl RoomRequest {
+    /// Returns the statuses that are possible.
+    pub fn statuses(&self) -> &'static [u16] {
+        match self {
+            RoomRequest::PutRoom => &[200],
+            // A node that is behind does not know the room yet.
+            RoomRequest::ReadRoom => &[200, 404],
+            RoomRequest::TakeToken => &[201, 404, 409],
+            RoomRequest::EnterRoom { .. } => &[201, 409],
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The clients of waiting rooms: buyers who wait for a pass, visitors who only take tokens, and a gatecrasher.
 //!
-//! They record what they see in a [`RoomEvidence`](crate::checks::room::RoomEvidence).
+//! They record what they see in a [`RoomEvidence`](crate::checks::room_evidence::RoomEvidence).
 
 use std::time::Duration;
 
@@ -8,15 +8,14 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::{Rank, RoomPace};
 use madsim::net::Endpoint;
-use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::client::Client;
-use super::request::Request;
+use super::request::{Request, RoomRequest};
 use super::trade::Trade;
-use super::wire::{SHOW_PRICE_MINOR, Wire};
+use super::wire::SHOW_PRICE_MINOR;
 use super::workload::{CREATED, id_of, pause};
-use crate::checks::room::{Entrance, Entry, Status, Token};
+use crate::checks::room_evidence::{Entrance, Entry, Status, Token};
 use crate::world::clocks::{EPOCH_MS, elapsed};
 use crate::world::members::http_addr;
 use crate::world::rpc::Propose;
@@ -26,39 +25,6 @@ const POLL_MS: u64 = 200;
 /// How long a buyer keeps waiting after everything is healed.
 const WAIT_AFTER_HEALING: Duration = Duration::from_secs(15);
 const PROPOSAL_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// A request about the waiting room of a show.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum RoomRequest {
-    PutRoom,
-    ReadRoom,
-    TakeToken,
-    EnterRoom { token: String },
-}
-
-impl RoomRequest {
-    pub(super) fn wire(&self, show: &str) -> Wire {
-        let (method, route, body) = match self {
-            RoomRequest::PutRoom => ("PUT", "", json!({"mode": "anonymous"})),
-            RoomRequest::ReadRoom => ("GET", "", Value::Null),
-            RoomRequest::TakeToken => ("POST", "/tokens", Value::Null),
-            RoomRequest::EnterRoom { token } => ("POST", "/passes", json!({"token": token})),
-        };
-        Wire { method, path: format!("/api/shows/{show}/room{route}"), body, keyed: false }
-    }
-
-    /// Returns the statuses that are possible.
-    pub fn statuses(&self) -> &'static [u16] {
-        match self {
-            RoomRequest::PutRoom => &[200],
-            // A node that is behind does not know the room yet.
-            RoomRequest::ReadRoom => &[200, 404],
-            RoomRequest::TakeToken => &[201, 404, 409],
-            RoomRequest::EnterRoom { .. } => &[201, 409],
-        }
-    }
-}
 
 /// Returns true time, in milliseconds since the Unix epoch.
 fn now_ms() -> u64 {

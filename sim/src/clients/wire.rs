@@ -4,7 +4,7 @@ use holdfast_events::wire::time::parse_rfc3339;
 use serde_json::{Value, json};
 
 use super::history::{Answer, Stock};
-use super::request::{Listing, Request, Segment};
+use super::request::{Listing, Request, RoomRequest, Segment};
 use super::trade::Code;
 use crate::world::bank::{BAD_TOKEN, GOOD_TOKEN};
 use crate::world::rpc::HttpResponse;
@@ -62,6 +62,18 @@ fn category(capacity: Option<u32>) -> Value {
 
 fn segment(category: &str, Segment { row, seats, rank }: &Segment) -> Value {
     json!({"categoryId": category, "section": "Stalls", "row": row, "seats": seats, "rank": rank})
+}
+
+impl RoomRequest {
+    fn wire(&self, show: &str) -> Wire {
+        let (method, route, body) = match self {
+            RoomRequest::PutRoom => ("PUT", "", json!({"mode": "anonymous"})),
+            RoomRequest::ReadRoom => ("GET", "", Value::Null),
+            RoomRequest::TakeToken => ("POST", "/tokens", Value::Null),
+            RoomRequest::EnterRoom { token } => ("POST", "/passes", json!({"token": token})),
+        };
+        Wire { method, path: format!("/api/shows/{show}/room{route}"), body, keyed: false }
+    }
 }
 
 impl Request {

@@ -1,5 +1,6 @@
 use super::*;
 use crate::checks::evidence::ShowTicket;
+use crate::checks::room_evidence::RoomEvidence;
 use crate::checks::tests::example::order;
 use crate::clients::request::Request;
 use crate::clients::tests::{answer, call};
