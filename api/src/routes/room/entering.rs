@@ -25,10 +25,10 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::{self, Caller, Identity};
 use crate::extract::{PathText, idempotency, precondition};
 use crate::routes::users::agent_label;
-use crate::wire::error::{ApiError, refused};
+use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Members, Raw, path_id};
 use crate::wire::headers::json;
-use crate::wire::shapes::{EntityId, IdempotencyParam, Time};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
 
 /// How long a request waits for the next advance of an empty room: a node's report, and then the leader's tick.
 const EMPTY_ROOM_WAIT: Duration = Duration::from_secs(3);
@@ -125,7 +125,10 @@ fn means_wait(refusal: &Refusal) -> bool {
 #[utoipa::path(
     post, path = "/api/shows/{id}/room/passes", tag = "shows", security((), ("session" = [])),
     params(IdempotencyParam), request_body = PassBody,
-    responses((status = 201, description = "The pass", body = PassView))
+    responses(
+        (status = 201, description = "The pass", body = PassView),
+        (status = 401, description = "The room is for accounts, and the caller is not signed in", body = Problem),
+    )
 )]
 pub async fn enter(
     State(app): State<App>,
@@ -163,7 +166,7 @@ pub async fn enter(
     Ok(response)
 }
 
-/// `GET /api/shows/:id/room/pass`: the caller's live pass, or 403 `pass_required`.
+/// `GET /api/shows/:id/room/pass`: the caller's pass, unless it has expired.
 #[utoipa::path(
     get, path = "/api/shows/{id}/room/pass", tag = "shows", security(("session" = [])),
     responses((status = 200, description = "The pass", body = PassView))
@@ -176,6 +179,6 @@ pub async fn own_pass(State(app): State<App>, caller: Caller, PathText(id): Path
     if seen.value.is_none() && found.room.opened_ms(found.now_ms).is_some() {
         seen = app.read(Consistency::Linearizable, find).await?;
     }
-    let missing = || refused(&Refusal::Room(RoomRefusal::PassRequired { show: found.id }), 0).log_index(seen.index);
+    let missing = || ApiError::not_found("pass_not_found").log_index(seen.index);
     Ok(json(StatusCode::OK, &PassView::new(user, seen.value.ok_or_else(missing)?), seen.index))
 }

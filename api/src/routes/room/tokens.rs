@@ -20,7 +20,7 @@ use crate::extract::{Limited, PathText, precondition};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::IfMatchParam;
+use crate::wire::shapes::{IfMatchParam, Problem};
 
 /// How long after the opening, or after joining later, a browser keeps its token, in seconds.
 const COOKIE_TTL_S: u64 = 2 * 24 * 3_600;
@@ -95,7 +95,10 @@ async fn draw(app: &App, found: &RoomReading, user: Option<UserId>, limited: Lim
 /// time. The token is also set as a cookie.
 #[utoipa::path(
     post, path = "/api/shows/{id}/room/tokens", tag = "shows", security((), ("session" = [])), params(IfMatchParam),
-    responses((status = 201, description = "The token", body = TokenView))
+    responses(
+        (status = 201, description = "The token", body = TokenView),
+        (status = 401, description = "The room is for accounts, and the caller is not signed in", body = Problem),
+    )
 )]
 pub async fn issue(
     State(app): State<App>,

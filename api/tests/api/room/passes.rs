@@ -47,7 +47,7 @@ async fn every_way_to_a_lock_needs_a_pass_and_a_pass_has_one_live_order() {
         rejected(&response, 403, "pass_required", None);
         assert_eq!(response.body["room"], sale.show.path("/room"));
     }
-    rejected(&buyer.get(&sale.show.path("/room/pass")).await, 403, "pass_required", None);
+    rejected(&buyer.get(&sale.show.path("/room/pass")).await, 404, "pass_not_found", None);
 
     let token = sale.token(&buyer).await;
     let pass = sale.enter(&mut buyer, &token).await.is(201).body;
@@ -108,7 +108,7 @@ async fn a_pass_and_a_turn_expire() {
     let app = sale.world.app();
     app.ledger_clock.observe(app.node.agreed_time_ms() + 11 * 60_000);
     let (mut buyer, mut visitor) = (buyer.at(&sale.world.serve(app.clone())), sale.visitor.at(&sale.world.serve(app)));
-    rejected(&buyer.get(&sale.show.path("/room/pass")).await, 403, "pass_required", None);
+    rejected(&buyer.get(&sale.show.path("/room/pass")).await, 404, "pass_not_found", None);
     rejected(&sale.request_pass(&mut buyer, &used).await, 409, "turn_missed", None);
     rejected(&sale.request_pass(&mut visitor, &unused).await, 409, "turn_missed", None);
 }

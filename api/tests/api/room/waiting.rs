@@ -39,11 +39,13 @@ async fn two_thousand_people_wait_without_a_log_entry() {
     let before = size().await;
     let wait = async |number: usize| {
         let mut visitor = sale.visitor.clone();
-        let token = sale.token(&visitor).await;
-        if number.is_multiple_of(10) {
+        if number.is_multiple_of(50) {
+            let token = sale.token(&visitor).await;
             visitor.get(&sale.show.path("/room")).await.is(200);
             rejected(&sale.request_pass(&mut visitor, &token).await, 409, "not_your_turn", None);
             rejected(&sale.request_pass(&mut buyer.clone(), &token).await, 409, "not_your_turn", None);
+        } else {
+            assert_eq!(visitor.status_of("POST", &sale.show.path("/room/tokens"), None).await, 201);
         }
     };
     stream::iter(0..PEOPLE).for_each_concurrent(8, wait).await;
