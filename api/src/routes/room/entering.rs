@@ -104,7 +104,12 @@ impl PassRequest {
         if is_empty && seen.value == not_yet {
             app.rooms.request_advance(self.show, self.token.issued_ms);
             let left = || until.saturating_duration_since(Instant::now());
-            while seen.value == not_yet && timeout(left(), app.node.applied_beyond(seen.index)).await.is_ok() {
+            // Raft's own entries advance the applied index, and not the state's.
+            let mut applied = seen.index;
+            while seen.value == not_yet
+                && let Ok(index) = timeout(left(), app.node.applied_beyond(applied)).await
+            {
+                applied = index;
                 seen = self.refusal(app, Consistency::Stale).await?;
             }
         }
