@@ -145,7 +145,8 @@ async fn answer(node: Node, router: Router, call: HttpCall) -> HttpResponse {
     let status = response.status().as_u16();
     let text = |headers: &HeaderMap, name: &str| Some(headers.get(name)?.to_str().ok()?.to_string());
     let headers = response.headers().clone();
-    let cookie = text(&headers, "set-cookie");
+    // The cookie of a waiting room is no session.
+    let cookie = text(&headers, "set-cookie").filter(|cookie| !cookie.starts_with("room-"));
     let body = response.into_body().collect().await.map(|body| body.to_bytes()).unwrap_or_default();
     HttpResponse {
         status,
