@@ -113,13 +113,16 @@ fn rows_above_the_clusters_version_are_noticed() {
 /// Returns a schedule in which buyers have many requests in flight each time the leader dies. They cancel every order,
 /// so that there is always a ticket to order.
 fn dying_leaders(seed: u64) -> Schedule {
+    // A follower dies too, so that no leader is elected before the third node's requests give up.
     let crash = |number: u32| {
-        let what = FaultKind::Crash { node: Target::Leader, power: false };
-        ScheduledFault { id: number, at_ms: 4_500 * u64::from(number), for_ms: 2_000, what }
+        [(0, Target::Leader), (1, Target::Follower)].map(|(second, node)| {
+            let what = FaultKind::Crash { node, power: false };
+            ScheduledFault { id: 2 * number + second, at_ms: 4_500 * u64::from(number) - 3_000, for_ms: 1_500, what }
+        })
     };
-    let mut schedule = plain(seed, Size { nodes: 3, duration_ms: 40_000 });
+    let mut schedule = plain(seed, Size { nodes: 3, duration_ms: 22_000 });
     schedule.founders = 0;
-    schedule.faults = (1..=8).map(crash).collect();
+    schedule.faults = (1..=5).flat_map(crash).collect();
     schedule.workload.buyers = 12;
     schedule.workload.tickets = 100;
     schedule.workload.think_ms = 20;
