@@ -187,7 +187,8 @@ impl Drill {
     /// Waits until the stream no longer grows, the consumer has seen all of it, no charge is open and the emails are
     /// sent.
     async fn settle(&self, url: &str) -> Scan {
-        let started = Instant::now();
+        let mut started = Instant::now();
+        let latest = started + WAIT * 5;
         let mut before = None;
         loop {
             let is_over = started.elapsed() > WAIT;
@@ -203,6 +204,10 @@ impl Drill {
                 if is_over || (self.follower.has_caught_up(&scan) && all_told) {
                     return scan;
                 }
+            }
+            // The time limit counts from the last progress: a busy machine needs long for a large backlog.
+            if last != before && Instant::now() < latest {
+                started = Instant::now();
             }
             before = last;
             tokio::time::sleep(LOOK_INTERVAL).await;

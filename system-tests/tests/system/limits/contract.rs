@@ -12,8 +12,9 @@ const SEED: &str = "27";
 const CHECKS: &str = "not_a_server_error,status_code_conformance,content_type_conformance,\
                       response_headers_conformance,response_schema_conformance";
 /// Streams never end. The other operations would end the session, or store generated URLs as webhooks.
-const EXCLUDED: &str = "^(GET /api/(tickets|orders|operator/cluster)(/.id.)?/events|POST /api/users/signout\
-                        |DELETE /api/users/me/sessions.*|(POST|PUT) /api/operator/(webhooks|users/.id./(ban|roles)).*)$";
+const EXCLUDED: &str = "^(GET /api/(tickets|orders|operator/cluster|users/me/waiting-list)(/.id.)?/events\
+                        |POST /api/users/signout|DELETE /api/users/me/sessions.*\
+                        |(POST|PUT) /api/operator/(webhooks|users/.id./(ban|roles)).*)$";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn generated_requests_get_the_described_responses() {
