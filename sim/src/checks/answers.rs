@@ -90,6 +90,7 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
         allowed(&call.request).contains(&status)
             || matches!(status, 401 | 403) && may_be_banned(call)
             || matches!(status, 400 | 401 | 404) && names_a_lost_entity(evidence, call)
+            || status == 400 && repeats_a_move(evidence, call)
             || status == 409 && reprices_a_resold_ticket(&sales, call)
             || status == 410 && names_a_withdrawn_ticket(evidence, &sales, call)
     };
@@ -97,6 +98,12 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
     unexpected
         .map(|(call, answer)| format!("{:?} was answered {} {:?}", call.request, answer.status, answer.code))
         .collect()
+}
+
+/// Returns whether another call moves the same show to the same day. A move that changes nothing is rejected.
+fn repeats_a_move(evidence: &Evidence, call: &Call) -> bool {
+    matches!(call.request, Request::Trade(Trade::MoveShow { .. }))
+        && evidence.calls.iter().filter(|other| other.request == call.request).count() > 1
 }
 
 /// Returns the possible statuses. A 409 also rejects a request below the version that has it.
