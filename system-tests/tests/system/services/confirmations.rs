@@ -19,8 +19,7 @@ async fn the_confirmation_has_the_codes_and_no_event_has_one() {
     let account = async |email| client.account(email, "correct horse", 0).await.expect("an account");
     let (organiser, buyer) = (account("library@shop.example").await, account("reader@shop.example").await);
     let sell = async |path: &str, body| post(client, &organiser, path, body).await.expect("the show");
-    let show =
-        json!({ "name": "Reading", "venue": "Library, London", "startsAt": "2031-03-01T20:00:00Z", "currency": "GBP" });
+    let show = json!({ "name": "Reading", "venue": "Library", "timeZone": "UTC", "startsAt": "2031-03-01T20:00:00Z", "currency": "GBP" });
     let show = id_of(&sell("/api/shows", Some(show)).await);
     sell(&format!("/api/shows/{show}/categories"), Some(json!({ "name": "Entry", "price": 0, "capacity": 9 }))).await;
     sell(&format!("/api/shows/{show}/publish"), None).await;
