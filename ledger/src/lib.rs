@@ -34,6 +34,7 @@ mod entry;
 mod event_type;
 mod folding;
 mod listing;
+mod lottery;
 mod meta;
 mod refund_book;
 mod room_refusal;

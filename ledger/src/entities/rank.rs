@@ -6,10 +6,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest, Sha256};
 
 use crate::limits::ROOM_SPANS_MAX;
-use crate::planted::{Bug, at_work};
 
 /// The holder of a token: a random number, or a keyed hash of an account's mailbox.
 pub type TokenSubject = [u8; 16];
@@ -32,14 +30,6 @@ pub struct Rank {
 }
 
 impl Rank {
-    /// Returns the rank of a token in a room that opened at `opens_ms`.
-    pub fn of(secret: &[u8; 32], opens_ms: u64, token: &RoomToken) -> Rank {
-        let hash: [u8; 32] = Sha256::new().chain_update(secret).chain_update(token.subject).finalize().into();
-        let lot = u64::from_be_bytes(*hash.first_chunk().expect("a hash has 8 bytes"));
-        let is_early = token.issued_ms < opens_ms && !at_work(Bug::RankByArrival);
-        Rank { time_ms: if is_early { 0 } else { token.issued_ms }, lot }
-    }
-
     /// Returns the lowest rank of this millisecond.
     pub fn at(time_ms: u64) -> Rank {
         Rank { time_ms, lot: 0 }
