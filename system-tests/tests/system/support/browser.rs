@@ -30,7 +30,7 @@ const STARTS_MAX: usize = 5;
 /// The driver's process, which opens browsers.
 pub struct Driver {
     url: String,
-    /// Whether its browsers are the full Chromium. The headless shell takes a third of the CPU time, but has no
+    /// Whether its browsers are the full Chromium. The headless shell takes less CPU time, but has no
     /// background tabs and no back/forward cache.
     pub is_full: bool,
     _process: Guarded,
