@@ -21,6 +21,7 @@
 
 mod answer;
 pub mod backup;
+mod caches;
 pub mod clock;
 pub mod damage;
 pub mod disk;

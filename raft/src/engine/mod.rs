@@ -145,6 +145,9 @@ pub trait Engine: Debug + Send + Sync + 'static {
         Ok(())
     }
 
+    /// Records the sizes of the engine's write buffers and block cache as metrics.
+    fn report_caches(&self) {}
+
     /// Returns the duration of a write in simulated time, which the caller sleeps before it. Zero where time is real.
     fn delay(&self, durability: Durability) -> Duration {
         let _ = durability;

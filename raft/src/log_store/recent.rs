@@ -43,6 +43,10 @@ impl Recent {
         self.evict();
     }
 
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
     /// Returns the held entries with `from <= index < end`: as many as fit into `bytes_max`, and at least one.
     pub fn read(&self, from: u64, end: u64, bytes_max: usize) -> Vec<Entry> {
         let Some(first) = self.first() else { return Vec::new() };

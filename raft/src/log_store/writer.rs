@@ -26,6 +26,7 @@ use super::Shared;
 use super::chain::{self, CHAIN_START, COMMITTED, ENTRIES, PURGED, Purged, RECORDS, VOTE};
 use super::open::{fault, index_of};
 use super::watermark::{OpenWatermark, Watermark};
+use crate::caches;
 use crate::damage::StorageFault;
 use crate::engine::{Batch, Durability, Order, Purpose, TableChange};
 use crate::failpoint::{Point, reach};
@@ -138,6 +139,8 @@ impl Writer {
             self.write(gathered).await;
             if TypeConfig::now() - self.watermark_written >= WATERMARK_INTERVAL && !self.is_raising() {
                 self.begin_raising();
+                self.shared.engine.report_caches();
+                caches::report("log_entries", self.shared.held().recent.bytes());
             }
         }
         self.finish_raising().await;

@@ -26,6 +26,8 @@ pub struct RowCache {
     /// The generation that was dropped last, until the flusher frees its memory.
     given_up: Vec<Rows>,
     young_bytes: usize,
+    /// The size of the old generation when it became old. Its maps keep their capacity until it is dropped.
+    old_bytes: usize,
     generation_bytes_max: usize,
 }
 
@@ -61,7 +63,7 @@ pub fn is_kept(table: Table) -> bool {
 impl RowCache {
     pub fn new(bytes_max: usize) -> RowCache {
         let (young, old, given_up) = (by_number(), by_number(), Vec::new());
-        RowCache { young, old, given_up, young_bytes: 0, generation_bytes_max: bytes_max / 2 }
+        RowCache { young, old, given_up, young_bytes: 0, old_bytes: 0, generation_bytes_max: bytes_max / 2 }
     }
 
     /// Returns the current value of a row, if the cache knows it.
@@ -97,7 +99,12 @@ impl RowCache {
         let young = self.young.iter().map(room).collect();
         let old = std::mem::replace(&mut self.young, young);
         self.given_up = std::mem::replace(&mut self.old, old);
-        self.young_bytes = 0;
+        self.old_bytes = std::mem::take(&mut self.young_bytes);
+    }
+
+    /// Returns the size of both generations, in bytes.
+    pub fn bytes(&self) -> usize {
+        self.young_bytes + self.old_bytes
     }
 
     /// Returns the rows that were given up, for the caller to free.

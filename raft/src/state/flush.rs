@@ -17,6 +17,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::Shared;
 use super::folder::{self, Mark, engine_fault, storage};
 use super::overlay::Overlay;
+use crate::caches;
 use crate::damage::{Damage, StorageFault};
 use crate::disk::{Purpose, SharedDisk};
 #[cfg(feature = "planted")]
@@ -83,6 +84,8 @@ impl Flusher {
                 FlusherOp::Flush => {
                     self.check_health(&shared);
                     drop(self.flush(&shared).await);
+                    self.engine.report_caches();
+                    caches::report("state_rows", shared.read(|held| held.state.store().cached_bytes()));
                 }
                 FlusherOp::Checkpoint { done } => answer(done, self.checkpoint(&shared).await),
                 FlusherOp::Install { files, done } => {

@@ -63,6 +63,11 @@ impl StateStore {
         self.active.bytes()
     }
 
+    /// Returns the memory of the row cache, in bytes.
+    pub(super) fn cached_bytes(&self) -> usize {
+        self.cache.lock().expect("nothing panics while it holds the cache").bytes()
+    }
+
     /// Ends the active generation. The caller then writes it to the engine, and calls [`flushed`](StateStore::flushed).
     pub fn freeze(&mut self) -> Arc<Overlay> {
         assert!(self.frozen.is_none(), "one generation is flushed at a time");

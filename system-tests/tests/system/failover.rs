@@ -9,23 +9,11 @@ use holdfast_cli::testbed::faulty_network::{End, Flow, Net};
 use reqwest::header::COOKIE;
 use serde_json::{Value, json};
 
-use crate::support::{WAIT, http, plan};
+use crate::support::{WAIT, http, metric, plan};
 
 const NODES: usize = 3;
 /// The writes in flight at each follower.
 const WRITES: usize = 4;
-
-/// Returns the sum of a metric's samples that begin with `series`, over these nodes.
-async fn metric(cluster: &Cluster, nodes: &[usize], series: &str) -> f64 {
-    let mut sum = 0.0;
-    for node in nodes {
-        let response = http(WAIT).get(format!("http://{}/metrics", cluster.members[*node].operator)).send().await;
-        let text = response.expect("a response").text().await.expect("text");
-        let samples = text.lines().filter(|line| line.starts_with(series));
-        sum += samples.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum::<f64>();
-    }
-    sum
-}
 
 /// Creates a ticket with one attempt, and returns its id.
 async fn create(url: String, cookie: String, key: String) -> String {

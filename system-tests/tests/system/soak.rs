@@ -1,6 +1,7 @@
 //! `make soak`: three nodes under a steady mixed load, with a fault every minute.
 //!
-//! The first node is only ever paused, never restarted, so a leak shows in its memory and open files.
+//! The first node is only ever paused, never restarted, so a leak shows in its memory and open files. Its caches and
+//! write buffers take hours to fill at this load, so their reported sizes are subtracted from its memory.
 
 use std::path::Path;
 use std::sync::{Arc, Mutex};
@@ -12,7 +13,7 @@ use holdfast_cli::testbed::shows::{self, SampleShow, Stock};
 use rustix::process::Signal;
 
 use crate::signals::send;
-use crate::support::{PATIENCE, assert_verified, cluster};
+use crate::support::{PATIENCE, assert_verified, cluster, metric};
 
 const MINUTE: Duration = Duration::from_secs(60);
 const VISITORS: usize = 4;
@@ -38,7 +39,8 @@ const SHOWS: [SampleShow; 2] = [
 
 /// The first node's use of resources at the end of a minute, and the visits of that minute.
 struct Sample {
-    memory_mb: u64,
+    /// Resident memory without the caches and write buffers.
+    other_mb: u64,
     open_files: u64,
     median_ms: u64,
 }
@@ -92,18 +94,23 @@ fn disk_bytes(path: &Path) -> u64 {
     }
 }
 
-fn sample(cluster: &Cluster, minute: u32, fault: &str, mut times: Vec<Duration>) -> Sample {
+async fn sample(cluster: &Cluster, minute: u32, fault: &str, mut times: Vec<Duration>) -> Sample {
     let node = &cluster.members[0];
     let process = format!("/proc/{}", node.pid().expect("it runs"));
     let status = std::fs::read_to_string(format!("{process}/status")).expect("its status");
     let resident = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.split_whitespace().next()?.parse().ok());
     let memory_mb = resident.map(|kib: u64| kib / 1_024).expect("its memory");
+    let caches_mb = metric(cluster, &[0], "holdfast_cache_bytes").await as u64 >> 20;
+    assert!(caches_mb > 0, "the node reports its caches");
+    let other_mb = memory_mb.saturating_sub(caches_mb);
     let open_files = std::fs::read_dir(format!("{process}/fd")).expect("its files").count() as u64;
     times.sort();
     let [median_ms, p99_ms] = [50, 99].map(|share| times[(times.len() - 1) * share / 100].as_millis() as u64);
     let (disk_mb, visits) = (disk_bytes(&node.data) >> 20, times.len());
-    println!("| {minute} | {fault} | {visits} | {median_ms} | {p99_ms} | {memory_mb} | {open_files} | {disk_mb} |");
-    Sample { memory_mb, open_files, median_ms }
+    println!(
+        "| {minute} | {fault} | {visits} | {median_ms} | {p99_ms} | {memory_mb} | {other_mb} | {open_files} | {disk_mb} |"
+    );
+    Sample { other_mb, open_files, median_ms }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -123,12 +130,13 @@ async fn resources_stay_flat_under_load_and_faults() {
     let visitor = |_| tokio::spawn(visit(client.clone(), ids.clone(), began + MINUTE * minutes, times.clone()));
     let visitors: Vec<_> = (0..VISITORS).map(visitor).collect();
 
-    println!("| minute | fault | visits | median ms | p99 ms | memory MB | open files | disk MB |");
+    println!("| minute | fault | visits | median ms | p99 ms | memory MB | without caches | open files | disk MB |");
     let mut samples = Vec::new();
     for minute in 1..=minutes {
         let fault = strike(&mut cluster, minute).await;
         tokio::time::sleep_until((began + MINUTE * minute).into()).await;
-        samples.push(sample(&cluster, minute, fault, std::mem::take(&mut *times.lock().expect("no panic"))));
+        let times = std::mem::take(&mut *times.lock().expect("no panic"));
+        samples.push(sample(&cluster, minute, fault, times).await);
     }
     let mut bought = 0;
     for visitor in visitors {
@@ -141,7 +149,7 @@ async fn resources_stay_flat_under_load_and_faults() {
     println!("{bought} tickets were paid, and {sold} are sold");
     assert_eq!(sold, bought);
 
-    // Caches and write buffers fill in the first third. Latency is only reported, because it depends on the machine.
+    // The first third is the warm-up. Latency is only reported, because it depends on the machine.
     let (middle, last) = samples[samples.len() / 3..].split_at(samples.len() / 3);
     let most = |samples: &[Sample], of: fn(&Sample) -> u64| samples.iter().map(of).max().expect("a sample");
     println!(
@@ -150,7 +158,7 @@ async fn resources_stay_flat_under_load_and_faults() {
         most(last, |it| it.median_ms)
     );
     assert!(most(last, |it| it.open_files) <= most(middle, |it| it.open_files) + 20, "open files grow");
-    assert!(most(last, |it| it.memory_mb) * 2 <= most(middle, |it| it.memory_mb) * 3, "memory grows");
+    assert!(most(last, |it| it.other_mb) * 4 <= most(middle, |it| it.other_mb) * 5, "memory grows");
     cluster.stop_all();
     cluster.members.iter().for_each(|member| assert_verified(&member.data));
 }

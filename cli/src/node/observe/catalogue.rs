@@ -160,6 +160,8 @@ pub const CATALOGUE: &[Metric] = &[
     counter("holdfast_log_lines_dropped_total", "Log lines that were dropped because nobody read standard error"),
     gauge("holdfast_open_files", "Files and connections that this process has open"),
     gauge("holdfast_open_files_max", "Files and connections that this process may have open"),
+    gauge("holdfast_cache_bytes", "Memory of each cache and write buffer of the log and the state; each has a fixed limit")
+        .by(&["cache"]),
     gauge("holdfast_disk_free_bytes", "Free space on the disk with the data directory"),
     gauge("holdfast_disk_bytes", "Size of the disk with the data directory"),
     gauge(

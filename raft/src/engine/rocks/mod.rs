@@ -12,11 +12,13 @@ use std::time::Duration;
 
 use bytes::{BufMut, Bytes, BytesMut};
 use rocksdb::checkpoint::Checkpoint;
+use rocksdb::properties::{BLOCK_CACHE_USAGE, SIZE_ALL_MEM_TABLES};
 use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
 
 use self::files::Location;
 use self::options::options;
 use super::{Batch, ChangedRow, Durability, Engine, EngineError, Order, Purpose, TableChange, TableNumber};
+use crate::caches;
 use crate::runtime::{WatchReceiver, WatchSender, watch_channel};
 
 mod files;
@@ -270,6 +272,18 @@ impl Engine for RocksEngine {
     fn check_health(&self) -> Result<(), EngineError> {
         self.check_location()?;
         self.corruption.get().map_or(Ok(()), |reason| Err(EngineError::Damaged(reason.clone())))
+    }
+
+    fn report_caches(&self) {
+        let [buffers, blocks] = match self.purpose {
+            Purpose::Log => ["log_write_buffers", "log_blocks"],
+            Purpose::State => ["state_write_buffers", "state_blocks"],
+        };
+        for (cache, property) in [(buffers, SIZE_ALL_MEM_TABLES), (blocks, BLOCK_CACHE_USAGE)] {
+            if let Ok(Some(bytes)) = self.db.property_int_value(property) {
+                caches::report(cache, bytes as usize);
+            }
+        }
     }
 
     fn delay(&self, _durability: Durability) -> Duration {

@@ -211,3 +211,15 @@ async fn buy(
     }
     Ok((buyer, purchases))
 }
+
+/// Returns the sum of a metric's samples that begin with `series`, over these nodes.
+pub async fn metric(cluster: &Cluster, nodes: &[usize], series: &str) -> f64 {
+    let mut sum = 0.0;
+    for node in nodes {
+        let response = http(WAIT).get(format!("http://{}/metrics", cluster.members[*node].operator)).send().await;
+        let text = response.expect("a response").text().await.expect("text");
+        let samples = text.lines().filter(|line| line.starts_with(series));
+        sum += samples.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum::<f64>();
+    }
+    sum
+}
