@@ -1,11 +1,11 @@
-//! The short form of `holdfast-bench aims`: it works, and has a figure for each aim. Speed is never tested.
+//! The short form of `holdfast-bench aims`: it works, and has all its figures. Speed is never tested.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 #[test]
-fn every_aim_has_its_figure() {
+fn the_page_gets_every_figure() {
     let bench = Path::new(env!("CARGO_BIN_EXE_holdfast-bench"));
     let holdfast = bench.with_file_name("holdfast");
     assert!(holdfast.exists(), "{} is missing: build the whole workspace", holdfast.display());
@@ -28,11 +28,11 @@ fn every_aim_has_its_figure() {
         let figure = figure.unwrap_or_else(|| panic!("{what}: {page}"));
         figure.replace(',', "").parse::<f64>().unwrap_or_else(|error| panic!("{what}: {error}: {page}"))
     };
-    for what in ["idle node with 100 tickets", "locks a second with 1,000 tickets", "a part of the first", "SIGKILL"] {
+    for what in ["idle node with 100 tickets", "locks per second with 1,000 tickets", "ratio", "SIGKILL"] {
         assert!(figure(what) > 0.0, "{what}: {page}");
     }
     assert!(page.contains("slowest lock while 250 expire in one second"), "{page}");
     assert!(figure("slowest lock while 250") > 0.0, "{page}");
-    assert_eq!(page.matches(": reached |").count() + page.matches(": missed |").count(), 5, "{page}");
+    assert!(figure("peak memory") > 0.0 && page.contains("all of them are released after"), "{page}");
     assert!(!page.contains("has not come to its end"), "{page}");
 }

@@ -17,7 +17,7 @@ use super::{AimsArgs, Rows};
 use crate::Outcome;
 use crate::http::Http;
 use crate::load::{Measured, Turn};
-use crate::report::cells::{grouped, judged};
+use crate::report::cells::grouped;
 use crate::systems::CLIENTS;
 use crate::systems::holdfast::{HoldfastCluster, Stock, shares};
 use crate::work::{LOCK_S, PRICE, Work};
@@ -42,8 +42,6 @@ const BEFORE: Duration = Duration::from_secs(1);
 const RELEASES_PER_S_MIN: f64 = 10_000.0;
 /// Other buyers a second.
 const BUYERS_PER_S: f64 = 100.0;
-/// Milliseconds that the slowest of them may wait longer than before.
-const DELAY_MS_MAX: f64 = 100.0;
 
 pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()> {
     let wanted = args.locks as usize;
@@ -71,14 +69,13 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
     // This turn is as late as possible, because the node first does its deferred work.
     sleep_until((moment - BEFORE - QUIET - RULE_INTERVAL).into()).await;
     let quiet = slowest(&cluster.work(quiet_stock, &quiet).await?)?;
-    rows.add("slowest lock while none expires".into(), quiet.text, "–");
+    rows.add("slowest lock while none expires".into(), quiet);
     sleep_until((moment - BEFORE).into()).await;
     let (busy, released) = tokio::join!(cluster.work(busy_stock, &busy), released(&cluster, moment, watched));
     let busy = slowest(&busy?)?;
-    let aim = judged("at most 100 ms more", busy.max_ms <= quiet.max_ms + DELAY_MS_MAX);
-    rows.add(format!("slowest lock while {locks} expire in one second"), busy.text, aim);
+    rows.add(format!("slowest lock while {locks} expire in one second"), busy);
     let released = released.map_or(format!("not after {watched:.0?}"), |after| format!("{:.1} s", after.as_secs_f64()));
-    rows.add("all of them are released after".into(), released, "–");
+    rows.add("all of them are released after".into(), released);
     Ok(())
 }
 
@@ -93,13 +90,8 @@ async fn stock(cluster: &mut HoldfastCluster, turn: &Turn) -> Outcome<Stock> {
     cluster.stock(tickets, turn).await
 }
 
-/// The longest wait of a turn's buyers.
-struct Slowest {
-    max_ms: f64,
-    text: String,
-}
-
-fn slowest(measured: &Measured) -> Outcome<Slowest> {
+/// Describes the highest latencies of a turn.
+fn slowest(measured: &Measured) -> Outcome<String> {
     if measured.done == 0 {
         return Err(format!("no other buyer got a ticket: {:?}", measured.failed).into());
     }
@@ -109,7 +101,7 @@ fn slowest(measured: &Measured) -> Outcome<Slowest> {
     for (why, count) in &measured.failed {
         text += &format!("; {count} failed with {why}");
     }
-    Ok(Slowest { max_ms, text })
+    Ok(text)
 }
 
 /// Locks as many of the tickets as time allows. All locks end at `moment`.

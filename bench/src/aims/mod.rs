@@ -20,7 +20,7 @@ use crate::report::page::Page;
 /// How long each part may take, if one of its requests has no response. Both usually need half of it.
 const SIZE_MAX: Duration = Duration::from_secs(1_800);
 const EXPIRY_MAX: Duration = Duration::from_secs(900);
-/// Bytes on the disk for each ticket, with the log, a snapshot, and files that are being merged.
+/// Bytes on the disk for each ticket, with the log, a snapshot, and files that are being compacted.
 const TICKET_BYTES: u64 = 2_500;
 
 /// Measure a ledger with many tickets, and many locks that expire at once
@@ -53,15 +53,15 @@ pub struct AimsArgs {
 struct Rows {
     /// How the figures are measured.
     head: String,
-    rows: Vec<[String; 3]>,
+    rows: Vec<[String; 2]>,
     page: Option<Page>,
 }
 
 impl Rows {
     /// Adds a figure, or replaces an earlier one with the same name.
-    fn add(&mut self, what: String, figure: String, aim: impl Into<String>) {
+    fn add(&mut self, what: String, figure: String) {
         eprintln!("{what}: {figure}");
-        let row = [what, figure, aim.into()];
+        let row = [what, figure];
         match self.rows.iter_mut().find(|known| known[0] == row[0]) {
             Some(known) => *known = row,
             None => self.rows.push(row),
@@ -76,7 +76,7 @@ impl Rows {
 
     fn text(&self) -> String {
         let rows = self.rows.iter().map(|row| format!("| {} |\n", row.join(" | ")));
-        format!("{}\n\n| what | figure | aim |\n|---|---|---|\n{}", self.head, rows.collect::<String>())
+        format!("{}\n\n| what | figure |\n|---|---|\n{}", self.head, rows.collect::<String>())
     }
 }
 
@@ -122,7 +122,6 @@ async fn within(limit: Duration, part: impl Future<Output = Outcome<()>>) -> Out
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::report::cells::judged;
 
     #[test]
     fn each_figure_is_on_the_page_at_once() {
@@ -132,11 +131,11 @@ mod tests {
         let page = Some(Page::open(&path, "a run").unwrap());
         let mut rows = Rows { head: "Measured.".into(), rows: Vec::new(), page };
         let text = || std::fs::read_to_string(&path).unwrap();
-        rows.add("restart".into(), "27.0 s".into(), judged("under 20 s", false));
-        assert!(text().contains("| restart | 27.0 s | under 20 s: missed |\n\nThe run has not"), "{}", text());
-        rows.add("restart".into(), "7.0 s".into(), judged("under 20 s", true));
+        rows.add("restart".into(), "27.0 s".into());
+        assert!(text().contains("| restart | 27.0 s |\n\nThe run has not"), "{}", text());
+        rows.add("restart".into(), "7.0 s".into());
         rows.write("").unwrap();
-        let table = "Measured.\n\n| what | figure | aim |\n|---|---|---|\n| restart | 7.0 s | under 20 s: reached |\n";
+        let table = "Measured.\n\n| what | figure |\n|---|---|\n| restart | 7.0 s |\n";
         assert_eq!(text(), format!("<!-- a run: begin -->\n{table}<!-- a run: end -->\n"));
     }
 }

@@ -10,7 +10,7 @@ use super::{AimsArgs, Rows};
 use crate::Outcome;
 use crate::load::{Measured, Turn};
 use crate::machine::usage::{Usage, memory_bytes};
-use crate::report::cells::{grouped, judged};
+use crate::report::cells::grouped;
 use crate::report::median;
 use crate::systems::CLIENTS;
 use crate::systems::holdfast::HoldfastCluster;
@@ -33,11 +33,6 @@ const FILLED_PATIENCE: Duration = Duration::from_secs(180);
 const TURN_PATIENCE: Duration = Duration::from_secs(20);
 /// CPU time a second that all nodes together use at rest, in microseconds.
 const IDLE_US: u64 = 200_000;
-/// The aims: memory of a node in bytes, the ratio of the throughputs, and the time of a restart in seconds.
-const SMALL_BYTES_MAX: u64 = 150_000_000;
-const LARGE_BYTES_MAX: u64 = 4 << 30;
-const RATIO_MIN: f64 = 0.8;
-const RESTART_S_MAX: f64 = 20.0;
 
 pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()> {
     let (wanted, rounds) = (args.tickets as usize, args.rounds as usize);
@@ -47,13 +42,12 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
     large.put_on_sale(small).await?;
     sleep(REST).await;
     let [now, _] = memory(&large)?;
-    let aim = judged("under 150 MB", now < SMALL_BYTES_MAX);
-    rows.add(format!("memory of an idle node with {} tickets", text(small)), megabytes(now), aim);
+    rows.add(format!("memory of an idle node with {} tickets", text(small)), megabytes(now));
 
     let began = Instant::now();
     let (filled, chosen) = fill(&mut large, wanted - small, small * rounds).await?;
     let rate = filled as f64 / began.elapsed().as_secs_f64();
-    rows.add("tickets put on sale a second, in bulk".into(), grouped(rate), "–");
+    rows.add("tickets created per second, in bulk".into(), grouped(rate));
     wait_until_idle(&large, FILLED_PATIENCE).await?;
 
     let sizes = [small, small + filled];
@@ -77,11 +71,9 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
         compare(sizes, &turns, rows);
     }
     let [_, most] = memory(&large)?;
-    let aim = judged("under 4,295 MB (4 GiB)", most < LARGE_BYTES_MAX);
-    rows.add(format!("most memory of a node with {} tickets", text(sizes[1])), megabytes(most), aim);
+    rows.add(format!("peak memory of a node with {} tickets", text(sizes[1])), megabytes(most));
     let took_s = large.restart(0).await?.as_secs_f64();
-    let aim = judged("under 20 s", took_s < RESTART_S_MAX);
-    rows.add("from its start after SIGKILL until that node is ready".into(), format!("{took_s:.1} s"), aim);
+    rows.add("from its start after SIGKILL until that node is ready".into(), format!("{took_s:.1} s"));
     drop(large);
     // The next part needs the space.
     Ok(fs::remove_dir_all(data)?)
@@ -114,11 +106,10 @@ fn compare(sizes: [usize; 2], turns: &[Vec<Figures>; 2], rows: &mut Rows) {
         let of = |figure: fn(&Figures) -> f64| median(turns.iter().map(figure));
         let (p99, p999) = (of(|turn| turn.p99_ms), of(|turn| turn.p999_ms));
         let figure = format!("{} (p99 {p99:.0} ms, p99.9 {p999:.0} ms)", grouped(of(|turn| turn.per_second)));
-        rows.add(format!("locks a second with {} tickets", text(size)), figure, "–");
+        rows.add(format!("locks per second with {} tickets", text(size)), figure);
     }
     let ratio = median(turns[0].iter().zip(&turns[1]).map(|(few, many)| many.per_second / few.per_second));
-    let aim = judged("at least 0.8", ratio >= RATIO_MIN);
-    rows.add("the second rate as a part of the first, by round".into(), format!("{ratio:.2}"), aim);
+    rows.add("ratio of these two, by round".into(), format!("{ratio:.2}"));
 }
 
 fn text(count: usize) -> String {

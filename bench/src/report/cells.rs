@@ -1,10 +1,5 @@
 //! The text of a table's cells.
 
-/// Returns an aim with whether it is reached.
-pub fn judged(aim: &str, is_reached: bool) -> String {
-    format!("{aim}: {}", if is_reached { "reached" } else { "missed" })
-}
-
 /// Formats a whole number with commas between the thousands.
 pub fn grouped(number: f64) -> String {
     let digits = format!("{number:.0}");
