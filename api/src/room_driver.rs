@@ -182,9 +182,10 @@ impl Leader {
                 app.node.read(Consistency::Stale, |state| query::authorizations_waiting(state, since)).await?;
             load.authorization_ages_ms = waiting.into_iter().map(|at_ms| now_ms.saturating_sub(at_ms)).collect();
         }
-        load.has_backlog = busy.iter().any(|OpenRoom { room, .. }| {
+        load.has_backlog = busy.iter().any(|OpenRoom { id, room, .. }| {
             let is_held_back = room.queue.waiting() > u64::from(room.pace.passes_per_s) || is_ahead(room, now_ms);
-            is_held_back && !room.is_full()
+            let uses_pace = self.flows.get(id).is_some_and(|flow| flow.uses_pace(room.pace.passes_per_s));
+            is_held_back && uses_pace && !room.is_full()
         });
         let moving = busy.iter().filter(|open| open.room.counts.called > 0);
         let inherited = moving.map(|open| open.room.pace.passes_per_s).reduce(u32::saturating_add);

@@ -39,7 +39,7 @@ pub struct Load {
     pub commit: Duration,
     /// The ages of the authorisations that wait for the provider, in milliseconds, sorted either way.
     pub authorization_ages_ms: Vec<u64>,
-    /// Whether more people wait than one second lets in, and there is stock for them.
+    /// Whether the pace holds people back: they enter as fast as it allows, more wait, and there is stock for them.
     pub has_backlog: bool,
 }
 
@@ -113,6 +113,14 @@ pub struct Flow {
 }
 
 impl Flow {
+    /// Returns whether people have lately entered at no less than half of this pace. If they have not, nothing shows
+    /// that the cluster and the provider could serve a higher one.
+    pub fn uses_pace(&self, passes_per_s: u32) -> bool {
+        let seconds = RESPONSE_S.min(self.history.len().saturating_sub(1));
+        let Some((now, before)) = self.history.front().zip(self.history.get(seconds)) else { return false };
+        seconds > 0 && 2 * now.passes.saturating_sub(before.passes) >= u64::from(passes_per_s) * seconds as u64
+    }
+
     /// Returns how many tokens to call in this second.
     pub fn step(&mut self, counts: RoomCounts, pace: RoomPace) -> u64 {
         self.history.push_front(counts);

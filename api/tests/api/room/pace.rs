@@ -81,3 +81,19 @@ fn the_frontier_calls_no_more_people_than_the_stock_can_serve() {
     let (steps, counts) = run_room(100, max);
     assert_eq!((counts.called, steps[119]), (80, 0));
 }
+
+#[test]
+fn the_pace_is_only_used_while_people_enter() {
+    let uses_pace = |entering_per_s: u64| {
+        let (mut flow, pace) = (Flow::default(), RoomPace { passes_per_s: 20, unused_max: u32::MAX });
+        assert!(!flow.uses_pace(20), "nothing is known yet");
+        for second in 0..10 {
+            flow.step(
+                RoomCounts { called: 20 * second, passes: entering_per_s * second, ..RoomCounts::default() },
+                pace,
+            );
+        }
+        flow.uses_pace(20)
+    };
+    assert_eq!([0, 9, 10, 20].map(uses_pace), [false, false, true, true]);
+}
