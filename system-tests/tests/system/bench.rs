@@ -72,3 +72,13 @@ fn the_benchmark_of_shows_measures_every_request() {
     assert!(said.status.success(), "{}", text(&said.stderr));
     assert_eq!(text(&said.stdout).matches(" µs").count(), 5, "{}", text(&said.stdout));
 }
+
+#[test]
+fn people_who_wait_add_no_log_entry_each() {
+    let output = holdfast(&["bench", "waiting", "--people", "1000"]);
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    let table = text(&output.stdout);
+    let last: Vec<&str> = table.lines().last().expect("a row").split('|').map(str::trim).collect();
+    assert_eq!(last[1], "1000", "{table}");
+    assert!(last[5].parse::<u64>().expect("the new log entries") < 200, "{table}");
+}

@@ -22,6 +22,7 @@ mod relay;
 mod sale;
 mod shows;
 mod usage;
+mod waiting;
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -51,6 +52,7 @@ pub enum BenchCommand {
     Lock(LockArgs),
     Sale(sale::SaleArgs),
     Shows(shows::ShowsArgs),
+    Waiting(waiting::WaitingArgs),
     Relay(relay::RelayArgs),
     Failover(failover::FailoverArgs),
 }
@@ -87,6 +89,7 @@ pub async fn run(command: BenchCommand) -> Result<(), Failure> {
         BenchCommand::Lock(args) => lock(args).await,
         BenchCommand::Sale(args) => sale::run(args).await,
         BenchCommand::Shows(args) => shows::run(args).await,
+        BenchCommand::Waiting(args) => waiting::run(args).await,
         BenchCommand::Relay(args) => relay::run(args).await,
         BenchCommand::Failover(args) => failover::run(args).await,
     }

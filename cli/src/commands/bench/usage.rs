@@ -14,9 +14,18 @@ pub fn cpu_us(pid: u32) -> Result<u64, Failure> {
     Ok(ticks.sum::<u64>() * TICK_US)
 }
 
-/// Returns the most memory that a process has had so far.
+/// Returns the resident memory of a process.
+pub fn memory_bytes(pid: u32) -> Option<u64> {
+    status_bytes(pid, "VmRSS:")
+}
+
+/// Returns the highest resident memory of a process so far.
 pub fn peak_memory_bytes(pid: u32) -> Option<u64> {
+    status_bytes(pid, "VmHWM:")
+}
+
+fn status_bytes(pid: u32, field: &str) -> Option<u64> {
     let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
+    let line = status.lines().find_map(|line| line.strip_prefix(field))?;
     Some(line.trim().strip_suffix(" kB")?.parse::<u64>().ok()? * 1_024)
 }
