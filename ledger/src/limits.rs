@@ -41,6 +41,10 @@ pub const WORDS_PER_TICKET_MAX: usize = 16;
 pub const WORDS_PER_TITLE_MAX: usize = 32;
 /// The number of indexed words of an event's or a venue's name, since version 2.
 pub const WORDS_PER_NAME_MAX: usize = 16;
+/// The number of indexed words of a section's or a category's name.
+pub const WORDS_PER_SECTION_MAX: usize = 8;
+/// The length of the shortest indexed word of a section's or a category's name, in bytes.
+pub const SECTION_WORD_BYTES_MIN: usize = 3;
 /// The number of tickets whose words one entry rewrites after the raise to version 2.
 pub const FOLDED_PER_ENTRY_MAX: usize = 200;
 /// The length of an indexed word, in bytes. A longer one is truncated.

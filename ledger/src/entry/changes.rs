@@ -12,6 +12,7 @@ use crate::entry::Entry;
 use crate::entry::custody::CustodyRows;
 use crate::entry::emit::{Emitted, order_event, payment_event, place_event, ticket_event, user_event};
 use crate::entry::open_shows::indexed_seat;
+use crate::entry::section_words::{indexed_section, section_of};
 use crate::entry::stock::Footprint;
 use crate::event::{EventBody, EventType, More};
 use crate::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
@@ -57,6 +58,7 @@ impl<S: Write> Entry<'_, S> {
         }
         self.follow(None, Footprint::of(id, &ticket))?;
         self.follow_seat(id, None, indexed_seat(&ticket))?;
+        self.follow_section(None, indexed_section(&ticket))?;
         if let Some(external_id) = &ticket.external_id {
             self.state.insert(Table::TicketsByExternalId, &keys::text(ticket.seller.0, external_id), &id)?;
         }
@@ -112,6 +114,7 @@ impl<S: Write> Entry<'_, S> {
         if was_withdrawn != ticket.withdrawn && ticket.show.is_some() {
             let seat = indexed_seat(&Ticket { withdrawn: was_withdrawn, ..ticket.clone() });
             self.follow_seat(id, seat, indexed_seat(ticket))?;
+            self.follow_section(section_of(ticket).filter(|_| !was_withdrawn), indexed_section(ticket))?;
         }
         self.follow_guest(guest, id, ticket)?;
         match (was_available, is_available(ticket)) {
@@ -159,6 +162,7 @@ impl<S: Write> Entry<'_, S> {
         }
         self.update_ticket(id, ticket, None, |ticket| *ticket = after)?;
         self.follow_seat(id, indexed_seat(&before), indexed_seat(ticket))?;
+        self.follow_section(indexed_section(&before), indexed_section(ticket))?;
         if let Some(left) = before.show.filter(|_| ticket.show.is_some() && ticket.show != before.show) {
             self.show_counters(left)?.successor = ticket.show;
         }

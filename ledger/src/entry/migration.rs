@@ -9,6 +9,7 @@ use bytes::Bytes;
 use crate::entities::{Dispute, Order, OrderStatus, RefundCause, Ticket};
 use crate::entry::Entry;
 use crate::entry::open_shows::indexed_seat;
+use crate::entry::section_words::indexed_section;
 use crate::entry::stock::Footprint;
 use crate::id::{Id, OrderId, TicketId};
 use crate::limits::MIGRATED_PER_ENTRY_MAX;
@@ -60,6 +61,7 @@ impl<S: Write> Entry<'_, S> {
             if ticket.show.is_some() {
                 self.follow(None, Footprint::of(id, &ticket))?;
                 self.follow_seat(id, None, indexed_seat(&ticket))?;
+                self.follow_section(None, indexed_section(&ticket))?;
                 self.follow_guest(None, id, &ticket)?;
                 self.put_ticket_counters(id, &ticket)?;
             }

@@ -34,6 +34,7 @@ pub(crate) mod runs;
 pub(crate) mod sales;
 pub(crate) mod sales_summaries;
 pub(crate) mod search_words;
+pub(crate) mod section_words;
 pub(crate) mod sessions;
 pub(crate) mod show_jobs;
 mod show_reminders;

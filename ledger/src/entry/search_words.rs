@@ -18,7 +18,8 @@ use crate::entry::changes::is_listed;
 use crate::folding::folded;
 use crate::id::TicketId;
 use crate::limits::{
-    FOLDED_PER_ENTRY_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX, WORDS_PER_TICKET_MAX, WORDS_PER_TITLE_MAX,
+    FOLDED_PER_ENTRY_MAX, SECTION_WORD_BYTES_MIN, WORD_BYTES_MAX, WORDS_PER_NAME_MAX, WORDS_PER_SECTION_MAX,
+    WORDS_PER_TICKET_MAX, WORDS_PER_TITLE_MAX,
 };
 use crate::meta::WordIndex;
 use crate::state::State;
@@ -168,6 +169,14 @@ pub(crate) fn show_index_words(details: &ShowDetails) -> Vec<String> {
         &details.name,
         &TicketDetails { venue: Some(format!("{} {}", details.venue, details.city)), ..TicketDetails::default() },
     )
+}
+
+/// Returns the words under which the name of a section or a category is indexed.
+pub(crate) fn section_index_words(name: &str) -> Vec<String> {
+    let mut words = folded_ticket_words(name, &TicketDetails::default());
+    words.retain(|word| word.len() >= SECTION_WORD_BYTES_MIN);
+    words.truncate(WORDS_PER_SECTION_MAX);
+    words
 }
 
 /// Adds the words of a text without blanks: its parts, and all parts as one word. If the script of a part has no

@@ -117,12 +117,13 @@ impl<S: Write> Entry<'_, S> {
         change: impl FnOnce(&mut Show),
     ) -> Result<u64, StoreError> {
         let show = self.show_counters(id)?;
-        let before = index_keys(id, show);
+        let (before, was_ms) = (index_keys(id, show), show.details.starts_ms);
         show.version += u64::from(show.organiser.is_some());
         change(show);
-        let (after, version) = (index_keys(id, show), show.version);
+        let (after, version, starts_ms) = (index_keys(id, show), show.version, show.details.starts_ms);
         let updated = show_event(event_type, id, show);
         self.reindex_show(&before, &after)?;
+        self.move_section_words(id, was_ms, starts_ms)?;
         self.reschedule_room(id)?;
         updated.map_or(Ok(()), |updated| self.emit(updated))?;
         Ok(version)
@@ -142,11 +143,15 @@ impl<S: Write> Entry<'_, S> {
     /// Writes a new category, or a changed one whose version the caller has raised.
     pub fn put_category(&mut self, id: CategoryId, category: Category) -> Result<(), StoreError> {
         let currency = self.show_required(category.show)?.currency;
+        let section = Some((category.show, category.name.as_str()));
         if category.version > 0 {
+            let old_name = self.category_counters(id)?.name.clone();
+            self.follow_section(Some((category.show, old_name.as_str())), section)?;
             self.emit(category_event(EventType::CategoryUpdated, id, &category, currency))?;
             *self.category_counters(id)? = category;
             return Ok(());
         }
+        self.follow_section(None, section)?;
         self.emit(category_event(EventType::CategoryCreated, id, &category, currency))?;
         self.show_counters(category.show)?.categories.push(id);
         self.cached.categories.insert(*id.as_bytes(), category);
@@ -192,7 +197,7 @@ pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
     let start = keys::deadline(starts_ms, id.0);
     rows.push((Table::ShowsByStart, start.to_vec()));
     for word in show_index_words(&show.details) {
-        rows.push((Table::ShowsByWord, [word.as_bytes(), &[0], &start].concat()));
+        rows.push((Table::ShowsByWord, keys::show_word(word.as_bytes(), starts_ms, id)));
     }
     if show.sale_ends_ms() > starts_ms {
         rows.push((Table::ShowsSellingLate, keys::deadline(show.sale_ends_ms(), id.0).to_vec()));

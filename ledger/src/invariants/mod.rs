@@ -155,6 +155,8 @@ const INDEXES: &[Table] = &[
     Table::ShowsByKey,
     Table::ShowsByStart,
     Table::ShowsByWord,
+    Table::SectionWords,
+    Table::ShowsBySection,
     Table::ShowsSellingLate,
     Table::ShowsBySeller,
     Table::ShowJobsDue,

@@ -9,6 +9,8 @@ use crate::entities::{
     StockClass, Ticket, User, WaitingParty,
 };
 use crate::entry::open_shows::indexed_seat;
+use crate::entry::search_words::section_index_words;
+use crate::entry::section_words::indexed_section;
 use crate::entry::shows::index_keys;
 use crate::entry::stock::Footprint;
 use crate::id::{CategoryId, ID_BYTES, ShowId, TicketId, UserId};
@@ -32,11 +34,23 @@ pub(super) struct Recount {
     buyers: BTreeMap<(ShowId, UserId), u32>,
     organisers: BTreeMap<UserId, u32>,
     duplicates: BTreeSet<Vec<u8>>,
+    section_words: BTreeMap<(ShowId, String), u32>,
+}
+
+impl Recount {
+    fn count_section(&mut self, show: ShowId, name: &str) {
+        for word in section_index_words(name) {
+            *self.section_words.entry((show, word)).or_default() += 1;
+        }
+    }
 }
 
 impl<S: Read> Scan<'_, S> {
     /// Checks that a ticket is in the show of its details, and counts it there.
     pub(super) fn check_ticket_in_show(&mut self, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
+        if let Some((show, section)) = indexed_section(ticket) {
+            self.recount.count_section(show, section);
+        }
         let Some(footprint) = Footprint::of(id, ticket) else {
             let is_migrated = match self.state.meta().shows.migration {
                 Migration::NotStarted => false,
@@ -106,7 +120,7 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Shows, Scan::check_show)?;
         self.each(Table::ShowJobs, Scan::check_job)?;
         self.each(Table::Organisers, Scan::check_organiser)?;
-        let Recount { lots, buyers, duplicates, organisers, .. } = std::mem::take(&mut self.recount);
+        let Recount { lots, buyers, duplicates, organisers, section_words, .. } = std::mem::take(&mut self.recount);
         self.holds(organisers.is_empty(), || format!("organisers without a row: {organisers:?}"));
         let mut sellers = BTreeSet::new();
         for ((show, seller, ends_ms), stock) in lots {
@@ -118,6 +132,11 @@ impl<S: Read> Scan<'_, S> {
         }
         for ((show, user), tickets) in buyers {
             self.index(Table::Buyers, &keys::pair(show.0, user.0), &tickets)?;
+        }
+        for ((show, word), count) in section_words {
+            let starts_ms = self.state.row_required::<Show>(Table::Shows, show.as_bytes())?.details.starts_ms;
+            self.index(Table::SectionWords, &keys::text(show.0, &word), &count)?;
+            self.index(Table::ShowsBySection, &keys::show_word(word.as_bytes(), starts_ms, show), &())?;
         }
         duplicates.iter().try_for_each(|key| self.index(Table::DuplicateSeats, key, &()))?;
         let meta = &self.state.meta().shows;
@@ -207,6 +226,7 @@ impl<S: Read> Scan<'_, S> {
         let category: Category = self.state.row_required(Table::Categories, id.as_bytes())?;
         *self.indexed.entry(Table::Categories).or_default() += 1;
         self.check_versions(id.0, category.version, &[])?;
+        self.recount.count_section(show, &category.name);
         let stock = self.recount.categories.remove(&id).unwrap_or_default();
         let rows = stock.live() + stock.withdrawn;
         let counted = match &category.kind {

@@ -67,8 +67,8 @@ pub use seating::{best_seats, segment_stock};
 pub use services::{node_key, node_keys, service_key, service_keys, webhooks};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
 pub use shows::{
-    ShowFilter, closed, organiser, picture, show, show_words, shows, shows_are_ready, shows_named, shows_of_seller,
-    shows_running,
+    ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
+    shows_by_section, shows_named, shows_of_seller, shows_running,
 };
 pub use takings::{
     TakingsRow, takings_by_day, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show,

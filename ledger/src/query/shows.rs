@@ -1,4 +1,4 @@
-//! Queries about shows: single ones, and lists by start, word, name and seller.
+//! Queries about shows: single ones, and lists by start, word, section, name and seller.
 
 use super::pages::{Cursor, List, Page, id_at_end, page, page_between};
 use super::tickets::SEARCH_WORDS_MAX;
@@ -82,15 +82,63 @@ pub fn shows<S: Read>(
     };
     let list = List { table: Table::ShowsByWord, prefix: driving.as_bytes(), order: Direction::Ascending };
     page(state, &list, after, limit, |key| {
-        let starts_ms = keys::time_ms(&key[key.len().saturating_sub(8 + ID_BYTES)..]).unwrap_or_default();
-        let is_early = starts_ms < filter.from_ms;
-        if (is_early && !filter.running) || filter.to_ms.is_some_and(|to_ms| starts_ms >= to_ms) {
+        let Some((id, show)) = show_in_period(state, filter, list.table, key)? else { return Ok(None) };
+        Ok((is_found(&show, &search, driving, key) && organiser_stands(state, &show)?).then_some((id, show)))
+    })
+}
+
+/// Returns the show of a key in an index of words, if it is within the filter's period.
+fn show_in_period<S: Read>(
+    state: &State<S>,
+    filter: &ShowFilter,
+    table: Table,
+    key: &[u8],
+) -> Result<Option<(ShowId, Show)>, StoreError> {
+    let starts_ms = keys::time_ms(&key[key.len().saturating_sub(8 + ID_BYTES)..]).unwrap_or_default();
+    let is_early = starts_ms < filter.from_ms;
+    if (is_early && !filter.running) || filter.to_ms.is_some_and(|to_ms| starts_ms >= to_ms) {
+        return Ok(None);
+    }
+    let (id, show) = show_at(state, table, key)?;
+    Ok((!is_early || show.sale_ends_ms() > filter.from_ms).then_some((id, show)))
+}
+
+/// Returns the listed shows for which [`has_section`] holds with the first word of `filter.search`, ordered by the
+/// matching word and then by start. Those that [`shows`] finds by that word are left out, so both lists together have
+/// each show once.
+pub fn shows_by_section<S: Read>(
+    state: &State<S>,
+    filter: &ShowFilter,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(ShowId, Show)>, StoreError> {
+    let Some(prefix) = folded_words(filter.search.as_deref().unwrap_or_default(), 1).pop() else {
+        return Ok(Page { rows: Vec::new(), next: None });
+    };
+    let list = List { table: Table::ShowsBySection, prefix: prefix.as_bytes(), order: Direction::Ascending };
+    page(state, &list, after, limit, |key| {
+        let Some((id, show)) = show_in_period(state, filter, list.table, key)? else { return Ok(None) };
+        if !show.is_listed() || show_index_words(&show.details).iter().any(|word| word.starts_with(prefix.as_str())) {
             return Ok(None);
         }
-        let (id, show) = show_at(state, list.table, key)?;
-        let fits = (!is_early || show.sale_ends_ms() > filter.from_ms) && is_found(&show, &search, driving, key);
-        Ok((fits && organiser_stands(state, &show)?).then_some((id, show)))
+        // The show's other words with this prefix would list it again.
+        let first = state.keys(Table::SectionWords, &keys::text(id.0, &prefix), 1)?.pop();
+        let is_first = first.is_some_and(|first| first.get(ID_BYTES..) == key.split(|byte| *byte == 0).next());
+        Ok((is_first && organiser_stands(state, &show)?).then_some((id, show)))
     })
+}
+
+/// Returns whether `prefix` begins a word in the name of one of the show's categories, or in the section of one of its
+/// loose tickets that is on sale, locked or sold. It costs one seek.
+pub fn has_section<S: Read>(state: &State<S>, show: ShowId, prefix: &str) -> Result<bool, StoreError> {
+    let Some(prefix) = folded_words(prefix, 1).pop() else { return Ok(false) };
+    Ok(!state.keys(Table::SectionWords, &keys::text(show.0, &prefix), 1)?.is_empty())
+}
+
+/// Returns whether [`has_section`] holds for any show, listed or not.
+pub fn is_section_word<S: Read>(state: &State<S>, prefix: &str) -> Result<bool, StoreError> {
+    let Some(prefix) = folded_words(prefix, 1).pop() else { return Ok(false) };
+    Ok(!state.keys(Table::ShowsBySection, prefix.as_bytes(), 1)?.is_empty())
 }
 
 /// Returns whether the show has all searched words, and `key` is its first word that begins with `driving`. The other

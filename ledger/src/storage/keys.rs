@@ -45,7 +45,12 @@ pub(crate) fn word(word: &str, ticket: Id) -> Vec<u8> {
     key
 }
 
-/// Returns the key of an id and a text: a seller's external id, or a user's idempotency key.
+/// Returns the key of a word and a show. The shows of a word are ordered by their start.
+pub(crate) fn show_word(word: &[u8], starts_ms: u64, show: ShowId) -> Vec<u8> {
+    [word, &[0], &deadline(starts_ms, show.0)].concat()
+}
+
+/// Returns the key of an id and a text: a seller's external id, a user's idempotency key, or a word of a show.
 pub(crate) fn text(owner: Id, text: &str) -> Vec<u8> {
     let mut key = Vec::with_capacity(ID_BYTES + text.len());
     key.extend_from_slice(owner.as_bytes());

@@ -153,6 +153,11 @@ tables! {
     Sales = 62,
     /// seller, order, ticket, number → [`SaleRefund`](crate::entities::SaleRefund).
     SaleRefunds = 63,
+    /// show, word → the number of the show's categories with this word in their name, or of its loose tickets with it
+    /// in their section. Withdrawn tickets are left out.
+    SectionWords = 64,
+    /// word, 0, start, show → `()`, for each row of `SectionWords`, also if the show is not listed.
+    ShowsBySection = 65,
     /// `()` → [`Deployment`](crate::entities::Deployment). At most one row.
     Deployment = 70,
     /// provider's id → [`LostCharge`](crate::entities::LostCharge).

@@ -1,7 +1,8 @@
 //! The list of shows, with search, filters and pagination.
 //!
-//! A search for a word that occurs in some show uses the word index. Any other, such as one for a date or with a typo,
-//! scans the shows by start time. One request scans a bounded number of them, and returns a cursor to continue.
+//! A search for a word that occurs in some show uses the indexes of names and sections. Any other, such as one for a
+//! date or with a typo, scans the shows by start time. One request scans a bounded number of them, and returns a cursor
+//! to continue.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -29,15 +30,13 @@ use crate::wire::shapes::Problem;
 
 /// Maximum number of pages of an index that one request reads.
 const PAGES_MAX: usize = 120;
-/// The categories of a show whose names a search reads.
-const SEARCHED_CATEGORIES_MAX: usize = 8;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct ShowsQuery {
     /// Words of the name or the venue, with at most one typo each; their initials; parts of the date; or words of the
-    /// first 8 categories.
+    /// categories, or of the sections of an open show's tickets.
     q: Option<String>,
     /// An exact name, case-insensitive. Returns all its dates and venues, including past ones.
     name: Option<String>,
@@ -62,6 +61,8 @@ enum Source {
     /// Shows that have started and still sell.
     Running,
     Listed(ShowFilter),
+    /// Shows that have the searched word only in a section or a category.
+    BySection(ShowFilter),
     Named(String, Option<u64>),
     OfSeller(UserId),
 }
@@ -113,28 +114,31 @@ impl Wanted {
         let (from_ms, running) = (self.from_ms.unwrap_or(now_ms), self.from_ms.is_none());
         let filter = ShowFilter { search: None, from_ms, to_ms: self.to_ms, running };
         for word in self.search.iter().flat_map(Search::name_words) {
-            if !query::show_words(state, word, 1)?.is_empty() {
-                return Ok(vec![Source::Listed(ShowFilter { search: Some(word.to_string()), ..filter })]);
+            if !query::show_words(state, word, 1)?.is_empty() || query::is_section_word(state, word)? {
+                let filter = ShowFilter { search: Some(word.to_string()), ..filter };
+                return Ok(vec![Source::Listed(filter.clone()), Source::BySection(filter)]);
             }
         }
         Ok(running.then_some(Source::Running).into_iter().chain([Source::Listed(filter)]).collect())
     }
 
-    fn has(&self, state: &Ledger, show: &Show, zones: &mut Zones) -> Result<bool, StoreError> {
+    fn has(&self, state: &Ledger, id: ShowId, show: &Show, zones: &mut Zones) -> Result<bool, StoreError> {
         let starts_ms = show.details.starts_ms;
         if self.from_ms.is_some_and(|from_ms| starts_ms < from_ms) || self.to_ms.is_some_and(|to_ms| to_ms <= starts_ms)
         {
             return Ok(false);
         }
         let Some(search) = &self.search else { return Ok(true) };
-        if search.finds(&show.details, "", zones) {
+        if search.finds(&show.details, &[], zones) {
             return Ok(true);
         }
-        let mut names = Vec::new();
-        for id in show.categories.iter().take(SEARCHED_CATEGORIES_MAX) {
-            names.extend(query::category(state, *id)?.map(|category| category.name));
+        let mut in_sections = Vec::new();
+        for word in search.section_words() {
+            if query::has_section(state, id, word)? {
+                in_sections.push(word);
+            }
         }
-        Ok(!names.is_empty() && search.finds(&show.details, &names.join(" "), zones))
+        Ok(!in_sections.is_empty() && search.finds(&show.details, &in_sections, zones))
     }
 
     fn is_filtered(&self) -> bool {
@@ -175,6 +179,7 @@ impl Scan<'_> {
         match source {
             Source::Running => query::shows_running(state, self.now_ms, after, limit),
             Source::Listed(filter) => query::shows(state, filter, after, limit),
+            Source::BySection(filter) => query::shows_by_section(state, filter, after, limit),
             Source::Named(name, starts_ms) => query::shows_named(state, name, *starts_ms, after, limit),
             Source::OfSeller(user) => {
                 query::shows_of_seller(state, *user, self.wanted.from_ms.unwrap_or(0), after, limit)
@@ -187,7 +192,7 @@ impl Scan<'_> {
         let page = self.rows(state, source, after, if self.wanted.is_filtered() { PAGE_ROWS_MAX } else { limit })?;
         let (mut rows, count) = (Vec::new(), page.rows.len());
         for (at, (id, show)) in page.rows.into_iter().enumerate() {
-            if !self.wanted.has(state, &show, &mut self.zones)? {
+            if !self.wanted.has(state, id, &show, &mut self.zones)? {
                 continue;
             }
             let mut stocked = StockedShow::read(self.app, state, id, show)?;

@@ -1,13 +1,14 @@
 //! A search for shows as people type it: `cubs june 26`, `Cubs vs Dodgers`, `LA`, `dogers`, `6/26`.
 //!
 //! Each word must begin a word of the name, the venue or the city, differ from one by a typo, be the initials of some, or be a
-//! part of the date at the venue. The name of a category counts too: `dodgers loge`.
+//! part of the date at the venue. The name of a section or a category counts too: `dodgers loge`.
 
 use std::collections::BTreeMap;
 
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::entities::ShowDetails;
 use holdfast_ledger::identity::normalised;
+use holdfast_ledger::limits::SECTION_WORD_BYTES_MIN;
 
 /// Stop words, which say nothing about a show.
 const FILLERS: [&str; 14] =
@@ -52,7 +53,7 @@ impl Search {
         (!words.is_empty()).then_some(Search { words })
     }
 
-    /// Returns the words that can only be meant as a part of a name or a venue, the longest first.
+    /// Returns the words that can only be meant as a part of a name, a venue or a section, the longest first.
     pub fn name_words(&self) -> Vec<&str> {
         let is_name = |word: &&str| word.chars().count() > INITIALS_MAX && !may_be_date(word);
         let mut words: Vec<&str> = self.words.iter().map(String::as_str).filter(is_name).collect();
@@ -60,14 +61,22 @@ impl Search {
         words
     }
 
-    /// Returns whether every word matches the show, or begins a word in `categories`, the names of its categories.
-    pub fn finds(&self, show: &ShowDetails, categories: &str, zones: &mut Zones) -> bool {
+    /// Returns the words that may be meant as a part of a section or a category. `vip` and `112` may; `26` and `sun`
+    /// are parts of a date.
+    pub fn section_words(&self) -> Vec<&str> {
+        let is_short_date = |word: &str| word.len() == 3 && is_month_or_weekday(word);
+        let may_be_section = |word: &&str| word.len() >= SECTION_WORD_BYTES_MIN && !is_short_date(word);
+        self.words.iter().map(String::as_str).filter(may_be_section).collect()
+    }
+
+    /// Returns whether every word matches the show, or is one of `in_sections`, which the caller has found in the
+    /// show's sections or categories.
+    pub fn finds(&self, show: &ShowDetails, in_sections: &[&str], zones: &mut Zones) -> bool {
         let names = [words(&show.name), words(&show.venue), words(&show.city)].concat();
         let initials: String = names.iter().filter_map(|name| name.chars().next()).collect();
-        let categories = words(categories);
         let is_named = |word: &&String| {
             names.iter().any(|name| name.starts_with(word.as_str()) || is_almost(word, name))
-                || word.len() > INITIALS_MAX && categories.iter().any(|name| name.starts_with(word.as_str()))
+                || in_sections.contains(&word.as_str())
                 || (2..=INITIALS_MAX).contains(&word.len()) && initials.contains(word.as_str())
         };
         let rest: Vec<&str> = self.words.iter().filter(|word| !is_named(word)).map(String::as_str).collect();
@@ -115,7 +124,11 @@ fn number(word: &str) -> Option<usize> {
 }
 
 fn may_be_date(word: &str) -> bool {
-    number(word).is_some() || word.len() >= 3 && MONTHS.iter().chain(&WEEKDAYS).any(|name| name.starts_with(word))
+    number(word).is_some() || is_month_or_weekday(word)
+}
+
+fn is_month_or_weekday(word: &str) -> bool {
+    word.len() >= 3 && MONTHS.iter().chain(&WEEKDAYS).any(|name| name.starts_with(word))
 }
 
 /// Returns whether two words differ in at most one character, or by one transposition.
@@ -158,7 +171,8 @@ mod tests {
             starts_ms: parse_rfc3339("2031-06-27T02:10:00Z").unwrap(),
             ..ShowDetails::default()
         };
-        let finds = |text: &str| Search::new(text).is_some_and(|search| search.finds(&show, "", &mut Zones::default()));
+        let finds =
+            |text: &str| Search::new(text).is_some_and(|search| search.finds(&show, &[], &mut Zones::default()));
         let typos = ["dodgres", "dogers", "doddgers", "dodgert", "fodgers"];
         let dates = ["cubs june 26", "thu 26th jun", "thursday cubs 2031", "6/26", "26.06."];
         for search in [&typos[..], &dates, &["Cubs vs. Dodgers", "LA", "angeles"]].concat() {

@@ -93,6 +93,24 @@ async fn an_event_is_found_by_its_date_and_by_a_name_with_a_wrong_letter() {
 }
 
 #[tokio::test]
+async fn an_event_is_found_by_the_section_of_a_loose_ticket() {
+    let world = World::fresh();
+    let mut seller = Client::signed_up(&world.url).await;
+    for (event, section) in [("Cubs at Dodgers", "Loge"), ("Mets at Dodgers", "Pavilion")] {
+        let starts = "2099-06-27T02:10:00Z";
+        let body = json!({"title": "Seat", "price": 20, "eventName": event, "section": section, "startsAt": starts});
+        seller.post("/api/tickets", body).await.is(201);
+    }
+    let mut gala = Show::draft(&seller, json!({"name": "Gala", "startsAt": "2099-03-01T20:00"})).await;
+    gala.category(json!({"name": "Loge", "price": 30, "capacity": 9})).await;
+    let browser = Browser::at(&world.url);
+    browser.get("/?q=loge").await.is(200).has("<h1>1 event for").has(">Cubs at Dodgers</h2>");
+    gala.publish().await;
+    browser.get("/?q=loge").await.is(200).has("<h1>2 events for").has(">Gala</h2>");
+    browser.get("/?q=dodgers+loge").await.is(200).has("<h1>1 event for").has(">Cubs at Dodgers</h2>");
+}
+
+#[tokio::test]
 async fn filters_and_counts_are_exact_at_a_thousand_shows() {
     let world = World::fresh();
     // 40 productions on 25 days each. The last one is in Leeds, and has the only cheap night.

@@ -37,6 +37,35 @@ async fn a_thousand_shows_are_listed_and_searched_whole() {
     assert_eq!(seller.get("/api/shows?q=dogers").await.body.as_array().unwrap().len(), 20, "in one response");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_section_is_found_among_a_thousand_shows() {
+    let world = World::fresh();
+    let mut seller = Client::signed_up(&world.url).await;
+    let ticket = |number: u32| {
+        let name = match number {
+            0 | 249 => "Loge Night",
+            _ if number % 100 == 99 => "Cubs at Dodgers",
+            _ => "Recital",
+        };
+        let section = if number % 250 == 249 { "VIP Loge 112" } else { "Pavilion" };
+        let starts = format!("2099-06-{:02}T{:02}:{:02}:00Z", 1 + number / 40, number % 40 / 2, number % 2 * 30);
+        json!({"title": "Seat", "price": 1 + number, "eventName": name, "section": section, "startsAt": starts, "timeZone": "UTC"})
+    };
+    seller.post("/api/tickets/bulk", (0..1_000).rev().map(ticket).collect()).await.is(200);
+    let prices = async |query: &str| {
+        let shows = all_pages(&seller, &format!("/api/shows?{query}")).await;
+        each(&shows, "lowestPrice").into_iter().map(|price| price.as_u64().unwrap()).collect::<Vec<_>>()
+    };
+    assert_eq!(prices("q=loge&limit=2").await, [1, 250, 500, 750, 1_000], "by name or section, each once");
+    for query in ["q=dodgers+loge", "q=loge+dogers", "q=cubs+vip", "q=cubs+112"] {
+        assert_eq!(prices(query).await, [500, 1_000], "{query}");
+    }
+    assert_eq!(prices("q=vip").await, [250, 500, 750, 1_000]);
+    assert_eq!(prices("q=loge+june+25").await, [1_000]);
+    assert_eq!(prices("q=pavilion&limit=100").await.len(), 996);
+    assert_eq!(prices("q=dodgers+balcony").await, [0; 0]);
+}
+
 #[tokio::test]
 async fn the_list_has_what_can_still_be_visited() {
     let world = World::fresh();

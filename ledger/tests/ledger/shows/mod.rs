@@ -6,6 +6,7 @@ mod cancellation;
 mod door;
 mod email_search;
 mod rooms;
+mod sections;
 mod sizes;
 mod walks;
 
