@@ -103,6 +103,8 @@ pub(super) struct Letter {
     pub(super) subject: String,
     /// The subject without the show, which the list names.
     pub(super) heading: String,
+    /// The URL of the show's picture. It is decoration, which only the HTML part has.
+    pub(super) picture_url: Option<String>,
     pub(super) paragraphs: Vec<Paragraph>,
     pub(super) groups: Vec<Group>,
     /// They follow the groups.
@@ -139,6 +141,7 @@ impl Letter {
             site: about.site.into(),
             heading: subject.clone(),
             subject,
+            picture_url: None,
             paragraphs: Vec::new(),
             groups: Vec::new(),
             lines: Vec::new(),

@@ -1,7 +1,7 @@
 //! MIME encoding of an email: headers, a plain part, an HTML part with the images of its codes, and attachments.
 //!
 //! The `Message-ID`, the date and the boundary are derived from the letter's name and its event. So the recipient's
-//! server sees a resent email as a duplicate. An email loads no remote content.
+//! server sees a resent email as a duplicate. The only remote content is the picture of a show, which the shop serves.
 
 use std::time::{Duration, UNIX_EPOCH};
 

@@ -19,6 +19,12 @@ const MAY_HAVE_PAID: &str = "We have had an outage, and are checking the payment
 #[derive(Deserialize)]
 struct ShowView {
     status: String,
+    picture: Option<PicturePaths>,
+}
+
+#[derive(Deserialize)]
+struct PicturePaths {
+    small: String,
 }
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
@@ -49,18 +55,22 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
         .says(thanks)
         .about_order(about, "Show your tickets", purchase);
     let letter = mailer.with_tickets(order.buyer, letter, &order.ticket_ids(), Some(order.id)).await?;
+    let show = show_of(mailer, order).await;
+    // The tickets do not wait for a picture, so a failed request leaves it out.
+    let picture = show.as_ref().ok().and_then(|show| show.as_ref()?.picture.as_ref());
+    let picture_url = picture.map(|paths| format!("{}{}", about.site, paths.small));
     // The notice of the cancellation may have been sent already, and has to stay the newest email.
-    if letter.passes.as_ref().is_some_and(Vec::is_empty) && is_cancelled(mailer, order).await? {
+    if letter.passes.as_ref().is_some_and(Vec::is_empty) && show?.is_some_and(|show| show.status == "cancelled") {
         return Ok(());
     }
+    let letter = Letter { picture_url, ..letter };
     mailer.send(order.buyer, &letter).await
 }
 
-/// Returns whether all tickets of the order are for one show, which is cancelled.
-async fn is_cancelled(mailer: &Mailer, order: &Order) -> Result<bool, HandlerError> {
-    let Some(show) = order.show() else { return Ok(false) };
-    let show = found(mailer.api.get::<ShowView>(&format!("/api/shows/{show}")).await)?;
-    Ok(show.is_some_and(|show| show.status == "cancelled"))
+/// Returns the show that all tickets of the order are for.
+async fn show_of(mailer: &Mailer, order: &Order) -> Result<Option<ShowView>, HandlerError> {
+    let Some(show) = order.show() else { return Ok(None) };
+    found(mailer.api.get::<ShowView>(&format!("/api/shows/{show}")).await)
 }
 
 fn sale(about: About<'_>, purchase: Purchase) -> Letter {

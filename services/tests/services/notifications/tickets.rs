@@ -103,6 +103,24 @@ async fn the_confirmation_has_each_code_the_pdf_and_the_calendar_file() {
 }
 
 #[tokio::test]
+async fn the_confirmation_links_to_the_picture_of_its_show() {
+    let (routes, path) = (two_seats(&[ticket(), second_ticket()]), format!("/api/shows/{}", id(20)));
+    routes.set(format!("GET {path}"), 200, json!({ "status": "published", "picture": null }));
+    let without = only(&sent_for(&routes, &confirmed()).await);
+    assert!(!text(&without, "text/html").contains("src=\"http"));
+
+    let small = format!("{path}/picture/small?v=3");
+    routes.change(format!("GET {path}"), json!({ "picture": { "small": small } }));
+    let mail = only(&sent_for(&routes, &confirmed()).await);
+    let html = text(&mail, "text/html");
+    assert!(html.contains(&format!("<img src=\"https://tickets.example.org{small}\"")), "{html}");
+    assert_eq!(text(&mail, "text/plain"), text(&without, "text/plain"));
+
+    routes.set(format!("GET {path}"), 400, json!({ "errors": [] }));
+    assert!(only(&sent_for(&routes, &confirmed()).await) == without, "the tickets do not wait for the picture");
+}
+
+#[tokio::test]
 async fn a_code_that_is_void_by_then_is_not_sent() {
     let mail = only(&sent_for(&two_seats(&[second_ticket()]), &confirmed()).await);
     let pictures: Vec<_> = parts(&mail, "image/png").into_iter().map(|(_, png)| png).collect();
