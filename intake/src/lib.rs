@@ -8,6 +8,7 @@
 
 pub mod currency;
 mod digits;
+pub mod display;
 pub mod email;
 pub mod file;
 pub mod moment;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use holdfast_intake::display;
 use holdfast_intake::price::Price;
 use holdfast_ledger::money::{Currency, Decimal};
 use serde::Deserialize;
@@ -83,30 +84,8 @@ pub fn digits(minor: u64, currency: &str) -> String {
 
 /// Digits with their currency and in groups: `$1,250.00`, `5,000 JPY`.
 pub fn shown(digits: &str, currency: &str) -> String {
-    let (whole, rest) = digits.split_once('.').map_or((digits, None), |(whole, rest)| (whole, Some(rest)));
-    let mut grouped = in_groups(whole);
-    if let Some(rest) = rest {
-        grouped.push(Locale::current().decimal);
-        grouped.push_str(rest);
-    }
-    match currency {
-        "USD" => format!("${grouped}"),
-        "EUR" => format!("€{grouped}"),
-        "GBP" => format!("£{grouped}"),
-        _ => format!("{grouped}\u{a0}{currency}"),
-    }
-}
-
-/// Digits in groups of three: `1,250`.
-fn in_groups(digits: &str) -> String {
-    let mut grouped = String::with_capacity(digits.len() + 8);
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            grouped.push(Locale::current().group);
-        }
-        grouped.push(digit);
-    }
-    grouped
+    let Locale { group, decimal, .. } = Locale::current();
+    display::money(digits, currency, group, decimal)
 }
 
 /// A count that is displayed with digit grouping, unlike an identifier.
@@ -115,7 +94,7 @@ pub struct Count(pub u64);
 
 impl fmt::Display for Count {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&in_groups(&self.0.to_string()))
+        f.write_str(&display::in_groups(&self.0.to_string(), Locale::current().group))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Formats times, amounts and tickets for emails.
 
 use holdfast_events::wire::{Price, Time};
+use holdfast_intake::display;
 use holdfast_intake::moment::{Shown, Zone};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::money::Currency;
@@ -43,13 +44,7 @@ impl Details {
 
     /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
     pub(super) fn kind(&self) -> &str {
-        let event = self.event();
-        let kind = self.title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(&self.title);
-        if event.contains(kind) || self.place().to_lowercase().contains(&kind.to_lowercase()) {
-            return "";
-        }
-        let in_section = || kind.strip_prefix(self.section.as_deref()?)?.strip_prefix(" (")?.strip_suffix(')');
-        in_section().unwrap_or(kind)
+        display::ticket_kind(&self.title, self.event(), self.section.as_deref(), &self.place())
     }
 
     /// Returns what tells the ticket apart from others of its show.
@@ -121,15 +116,7 @@ pub(super) fn duration(ms: u64) -> String {
 /// Formats an amount as the pages do: `$1,250.00`, `5,000 JPY`. One with more decimals than its currency keeps them.
 pub(super) fn money(amount: Price, currency: Currency) -> String {
     let digits = amount.minor(currency).map_or_else(|| amount.to_string(), |minor| currency.display(minor).to_string());
-    let mut grouped = digits.clone();
-    let whole = digits.find('.').unwrap_or(digits.len());
-    (1..whole).rev().filter(|at| (whole - at).is_multiple_of(3)).for_each(|at| grouped.insert(at, ','));
-    match currency.to_string().as_str() {
-        "USD" => format!("${grouped}"),
-        "EUR" => format!("€{grouped}"),
-        "GBP" => format!("£{grouped}"),
-        code => format!("{grouped}\u{a0}{code}"),
-    }
+    display::money(&digits, currency.code(), ',', '.')
 }
 
 /// Like [`money`], but `Free` for 0.

@@ -1,5 +1,6 @@
 //! The tickets that a visitor holds, grouped by show.
 
+use holdfast_intake::display;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
 
@@ -51,13 +52,7 @@ impl Held {
 
     /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
     pub fn kind(&self) -> &str {
-        let name = self.name();
-        let kind = self.title.strip_prefix(name).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(&self.title);
-        if name.contains(kind) || self.seat.place().to_lowercase().contains(&kind.to_lowercase()) {
-            return "";
-        }
-        let in_section = || kind.strip_prefix(self.seat.section.as_deref()?)?.strip_prefix(" (")?.strip_suffix(')');
-        in_section().unwrap_or(kind)
+        display::ticket_kind(&self.title, self.name(), self.seat.section.as_deref(), &self.seat.place())
     }
 
     /// Returns the id in the URL of the page that shows it: its show, or else its order.
