@@ -90,7 +90,7 @@ pub fn own_client(timeout: Duration) -> Result<OperatorClient, Failure> {
 /// it.
 pub fn check(tls: &Tls, data: &Path) -> Result<(), Failure> {
     let complain = |error: std::io::Error| offline::unreadable(data, &error);
-    let identity = Identity::open(&disk::Folder::open(data).map_err(complain)?).map_err(complain)?;
+    let identity = Identity::open(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
     let (principal, instance) = (tls.principal(), identity.instance);
     let found = match identity.place {
         Some(place) if place.cluster_id != principal.cluster_id => {

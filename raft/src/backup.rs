@@ -19,7 +19,7 @@ use crate::node::{Core, Node, Unavailable};
 use crate::runtime;
 use crate::snapshot::{FileRecord, SnapshotFiles};
 use crate::state::StateStore;
-use crate::state::folder;
+use crate::state::database;
 use crate::types::{LogId, TypeConfig};
 use crate::version::readable;
 
@@ -43,7 +43,7 @@ pub enum BackupError {
 
 /// A summary of a state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Holding {
+pub struct StateSummary {
     /// The last entry that it has.
     pub index: u64,
     pub term: u64,
@@ -57,10 +57,10 @@ pub struct Holding {
     pub now_ms: u64,
 }
 
-impl Holding {
-    pub(crate) fn of(state: &State<StateStore>, last: LogId) -> Holding {
+impl StateSummary {
+    pub(crate) fn of(state: &State<StateStore>, last: LogId) -> StateSummary {
         let meta = state.meta();
-        Holding {
+        StateSummary {
             index: last.index(),
             term: **last.committed_leader_id(),
             lineage: meta.lineage,
@@ -76,7 +76,7 @@ impl Holding {
 #[derive(Debug, Clone)]
 pub struct Backup {
     pub cluster_id: u128,
-    pub holding: Holding,
+    pub holding: StateSummary,
     files: SnapshotFiles,
 }
 
@@ -128,7 +128,7 @@ async fn take(core: &Core) -> Result<Backup, BackupError> {
 }
 
 /// Opens a snapshot read-only and summarises its content. Blocks.
-fn summarise(files: &SnapshotFiles) -> Result<Holding, BackupError> {
-    let (state, mark) = folder::read_database(files.disk(), files.path(), CACHE_BYTES_MAX, readable())?;
-    Ok(Holding::of(&state, mark.last_applied.ok_or(BackupError::Nothing)?))
+fn summarise(files: &SnapshotFiles) -> Result<StateSummary, BackupError> {
+    let (state, mark) = database::read_database(files.disk(), files.path(), CACHE_BYTES_MAX, readable())?;
+    Ok(StateSummary::of(&state, mark.last_applied.ok_or(BackupError::Nothing)?))
 }

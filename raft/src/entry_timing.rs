@@ -91,7 +91,7 @@ impl Stages {
 
 /// The time that an entry spent in each stage, from the first proposal in it to its responses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Spent {
+pub struct StageTimes {
     /// Waiting until its batch could start.
     pub queue: Duration,
     /// Stamping, encoding, and the way to the log's writer.
@@ -102,12 +102,12 @@ pub struct Spent {
     pub apply: Duration,
 }
 
-impl Spent {
+impl StageTimes {
     /// Computes the time in each stage. `proposed`: when the first proposal was queued; `begun`: when its batch
     /// started.
-    pub fn new(proposed: Instant, begun: Instant, note: Option<EntryTimes>) -> Spent {
+    pub fn new(proposed: Instant, begun: Instant, note: Option<EntryTimes>) -> StageTimes {
         let begun_after = begun - proposed;
-        let none = Spent {
+        let none = StageTimes {
             queue: begun_after,
             append: Duration::ZERO,
             sync: Duration::ZERO,
@@ -121,7 +121,7 @@ impl Spent {
         };
         // A majority of other nodes may have the entry before this node's own disk does.
         let since = |later: Instant, earlier: Instant| if later > earlier { later - earlier } else { Duration::ZERO };
-        Spent {
+        StageTimes {
             append: since(taken, begun),
             sync: since(synced, taken),
             commit: since(applying, synced),
@@ -154,7 +154,7 @@ mod tests {
         stages.applying(7);
         stages.applied(7);
         let note = stages.of(7).unwrap();
-        let spent = Spent::new(note.taken, note.taken, Some(note));
+        let spent = StageTimes::new(note.taken, note.taken, Some(note));
         assert_eq!(spent.sync, note.synced.unwrap() - note.taken);
         assert_eq!(spent.append, Duration::ZERO);
         stages.taken(7);

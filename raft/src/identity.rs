@@ -16,9 +16,9 @@ use crate::types::NodeId;
 const FILE: &str = "identity";
 const CHECKSUM_BYTES: usize = 4;
 
-/// A node's place in a cluster.
+/// The cluster that a node belongs to, and its id there.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
+pub struct MemberId {
     pub cluster_id: u128,
     pub node_id: NodeId,
 }
@@ -29,7 +29,7 @@ pub struct Identity {
     /// The directory's random id.
     pub instance: u128,
     /// `None` until it has bootstrapped or joined a cluster.
-    pub place: Option<Place>,
+    pub place: Option<MemberId>,
 }
 
 impl Identity {
@@ -52,12 +52,12 @@ impl Identity {
     }
 
     /// Stores the cluster and node id that a member has assigned, in a directory that has none yet. Blocks on the disk.
-    pub fn join(self, disk: &dyn Disk, place: Place) -> io::Result<()> {
+    pub fn join(self, disk: &dyn Disk, place: MemberId) -> io::Result<()> {
         self.settle(disk, place).map(|_| ())
     }
 
     /// Stores the cluster and node id permanently. Blocks on the disk.
-    pub(crate) fn settle(self, disk: &dyn Disk, place: Place) -> io::Result<Identity> {
+    pub(crate) fn settle(self, disk: &dyn Disk, place: MemberId) -> io::Result<Identity> {
         assert!(self.place.is_none_or(|old| old == place), "a folder never changes its place");
         let identity = Identity { place: Some(place), ..self };
         if identity == self {
@@ -100,7 +100,7 @@ mod tests {
     fn a_folder_keeps_its_identity_and_damage_is_seen() {
         let disk = SimDisk::new(1);
         let identity = Identity::open(&disk).expect("made");
-        let place = Place { cluster_id: 7, node_id: 3 };
+        let place = MemberId { cluster_id: 7, node_id: 3 };
         let settled = identity.settle(&disk, place).expect("settled");
         assert_eq!(Identity::open(&disk).expect("read"), settled);
         assert!(LogStore::was_opened(&disk).expect("reads"), "the log is begun before the place is written");

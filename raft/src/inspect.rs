@@ -21,11 +21,11 @@ use crate::disk::{SharedDisk, SimDisk};
 use crate::format::LogIdRecord;
 use crate::log_store::LogStore;
 use crate::runtime;
-use crate::snapshot::{Shelf, SnapshotFiles};
-use crate::state::folder::{self, Mark, storage};
+use crate::snapshot::{SnapshotFiles, SnapshotStore};
+use crate::state::database::{self, Mark, storage};
 use crate::state::{StateStore, panic_message};
 use crate::types::Payload;
-use crate::version::{check_folder, readable};
+use crate::version::{check_directory, readable};
 
 /// Entries and rows kept in memory, in bytes.
 const MEMORY_BYTES_MAX: usize = 64 << 20;
@@ -108,11 +108,11 @@ impl Inspection {
     /// Opens and checks the data in `disk`, which no running node may be using.
     pub async fn open(disk: SharedDisk) -> Result<Inspection, StorageFault> {
         let checked = disk.clone();
-        runtime::blocking(move || check_folder(&*checked, readable())).await.map_err(storage("opening the data"))?;
+        runtime::blocking(move || check_directory(&*checked, readable())).await.map_err(storage("opening the data"))?;
         let mut log = LogStore::open_read_only(disk.clone(), MEMORY_BYTES_MAX, readable()).await?;
         let read = move || {
-            let snapshot = Shelf::newest(&disk).map_err(storage("reading the snapshot"))?;
-            Ok::<_, StorageFault>((folder::read(&disk, MEMORY_BYTES_MAX, readable())?, snapshot))
+            let snapshot = SnapshotStore::newest(&disk).map_err(storage("reading the snapshot"))?;
+            Ok::<_, StorageFault>((database::read(&disk, MEMORY_BYTES_MAX, readable())?, snapshot))
         };
         let ((stored, mark), snapshot) = runtime::blocking(read).await?;
         let state = log.get_log_state().await.map_err(storage("reading the log"))?;
@@ -250,8 +250,8 @@ impl Inspection {
 /// Opens the snapshot's state, or an empty one in memory.
 fn base_state(snapshot: Option<SnapshotFiles>) -> Result<State<StateStore>, StorageFault> {
     let read = match snapshot {
-        Some(files) => folder::read_database(files.disk(), files.path(), MEMORY_BYTES_MAX, readable()),
-        None => folder::read(&(Arc::new(SimDisk::new(0)) as SharedDisk), MEMORY_BYTES_MAX, readable()),
+        Some(files) => database::read_database(files.disk(), files.path(), MEMORY_BYTES_MAX, readable()),
+        None => database::read(&(Arc::new(SimDisk::new(0)) as SharedDisk), MEMORY_BYTES_MAX, readable()),
     };
     read.map(|(state, _)| state)
 }

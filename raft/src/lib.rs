@@ -17,9 +17,8 @@
 //!   [`ManageError`](node::ManageError) is either of them.
 //!
 //! The ledger's [`Refusal`](holdfast_ledger::outcome::Refusal) is no error here: it is part of an
-//! [`Answer`](node::Answer).
+//! [`CommandResponse`](node::CommandResponse).
 
-mod answer;
 pub mod backup;
 mod caches;
 pub mod clock;
@@ -41,6 +40,7 @@ mod node_ids;
 mod proposer;
 pub mod raise;
 mod reads;
+mod response;
 pub mod runtime;
 pub mod session;
 pub mod settings;

@@ -14,17 +14,17 @@ use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft::{EntryPayload, Membership};
 
-use crate::backup::Holding;
+use crate::backup::StateSummary;
 use crate::damage::{Damage, Fatal, StorageFault};
 use crate::disk::{Purpose, SharedDisk, Watchdog};
 use crate::engine::Durability;
-use crate::identity::{Identity, Place};
+use crate::identity::{Identity, MemberId};
 use crate::log_store::LogStore;
 use crate::node::{Consistency, Node, Options, StartError, Unavailable};
 use crate::node_ids;
 use crate::runtime::{self, WatchReceiver};
 use crate::settings::Settings;
-use crate::state::folder::{self, Mark, engine_fault, storage};
+use crate::state::database::{self, Mark, engine_fault, storage};
 use crate::state::unbounded_durable_end;
 use crate::storage::all_released;
 use crate::types::{Entry, Intent, LogId, NodeId, NodeRecord, StoredMembership, TypeConfig, Vote};
@@ -43,11 +43,11 @@ const MEMORY_BYTES_MAX: usize = 16 << 20;
 /// A node that now forms its own cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewCluster {
-    pub place: Place,
+    pub place: MemberId,
     /// Its address. It announces a new one when it starts elsewhere.
     pub record: NodeRecord,
     /// The content of the state at the start.
-    pub held: Holding,
+    pub held: StateSummary,
 }
 
 /// Why the lineage was not raised.
@@ -111,9 +111,9 @@ pub async fn from_state(
     let opened = disk.clone();
     let engine = runtime::blocking(move || opened.open_engine(STATE_DIRECTORY, Purpose::State)).await;
     let engine = engine.map_err(engine_fault("opening the state"))?;
-    let (state, mark) = folder::load(&engine, MEMORY_BYTES_MAX, readable())?;
+    let (state, mark) = database::load(&engine, MEMORY_BYTES_MAX, readable())?;
     let last = mark.last_applied.ok_or_else(|| damaged(&"it holds nothing"))?;
-    let held = Holding::of(&state, last);
+    let held = StateSummary::of(&state, last);
     // Ids of the new lineage are log indexes above this one.
     let node_id = node_ids::node_id(lineage, last.index());
     let instance = rand::random();
@@ -129,8 +129,8 @@ pub async fn from_state(
     // Terms continue from the state's, so that later entries are newer.
     log.save_vote(&Vote::new(held.term, node_id)).await.map_err(disk_fault)?;
     close_log(log).await?;
-    folder::point(&disk, STATE_DIRECTORY)?;
-    let place = Place { cluster_id: rand::random(), node_id };
+    database::point(&disk, STATE_DIRECTORY)?;
+    let place = MemberId { cluster_id: rand::random(), node_id };
     Identity { instance, place: Some(place) }.write(&*disk).map_err(disk_fault)?;
     Ok(NewCluster { place, record, held })
 }
@@ -144,12 +144,12 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
         return Err(damaged(&"the folder belongs to no cluster"));
     };
     let mut log = open_log(&disk).await?;
-    let (state, mark) = folder::read(&disk, MEMORY_BYTES_MAX, readable())?;
+    let (state, mark) = database::read(&disk, MEMORY_BYTES_MAX, readable())?;
     let known = mark.membership.membership().get_node(&place.node_id).cloned().unwrap_or_default();
     let record = NodeRecord { instance: identity.instance, intent: Intent::Voter, ..known };
     let last = log.get_log_state().await.map_err(disk_fault)?.last_log_id.max(mark.last_applied);
     let last = last.ok_or_else(|| damaged(&"it holds nothing"))?;
-    let held = Holding::of(&state, mark.last_applied.unwrap_or(last));
+    let held = StateSummary::of(&state, mark.last_applied.unwrap_or(last));
     drop(state);
 
     let log_id = LogId::new_term_index(**last.committed_leader_id(), last.index() + 1);
@@ -160,7 +160,7 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
     let lost = || disk_fault(std::io::Error::other("the log's writer has ended"));
     written.await.map_err(|_| lost())?.map_err(disk_fault)?;
     close_log(log).await?;
-    let place = Place { cluster_id: rand::random(), ..place };
+    let place = MemberId { cluster_id: rand::random(), ..place };
     Identity { place: Some(place), ..identity }.write(&*disk).map_err(disk_fault)?;
     Ok(NewCluster { place, record, held })
 }
@@ -181,6 +181,6 @@ async fn raise(node: &Node, lineage: u16) -> Result<(), LineageError> {
     // This waits until the node leads and has applied its log.
     node.read(Consistency::Linearizable, |_| Ok(())).await?;
     let command = Command::RaiseLineage { lineage };
-    let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-    answer.outcome.settled.map(drop).map_err(|refusal| LineageError::Refused(refusal.code()))
+    let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+    response.outcome.settled.map(drop).map_err(|refusal| LineageError::Refused(refusal.code()))
 }

@@ -5,7 +5,7 @@
 //! join as learners, and the leader makes them voters when they have caught up, as the [`plan`](crate::membership_plan)
 //! allows.
 
-use crate::answer::JoinRequest;
+use crate::response::JoinRequest;
 use crate::types::{NodeId, NodeRecord};
 
 /// Number of bits of a node id that hold the log index.

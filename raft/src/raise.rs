@@ -6,7 +6,7 @@
 use holdfast_ledger::version::Version;
 use serde::{Deserialize, Serialize};
 
-use crate::membership_plan::{ChangeRefusal, Standing, View};
+use crate::membership_plan::{ChangeRefusal, MemberState, View};
 use crate::version::Build;
 
 /// The effect of raising the version, and the state of the members.
@@ -19,7 +19,7 @@ pub struct RaisePlan {
     /// The leader's build.
     pub build: Build,
     /// All members, as the leader sees them, each with its build.
-    pub members: Vec<Standing>,
+    pub members: Vec<MemberState>,
     pub refusal: Option<ChangeRefusal>,
 }
 
@@ -41,7 +41,7 @@ pub fn plan(view: &View, own: Build, to: Option<Version>) -> RaisePlan {
     RaisePlan { version: view.version, to, build: own, members, refusal }
 }
 
-fn refusal(view: &View, own: &Build, to: Version, members: &[Standing]) -> Option<ChangeRefusal> {
+fn refusal(view: &View, own: &Build, to: Version, members: &[MemberState]) -> Option<ChangeRefusal> {
     if to <= view.version {
         return Some(ChangeRefusal::VersionReached { version: view.version });
     }

@@ -16,8 +16,8 @@ use holdfast_ledger::planted::{Bug, at_work};
 use openraft::type_config::TypeConfigExt;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::answer::Unavailable;
 use crate::proposer::{Attempt, Leader, another_leads};
+use crate::response::Unavailable;
 use crate::settings::Settings;
 use crate::stop::Stop;
 use crate::types::{NodeId, NodeRecord, TypeConfig};
@@ -35,13 +35,13 @@ pub trait IndexSource: Send + Sync + 'static {
     fn confirm(&self) -> impl Future<Output = Attempt<u64>> + Send;
 
     /// Asks the leader for its read index.
-    fn ask(&self, to: NodeId, record: &NodeRecord) -> impl Future<Output = Attempt<u64>> + Send;
+    fn request_index(&self, to: NodeId, record: &NodeRecord) -> impl Future<Output = Attempt<u64>> + Send;
 }
 
 struct Waiting {
     /// Whether it came from another node. Then it is not forwarded again.
     forwarded: bool,
-    answer: oneshot::Sender<Result<u64, Unavailable>>,
+    response: oneshot::Sender<Result<u64, Unavailable>>,
 }
 
 /// The queue's front end. Clones share the queue.
@@ -60,8 +60,8 @@ impl Reads {
 
     /// Returns an index that includes everything that any node acknowledged before this call.
     pub async fn index(&self, forwarded: bool) -> Result<u64, Unavailable> {
-        let (answer, answered) = oneshot::channel();
-        self.queue.try_send(Waiting { forwarded, answer }).map_err(|error| match error {
+        let (response, answered) = oneshot::channel();
+        self.queue.try_send(Waiting { forwarded, response }).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => Unavailable::Overloaded,
             mpsc::error::TrySendError::Closed(_) => Unavailable::Stopping,
         })?;
@@ -99,21 +99,21 @@ async fn round<S: IndexSource>(source: &S, mut waiting: Vec<Waiting>, settings: 
             Leader::Me => source.confirm().await,
             Leader::Other(..) if at_work(Bug::ReadFromFollower) => Attempt::Completed(0),
             Leader::Other(id, record) => {
-                waiting = answer(waiting, Err(Unavailable::NoLeader), |waiting| waiting.forwarded);
+                waiting = respond(waiting, Err(Unavailable::NoLeader), |waiting| waiting.forwarded);
                 if waiting.is_empty() {
                     return;
                 }
-                ask(source, id, &record).await
+                request_index(source, id, &record).await
             }
             Leader::Unknown => Attempt::NotProposed,
         };
         if let Attempt::Completed(index) = attempt {
-            answer(waiting, Ok(index), |_| true);
+            respond(waiting, Ok(index), |_| true);
             return;
         }
         let now = TypeConfig::now();
         if now >= retry_until {
-            answer(waiting, Err(Unavailable::NoLeader), |_| true);
+            respond(waiting, Err(Unavailable::NoLeader), |_| true);
             return;
         }
         let pause = RETRY_INTERVAL.min(retry_until - now);
@@ -122,20 +122,20 @@ async fn round<S: IndexSource>(source: &S, mut waiting: Vec<Waiting>, settings: 
 }
 
 /// Asks the leader `to`, as long as no other node leads. So a halted or isolated leader does not delay the round.
-async fn ask<S: IndexSource>(source: &S, to: NodeId, record: &NodeRecord) -> Attempt<u64> {
+async fn request_index<S: IndexSource>(source: &S, to: NodeId, record: &NodeRecord) -> Attempt<u64> {
     let followed = another_leads(to, || source.leader(), || source.leader_changed());
-    match select(std::pin::pin!(source.ask(to, record)), std::pin::pin!(followed)).await {
+    match select(std::pin::pin!(source.request_index(to, record)), std::pin::pin!(followed)).await {
         Either::Left((index, _)) => index,
         Either::Right(_) => Attempt::NotProposed,
     }
 }
 
 /// Completes the requests for which `whom` returns true, and returns the others.
-fn answer(waiting: Vec<Waiting>, result: Result<u64, Unavailable>, whom: impl Fn(&Waiting) -> bool) -> Vec<Waiting> {
+fn respond(waiting: Vec<Waiting>, result: Result<u64, Unavailable>, whom: impl Fn(&Waiting) -> bool) -> Vec<Waiting> {
     let (answered, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(whom);
     for one in answered {
         // The caller may have given up.
-        let _ = one.answer.send(result.clone());
+        let _ = one.response.send(result.clone());
     }
     others
 }

@@ -47,7 +47,7 @@ pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageF
 }
 
 /// Returns a fault if the directory may hold data of an unknown version. Reads one file. Blocks on the disk.
-pub fn check_folder(disk: &dyn Disk, known: Versions) -> io::Result<()> {
+pub fn check_directory(disk: &dyn Disk, known: Versions) -> io::Result<()> {
     Ok(check("the data folder", marked(disk)?, known)?)
 }
 
@@ -81,10 +81,10 @@ mod tests {
             assert_eq!(marked(&disk).expect("reads"), then);
         }
         let known = Versions { min: 1, max: 2 };
-        let refused = check_folder(&disk, known).expect_err("3 is not known");
+        let refused = check_directory(&disk, known).expect_err("3 is not known");
         assert!(refused.to_string().contains("version 3"), "{refused}");
-        assert!(check_folder(&disk, Versions { min: 1, max: 3 }).is_ok());
+        assert!(check_directory(&disk, Versions { min: 1, max: 3 }).is_ok());
         disk.replace(FILE, b"many").expect("written");
-        assert!(check_folder(&disk, known).is_err());
+        assert!(check_directory(&disk, known).is_err());
     }
 }

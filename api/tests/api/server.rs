@@ -12,7 +12,7 @@ use holdfast_ledger::entities::Policy;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::clock::SystemClock;
-use holdfast_raft::disk::Folder;
+use holdfast_raft::disk::FsDisk;
 use holdfast_raft::node::{Consistency, Node, Options, Start};
 use holdfast_raft::transport::grpc::Grpc;
 use holdfast_services::client::{InProcess, Signed};
@@ -96,7 +96,7 @@ impl World {
         let start = async move {
             let folder = folder();
             let options = Options {
-                disk: Arc::new(Folder::open(folder.path().join("data")).unwrap()),
+                disk: Arc::new(FsDisk::open(folder.path().join("data")).unwrap()),
                 transport: Arc::new(Grpc::default()),
                 clock: Arc::new(SystemClock),
                 peer_listen: "127.0.0.1:0".into(),

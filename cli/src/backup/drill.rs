@@ -32,7 +32,7 @@ pub async fn drill(store: &Store, manifest: &Manifest, scratch: PathBuf) -> Resu
     let complain = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", data.display()));
     make_private(data).map_err(complain)?;
     unpack(store, manifest, manifest.lineage, data).await?;
-    let disk = disk::Folder::open(data).map_err(complain)?;
+    let disk = disk::FsDisk::open(data).map_err(complain)?;
     let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| not_restored(manifest, &fault))?;
     let checked =
         tokio::task::spawn_blocking(move || check_invariants(inspection.state()).map_err(|found| found.len()));

@@ -30,7 +30,7 @@ pub const RECONCILE: &str = "Before you let visitors in, start the payments serv
 /// waited.
 pub fn check_empty(data: &Path) -> Result<(), Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    let identity = Identity::read(&disk::Folder::open(data).map_err(complain)?);
+    let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?);
     let has_waited = identity.is_ok_and(|identity| identity.is_none_or(|identity| identity.place.is_none()));
     for entry in std::fs::read_dir(data).map_err(complain)? {
         let name = entry.map_err(complain)?.file_name();
@@ -47,7 +47,7 @@ pub fn check_empty(data: &Path) -> Result<(), Failure> {
 /// manifest.
 pub async fn unpack(store: &Store, manifest: &Manifest, lineage: u16, data: &Path) -> Result<NewCluster, Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    let disk = disk::Folder::open(data).map_err(complain)?;
+    let disk = disk::FsDisk::open(data).map_err(complain)?;
     for file in &manifest.files {
         let path = format!("{STATE_DIRECTORY}/{}", file.name);
         // An empty file is made too.
@@ -74,7 +74,7 @@ pub fn not_restored(manifest: &Manifest, fault: &StorageFault) -> Failure {
 /// Runs the new cluster's only node for a moment, without clients. Its first entry raises the ledger's lineage.
 pub async fn raise_lineage(data: &Path, founded: &NewCluster, lineage: u16) -> Result<(), Failure> {
     let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    let disk = disk::Folder::open(data).map_err(|error| complain(&error))?;
+    let disk = disk::FsDisk::open(data).map_err(|error| complain(&error))?;
     let options = Options {
         disk: Arc::new(disk),
         transport: Arc::new(Grpc::default()),

@@ -11,7 +11,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use clap::{Args, Subcommand};
 use holdfast_raft::disk;
 use holdfast_raft::identity::Identity;
-use holdfast_raft::transport::principal::{Principal, Who};
+use holdfast_raft::transport::principal::{Principal, PrincipalKind};
 use holdfast_raft::transport::tls::{Tls, TlsFiles};
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
@@ -173,10 +173,10 @@ fn issue(args: &IssueArgs) -> Result<(), Failure> {
     }
     let HolderArgs { node, data, any_node, .. } = &args.holder;
     let who = match (*node, data) {
-        (Some(id), _) => Who::Node(id),
-        (None, Some(data)) => Who::Instance(instance(data)?),
-        (None, None) if *any_node => Who::AnyNode,
-        (None, None) => Who::Operator,
+        (Some(id), _) => PrincipalKind::Node(id),
+        (None, Some(data)) => PrincipalKind::Instance(instance(data)?),
+        (None, None) if *any_node => PrincipalKind::AnyNode,
+        (None, None) => PrincipalKind::Operator,
     };
     authority.certify(who, &args.out, args.days)
 }
@@ -205,7 +205,7 @@ fn prepare(args: &PrepareArgs) -> Result<(), Failure> {
     if !trusted.exists() {
         put(&trusted, &std::fs::read_to_string(dir.join(CA)).map_err(complain)?)?;
     }
-    for (name, who) in [("node.pem", Who::AnyNode), ("operator.pem", Who::Operator)] {
+    for (name, who) in [("node.pem", PrincipalKind::AnyNode), ("operator.pem", PrincipalKind::Operator)] {
         let out = args.out.join(name);
         if !out.exists() {
             authority.certify(who, &out, args.days)?;
@@ -228,7 +228,7 @@ fn cluster_of(data: &Path) -> Result<Option<u128>, Failure> {
     if !data.is_dir() {
         return Err(Failure::cannot_start(format!("--data {}: no such directory", data.display())));
     }
-    let identity = Identity::read(&disk::Folder::open(data).map_err(complain)?).map_err(complain)?;
+    let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
     Ok(identity.and_then(|identity| identity.place).map(|place| place.cluster_id))
 }
 
@@ -237,7 +237,7 @@ fn instance(data: &Path) -> Result<u128, Failure> {
     let complain = |error: std::io::Error| offline::unreadable(data, &error);
     make_private(data).map_err(complain)?;
     ownership::note(data);
-    let disk = disk::Folder::open(data).map_err(complain)?;
+    let disk = disk::FsDisk::open(data).map_err(complain)?;
     Ok(Identity::open(&disk).map_err(complain)?.instance)
 }
 
@@ -262,7 +262,7 @@ impl Authority {
     }
 
     /// Writes a certificate for `who`, and its key.
-    fn certify(&self, who: Who, out: &Path, days: u32) -> Result<(), Failure> {
+    fn certify(&self, who: PrincipalKind, out: &Path, days: u32) -> Result<(), Failure> {
         let principal = Principal { cluster_id: self.cluster_id, who };
         let key_path = key_beside(out)?;
         let key = KeyPair::generate().map_err(unusable)?;
@@ -311,7 +311,7 @@ fn unusable(error: rcgen::Error) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_raft::identity::Place;
+    use holdfast_raft::identity::MemberId;
 
     use super::*;
 
@@ -322,21 +322,21 @@ mod tests {
         let (data, out) = (path("data"), path("certs"));
         let args = PrepareArgs { authority: path("authority"), out: out.clone(), data: Some(data.clone()), days: 9 };
         assert!(prepare(&args).unwrap_err().message.contains("no such directory"));
-        let disk = disk::Folder::open(&data).unwrap();
-        Identity::open(&disk).unwrap().join(&disk, Place { cluster_id: 7, node_id: 1 }).unwrap();
+        let disk = disk::FsDisk::open(&data).unwrap();
+        Identity::open(&disk).unwrap().join(&disk, MemberId { cluster_id: 7, node_id: 1 }).unwrap();
         let holder = |name: &str| {
             let key = out.join(format!("{name}-key.pem"));
             let files = TlsFiles { cert: out.join(format!("{name}.pem")), key, ca: out.join(CA) };
             Tls::load(files).expect("a certificate with its key").principal()
         };
         prepare(&args).unwrap();
-        assert_eq!(holder("node"), Principal { cluster_id: 7, who: Who::AnyNode });
-        assert_eq!(holder("operator"), Principal { cluster_id: 7, who: Who::Operator });
+        assert_eq!(holder("node"), Principal { cluster_id: 7, who: PrincipalKind::AnyNode });
+        assert_eq!(holder("operator"), Principal { cluster_id: 7, who: PrincipalKind::Operator });
 
         let node = std::fs::read(out.join("node.pem")).unwrap();
         std::fs::remove_file(out.join("operator.pem")).unwrap();
         prepare(&args).unwrap();
-        assert_eq!(holder("operator"), Principal { cluster_id: 7, who: Who::Operator });
+        assert_eq!(holder("operator"), Principal { cluster_id: 7, who: PrincipalKind::Operator });
         assert_eq!(std::fs::read(out.join("node.pem")).unwrap(), node, "a certificate that is there stays");
     }
 

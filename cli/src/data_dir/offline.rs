@@ -19,7 +19,7 @@ use crate::failure::{Exit, Failure};
 /// using, and one without a node's data.
 pub async fn open(data: &Path) -> Result<(Folder, Inspection), Failure> {
     let folder = Folder::take_for_reading(data)?;
-    let disk = disk::Folder::open(data).map_err(|error| unreadable(data, &error))?;
+    let disk = disk::FsDisk::open(data).map_err(|error| unreadable(data, &error))?;
     if !has_data(&disk).map_err(|error| unreadable(data, &error))? {
         return Err(Failure::cannot_start(format!("--data {}: it has no node's data", data.display())));
     }
@@ -28,7 +28,7 @@ pub async fn open(data: &Path) -> Result<(Folder, Inspection), Failure> {
 }
 
 /// Returns whether a log was begun there. Fails if the directory belongs to a cluster and has lost its log.
-fn has_data(disk: &disk::Folder) -> io::Result<bool> {
+fn has_data(disk: &disk::FsDisk) -> io::Result<bool> {
     if LogStore::was_opened(disk)? || !disk.list("log")?.is_empty() {
         return Ok(true);
     }
@@ -40,7 +40,7 @@ fn has_data(disk: &disk::Folder) -> io::Result<bool> {
 
 /// Checks the identity of a directory with a log, as a starting node does.
 pub fn check_identity(data: &Path) -> Result<(), Failure> {
-    let identity = disk::Folder::open(data).and_then(|disk| Identity::read(&disk));
+    let identity = disk::FsDisk::open(data).and_then(|disk| Identity::read(&disk));
     let identity = identity.map_err(|error| unreadable(data, &error))?;
     identity.map(drop).ok_or_else(|| failure(data, &Damage::IdentityMissing.into()))
 }

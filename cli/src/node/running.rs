@@ -177,9 +177,9 @@ impl Running {
     async fn drain(&self) {
         self.node.drain_for_stop();
         let wait = tokio::time::timeout(self.settings.drain, stop::requested());
-        let _ = tokio::join!(biased; wait, self.node.hand_over());
+        let _ = tokio::join!(biased; wait, self.node.yield_leadership());
         // This node may have been elected again meanwhile.
-        self.node.hand_over().await;
+        self.node.yield_leadership().await;
     }
 
     /// Ends all listeners once they have finished the requests in flight.

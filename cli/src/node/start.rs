@@ -52,7 +52,7 @@ pub async fn told(
 
 fn identity(folder: &Folder) -> Result<Identity, Failure> {
     let complain = |error: std::io::Error| offline::unreadable(folder.path(), &error);
-    Identity::open(&disk::Folder::open(folder.path()).map_err(complain)?).map_err(complain)
+    Identity::open(&disk::FsDisk::open(folder.path()).map_err(complain)?).map_err(complain)
 }
 
 /// Starts replication: continues, bootstraps, or joins first.
@@ -65,7 +65,7 @@ pub async fn start(
 ) -> Result<Node, Failure> {
     let complain =
         |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", folder.path().display()));
-    let disk = disk::Folder::open(folder.path()).map_err(complain)?.with_files_max(files.storage);
+    let disk = disk::FsDisk::open(folder.path()).map_err(complain)?.with_files_max(files.storage);
     let identity = identity(folder)?;
     let peer_addr = settings.peer_advertise.clone().unwrap_or(settings.peer.to_string());
     let start = match identity.place {

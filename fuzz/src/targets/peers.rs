@@ -11,7 +11,7 @@ use holdfast_raft::batch::{self, Group};
 use holdfast_raft::format::{self, ENTRY_HEADER_BYTES, ENTRY_VERSION, LogIdRecord, MembershipRecord, VoteRecord};
 use holdfast_raft::membership_plan::Change;
 use holdfast_raft::message::{
-    self, Addresses, BeginMessage, ManageMessage, ShownAnswers, TransferMessage, VoteMessage, method,
+    self, Addresses, BeginMessage, ManageMessage, ResponsesWithRows, TransferMessage, VoteMessage, method,
 };
 use holdfast_raft::session::wire::{self, Frame};
 use holdfast_raft::session::{Hello, PeerFailure, SessionRefusal, Welcome};
@@ -97,8 +97,8 @@ fn frames() -> Vec<Vec<u8>> {
         wire::welcome(&zeroed::<Welcome>(&start).expect("a welcome")),
         wire::refused(&SessionRefusal::Protocol("old".into())),
         wire::failure(7, &PeerFailure::Stopped("disk".into())),
-        wire::answer(7, &[1, 0]),
-        wire::answer(7, &format::encode(&zeroed::<ShownAnswers>(&start).expect("answers"))),
+        wire::response(7, &[1, 0]),
+        wire::response(7, &format::encode(&zeroed::<ResponsesWithRows>(&start).expect("answers"))),
         request(method::APPEND, &append),
         request(method::VOTE, &format::encode(&zeroed::<VoteMessage>(&start).expect("a vote"))),
         request(method::TRANSFER_LEADER, &format::encode(&zeroed::<TransferMessage>(&start).expect("a transfer"))),
@@ -115,10 +115,13 @@ fn read_frame(input: &[u8]) -> Outcome {
     let frame = [&crc32c::crc32c(input).to_le_bytes(), input].concat();
     match wire::open(frame.into()).map_err(reason)? {
         Frame::Request { method, body, .. } => read_request(method, body),
-        Frame::Answer { body, .. } => message::decode_appended(body.clone()).map(|_| "appended".into()).or_else(|_| {
-            let answers = format::decode::<ShownAnswers>(&body).and_then(ShownAnswers::read).map_err(reason)?;
-            Ok(format!("{answers:?}"))
-        }),
+        Frame::Response { body, .. } => {
+            message::decode_appended(body.clone()).map(|_| "appended".into()).or_else(|_| {
+                let responses =
+                    format::decode::<ResponsesWithRows>(&body).and_then(ResponsesWithRows::read).map_err(reason)?;
+                Ok(format!("{responses:?}"))
+            })
+        }
         other => Ok(format!("{other:?}")),
     }
 }

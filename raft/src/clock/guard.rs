@@ -163,12 +163,12 @@ mod tests {
     const NOW_MS: u64 = 1_700_000_000_000;
 
     #[derive(Default)]
-    struct Hands {
+    struct FakeClock {
         wall_ms: AtomicU64,
         monotonic_ms: AtomicU64,
     }
 
-    impl Clock for Hands {
+    impl Clock for FakeClock {
         fn wall_ms(&self) -> u64 {
             self.wall_ms.load(Ordering::Relaxed)
         }
@@ -178,15 +178,15 @@ mod tests {
         }
     }
 
-    impl Hands {
+    impl FakeClock {
         fn pass(&self, ms: u64) {
             self.wall_ms.fetch_add(ms, Ordering::Relaxed);
             self.monotonic_ms.fetch_add(ms, Ordering::Relaxed);
         }
     }
 
-    fn guard() -> (Arc<Hands>, ClockGuard) {
-        let hands = Arc::new(Hands::default());
+    fn guard() -> (Arc<FakeClock>, ClockGuard) {
+        let hands = Arc::new(FakeClock::default());
         hands.wall_ms.store(NOW_MS, Ordering::Relaxed);
         hands.monotonic_ms.store(500, Ordering::Relaxed);
         (hands.clone(), ClockGuard::new(hands, 1_000, 1_000))

@@ -15,14 +15,14 @@ use bytes::Bytes;
 use crate::engine::{EngineError, SharedEngine};
 
 #[cfg(not(madsim))]
-mod folder;
+mod fs;
 mod simulated;
 mod watchdog;
 
 pub use crate::engine::Purpose;
 #[cfg(not(madsim))]
-pub use folder::Folder;
-pub use simulated::{FolderCopy, Latency, SimDisk};
+pub use fs::FsDisk;
+pub use simulated::{DiskCopy, Latency, SimDisk};
 pub use watchdog::{STALL_MS, Stall, Watchdog};
 
 /// A node's data directory.

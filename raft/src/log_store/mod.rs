@@ -205,7 +205,7 @@ impl LogStore {
 
     /// Writes the waiting operations and the watermark, and ends the writer. Every later change fails.
     pub async fn close(&self) -> io::Result<()> {
-        self.ask(|done| Op::Close { done }).await
+        self.submit(|done| Op::Close { done }).await
     }
 
     /// Returns a channel that closes when the log's database can be opened again; see
@@ -221,7 +221,7 @@ impl LogStore {
     }
 
     /// Sends an operation and waits until it is done.
-    async fn ask(&self, op: impl FnOnce(writer::Done) -> Op) -> io::Result<()> {
+    async fn submit(&self, op: impl FnOnce(writer::Done) -> Op) -> io::Result<()> {
         let (done, result) = oneshot::channel();
         self.send(op(done)).await?;
         result.await.map_err(|_| closed())?
@@ -246,7 +246,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let vote = *vote;
-        self.ask(|done| Op::Vote { vote, done }).await
+        self.submit(|done| Op::Vote { vote, done }).await
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
@@ -286,7 +286,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             held.first = held.first.filter(|first| *first < end);
             held.last = last.or(held.purged_id);
         }
-        self.ask(|done| Op::Truncate { end, done }).await
+        self.submit(|done| Op::Truncate { end, done }).await
     }
 
     async fn purge(&mut self, log_id: LogId) -> io::Result<()> {

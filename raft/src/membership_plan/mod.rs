@@ -122,7 +122,7 @@ pub struct Side {
 
 /// The state of a member.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Standing {
+pub struct MemberState {
     pub node_id: NodeId,
     pub peer_addr: String,
     pub http_addr: String,
@@ -147,7 +147,7 @@ pub struct Plan {
     pub before: Side,
     pub after: Side,
     /// All members, as the leader sees them.
-    pub members: Vec<Standing>,
+    pub members: Vec<MemberState>,
     /// The node that gets leadership first, because the leader is to leave.
     pub hand_over_to: Option<NodeId>,
     /// The voters before and after a change that was left unfinished.
@@ -360,7 +360,7 @@ impl View {
             change,
             before,
             after,
-            members: self.standings(),
+            members: self.member_states(),
             hand_over_to: hand_over_to.filter(|_| allowed.is_ok()),
             unfinished: self.unfinished().map(|(from, to)| (from.clone(), to.clone())),
             basis: self.basis,
@@ -369,9 +369,9 @@ impl View {
         }
     }
 
-    fn standings(&self) -> Vec<Standing> {
+    fn member_states(&self) -> Vec<MemberState> {
         let votes = |id: &NodeId| self.configs.iter().all(|voters| voters.contains(id));
-        let standing = |(id, record): (&NodeId, &NodeRecord)| Standing {
+        let standing = |(id, record): (&NodeId, &NodeRecord)| MemberState {
             node_id: *id,
             peer_addr: record.peer_addr.clone(),
             http_addr: record.http_addr.clone(),
@@ -383,9 +383,9 @@ impl View {
             lag_entries: if *id == self.leader { Some(0) } else { self.lag_entries.get(id).copied() },
             build: self.builds.get(id).cloned(),
         };
-        let mut standings: Vec<_> = self.nodes.iter().map(standing).collect();
-        standings.sort_by_key(|standing| (!standing.voter, standing.node_id));
-        standings
+        let mut member_states: Vec<_> = self.nodes.iter().map(standing).collect();
+        member_states.sort_by_key(|standing| (!standing.voter, standing.node_id));
+        member_states
     }
 
     /// Returns the change that the leader makes by itself. A learner that has caught up takes the place that it came

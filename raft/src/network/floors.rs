@@ -66,10 +66,10 @@ impl Floors {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::Reach;
+    use crate::session::DurableExtent;
 
-    fn reach(term: u64, index: u64) -> Reach {
-        Reach {
+    fn reach(term: u64, index: u64) -> DurableExtent {
+        DurableExtent {
             vote: Some(VoteRecord { term, node: 1, committed: true }),
             last_log_id: Some(LogIdRecord { term, index }),
         }
@@ -78,15 +78,15 @@ mod tests {
     #[test]
     fn a_peer_may_come_forward_but_not_go_back() {
         let floors = Floors::default();
-        assert_eq!(floors.of(2).missed_by(&Reach::default()), None, "nothing is known of it");
+        assert_eq!(floors.of(2).missed_by(&DurableExtent::default()), None, "nothing is known of it");
         floors.voted(2, VoteRecord { term: 4, node: 1, committed: true });
         floors.acknowledged(2, Some(LogId::new_term_index(4, 9)), Some(LogId::new_term_index(4, 7)));
         assert_eq!(floors.of(2).missed_by(&reach(4, 7)), None, "what was not committed may be truncated");
         assert_eq!(floors.of(2).missed_by(&reach(5, 12)), None);
         assert_eq!(floors.of(2).missed_by(&reach(4, 6)), Some("log"));
         assert_eq!(floors.of(2).missed_by(&reach(3, 9)), Some("vote"));
-        assert_eq!(floors.of(2).missed_by(&Reach::default()), Some("vote"));
-        assert_eq!(floors.of(3).missed_by(&Reach::default()), None, "another one");
+        assert_eq!(floors.of(2).missed_by(&DurableExtent::default()), Some("vote"));
+        assert_eq!(floors.of(3).missed_by(&DurableExtent::default()), None, "another one");
     }
 
     #[test]

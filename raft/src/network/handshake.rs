@@ -9,7 +9,7 @@ use super::Links;
 use super::message::{Addresses, method};
 use crate::damage::{Damage, StorageFault};
 use crate::format;
-use crate::session::{Hello, Lane, OpenError, Reach, Session, SessionRefusal};
+use crate::session::{DurableExtent, Hello, Lane, OpenError, Session, SessionRefusal};
 use crate::types::{NodeId, NodeRecord, TypeConfig};
 
 impl Links {
@@ -56,7 +56,7 @@ impl Links {
     /// Opens a session with this greeting. `own_reach` returns how far this node's data reaches by then.
     async fn greet<F>(&self, addr: &str, hello: &Hello, own_reach: impl Fn() -> F) -> Result<Session, OpenError>
     where
-        F: Future<Output = Result<Reach, SessionRefusal>>,
+        F: Future<Output = Result<DurableExtent, SessionRefusal>>,
     {
         let (to, timeout) = (hello.expected_node_id, self.settings.connect_timeout());
         // The floor is read before the peer is asked, because the peer may acknowledge more while its response is in
@@ -81,7 +81,7 @@ impl Links {
     /// Stops this node if a peer's rejection shows that it must not take part.
     async fn check_rejection<F>(&self, refused: &SessionRefusal, own_reach: impl Fn() -> F) -> Result<(), OpenError>
     where
-        F: Future<Output = Result<Reach, SessionRefusal>>,
+        F: Future<Output = Result<DurableExtent, SessionRefusal>>,
     {
         let own = self.place.node_id;
         let (floor, known_at) = match refused {
@@ -151,8 +151,8 @@ mod tests {
     use super::*;
     use crate::damage::Fatal;
     use crate::format::{LogIdRecord, VoteRecord};
-    use crate::identity::Place;
-    use crate::session::{Acceptor, Admission, Handler, PeerAnswer, Welcome, serve};
+    use crate::identity::MemberId;
+    use crate::session::{Acceptor, Admission, Handler, PeerResponse, Welcome, serve};
     use crate::settings::Settings;
     use crate::state::ClusterVersion;
     use crate::transport::Transport;
@@ -163,13 +163,13 @@ mod tests {
     /// Runs `meanwhile` while a handshake is in progress, and then completes it.
     struct Host<D> {
         meanwhile: D,
-        answer: Result<Reach, SessionRefusal>,
+        response: Result<DurableExtent, SessionRefusal>,
     }
 
     struct Nothing;
 
     impl Handler for Nothing {
-        fn handle(&mut self, _: u8, body: Bytes) -> BoxFuture<'static, PeerAnswer> {
+        fn handle(&mut self, _: u8, body: Bytes) -> BoxFuture<'static, PeerResponse> {
             std::future::ready(Ok(body)).boxed()
         }
     }
@@ -178,14 +178,14 @@ mod tests {
         fn accept<'a>(&'a self, _: &'a Hello) -> BoxFuture<'a, Admission> {
             (self.meanwhile)();
             let welcome = |reach| Welcome { reach, build: Build::of(Versions::SHIPPED), version: 1 };
-            let answer = self.answer.clone().map(|reach| (welcome(reach), Box::new(Nothing) as Box<dyn Handler>));
-            std::future::ready(answer).boxed()
+            let response = self.response.clone().map(|reach| (welcome(reach), Box::new(Nothing) as Box<dyn Handler>));
+            std::future::ready(response).boxed()
         }
     }
 
-    fn reach(index: u64) -> Reach {
+    fn reach(index: u64) -> DurableExtent {
         let vote = Some(VoteRecord { term: 1, node: 1, committed: true });
-        Reach { vote, last_log_id: Some(LogIdRecord { term: 1, index }) }
+        DurableExtent { vote, last_log_id: Some(LogIdRecord { term: 1, index }) }
     }
 
     fn log_id(index: u64) -> Option<LogId> {
@@ -222,7 +222,7 @@ mod tests {
     }
 
     fn links(network: &MemoryNetwork) -> Arc<Links> {
-        let place = Place { cluster_id: 1, node_id: 1 };
+        let place = MemberId { cluster_id: 1, node_id: 1 };
         let version = (Versions::SHIPPED, ClusterVersion::new(FIRST.into()));
         Arc::new(Links::new(
             Arc::new(network.clone()),
@@ -239,9 +239,9 @@ mod tests {
         let links = links(&network);
         let floors = links.clone();
         let acknowledges = move || floors.floors.acknowledged(2, log_id(9), log_id(9));
-        let overtaken = Host { meanwhile: acknowledges, answer: Ok(reach(7)) };
+        let overtaken = Host { meanwhile: acknowledges, response: Ok(reach(7)) };
         greeted(&links, &network, overtaken, 5).await.expect("its greeting is older than its last acknowledgement");
-        let went_back = Host { meanwhile: || {}, answer: Ok(reach(7)) };
+        let went_back = Host { meanwhile: || {}, response: Ok(reach(7)) };
         let refused = greeted(&links, &network, went_back, 5).await.err();
         assert!(
             matches!(refused, Some(OpenError::Refused(SessionRefusal::WentBack { node_id: 2, .. }))),
@@ -256,7 +256,7 @@ mod tests {
         let floor = crate::session::Floor { term: 1, log_id: Some(LogIdRecord { term: 1, index: 8 }) };
         let refusing = || Host {
             meanwhile: || {},
-            answer: Err(SessionRefusal::WentBack { node_id: 1, what: "log".into(), floor }),
+            response: Err(SessionRefusal::WentBack { node_id: 1, what: "log".into(), floor }),
         };
         assert!(greeted(&links, &network, refusing(), 8).await.is_err(), "it may try again");
         assert!(links.fatal.latched().is_none(), "it has acknowledged more since its greeting");

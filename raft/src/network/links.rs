@@ -16,8 +16,8 @@ use super::moved::MovedMembers;
 use super::snapshot::TransferFailures;
 use crate::damage::{Fatal, StorageFault};
 use crate::format::{LogIdRecord, VoteRecord};
-use crate::identity::Place;
-use crate::session::{Lane, OpenError, PeerFailure, Reach, RequestError, Session, SessionRefusal};
+use crate::identity::MemberId;
+use crate::session::{DurableExtent, Lane, OpenError, PeerFailure, RequestError, Session, SessionRefusal};
 use crate::settings::Settings;
 use crate::state::{ClusterVersion, Raft};
 use crate::transport::Transport;
@@ -25,7 +25,7 @@ use crate::types::{NodeId, NodeRecord, TypeConfig};
 use crate::version::Build;
 
 /// Why a request to a peer failed. The network turns it into an error of openraft, and the node into
-/// [`Unavailable`](crate::answer::Unavailable).
+/// [`Unavailable`](crate::response::Unavailable).
 #[derive(Debug, thiserror::Error)]
 pub enum LinkError {
     #[error(transparent)]
@@ -46,7 +46,7 @@ impl LinkError {
     }
 
     /// Returns whether a new connection was refused or closed at once, as by a host on which the peer does not run.
-    pub fn nobody_listens(&self) -> bool {
+    pub fn refuses_connections(&self) -> bool {
         match self {
             LinkError::Open(OpenError::Connect(error)) => error.kind() == std::io::ErrorKind::ConnectionRefused,
             LinkError::Open(OpenError::Ended | OpenError::Refused(SessionRefusal::Stopping)) => true,
@@ -65,7 +65,7 @@ type Slot = Arc<tokio::sync::Mutex<Option<Session>>>;
 /// A node's links to its peers.
 pub struct Links {
     pub(super) transport: Arc<dyn Transport>,
-    pub place: Place,
+    pub place: MemberId,
     /// This node's record, as it should be in the membership.
     pub(super) record: NodeRecord,
     pub settings: Settings,
@@ -92,7 +92,7 @@ impl Links {
     /// is the cluster's.
     pub fn new(
         transport: Arc<dyn Transport>,
-        (place, record): (Place, NodeRecord),
+        (place, record): (MemberId, NodeRecord),
         settings: Settings,
         fatal: Fatal,
         (versions, version): (Versions, ClusterVersion),
@@ -176,9 +176,9 @@ impl Links {
     }
 
     /// Returns how far this node's own data reaches.
-    pub async fn reach(&self) -> Result<Reach, SessionRefusal> {
+    pub async fn reach(&self) -> Result<DurableExtent, SessionRefusal> {
         let raft = self.raft.get().ok_or(SessionRefusal::Stopping)?;
-        raft.with_raft_state(|state| Reach {
+        raft.with_raft_state(|state| DurableExtent {
             vote: Some(VoteRecord::from(*state.vote_ref())),
             last_log_id: state.log_ids.last().copied().map(LogIdRecord::from),
         })
@@ -248,14 +248,14 @@ impl Links {
         &self,
         session: &Session,
         timeout: Duration,
-        answer: impl Future<Output = Result<T, RequestError>> + Send,
+        response: impl Future<Output = Result<T, RequestError>> + Send,
     ) -> Result<T, LinkError> {
-        match TypeConfig::timeout(timeout, answer).await {
-            Ok(answer) => {
-                if let Err(RequestError::Failed(PeerFailure::Removed)) = &answer {
+        match TypeConfig::timeout(timeout, response).await {
+            Ok(response) => {
+                if let Err(RequestError::Failed(PeerFailure::Removed)) = &response {
                     self.note_removed();
                 }
-                Ok(answer?)
+                Ok(response?)
             }
             Err(_) => {
                 self.suspect(session);

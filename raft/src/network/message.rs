@@ -12,9 +12,9 @@ use holdfast_ledger::storage::store::Read;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest, VoteResponse};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{Answer, JoinRequest, ManageError, Unavailable};
 use crate::format::{self, FormatError, LogIdRecord, VoteRecord};
 use crate::membership_plan::Change;
+use crate::response::{CommandResponse, JoinRequest, ManageError, Unavailable};
 use crate::shown::{Shown, ShownRecord};
 use crate::snapshot::Manifest;
 use crate::types::{Entry, LogId, NodeId, TypeConfig, Vote};
@@ -50,33 +50,36 @@ pub mod method {
 
 /// Responses to forwarded groups, with the entity that each command left behind.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct ShownAnswers {
-    answers: Vec<Result<Vec<Answer>, Unavailable>>,
+pub struct ResponsesWithRows {
+    responses: Vec<Result<Vec<CommandResponse>, Unavailable>>,
     /// One for each command with a result, in their order. Empty from a node that no longer has a state.
     shown: Vec<Option<ShownRecord>>,
 }
 
-impl ShownAnswers {
-    /// Adds to `answers` the entities that the commands left behind in `state`.
-    pub fn new<S: Read>(answers: Vec<Result<Vec<Answer>, Unavailable>>, state: Option<&State<S>>) -> ShownAnswers {
-        let record = |state: &State<S>, answer: &Answer| {
-            let reply = answer.outcome.settled.as_ref().ok()?;
+impl ResponsesWithRows {
+    /// Adds to `responses` the entities that the commands left behind in `state`.
+    pub fn new<S: Read>(
+        responses: Vec<Result<Vec<CommandResponse>, Unavailable>>,
+        state: Option<&State<S>>,
+    ) -> ResponsesWithRows {
+        let record = |state: &State<S>, response: &CommandResponse| {
+            let reply = response.outcome.settled.as_ref().ok()?;
             // Without the rows, the other node waits for its own state.
             let shown = Shown::read(state, reply).ok()??;
             Some(ShownRecord::new(&shown, state.meta().version))
         };
-        let answered = || answers.iter().flatten().flatten();
-        let shown = state.map_or_else(Vec::new, |state| answered().map(|answer| record(state, answer)).collect());
-        ShownAnswers { answers, shown }
+        let answered = || responses.iter().flatten().flatten();
+        let shown = state.map_or_else(Vec::new, |state| answered().map(|response| record(state, response)).collect());
+        ResponsesWithRows { responses, shown }
     }
 
     /// Returns the responses, each with the entity that its command left behind.
-    pub fn read(self) -> Result<Vec<Result<Vec<Answer>, Unavailable>>, FormatError> {
-        let ShownAnswers { mut answers, shown } = self;
-        for (answer, shown) in answers.iter_mut().flatten().flatten().zip(shown) {
-            answer.shown = shown.map(ShownRecord::read).transpose()?.flatten().map(Box::new);
+    pub fn read(self) -> Result<Vec<Result<Vec<CommandResponse>, Unavailable>>, FormatError> {
+        let ResponsesWithRows { mut responses, shown } = self;
+        for (response, shown) in responses.iter_mut().flatten().flatten().zip(shown) {
+            response.shown = shown.map(ShownRecord::read).transpose()?.flatten().map(Box::new);
         }
-        Ok(answers)
+        Ok(responses)
     }
 }
 
@@ -275,15 +278,15 @@ impl From<VoteMessage> for VoteRequest<TypeConfig> {
 
 /// The response to a [`VoteMessage`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct VoteAnswer {
+pub struct VoteReply {
     pub vote: VoteRecord,
     granted: bool,
     last_log_id: Option<LogIdRecord>,
 }
 
-impl From<VoteResponse<TypeConfig>> for VoteAnswer {
-    fn from(response: VoteResponse<TypeConfig>) -> VoteAnswer {
-        VoteAnswer {
+impl From<VoteResponse<TypeConfig>> for VoteReply {
+    fn from(response: VoteResponse<TypeConfig>) -> VoteReply {
+        VoteReply {
             vote: response.vote.into(),
             granted: response.vote_granted,
             last_log_id: response.last_log_id.map(LogIdRecord::from),
@@ -291,9 +294,9 @@ impl From<VoteResponse<TypeConfig>> for VoteAnswer {
     }
 }
 
-impl From<VoteAnswer> for VoteResponse<TypeConfig> {
-    fn from(answer: VoteAnswer) -> VoteResponse<TypeConfig> {
-        VoteResponse::new(Vote::from(answer.vote), answer.last_log_id.map(LogId::from), answer.granted)
+impl From<VoteReply> for VoteResponse<TypeConfig> {
+    fn from(response: VoteReply) -> VoteResponse<TypeConfig> {
+        VoteResponse::new(Vote::from(response.vote), response.last_log_id.map(LogId::from), response.granted)
     }
 }
 
@@ -341,7 +344,7 @@ pub enum ManageMessage {
 }
 
 /// The response to a [`ManageMessage`]: the admitted node's id, else 0.
-pub type ManageAnswer = Result<NodeId, ManageError>;
+pub type ManageResponse = Result<NodeId, ManageError>;
 
 #[cfg(test)]
 mod tests {

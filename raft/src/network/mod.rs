@@ -35,7 +35,7 @@ use crate::format;
 use crate::session::{Lane, RequestError};
 use crate::snapshot::SnapshotFiles;
 use crate::types::{NodeId, NodeRecord, TypeConfig, Vote};
-use message::{TransferMessage, TransferRefusal, VoteAnswer, VoteMessage, method};
+use message::{TransferMessage, TransferRefusal, VoteMessage, VoteReply, method};
 
 /// Makes openraft's clients.
 #[derive(Clone)]
@@ -79,15 +79,15 @@ pub struct Peer {
 
 impl Peer {
     /// Sends one urgent request, and waits for its response within `soft_ttl`.
-    async fn ask(
+    async fn call_urgent(
         &self,
         action: RPCTypes,
         method: u8,
         body: &[u8],
         option: &RPCOption,
     ) -> Result<bytes::Bytes, RPCError<TypeConfig>> {
-        let answer = self.links.call(self.target, &self.record, Lane::Control, method, body, option.soft_ttl()).await;
-        answer.map_err(|error| self.rpc_error(action, error))
+        let response = self.links.call(self.target, &self.record, Lane::Control, method, body, option.soft_ttl()).await;
+        response.map_err(|error| self.rpc_error(action, error))
     }
 
     fn rpc_error(&self, action: RPCTypes, error: LinkError) -> RPCError<TypeConfig> {
@@ -113,10 +113,10 @@ impl Peer {
         method: u8,
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<VoteAnswer, RPCError<TypeConfig>> {
+    ) -> Result<VoteReply, RPCError<TypeConfig>> {
         let body = format::encode(&VoteMessage::from(&request));
-        let answer = self.ask(RPCTypes::Vote, method, &body, &option).await?;
-        Ok(format::decode(&answer).map_err(|error| self.malformed(error))?)
+        let response = self.call_urgent(RPCTypes::Vote, method, &body, &option).await?;
+        Ok(format::decode(&response).map_err(|error| self.malformed(error))?)
     }
 }
 
@@ -129,9 +129,9 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
         let input = Box::pin(stream::once(async { request }));
-        let mut answers = RaftNetworkV2::stream_append(self, input, option).await?;
-        match answers.next().await {
-            Some(answer) => Ok(match answer? {
+        let mut responses = RaftNetworkV2::stream_append(self, input, option).await?;
+        match responses.next().await {
+            Some(response) => Ok(match response? {
                 Ok(_) => AppendEntriesResponse::Success,
                 Err(StreamAppendError::Conflict(_)) => AppendEntriesResponse::Conflict,
                 Err(StreamAppendError::HigherVote(vote)) => AppendEntriesResponse::HigherVote(vote),
@@ -151,7 +151,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
     {
-        Box::pin(std::future::ready(Ok(pipeline::answers(self, input, option))))
+        Box::pin(std::future::ready(Ok(pipeline::responses(self, input, option))))
     }
 
     async fn vote(
@@ -159,9 +159,9 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        let answer = self.request_vote(method::VOTE, request, option).await?;
-        self.links.floors.voted(self.target, answer.vote);
-        Ok(answer.into())
+        let response = self.request_vote(method::VOTE, request, option).await?;
+        self.links.floors.voted(self.target, response.vote);
+        Ok(response.into())
     }
 
     async fn pre_vote(
@@ -194,8 +194,8 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
         let body = format::encode(&TransferMessage::from(&request));
-        let answer = self.ask(RPCTypes::TransferLeader, method::TRANSFER_LEADER, &body, &option).await?;
-        let refusal: Option<TransferRefusal> = format::decode(&answer).map_err(|error| self.malformed(error))?;
+        let response = self.call_urgent(RPCTypes::TransferLeader, method::TRANSFER_LEADER, &body, &option).await?;
+        let refusal: Option<TransferRefusal> = format::decode(&response).map_err(|error| self.malformed(error))?;
         Ok(match refusal {
             None => Ok(()),
             Some(TransferRefusal::VoteChanged { expected, actual }) => {

@@ -46,13 +46,13 @@ struct Pipeline<'s, S> {
 enum Step {
     Send(AppendEntriesRequest<TypeConfig>),
     InputEnded,
-    Answered(Sent, Result<bytes::Bytes, LinkError>),
+    Responded(Sent, Result<bytes::Bytes, LinkError>),
 }
 
 /// Streams the responses to the appends in `input`. The session is opened with the first append, not before. This is
 /// because openraft waits out its back-off inside `input`. If a stream fails before it has read an append, openraft
 /// calls it again at once.
-pub(super) fn answers<'s, S>(peer: &'s Peer, input: S, option: RPCOption) -> BoxStream<'s, AppendResult>
+pub(super) fn responses<'s, S>(peer: &'s Peer, input: S, option: RPCOption) -> BoxStream<'s, AppendResult>
 where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
 {
@@ -65,9 +65,9 @@ where
     let pipeline = Pipeline { peer, session: None, input: Some(input), in_flight: VecDeque::new(), timeout };
     Box::pin(stream::unfold(Some(pipeline), |pipeline| async {
         let mut pipeline = pipeline?;
-        let answer = pipeline.next_response().await?;
-        let goes_on = matches!(answer, Ok(Ok(_)));
-        Some((answer, goes_on.then_some(pipeline)))
+        let response = pipeline.next_response().await?;
+        let goes_on = matches!(response, Ok(Ok(_)));
+        Some((response, goes_on.then_some(pipeline)))
     }))
 }
 
@@ -90,9 +90,9 @@ where
                     }
                 }
                 Step::InputEnded => self.input = None,
-                Step::Answered(sent, answer) => {
-                    if let Some(answer) = self.take(sent, answer) {
-                        return Some(answer);
+                Step::Responded(sent, response) => {
+                    if let Some(response) = self.take(sent, response) {
+                        return Some(response);
                     }
                 }
             }
@@ -103,22 +103,22 @@ where
         let may_send = self.in_flight.len() < self.peer.links.settings.appends_in_flight_max;
         let input = self.input.as_mut().filter(|_| may_send);
         let oldest = self.in_flight.front_mut();
-        let answer = match (input, oldest) {
+        let response = match (input, oldest) {
             (None, None) => return None,
             (Some(input), None) => return Some(input.next().await.map_or(Step::InputEnded, Step::Send)),
             (None, Some(oldest)) => TypeConfig::timeout_at(oldest.deadline, &mut oldest.call).await,
             (Some(input), Some(oldest)) => tokio::select! {
                 biased;
-                answer = TypeConfig::timeout_at(oldest.deadline, &mut oldest.call) => answer,
+                response = TypeConfig::timeout_at(oldest.deadline, &mut oldest.call) => response,
                 request = input.next() => return Some(request.map_or(Step::InputEnded, Step::Send)),
             },
         };
         let sent = self.in_flight.pop_front().expect("it was there");
-        let answer = match answer {
-            Ok(answer) => answer.map_err(LinkError::Call),
+        let response = match response {
+            Ok(response) => response.map_err(LinkError::Call),
             Err(_) => Err(self.timed_out()),
         };
-        Some(Step::Answered(sent, answer))
+        Some(Step::Responded(sent, response))
     }
 
     /// Returns the session, and opens it if necessary.
@@ -174,9 +174,9 @@ where
     }
 
     /// Converts a response for openraft; `None` if it belongs to a part of a request with more parts.
-    fn take(&self, sent: Sent, answer: Result<bytes::Bytes, LinkError>) -> Option<AppendResult> {
+    fn take(&self, sent: Sent, response: Result<bytes::Bytes, LinkError>) -> Option<AppendResult> {
         let peer = self.peer;
-        let body = match answer {
+        let body = match response {
             Ok(body) => body,
             Err(_) if self.counts_a_removed_node() => return Some(Ok(Ok(sent.last))),
             Err(error) => return Some(Err(peer.rpc_error(RPCTypes::AppendEntries, error))),

@@ -120,7 +120,7 @@ pub(super) async fn send(
     };
     if let TransferError::Corrupt(error) = &error {
         tracing::error!(%error, path = transfer.files.path(), "a snapshot is damaged; another one is made");
-        transfer.files.condemn();
+        transfer.files.mark_corrupt();
         links.make_snapshot().await;
     }
     let backoff = links.snapshot_failures.record(to, term, transfer.from, error.to_string());

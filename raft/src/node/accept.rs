@@ -32,7 +32,7 @@ impl PeerAcceptor {
         let core = &self.core;
         let place = core.links.place;
         if hello.expected_instance != core.instance {
-            core.note_sought(hello);
+            core.note_misdirected(hello);
         }
         if hello.cluster_id != place.cluster_id {
             return Err(SessionRefusal::OtherCluster { found: place.cluster_id });
@@ -67,7 +67,7 @@ impl PeerAcceptor {
             let refused = SessionRefusal::Version { node_id: links.place.node_id, build: own, version: hello.version };
             // The peer is a member, or the first node that reaches this joining node. This node cannot work in a
             // cluster whose version it does not know.
-            if self.core.record_of(hello.node_id).is_some() || self.core.knows_nobody() {
+            if self.core.record_of(hello.node_id).is_some() || self.core.has_no_membership() {
                 links.too_old(hello.version);
             }
             return Err(refused);

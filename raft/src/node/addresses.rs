@@ -102,8 +102,9 @@ pub(super) async fn exchange(core: Arc<Core>) {
             .iter()
             .map(|(id, record)| async move {
                 let timeout = core.settings.election_max();
-                let answer = core.links.call(*id, record, Lane::Control, method::ADDRESSES, own, timeout).await.ok()?;
-                core.learn_addresses(Some(*id), format::decode(&answer).ok()?);
+                let response =
+                    core.links.call(*id, record, Lane::Control, method::ADDRESSES, own, timeout).await.ok()?;
+                core.learn_addresses(Some(*id), format::decode(&response).ok()?);
                 Some(())
             })
             .collect();

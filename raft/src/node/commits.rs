@@ -20,14 +20,14 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// An entry that waits for longer counts as stuck, in milliseconds.
 const ENTRY_WAIT_MS: u64 = 5_000;
 /// Time for which a successful check counts, in milliseconds.
-const GOOD_FOR_MS: u64 = 5_000;
+const VALID_FOR_MS: u64 = 5_000;
 
 impl Core {
     /// Returns whether entries were committed lately, or would have been.
     pub fn commits(&self) -> bool {
         match self.committing_ms.load(Ordering::Relaxed) {
             0 => false,
-            at_ms => self.guard.monotonic_ms().saturating_sub(at_ms) <= GOOD_FOR_MS,
+            at_ms => self.guard.monotonic_ms().saturating_sub(at_ms) <= VALID_FOR_MS,
         }
     }
 

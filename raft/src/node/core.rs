@@ -15,21 +15,21 @@ use openraft::{RaftMetrics, ReadPolicy, ServerState};
 use openraft_rt::Instant as _;
 use openraft_rt::WatchReceiver as _;
 
-use super::problem::{Problem, Sought};
+use super::problem::{MisdirectedCall, Problem};
 use super::receive_snapshot::PartialSnapshot;
-use crate::answer::Unavailable;
 use crate::clock::ClockGuard;
 use crate::damage::Fatal;
 use crate::disk::Watchdog;
 use crate::entry_timing::{EntryTimes, Stages};
 use crate::failure_detector::FailureDetector;
 use crate::format::{self, FormatError};
-use crate::network::message::{ShownAnswers, method};
+use crate::network::message::{ResponsesWithRows, method};
 use crate::network::{LinkError, Links};
 use crate::node_ids;
 use crate::proposer::batch::{Group, encode_groups};
 use crate::proposer::{Attempt, GroupResult, Leader, Proposer, Replicator};
 use crate::reads::{IndexSource, Reads};
+use crate::response::Unavailable;
 use crate::runtime::WatchReceiver;
 use crate::session::{Lane, PeerFailure, RequestError};
 use crate::settings::Settings;
@@ -83,7 +83,7 @@ pub(crate) struct Core {
     pub members: tokio::sync::Mutex<()>,
     pub(super) partial_snapshot: PartialSnapshot,
     /// The last call of another cluster that looks for one of its members at this address.
-    pub(super) sought: Mutex<Option<Sought>>,
+    pub(super) misdirected: Mutex<Option<MisdirectedCall>>,
     /// The problems that the node's owner has reported.
     pub(super) reported: Mutex<Vec<Problem>>,
     /// The node is not ready until this time by the monotonic clock, in milliseconds, because it drains.
@@ -144,7 +144,7 @@ impl Core {
     }
 
     /// Returns whether this node cannot tell a member from a stranger: it has a place, but no membership yet.
-    pub fn knows_nobody(&self) -> bool {
+    pub fn has_no_membership(&self) -> bool {
         let metrics = self.raft.server_metrics();
         let metrics = metrics.borrow_watched();
         metrics.membership_config.membership().nodes().next().is_none()
@@ -227,9 +227,9 @@ impl Core {
         let metrics = metrics.borrow_watched();
         let committed = &metrics.committed_membership_config;
         let is_member = committed.membership().get_node(&id).is_some();
-        let knows_nobody = committed.membership().nodes().next().is_none();
+        let has_no_membership = committed.membership().nodes().next().is_none();
         let changed_at = committed.log_id().map_or(0, |at| at.index());
-        !is_member && !knows_nobody && node_ids::was_given_before(id, changed_at)
+        !is_member && !has_no_membership && node_ids::was_given_before(id, changed_at)
     }
 
     /// Waits until this node has applied `index`.
@@ -246,15 +246,15 @@ impl Core {
 
 impl Core {
     /// Forwards groups to a leader of an older build, whose responses contain no rows.
-    async fn forward_plainly(
+    async fn forward_without_rows(
         &self,
         to: NodeId,
         record: &NodeRecord,
         body: &[u8],
         timeout: Duration,
     ) -> Result<Result<Vec<GroupResult>, FormatError>, LinkError> {
-        let answer = self.links.call(to, record, Lane::Proposals, method::PROPOSE, body, timeout).await?;
-        Ok(format::decode(&answer))
+        let response = self.links.call(to, record, Lane::Proposals, method::PROPOSE, body, timeout).await?;
+        Ok(format::decode(&response))
     }
 
     /// Reports what an entry would do if it were the next, for [`Bug::PublishBeforeCommit`].
@@ -336,13 +336,13 @@ impl Replicator for Core {
         let body = encode_groups(groups.iter());
         let shown = self.links.call(to, record, Lane::Proposals, method::PROPOSE_SHOWN, &body, timeout).await;
         let answered = match shown {
-            Ok(answer) => Ok(format::decode::<ShownAnswers>(&answer).and_then(ShownAnswers::read)),
-            Err(error) if error.unknown_method() => self.forward_plainly(to, record, &body, timeout).await,
+            Ok(response) => Ok(format::decode::<ResponsesWithRows>(&response).and_then(ResponsesWithRows::read)),
+            Err(error) if error.unknown_method() => self.forward_without_rows(to, record, &body, timeout).await,
             Err(error) => Err(error),
         };
         match answered {
-            Ok(answers) => match answers {
-                Ok(answers) => Attempt::Completed(answers),
+            Ok(responses) => match responses {
+                Ok(responses) => Attempt::Completed(responses),
                 Err(error) => {
                     tracing::warn!(%error, leader = to, "the leader's answer cannot be read");
                     Attempt::Unknown
@@ -384,10 +384,10 @@ impl IndexSource for Core {
         }
     }
 
-    async fn ask(&self, to: NodeId, record: &NodeRecord) -> Attempt<u64> {
+    async fn request_index(&self, to: NodeId, record: &NodeRecord) -> Attempt<u64> {
         let timeout = self.settings.election_max();
         let asked = self.links.call(to, record, Lane::Control, method::READ_INDEX, &[], timeout).await;
-        let index = asked.ok().and_then(|answer| format::decode::<Result<u64, Unavailable>>(&answer).ok());
+        let index = asked.ok().and_then(|response| format::decode::<Result<u64, Unavailable>>(&response).ok());
         match index {
             Some(Ok(index)) => Attempt::Completed(index),
             _ => Attempt::NotProposed,

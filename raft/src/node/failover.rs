@@ -136,7 +136,7 @@ impl Core {
             let now = TypeConfig::now();
             self.detector.note_delay(leader, now - sent, now);
         }
-        response.is_err_and(|error| error.nobody_listens()).then_some(Evidence::Refused)
+        response.is_err_and(|error| error.refuses_connections()).then_some(Evidence::Refused)
     }
 
     /// Resolves when a response of `leader` is overdue, counted from `start`. It never does without a measured round

@@ -11,7 +11,7 @@ use crate::types::{LogId, NodeId};
 
 /// Statistics of a node at one moment, in addition to its [`Status`](super::Status).
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Figures {
+pub struct NodeStats {
     pub leads: bool,
     /// The last entry that the newest snapshot has; 0 if there is none.
     pub snapshot_index: u64,
@@ -54,13 +54,13 @@ impl Readiness {
 
 impl Node {
     /// Returns the node's figures now.
-    pub fn figures(&self) -> Figures {
+    pub fn figures(&self) -> NodeStats {
         let core = &self.running.core;
         let metrics = core.metrics();
         let index = |log_id: Option<LogId>| log_id.map_or(0, |log_id| log_id.index());
         let last = metrics.last_log_index.unwrap_or(0);
         let others = metrics.replication.iter().flatten().filter(|(id, _)| **id != core.node_id());
-        Figures {
+        NodeStats {
             // Raft's task cannot step down while it waits for a disk that hangs.
             leads: metrics.state == ServerState::Leader
                 && (core.watchdog.stall().is_none() || core.recent_leader().is_some()),
@@ -84,7 +84,7 @@ impl Node {
             leader: status.leader.is_some(),
             caught_up: status.committed_index > 0
                 && status.applied_index + READY_LAG_ENTRIES_MAX >= status.committed_index,
-            member: !core.links.is_removed() && core.sought().is_none(),
+            member: !core.links.is_removed() && core.misdirected().is_none(),
             commits: core.commits(),
         }
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use openraft::type_config::TypeConfigExt;
 
-use super::problem::{Health, Problem, ProblemKind, Sought};
+use super::problem::{Health, MisdirectedCall, Problem, ProblemKind};
 use super::start::{self, FIRST_NODE_ID};
 use super::{Core, Node, Unavailable};
 use crate::format;
@@ -18,7 +18,7 @@ use crate::session::{Hello, Lane};
 use crate::types::{NodeId, NodeRecord, TypeConfig};
 
 /// Another cluster's leader calls several times a second. After this silence it has given up, in milliseconds.
-const SOUGHT_FOR_MS: u64 = 10_000;
+const MISDIRECTED_FOR_MS: u64 = 10_000;
 
 impl Node {
     /// Returns the problems that this node knows of.
@@ -54,7 +54,7 @@ impl Core {
     pub(super) fn check_serving(&self) -> Result<(), Unavailable> {
         self.check_running()?;
         let has_others = || !self.others().is_empty();
-        match self.sought().is_some() || self.watchdog.stall().is_some() && has_others() {
+        match self.misdirected().is_some() || self.watchdog.stall().is_some() && has_others() {
             true => Err(Unavailable::NoLeader),
             false => Ok(()),
         }
@@ -64,21 +64,25 @@ impl Core {
     ///
     /// It matters only to a cluster that has just begun: a lone founder without an order. That is what `--bootstrap`
     /// makes of a member whose disk was emptied. No stranger can take an established shop out of service.
-    pub(super) fn note_sought(&self, hello: &Hello) {
+    pub(super) fn note_misdirected(&self, hello: &Hello) {
         // A node that looks for itself, such as a restored one at its backup's address, misses no member.
         if hello.node_id == hello.expected_node_id {
             return;
         }
         let has_no_orders = || self.state().is_ok_and(|state| state.with_state(|state| state.meta().orders == 0));
-        if self.sought().is_some() || self.node_id() == FIRST_NODE_ID && self.others().is_empty() && has_no_orders() {
+        if self.misdirected().is_some()
+            || self.node_id() == FIRST_NODE_ID && self.others().is_empty() && has_no_orders()
+        {
             let (cluster_id, node_id, at_ms) = (hello.cluster_id, hello.expected_node_id, self.guard.monotonic_ms());
-            *self.sought.lock().expect("no holder of this panics") = Some(Sought { cluster_id, node_id, at_ms });
+            *self.misdirected.lock().expect("no holder of this panics") =
+                Some(MisdirectedCall { cluster_id, node_id, at_ms });
         }
     }
 
-    pub(super) fn sought(&self) -> Option<Sought> {
-        let sought = *self.sought.lock().expect("no holder of this panics");
-        sought.filter(|sought| self.guard.monotonic_ms().saturating_sub(sought.at_ms) < SOUGHT_FOR_MS)
+    pub(super) fn misdirected(&self) -> Option<MisdirectedCall> {
+        let misdirected = *self.misdirected.lock().expect("no holder of this panics");
+        misdirected
+            .filter(|misdirected| self.guard.monotonic_ms().saturating_sub(misdirected.at_ms) < MISDIRECTED_FOR_MS)
     }
 
     pub(super) fn problems(&self) -> Vec<Problem> {
@@ -88,7 +92,7 @@ impl Core {
             let message = format!("its disk hangs: {stall}; check the device");
             problems.push(Problem { node_id: own, kind: ProblemKind::DiskHangs, message });
         }
-        if let Some(Sought { cluster_id, node_id, .. }) = self.sought() {
+        if let Some(MisdirectedCall { cluster_id, node_id, .. }) = self.misdirected() {
             let message = format!(
                 "it has begun a new cluster at {}, where cluster {cluster_id:032x} looks for its node {node_id}, and \
                  does not serve. If this is that node on an emptied disk: stop it, empty its data directory, start it \
@@ -151,15 +155,15 @@ pub(super) async fn watch(core: Arc<Core>) {
             metrics::gauge!("holdfast_problems", "kind" => kind.name()).set(of_kind(kind).count() as f64);
         }
         // The other kinds are logged where they occur.
-        let sought = of_kind(ProblemKind::SecondCluster).next();
-        match (was_sought, sought) {
+        let misdirected = of_kind(ProblemKind::SecondCluster).next();
+        match (was_sought, misdirected) {
             (false, Some(problem)) => tracing::error!("this node is not ready: {}", problem.message),
             (true, None) => tracing::info!("no other cluster looks for a member at this address any more"),
             _ => {}
         }
-        was_sought = sought.is_some();
+        was_sought = misdirected.is_some();
         if core.watchdog.stall().is_some() && core.recent_leader() == Some(core.node_id()) {
-            start::hand_over(&core).await;
+            start::yield_leadership(&core).await;
         }
         if !core.sleep(Duration::from_millis(core.settings.housekeeping_interval_ms)).await {
             return;

@@ -15,7 +15,7 @@ use super::{Core, JoinRequest, ManageError, Progress, Unavailable};
 use crate::format;
 use crate::membership_plan::{Change, ChangeRefusal, Plan, View};
 use crate::network::LinkError;
-use crate::network::message::{ManageAnswer, ManageMessage, method};
+use crate::network::message::{ManageMessage, ManageResponse, method};
 use crate::node_ids;
 use crate::proposer::Leader;
 use crate::proposer::batch::Group;
@@ -31,32 +31,32 @@ type Members = ChangeMembers<NodeId, NodeRecord>;
 
 impl Core {
     /// Makes a change here if this node leads, and otherwise asks the leader. Tries for a while to find one.
-    pub async fn manage(&self, change: ManageMessage) -> ManageAnswer {
+    pub async fn manage(&self, change: ManageMessage) -> ManageResponse {
         // Long enough to hand leadership over first.
         let retry_until = TypeConfig::now() + self.settings.leader_wait() + self.settings.election_max() * 2;
         loop {
             self.check_running()?;
-            let answer = match self.leader() {
+            let response = match self.leader() {
                 Leader::Me => self.manage_here(change.clone()).await,
                 Leader::Other(to, record) => {
                     let body = format::encode(&change);
                     let timeout = self.settings.proposal_timeout();
                     let asked = self.links.call(to, &record, Lane::Proposals, method::MANAGE, &body, timeout).await;
-                    self.read_answer(asked)
+                    self.decode_response(asked)
                 }
                 Leader::Unknown => Err(Unavailable::NoLeader.into()),
             };
-            let nothing_done = matches!(answer, Err(ManageError::Unavailable(Unavailable::NoLeader)));
+            let nothing_done = matches!(response, Err(ManageError::Unavailable(Unavailable::NoLeader)));
             if !nothing_done || TypeConfig::now() >= retry_until {
-                return answer;
+                return response;
             }
             let _ = TypeConfig::timeout(RETRY_INTERVAL, self.leader_changed()).await;
         }
     }
 
-    fn read_answer(&self, asked: Result<bytes::Bytes, LinkError>) -> ManageAnswer {
+    fn decode_response(&self, asked: Result<bytes::Bytes, LinkError>) -> ManageResponse {
         match asked {
-            Ok(answer) => format::decode(&answer).unwrap_or(Err(Unavailable::Unknown.into())),
+            Ok(response) => format::decode(&response).unwrap_or(Err(Unavailable::Unknown.into())),
             Err(error) if error.not_sent() => Err(Unavailable::NoLeader.into()),
             Err(LinkError::Call(RequestError::Failed(failure))) => {
                 tracing::warn!(%failure, "the leader cannot change the members");
@@ -74,8 +74,8 @@ impl Core {
             Leader::Other(to, record) => {
                 let timeout = self.settings.election_max();
                 let asked = self.links.call(to, &record, Lane::Control, method::PROGRESS, &[], timeout).await;
-                let answer = asked.map_err(|_| Unavailable::NoLeader)?;
-                format::decode(&answer).unwrap_or(Err(Unavailable::NoLeader))
+                let response = asked.map_err(|_| Unavailable::NoLeader)?;
+                format::decode(&response).unwrap_or(Err(Unavailable::NoLeader))
             }
             Leader::Unknown => Err(Unavailable::NoLeader),
         }
@@ -101,8 +101,8 @@ impl Core {
                 let timeout = self.settings.election_max() * 2;
                 let body = format::encode(&change);
                 let asked = self.links.call(to, &record, Lane::Control, method::PLAN, &body, timeout).await;
-                let answer = asked.map_err(|_| Unavailable::NoLeader)?;
-                format::decode(&answer).unwrap_or(Err(Unavailable::NoLeader))
+                let response = asked.map_err(|_| Unavailable::NoLeader)?;
+                format::decode(&response).unwrap_or(Err(Unavailable::NoLeader))
             }
             Leader::Unknown => Err(Unavailable::NoLeader),
         }
@@ -130,7 +130,7 @@ impl Core {
                 let body = format::encode(&message);
                 let timeout = self.settings.proposal_timeout();
                 match self.links.call(to, &record, Lane::Proposals, method::RAISE, &body, timeout).await {
-                    Ok(answer) => format::decode(&answer).unwrap_or(Err(Unavailable::Unknown.into())),
+                    Ok(response) => format::decode(&response).unwrap_or(Err(Unavailable::Unknown.into())),
                     Err(error) if error.not_sent() => Err(Unavailable::NoLeader.into()),
                     Err(_) => Err(Unavailable::Unknown.into()),
                 }
@@ -145,7 +145,7 @@ impl Core {
             return Err(Unavailable::NoLeader.into());
         }
         let _one_at_a_time = self.members.lock().await;
-        let view = self.answering(self.view().await?).await;
+        let view = self.probe_members(self.view().await?).await;
         // Every node that responded has reported its current build.
         let view = View { builds: self.links.builds(Build::of(self.versions)), ..view };
         let plan = raise::plan(&view, Build::of(self.versions), message.to);
@@ -157,9 +157,9 @@ impl Core {
         }
         let command = Command::RaiseVersion { to: plan.to, certificate: message.certificate };
         let submitted = Submitted { actor: Actor::System, idempotency: None, command };
-        let answers = self.proposer().propose(Group::encode(&[submitted]), false).await?;
+        let responses = self.proposer().propose(Group::encode(&[submitted]), false).await?;
         let version = self.links.version();
-        match answers.first().map(|answer| &answer.outcome.settled) {
+        match responses.first().map(|response| &response.outcome.settled) {
             Some(Ok(_)) => Ok(RaisePlan { version: plan.to, ..plan }),
             Some(Err(_)) => Err(ChangeRefusal::VersionReached { version }.into()),
             None => Err(Unavailable::Unknown.into()),
@@ -167,7 +167,7 @@ impl Core {
     }
 
     /// Makes a change, if this node leads.
-    pub async fn manage_here(&self, message: ManageMessage) -> ManageAnswer {
+    pub async fn manage_here(&self, message: ManageMessage) -> ManageResponse {
         if !self.leads() {
             return Err(Unavailable::NoLeader.into());
         }
@@ -192,7 +192,7 @@ impl Core {
         }
     }
 
-    async fn admit_here(&self, request: JoinRequest) -> ManageAnswer {
+    async fn admit_here(&self, request: JoinRequest) -> ManageResponse {
         let (view, at) = self.view_at().await?;
         if view.unfinished().is_some() {
             return Err(ChangeRefusal::Unfinished.into());
@@ -230,7 +230,7 @@ impl Core {
         if basis.is_some_and(|basis| basis != view.basis) {
             return Err(ChangeRefusal::Outdated.into());
         }
-        let view = self.answering(view).await;
+        let view = self.probe_members(view).await;
         let plan = view.plan(Some(change.clone()), self.lag_max());
         allowed(&plan)?;
         if let Some(to) = plan.hand_over_to {
@@ -296,7 +296,7 @@ impl Core {
         while let Some(change) = self.due().await {
             let _one_at_a_time = self.members.lock().await;
             let Ok((view, at)) = self.view_at().await else { return };
-            let view = self.answering(view).await;
+            let view = self.probe_members(view).await;
             if view.due(self.settings.voters_target, self.lag_max()).as_ref() != Some(&change) {
                 return;
             }
@@ -340,12 +340,12 @@ impl Core {
 
     /// Returns the view with liveness probed now. Heartbeats from the last election timeout may come from nodes that
     /// have died since. A new leader has not heard from every node yet.
-    async fn answering(&self, mut view: View) -> View {
+    async fn probe_members(&self, mut view: View) -> View {
         let timeout = Duration::from_millis(self.settings.election_min_ms);
         let others = view.nodes.iter().filter(|(id, _)| **id != self.node_id());
         let asked = others.map(|(id, record)| async move {
-            let answer = self.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await;
-            answer.ok().map(|_| *id)
+            let response = self.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await;
+            response.ok().map(|_| *id)
         });
         let answered = futures_util::future::join_all(asked).await;
         view.live = answered.into_iter().flatten().chain([self.node_id()]).collect();

@@ -19,9 +19,9 @@ mod validate;
 
 pub(crate) use self::core::Core;
 pub use self::failover::Evidence;
-pub use self::figures::{Figures, Readiness};
+pub use self::figures::{NodeStats, Readiness};
 pub use self::problem::{Health, Problem, ProblemKind};
-pub use crate::answer::{Answer, JoinRequest, ManageError, Unavailable};
+pub use crate::response::{CommandResponse, JoinRequest, ManageError, Unavailable};
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
@@ -38,7 +38,7 @@ use serde::{Deserialize, Serialize};
 use crate::clock::Clock;
 use crate::damage::StorageFault;
 use crate::disk::SharedDisk;
-use crate::identity::Place;
+use crate::identity::MemberId;
 use crate::membership_plan::{Change, Plan};
 use crate::network::message::ManageMessage;
 use crate::proposer::batch::Group;
@@ -55,7 +55,7 @@ const READY_LAG_ENTRIES_MAX: u64 = 1_000;
 
 /// The options of a node.
 pub struct Options {
-    /// Its data directory: [`Folder`](crate::disk::Folder) or [`SimDisk`](crate::disk::SimDisk).
+    /// Its data directory: [`FsDisk`](crate::disk::FsDisk) or [`SimDisk`](crate::disk::SimDisk).
     pub disk: SharedDisk,
     /// [`Grpc`](crate::transport::grpc::Grpc), or the simulator's.
     pub transport: Arc<dyn Transport>,
@@ -82,7 +82,7 @@ pub enum Start {
     /// The same, with the cluster id that the certificates already name.
     BootstrapAs(u128),
     /// With the place that [`Node::admit`] on a member gave it.
-    Joined(Place),
+    Joined(MemberId),
     /// It starts nothing new: the directory must already belong to a cluster.
     Continue,
 }
@@ -172,14 +172,14 @@ impl Node {
 
     /// Proposes one command and returns its result when it has been applied. Proposals that arrive together share one
     /// entry. A user's command with an idempotency key is retried if its outcome is unknown, as after a failover.
-    pub async fn propose(&self, submitted: Submitted) -> Result<Answer, Unavailable> {
-        let mut answers = self.propose_many(vec![submitted]).await?;
+    pub async fn propose(&self, submitted: Submitted) -> Result<CommandResponse, Unavailable> {
+        let mut responses = self.propose_many(vec![submitted]).await?;
         // A response that does not match the request does not show whether the command was applied.
-        answers.pop().ok_or(Unavailable::Unknown)
+        responses.pop().ok_or(Unavailable::Unknown)
     }
 
     /// Proposes commands that share one entry, in this order.
-    pub async fn propose_many(&self, submitted: Vec<Submitted>) -> Result<Vec<Answer>, Unavailable> {
+    pub async fn propose_many(&self, submitted: Vec<Submitted>) -> Result<Vec<CommandResponse>, Unavailable> {
         let core = &self.running.core;
         core.check_serving()?;
         core.proposer().propose(Group::encode(&submitted), false).await
@@ -280,7 +280,7 @@ impl Node {
             build: Build::of(core.versions),
             ready: core.check_running().is_ok()
                 && core.watchdog.stall().is_none()
-                && core.sought().is_none()
+                && core.misdirected().is_none()
                 && !core.is_draining()
                 && leader.is_some()
                 && core.commits()
@@ -296,11 +296,11 @@ impl Node {
 
     /// Adds a node to the cluster, as a learner. It becomes a voter once it has caught up, while
     /// there are fewer voters than `voters_target`. On any member: asks the leader.
-    pub async fn admit(&self, request: JoinRequest) -> Result<Place, ManageError> {
+    pub async fn admit(&self, request: JoinRequest) -> Result<MemberId, ManageError> {
         let core = &self.running.core;
         core.check_serving()?;
         let node_id = core.manage(ManageMessage::Admit(request)).await?;
-        Ok(Place { cluster_id: core.links.place.cluster_id, node_id })
+        Ok(MemberId { cluster_id: core.links.place.cluster_id, node_id })
     }
 
     /// Plans a membership change, or describes them if there is none. On any member: asks the leader, once.
@@ -354,8 +354,8 @@ impl Node {
 
     /// Hands leadership to the live voter with the most complete log, if this node leads and there is one. Returns
     /// within a limited time.
-    pub async fn hand_over(&self) {
-        start::hand_over(&self.running.core).await;
+    pub async fn yield_leadership(&self) {
+        start::yield_leadership(&self.running.core).await;
     }
 
     /// Transfers leadership if it can, finishes the requests in flight, flushes, and stops. Later calls return at once.

@@ -63,7 +63,7 @@ pub struct Health {
 
 /// A call of another cluster that looks for one of its members at this node's address.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Sought {
+pub(super) struct MisdirectedCall {
     pub cluster_id: u128,
     pub node_id: NodeId,
     /// Its time by the monotonic clock, in milliseconds.

@@ -13,7 +13,7 @@ use super::validate;
 use crate::format;
 use crate::network::message::{BeginMessage, VoteOnly};
 use crate::network::snapshot::Snapshot;
-use crate::session::{PeerAnswer, PeerFailure};
+use crate::session::{PeerFailure, PeerResponse};
 use crate::snapshot::{SnapshotReceiver, megabytes};
 use crate::types::NodeId;
 
@@ -73,7 +73,7 @@ impl Incoming {
 
     /// Begins a transfer. With `resumes`, it continues an interrupted one of the same snapshot, and responds with the
     /// position to send from.
-    pub async fn begin(self: Arc<Self>, core: Arc<Core>, body: Bytes, resumes: bool) -> PeerAnswer {
+    pub async fn begin(self: Arc<Self>, core: Arc<Core>, body: Bytes, resumes: bool) -> PeerResponse {
         let BeginMessage { manifest } = format::decode(&body).map_err(malformed)?;
         let mut slot = core.partial_snapshot.0.lock().await;
         let kept = slot.take().map(|transfer| transfer.receiver);
@@ -94,7 +94,7 @@ impl Incoming {
         Ok(if resumes { format::encode(&position) } else { Bytes::new() })
     }
 
-    pub async fn chunk(self: Arc<Self>, core: Arc<Core>, mut body: Bytes) -> PeerAnswer {
+    pub async fn chunk(self: Arc<Self>, core: Arc<Core>, mut body: Bytes) -> PeerResponse {
         let mut slot = core.partial_snapshot.0.clone().lock_owned().await;
         let file = body.try_get_u32_le().map_err(malformed)?;
         let now_ms = core.guard.monotonic_ms();
@@ -108,7 +108,7 @@ impl Incoming {
         written.await.unwrap_or_else(|_| Err(nothing_begun()))
     }
 
-    pub async fn end(self: Arc<Self>, core: Arc<Core>, body: Bytes) -> PeerAnswer {
+    pub async fn end(self: Arc<Self>, core: Arc<Core>, body: Bytes) -> PeerResponse {
         let transfer = core.partial_snapshot.0.lock().await.take_if(|it| Arc::ptr_eq(&it.owner, &self));
         let receiver = transfer.ok_or_else(nothing_begun)?.receiver;
         let end: VoteOnly = format::decode(&body).map_err(malformed)?;

@@ -16,12 +16,12 @@ use crate::failure_detector::Contact;
 use crate::format::{self, VoteRecord};
 use crate::membership_plan::Change;
 use crate::network::message::{
-    self, Addresses, ManageMessage, ShownAnswers, TransferMessage, TransferRefusal, VoteAnswer, VoteMessage, method,
+    self, Addresses, ManageMessage, ResponsesWithRows, TransferMessage, TransferRefusal, VoteMessage, VoteReply, method,
 };
 use crate::proposer::GroupResult;
 use crate::proposer::batch;
 use crate::raise::RaiseMessage;
-use crate::session::{Handler, PeerAnswer, PeerFailure};
+use crate::session::{Handler, PeerFailure, PeerResponse};
 use crate::state::StateStore;
 use crate::types::{NodeId, TypeConfig};
 
@@ -56,7 +56,7 @@ fn stopped(error: impl std::fmt::Display) -> PeerFailure {
 }
 
 impl Handler for Requests {
-    fn handle(&mut self, method: u8, body: Bytes) -> BoxFuture<'static, PeerAnswer> {
+    fn handle(&mut self, method: u8, body: Bytes) -> BoxFuture<'static, PeerResponse> {
         let core = self.core.clone();
         // Replication has separate rules. All other requests are for members only.
         let is_replication = matches!(
@@ -98,7 +98,7 @@ impl Handler for Requests {
     }
 }
 
-async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
+async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let bytes = body.len() as u64;
     let request = message::get_append(body).map_err(malformed)?;
     validate::append(&core.context(peer), &request).map_err(malformed)?;
@@ -113,24 +113,24 @@ async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
     Ok(message::encode_appended(&response))
 }
 
-async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
+async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
     validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
     let response = core.raft.vote(request.into()).await.map_err(stopped)?;
-    Ok(format::encode(&VoteAnswer::from(response)))
+    Ok(format::encode(&VoteReply::from(response)))
 }
 
-async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
+async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
     validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
     let request: VoteRequest<TypeConfig> = request.into();
     let last_log_id = request.last_log_id;
     let mut response = core.raft.pre_vote(request).await.map_err(stopped)?;
     response.vote_granted = response.vote_granted && core.confirms_pre_vote(peer, last_log_id, &response);
-    Ok(format::encode(&VoteAnswer::from(response)))
+    Ok(format::encode(&VoteReply::from(response)))
 }
 
-async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let request: TransferMessage = format::decode(&body).map_err(malformed)?;
     core.transfer_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
     let response = core.raft.handle_transfer_leader(request.into()).await.map_err(stopped)?;
@@ -146,16 +146,16 @@ async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerAnswer {
 }
 
 /// Proposes the groups that another node forwards, and responds to each of them separately.
-async fn propose(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn propose(core: Arc<Core>, body: Bytes) -> PeerResponse {
     Ok(format::encode(&proposed(&core, body).await?))
 }
 
 /// Does the same as [`propose`], and adds to the response the entity that each command left behind.
-async fn propose_shown(core: Arc<Core>, body: Bytes) -> PeerAnswer {
-    let answers = proposed(&core, body).await?;
+async fn propose_shown(core: Arc<Core>, body: Bytes) -> PeerResponse {
+    let responses = proposed(&core, body).await?;
     let shown = match core.state() {
-        Ok(state) => state.with_state(|state| ShownAnswers::new(answers, Some(state))),
-        Err(_) => ShownAnswers::new(answers, None::<&State<StateStore>>),
+        Ok(state) => state.with_state(|state| ResponsesWithRows::new(responses, Some(state))),
+        Err(_) => ResponsesWithRows::new(responses, None::<&State<StateStore>>),
     };
     Ok(format::encode(&shown))
 }
@@ -164,29 +164,29 @@ async fn proposed(core: &Core, body: Bytes) -> Result<Vec<GroupResult>, PeerFail
     let groups = batch::decode_groups(body, core.versions).map_err(malformed)?;
     let _responding = core.responding.read().await;
     let proposer = core.proposer();
-    let answers = groups.into_iter().map(|group| proposer.propose(group, true));
-    Ok(futures_util::future::join_all(answers).await)
+    let responses = groups.into_iter().map(|group| proposer.propose(group, true));
+    Ok(futures_util::future::join_all(responses).await)
 }
 
 /// Records the addresses of members that have moved, and returns the known ones.
-async fn addresses(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerAnswer {
+async fn addresses(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let learned: Addresses = format::decode(&body).map_err(malformed)?;
     let known = core.addresses();
     core.learn_addresses(Some(peer), learned);
     Ok(format::encode(&known))
 }
 
-async fn plan(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn plan(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let change: Option<Change> = format::decode(&body).map_err(malformed)?;
     Ok(format::encode(&core.plan_here(change).await))
 }
 
-async fn raise(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn raise(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let message: RaiseMessage = format::decode(&body).map_err(malformed)?;
     Ok(format::encode(&core.raise_here(message).await))
 }
 
-async fn manage(core: Arc<Core>, body: Bytes) -> PeerAnswer {
+async fn manage(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let request: ManageMessage = format::decode(&body).map_err(malformed)?;
     Ok(format::encode(&core.manage_here(request).await))
 }

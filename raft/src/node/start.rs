@@ -14,7 +14,7 @@ use super::{Core, Options, Start, StartError, Unavailable, tasks};
 use crate::clock::ClockGuard;
 use crate::damage::{Damage, StorageFault};
 use crate::disk::SharedDisk;
-use crate::identity::{Identity, Place};
+use crate::identity::{Identity, MemberId};
 use crate::log_store::LogStore;
 use crate::membership_plan::Change;
 use crate::network::message::ManageMessage;
@@ -109,7 +109,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         logged_bytes: AtomicU64::new(0),
         members: tokio::sync::Mutex::new(()),
         partial_snapshot: Default::default(),
-        sought: Mutex::default(),
+        misdirected: Mutex::default(),
         reported: Mutex::default(),
         draining_until_ms: AtomicU64::new(0),
         synced_end,
@@ -147,9 +147,9 @@ async fn found_at(core: Arc<Core>, version: Version) {
 }
 
 /// Reads the data directory's identity, and returns the cluster and node id that it has or requests.
-async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Result<(Identity, Place), StartError> {
+async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Result<(Identity, MemberId), StartError> {
     let opened = runtime::blocking(move || {
-        version::check_folder(&*disk, versions)?;
+        version::check_directory(&*disk, versions)?;
         let identity = Identity::open(&*disk)?;
         // The log is created before the node id is written. So a directory that has a node id and no log has lost the
         // log, with its votes.
@@ -162,8 +162,8 @@ async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Re
     let place = match (identity.place, start) {
         (Some(place), _) => place,
         (None, Start::Joined(place)) => place,
-        (None, Start::Bootstrap) => Place { cluster_id: rand::random(), node_id: FIRST_NODE_ID },
-        (None, Start::BootstrapAs(cluster_id)) => Place { cluster_id, node_id: FIRST_NODE_ID },
+        (None, Start::Bootstrap) => MemberId { cluster_id: rand::random(), node_id: FIRST_NODE_ID },
+        (None, Start::BootstrapAs(cluster_id)) => MemberId { cluster_id, node_id: FIRST_NODE_ID },
         (None, Start::Continue) => return Err(StartError::NoCluster),
     };
     Ok((identity, place))
@@ -179,7 +179,7 @@ fn disk_error(error: std::io::Error) -> StartError {
 
 /// Persists the node's place. A joining node does so before it stores cluster data, and a node that begins a cluster
 /// does so afterwards. So a directory that has begun a cluster and has no log has lost it, and must not begin another.
-async fn settle(disk: SharedDisk, identity: Identity, place: Place) -> Result<(), StartError> {
+async fn settle(disk: SharedDisk, identity: Identity, place: MemberId) -> Result<(), StartError> {
     let settled = runtime::blocking(move || identity.settle(&*disk, place)).await;
     settled.map(|_| ()).map_err(StartError::Disk)
 }
@@ -205,7 +205,7 @@ pub(super) async fn stop(core: &Arc<Core>) {
         return;
     }
     if core.fatal.latched().is_none() {
-        hand_over(core).await;
+        yield_leadership(core).await;
         let drained = async {
             core.proposer().drained().await;
             drop(core.responding.write().await);
@@ -225,7 +225,7 @@ pub(super) async fn stop(core: &Arc<Core>) {
     }
 }
 
-pub(super) async fn hand_over(core: &Core) {
+pub(super) async fn yield_leadership(core: &Core) {
     if core.metrics().state != ServerState::Leader {
         return;
     }

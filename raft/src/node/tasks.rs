@@ -139,12 +139,12 @@ async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) {
             // The session may have to be opened first. That time must not count as part of the round trip.
             core.links.session(*id, record, Lane::Control).await.ok()?;
             let asked_ms = core.guard.monotonic_ms();
-            let answer = core.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await.ok()?;
+            let response = core.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await.ok()?;
             let took_ms = core.guard.monotonic_ms().saturating_sub(asked_ms);
             core.detector.note_delay(*id, Duration::from_millis(took_ms), TypeConfig::now());
             metrics::histogram!("holdfast_peer_round_trip_seconds", "peer" => id.to_string())
                 .record(took_ms as f64 / 1_000.0);
-            core.guard.learn(*id, format::decode(&answer).ok()?, asked_ms);
+            core.guard.learn(*id, format::decode(&response).ok()?, asked_ms);
             Some(())
         })
         .collect();

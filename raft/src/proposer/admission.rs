@@ -15,7 +15,7 @@ use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::batch::Group;
-use crate::answer::Unavailable;
+use crate::response::Unavailable;
 
 /// Limit of the whole queue, in KiB.
 const KIB_MAX: usize = 128 << 10;

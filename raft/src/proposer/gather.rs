@@ -101,7 +101,7 @@ impl Batch {
             tokio::select! {
                 biased;
                 _ = stop.wait() => return false,
-                () = in_flight.answered(), if !in_flight.is_empty() => {}
+                () = in_flight.completed(), if !in_flight.is_empty() => {}
                 Some(proposal) = queue.recv() => self.add(proposal, settings),
                 _ = &mut wait_ends => break,
             }

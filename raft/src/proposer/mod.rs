@@ -29,8 +29,8 @@ use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 
-use crate::answer::{Answer, Unavailable};
-use crate::entry_timing::{EntryTimes, Spent};
+use crate::entry_timing::{EntryTimes, StageTimes};
+use crate::response::{CommandResponse, Unavailable};
 use crate::settings::Settings;
 use crate::stop::Stop;
 use crate::types::{NodeId, NodeRecord, Payload, TypeConfig};
@@ -44,7 +44,7 @@ use slow::SlowLog;
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The responses to one group, one for each command.
-pub type GroupResult = Result<Vec<Answer>, Unavailable>;
+pub type GroupResult = Result<Vec<CommandResponse>, Unavailable>;
 
 /// The leader, as far as this node knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -107,7 +107,7 @@ struct Proposal {
     group: Group,
     /// Whether it came from another node. Then it is not forwarded again.
     forwarded: bool,
-    answer: oneshot::Sender<GroupResult>,
+    response: oneshot::Sender<GroupResult>,
     /// When it was queued.
     at: InstantOf<TypeConfig>,
     /// Whether an earlier attempt may have been committed.
@@ -116,17 +116,18 @@ struct Proposal {
 }
 
 impl Proposal {
-    fn answer(self, answer: GroupResult) {
-        let hides_attempt = self.in_doubt && !is_conclusive(&answer) && !at_work(Bug::ForgetFirstAttempt);
+    fn respond(self, response: GroupResult) {
+        let hides_attempt = self.in_doubt && !is_conclusive(&response) && !at_work(Bug::ForgetFirstAttempt);
         // The caller may have given up.
-        let _ = self.answer.send(if hides_attempt { Err(Unavailable::Unknown) } else { answer });
+        let _ = self.response.send(if hides_attempt { Err(Unavailable::Unknown) } else { response });
     }
 }
 
 /// Returns whether the result of a retry also covers the earlier attempts. An error describes the last attempt only. So
 /// does a rejected session, because the ledger checks it before it looks up the idempotency key.
 fn is_conclusive(result: &GroupResult) -> bool {
-    let is_unauthorised = |it: &Answer| matches!(it.outcome.settled, Err(Refusal::NotSignedIn | Refusal::Banned));
+    let is_unauthorised =
+        |it: &CommandResponse| matches!(it.outcome.settled, Err(Refusal::NotSignedIn | Refusal::Banned));
     result.as_ref().is_ok_and(|results| !results.iter().any(is_unauthorised))
 }
 
@@ -174,14 +175,14 @@ impl Proposer {
 
     /// Proposes a group and waits for its response. `forwarded`: another node sent it here because this one leads.
     pub async fn propose(&self, group: Group, forwarded: bool) -> GroupResult {
-        let answer = self.ask(group, forwarded).await;
-        if let Err(unavailable) = &answer {
+        let response = self.enqueue(group, forwarded).await;
+        if let Err(unavailable) = &response {
             metrics::counter!("holdfast_proposals_failed_total", "reason" => unavailable.name()).increment(1);
         }
-        answer
+        response
     }
 
-    async fn ask(&self, group: Group, forwarded: bool) -> GroupResult {
+    async fn enqueue(&self, group: Group, forwarded: bool) -> GroupResult {
         if group.commands() == 0 {
             return Ok(Vec::new());
         }
@@ -189,14 +190,14 @@ impl Proposer {
             return Err(Unavailable::TooLarge);
         }
         let queued = self.admission.admit(&group, forwarded, self.queue.max_capacity(), self.queue.capacity())?;
-        let (answer, answered) = oneshot::channel();
-        let proposal = Proposal { group, forwarded, answer, at: TypeConfig::now(), in_doubt: false, _queued: queued };
+        let (response, completed) = oneshot::channel();
+        let proposal = Proposal { group, forwarded, response, at: TypeConfig::now(), in_doubt: false, _queued: queued };
         self.queue.try_send(proposal).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => Unavailable::Overloaded,
             mpsc::error::TrySendError::Closed(_) => Unavailable::Stopping,
         })?;
         // The task ended together with the batch, which may have been proposed.
-        answered.await.unwrap_or(Err(Unavailable::Unknown))
+        completed.await.unwrap_or(Err(Unavailable::Unknown))
     }
 
     /// Accepts no more proposals, and resolves when all have completed.
@@ -222,7 +223,7 @@ async fn run<C: Replicator>(
             first = tokio::select! {
                 biased;
                 _ = stop.wait() => break,
-                () = in_flight.answered(), if !in_flight.is_empty() => continue,
+                () = in_flight.completed(), if !in_flight.is_empty() => continue,
                 proposal = queue.recv() => match proposal {
                     Some(proposal) => Some(proposal),
                     None => break,
@@ -235,7 +236,7 @@ async fn run<C: Replicator>(
             tokio::select! {
                 biased;
                 _ = stop.wait() => break,
-                () = in_flight.answered() => {}
+                () = in_flight.completed() => {}
             }
             continue;
         }
@@ -260,10 +261,10 @@ async fn run<C: Replicator>(
     }
     queue.close();
     while let Ok(proposal) = queue.try_recv() {
-        proposal.answer(Err(Unavailable::Stopping));
+        proposal.respond(Err(Unavailable::Stopping));
     }
     if let Some(proposal) = first {
-        proposal.answer(Err(Unavailable::Stopping));
+        proposal.respond(Err(Unavailable::Stopping));
     }
 }
 
@@ -317,14 +318,14 @@ fn reject_unsupported<C: Replicator>(replicator: &C, batch: Vec<Proposal>) -> Ve
     let (batch, early): (Vec<_>, Vec<_>) = batch.into_iter().partition(|proposal| proposal.group.needs() <= version);
     for proposal in early {
         let needs = proposal.group.needs();
-        proposal.answer(Err(Unavailable::Version { needs, version }));
+        proposal.respond(Err(Unavailable::Version { needs, version }));
     }
     batch
 }
 
 fn fail_all(batch: Vec<Proposal>, error: Unavailable) {
     for proposal in batch {
-        proposal.answer(Err(error.clone()));
+        proposal.respond(Err(error.clone()));
     }
 }
 
@@ -344,8 +345,8 @@ async fn write<C: Replicator>(
             let (index, commands) = (applied.index, applied.outcomes.len());
             let first = batch.iter().map(|proposal| proposal.at).min().unwrap_or(begun);
             split(batch, applied);
-            let spent = Spent::new(first, begun, replicator.note(index));
-            slow.answered(index, commands, TypeConfig::now() - first, &spent);
+            let spent = StageTimes::new(first, begun, replicator.note(index));
+            slow.completed(index, commands, TypeConfig::now() - first, &spent);
             Unsettled::default()
         }
         Attempt::Unknown => Unsettled::unknown(batch),
@@ -358,10 +359,11 @@ fn split(batch: Vec<Proposal>, applied: Applied) {
     let commands: usize = batch.iter().map(|proposal| proposal.group.commands()).sum();
     assert_eq!(applied.outcomes.len(), commands, "an entry has one outcome for each command");
     let (index, time_ms) = (applied.index, applied.time_ms);
-    let mut outcomes = applied.outcomes.into_iter().map(|outcome| Answer { outcome, index, time_ms, shown: None });
+    let mut outcomes =
+        applied.outcomes.into_iter().map(|outcome| CommandResponse { outcome, index, time_ms, shown: None });
     for proposal in batch {
-        let answers = outcomes.by_ref().take(proposal.group.commands()).collect();
-        proposal.answer(Ok(answers));
+        let responses = outcomes.by_ref().take(proposal.group.commands()).collect();
+        proposal.respond(Ok(responses));
     }
 }
 
@@ -380,16 +382,16 @@ async fn forward<C: Replicator>(
     }
     let groups = own.iter().map(|proposal| proposal.group.clone()).collect();
     let timeout = deadline - TypeConfig::now();
-    let answer = replicator.forward(to, record, groups, timeout);
-    match unless_another_leads(replicator, to, answer).await {
-        Attempt::Completed(answers) if answers.len() == own.len() => {
+    let response = replicator.forward(to, record, groups, timeout);
+    match unless_another_leads(replicator, to, response).await {
+        Attempt::Completed(responses) if responses.len() == own.len() => {
             let mut unsettled = Unsettled::default();
-            for (proposal, answer) in own.into_iter().zip(answers) {
-                match answer {
+            for (proposal, response) in own.into_iter().zip(responses) {
+                match response {
                     // A leader that stops has not proposed it, and the next one can.
                     Err(Unavailable::NoLeader | Unavailable::Stopping) => unsettled.not_proposed.push(proposal),
                     Err(Unavailable::Unknown) => unsettled.unknown.push(proposal),
-                    answer => proposal.answer(answer),
+                    response => proposal.respond(response),
                 }
             }
             unsettled
@@ -404,14 +406,14 @@ async fn forward<C: Replicator>(
 async fn unless_another_leads<C: Replicator, T>(
     replicator: &C,
     to: NodeId,
-    answer: impl Future<Output = Attempt<T>>,
+    response: impl Future<Output = Attempt<T>>,
 ) -> Attempt<T> {
     let followed = async {
         another_leads(to, || replicator.leader(), || replicator.leader_changed()).await;
         TypeConfig::sleep(replicator.late_response_wait(to)).await;
     };
-    match select(std::pin::pin!(answer), std::pin::pin!(followed)).await {
-        Either::Left((answer, _)) => answer,
+    match select(std::pin::pin!(response), std::pin::pin!(followed)).await {
+        Either::Left((response, _)) => response,
         Either::Right(_) => Attempt::Unknown,
     }
 }

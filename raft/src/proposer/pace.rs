@@ -53,9 +53,9 @@ impl<F: Future<Output = Duration>> InFlight<F> {
     }
 
     /// Waits until one of the batches completes.
-    pub async fn answered(&mut self) {
+    pub async fn completed(&mut self) {
         if let Some(took) = self.batches.next().await {
-            self.pace.answered(took);
+            self.pace.completed(took);
         }
     }
 }
@@ -76,7 +76,7 @@ impl Pace {
     }
 
     /// Records that a batch completed after `took`.
-    fn answered(&mut self, took: Duration) {
+    fn completed(&mut self, took: Duration) {
         self.average = (self.average * (AVERAGE_OF - 1) + took) / AVERAGE_OF;
         let now = TypeConfig::now();
         if now - self.since >= WINDOW {
@@ -105,14 +105,14 @@ mod tests {
         let mut pace = Pace::new();
         assert_eq!(pace.batches(16), 1, "nothing is known yet");
         let ms = Duration::from_millis;
-        pace.answered(ms(31));
+        pace.completed(ms(31));
         assert_eq!((pace.batches(16), pace.batches(4)), (7, 4));
-        pace.answered(ms(2));
-        pace.answered(ms(300));
+        pace.completed(ms(2));
+        pace.completed(ms(300));
         assert_eq!(pace.batches(16), 1, "one that waited says nothing of the way");
         for batches in [1, 16] {
             pace.since -= WINDOW;
-            pace.answered(ms(300));
+            pace.completed(ms(300));
             assert_eq!(pace.batches(16), batches);
         }
     }
@@ -122,9 +122,9 @@ mod tests {
         let mut in_flight = InFlight::<std::future::Ready<Duration>>::new();
         assert_eq!(in_flight.slowdown(), Duration::ZERO, "nothing is known yet");
         let ms = Duration::from_millis;
-        (0..100).for_each(|_| in_flight.pace.answered(ms(2)));
+        (0..100).for_each(|_| in_flight.pace.completed(ms(2)));
         assert!(in_flight.slowdown() < ms(1), "every answer takes as long as the quickest");
-        (0..100).for_each(|_| in_flight.pace.answered(ms(8)));
+        (0..100).for_each(|_| in_flight.pace.completed(ms(8)));
         assert!(in_flight.slowdown() > ms(5), "{:?}", in_flight.slowdown());
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
 
-use crate::entry_timing::Spent;
+use crate::entry_timing::StageTimes;
 use crate::types::TypeConfig;
 
 /// Maximum number of lines in a minute.
@@ -35,7 +35,7 @@ impl SlowLog {
     }
 
     /// Records an entry that completed after `total`, and logs it if it was slow.
-    pub fn answered(&self, index: u64, commands: usize, total: Duration, spent: &Spent) {
+    pub fn completed(&self, index: u64, commands: usize, total: Duration, spent: &StageTimes) {
         metrics::histogram!("holdfast_proposal_seconds").record(total.as_secs_f64());
         for (stage, duration) in spent.named() {
             metrics::histogram!("holdfast_proposal_stage_seconds", "stage" => stage).record(duration.as_secs_f64());

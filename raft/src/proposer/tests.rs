@@ -86,8 +86,8 @@ impl Replicator for Fake {
         if self.silent.load(Ordering::Relaxed) {
             std::future::pending::<()>().await;
         }
-        let answer = self.forwards.lock().unwrap().pop_front();
-        answer.unwrap_or_else(|| Attempt::Completed(groups.iter().map(|_| Ok(Vec::new())).collect()))
+        let response = self.forwards.lock().unwrap().pop_front();
+        response.unwrap_or_else(|| Attempt::Completed(groups.iter().map(|_| Ok(Vec::new())).collect()))
     }
 }
 
@@ -103,8 +103,8 @@ fn group(marks: &[u64]) -> Group {
     Group::encode(&commands)
 }
 
-fn marks(answer: GroupResult) -> Vec<u64> {
-    answer.unwrap().iter().map(|answer| answer.outcome.decided_at).collect()
+fn marks(response: GroupResult) -> Vec<u64> {
+    response.unwrap().iter().map(|response| response.outcome.decided_at).collect()
 }
 
 fn settings() -> Settings {
@@ -154,8 +154,8 @@ async fn a_group_is_never_torn_apart_and_entries_have_a_limit() {
     let settings = Settings { entry_commands_max: 4, ..settings() };
     let proposer = Proposer::start(fake.clone(), &settings, Stop::default());
     let proposals = (0..9u64).map(|n| proposer.propose(group(&[n, n, n]), false));
-    for answer in futures_util::future::join_all(proposals).await {
-        assert_eq!(answer.unwrap().len(), 3);
+    for response in futures_util::future::join_all(proposals).await {
+        assert_eq!(response.unwrap().len(), 3);
     }
     assert!(fake.entries.lock().unwrap().iter().all(|batch| batch.commands.len() == 3));
 }
@@ -222,14 +222,14 @@ async fn excess_proposals_are_refused_before_anything_is_done() {
     let proposer = Proposer::start(fake.clone(), &settings, Stop::default());
     assert_eq!(proposer.propose(group(&vec![1; 1_000]), false).await, Err(Unavailable::TooLarge));
     let proposals = (0..20u64).map(|n| proposer.propose(group(&[n]), false));
-    let answers = async { futures_util::future::join_all(proposals).await };
-    let (answers, ()) = tokio::join!(answers, async {
+    let responses = async { futures_util::future::join_all(proposals).await };
+    let (responses, ()) = tokio::join!(responses, async {
         tokio::task::yield_now().await;
         fake.gate.add_permits(100);
     });
-    let overloaded = answers.iter().filter(|answer| **answer == Err(Unavailable::Overloaded)).count();
+    let overloaded = responses.iter().filter(|response| **response == Err(Unavailable::Overloaded)).count();
     assert!(overloaded > 0, "the queue has one place");
-    assert_eq!(answers.iter().filter(|answer| answer.is_ok()).count(), 20 - overloaded);
+    assert_eq!(responses.iter().filter(|response| response.is_ok()).count(), 20 - overloaded);
 }
 
 #[tokio::test]
@@ -259,8 +259,8 @@ async fn a_node_with_an_old_backlog_refuses_new_orders_until_it_is_gone() {
     let refused = tokio::time::timeout(Duration::from_secs(5), refuses).await;
     assert!(refused.is_ok(), "the second entry had waited, and leaves the third");
     fake.gate.add_permits(2);
-    for (mark, answer) in (0..).zip(proposed) {
-        assert_eq!(marks(answer.await.unwrap()), [mark]);
+    for (mark, response) in (0..).zip(proposed) {
+        assert_eq!(marks(response.await.unwrap()), [mark]);
     }
     assert!(takes());
 }
@@ -270,8 +270,8 @@ async fn a_proposal_after_the_stop_is_refused() {
     let stop = Stop::default();
     let proposer = Proposer::start(Fake::leading(), &settings(), stop.clone());
     stop.raise();
-    let answer = proposer.propose(group(&[1]), false).await;
-    assert!(matches!(answer, Err(Unavailable::Stopping | Unavailable::Unknown)), "{answer:?}");
+    let response = proposer.propose(group(&[1]), false).await;
+    assert!(matches!(response, Err(Unavailable::Stopping | Unavailable::Unknown)), "{response:?}");
     while !proposer.queue.is_closed() {
         tokio::task::yield_now().await;
     }

@@ -12,7 +12,7 @@ use bytes::{Bytes, BytesMut};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 
 use super::wire::{self, Frame, WireError};
-use super::{Hello, IN_FLIGHT_MAX, PeerAnswer, PeerFailure, SessionRefusal, Welcome};
+use super::{Hello, IN_FLIGHT_MAX, PeerFailure, PeerResponse, SessionRefusal, Welcome};
 use crate::transport::{Connection, Transport};
 
 /// Why there is no session.
@@ -61,7 +61,7 @@ struct Shared {
 }
 
 struct Calls {
-    waiting: BTreeMap<u64, oneshot::Sender<PeerAnswer>>,
+    waiting: BTreeMap<u64, oneshot::Sender<PeerResponse>>,
     closed: bool,
     heard: Instant,
 }
@@ -154,7 +154,7 @@ impl Session {
         write: impl FnOnce(&mut BytesMut),
     ) -> Result<Call, RequestError> {
         let permit = self.shared.in_flight.clone().acquire_owned().await.map_err(|_| RequestError::NotSent)?;
-        let (sender, answer) = oneshot::channel();
+        let (sender, response) = oneshot::channel();
         let mut last_id = self.shared.last_id.lock().await;
         let id = *last_id + 1;
         {
@@ -165,7 +165,7 @@ impl Session {
             calls.waiting.insert(id, sender);
         }
         *last_id = id;
-        let call = Call { id, answer, shared: Arc::downgrade(&self.shared), _permit: permit };
+        let call = Call { id, response, shared: Arc::downgrade(&self.shared), _permit: permit };
         let frame = wire::request(id, method, capacity, write);
         if self.shared.outgoing.send(frame).await.is_err() {
             self.shared.close();
@@ -178,7 +178,7 @@ impl Session {
 /// A pending response. Dropping it abandons the request, which the peer may still carry out.
 pub struct Call {
     id: u64,
-    answer: oneshot::Receiver<PeerAnswer>,
+    response: oneshot::Receiver<PeerResponse>,
     shared: Weak<Shared>,
     _permit: OwnedSemaphorePermit,
 }
@@ -187,8 +187,8 @@ impl Future for Call {
     type Output = Result<Bytes, RequestError>;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
-        let answer = ready!(Pin::new(&mut self.answer).poll(cx));
-        Poll::Ready(match answer {
+        let response = ready!(Pin::new(&mut self.response).poll(cx));
+        Poll::Ready(match response {
             Ok(Ok(body)) => Ok(body),
             Ok(Err(failure)) => Err(RequestError::Failed(failure)),
             Err(_) => Err(RequestError::Lost),
@@ -208,8 +208,8 @@ impl Drop for Call {
 async fn receive(mut incoming: mpsc::Receiver<Bytes>, shared: Weak<Shared>) {
     while let Some(frame) = incoming.recv().await {
         let Some(shared) = shared.upgrade() else { return };
-        let (id, answer) = match wire::open(frame) {
-            Ok(Frame::Answer { id, body }) => (id, Ok(body)),
+        let (id, response) = match wire::open(frame) {
+            Ok(Frame::Response { id, body }) => (id, Ok(body)),
             Ok(Frame::Failure { id, failure }) => (id, Err(failure)),
             Ok(_) => {
                 tracing::warn!("a peer sent what only the connecting side may send; session ended");
@@ -227,7 +227,7 @@ async fn receive(mut incoming: mpsc::Receiver<Bytes>, shared: Weak<Shared>) {
         calls.heard = Instant::now();
         // Nobody waits for an abandoned call, or for a frame that came twice.
         if let Some(waiting) = calls.waiting.remove(&id) {
-            let _ = waiting.send(answer);
+            let _ = waiting.send(response);
         }
     }
     if let Some(shared) = shared.upgrade() {

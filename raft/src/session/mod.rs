@@ -44,7 +44,7 @@ pub enum Lane {
 
 /// How far a node's durable data reaches.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Reach {
+pub struct DurableExtent {
     pub vote: Option<VoteRecord>,
     pub last_log_id: Option<LogIdRecord>,
 }
@@ -59,7 +59,7 @@ pub struct Floor {
 impl Floor {
     /// Returns the part of `reach` that is below this floor. It is a loss only if `reach` was taken after the floor was
     /// known. An older `reach` proves nothing, because a node continues to acknowledge during its handshake.
-    pub fn missed_by(&self, reach: &Reach) -> Option<&'static str> {
+    pub fn missed_by(&self, reach: &DurableExtent) -> Option<&'static str> {
         if reach.vote.map_or(0, |vote| vote.term) < self.term {
             return Some("vote");
         }
@@ -74,7 +74,7 @@ pub struct Hello {
     pub node_id: NodeId,
     /// The id of its data directory.
     pub instance: u128,
-    pub reach: Reach,
+    pub reach: DurableExtent,
     /// The node that it expects to reach.
     pub expected_node_id: NodeId,
     pub expected_instance: u128,
@@ -104,7 +104,7 @@ impl Hello {
 /// The greeting of the accepting side.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Welcome {
-    pub reach: Reach,
+    pub reach: DurableExtent,
     pub build: Build,
     pub version: Version,
 }
@@ -155,7 +155,7 @@ pub enum PeerFailure {
 }
 
 /// The response to a request, from the node that handles it.
-pub type PeerAnswer = Result<bytes::Bytes, PeerFailure>;
+pub type PeerResponse = Result<bytes::Bytes, PeerFailure>;
 
 #[cfg(all(test, not(madsim)))]
 mod tests;

@@ -9,7 +9,7 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::sync::mpsc;
 
 use super::wire::{self, Frame, WireError};
-use super::{Hello, IN_FLIGHT_MAX, PeerAnswer, SessionRefusal, Welcome};
+use super::{Hello, IN_FLIGHT_MAX, PeerResponse, SessionRefusal, Welcome};
 use crate::transport::Connection;
 use crate::transport::principal::Principal;
 
@@ -33,7 +33,7 @@ pub trait Acceptor: Send + Sync + 'static {
 pub trait Handler: Send + 'static {
     /// Handles a request. Called in the order of sending. The futures are first polled in that order, and then run
     /// concurrently.
-    fn handle(&mut self, method: u8, body: Bytes) -> BoxFuture<'static, PeerAnswer>;
+    fn handle(&mut self, method: u8, body: Bytes) -> BoxFuture<'static, PeerResponse>;
 }
 
 /// Serves one connection until it ends. Drop the future to end the connection sooner.
@@ -77,9 +77,9 @@ async fn serve_requests(
         let frame = tokio::select! {
             biased;
             Some(answered) = in_flight.next(), if !in_flight.is_empty() => {
-                let (id, answer): (u64, PeerAnswer) = answered;
-                let frame = match answer {
-                    Ok(body) => wire::answer(id, &body),
+                let (id, response): (u64, PeerResponse) = answered;
+                let frame = match response {
+                    Ok(body) => wire::response(id, &body),
                     Err(failure) => wire::failure(id, &failure),
                 };
                 if outgoing.send(frame).await.is_err() {
@@ -97,7 +97,7 @@ async fn serve_requests(
             }
             Ok(Frame::Request { id, method, body }) => {
                 last_id = id;
-                in_flight.push(handler.handle(method, body).map(move |answer| (id, answer)));
+                in_flight.push(handler.handle(method, body).map(move |response| (id, response)));
             }
             Ok(_) => return tracing::warn!("a peer sent something else than requests; session ended"),
             Err(error) => return tracing::warn!(%error, "session ended"),

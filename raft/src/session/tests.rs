@@ -12,7 +12,7 @@ use holdfast_ledger::version::Versions;
 
 use super::*;
 use crate::transport::memory::MemoryNetwork;
-use crate::transport::principal::{Principal, Who};
+use crate::transport::principal::{Principal, PrincipalKind};
 use crate::transport::{Connection, Listener, Transport, pair};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -48,7 +48,7 @@ impl Acceptor for Host {
                 return Err(SessionRefusal::OtherInstance { node_id: hello.node_id });
             }
             Ok((
-                Welcome { reach: Reach::default(), build: Build::of(Versions::SHIPPED), version: 1 },
+                Welcome { reach: DurableExtent::default(), build: Build::of(Versions::SHIPPED), version: 1 },
                 Box::new(handler) as Box<dyn Handler>,
             ))
         }
@@ -57,7 +57,7 @@ impl Acceptor for Host {
 }
 
 impl Handler for Answers {
-    fn handle(&mut self, method: u8, body: Bytes) -> BoxFuture<'static, PeerAnswer> {
+    fn handle(&mut self, method: u8, body: Bytes) -> BoxFuture<'static, PeerResponse> {
         self.asked.fetch_add(1, Ordering::Relaxed);
         self.order.lock().unwrap().push(body.clone());
         let gate = self.gate.clone();
@@ -81,7 +81,7 @@ fn hello(node_id: NodeId) -> Hello {
         cluster_id: 1,
         node_id,
         instance: 1,
-        reach: Reach::default(),
+        reach: DurableExtent::default(),
         expected_node_id: 2,
         expected_instance: 2,
         lane: Lane::Control,
@@ -229,7 +229,7 @@ async fn a_repeated_request_is_carried_out_once() {
     }
     for expected in [1, 2, 3] {
         let frame = wire::open(connection.incoming.recv().await.unwrap()).unwrap();
-        assert_eq!(frame, wire::Frame::Answer { id: expected, body: Bytes::new() });
+        assert_eq!(frame, wire::Frame::Response { id: expected, body: Bytes::new() });
     }
     assert_eq!(asked.load(Ordering::Relaxed), 3);
 }
@@ -249,8 +249,8 @@ async fn a_damaged_frame_ends_the_session() {
 async fn another_protocol_is_refused_with_the_reason() {
     let mut connection = served(Host::default()).await;
     connection.outgoing.send(Bytes::from_static(b"GET / HTTP/1.1\r\n\r\n")).await.unwrap();
-    let answer = wire::open(connection.incoming.recv().await.unwrap()).unwrap();
-    assert!(matches!(answer, wire::Frame::Refused(SessionRefusal::Protocol(_))), "{answer:?}");
+    let response = wire::open(connection.incoming.recv().await.unwrap()).unwrap();
+    assert!(matches!(response, wire::Frame::Refused(SessionRefusal::Protocol(_))), "{response:?}");
 }
 
 /// A network whose other side has this verified identity.
@@ -269,22 +269,27 @@ impl Transport for Certified {
 
 #[tokio::test]
 async fn a_node_with_another_nodes_certificate_is_refused() {
-    let answers = |principal: Principal| async move {
+    let responses = |principal: Principal| async move {
         let (mut near, far) = pair("near", "far");
         let far = Connection { principal: Some(principal), ..far };
         tokio::spawn(async move { serve(far, &Host::default()).await });
         near.outgoing.send(wire::hello(&hello(1))).await.unwrap();
         wire::open(near.incoming.recv().await.unwrap()).unwrap()
     };
-    for who in [Who::Node(1), Who::Instance(1), Who::AnyNode] {
-        assert!(matches!(answers(Principal { cluster_id: 1, who }).await, wire::Frame::Welcome(_)), "{who:?}");
+    for who in [PrincipalKind::Node(1), PrincipalKind::Instance(1), PrincipalKind::AnyNode] {
+        assert!(matches!(responses(Principal { cluster_id: 1, who }).await, wire::Frame::Welcome(_)), "{who:?}");
     }
-    let strangers =
-        [(1, Who::Node(2)), (1, Who::Instance(2)), (1, Who::Operator), (2, Who::Node(1)), (2, Who::AnyNode)];
+    let strangers = [
+        (1, PrincipalKind::Node(2)),
+        (1, PrincipalKind::Instance(2)),
+        (1, PrincipalKind::Operator),
+        (2, PrincipalKind::Node(1)),
+        (2, PrincipalKind::AnyNode),
+    ];
     for (cluster_id, who) in strangers {
-        let answer = answers(Principal { cluster_id, who }).await;
-        let wire::Frame::Refused(SessionRefusal::Certificate { node_id: 1, .. }) = answer else {
-            panic!("{who:?}: {answer:?}")
+        let response = responses(Principal { cluster_id, who }).await;
+        let wire::Frame::Refused(SessionRefusal::Certificate { node_id: 1, .. }) = response else {
+            panic!("{who:?}: {response:?}")
         };
     }
 }
@@ -297,8 +302,8 @@ async fn a_session_to_an_unexpected_node_is_refused() {
         let network = Certified(network.clone(), Principal { cluster_id: 1, who });
         Session::open(&network, &addr, &hello(1), TIMEOUT).await
     };
-    assert!(open(Who::Node(2)).await.is_ok());
-    for who in [Who::Node(1), Who::Instance(1), Who::Operator] {
+    assert!(open(PrincipalKind::Node(2)).await.is_ok());
+    for who in [PrincipalKind::Node(1), PrincipalKind::Instance(1), PrincipalKind::Operator] {
         let refused = open(who).await.err().expect("a refusal");
         assert!(
             matches!(refused, OpenError::Refused(SessionRefusal::Certificate { node_id: 2, .. })),

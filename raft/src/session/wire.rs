@@ -30,7 +30,7 @@ const HELLO: u8 = 1;
 const WELCOME: u8 = 2;
 const REFUSED: u8 = 3;
 const REQUEST: u8 = 4;
-const ANSWER: u8 = 5;
+const RESPONSE: u8 = 5;
 const FAILURE: u8 = 6;
 
 /// Why a frame cannot be read.
@@ -67,7 +67,7 @@ pub enum Frame {
     Welcome(Welcome),
     Refused(SessionRefusal),
     Request { id: u64, method: u8, body: Bytes },
-    Answer { id: u64, body: Bytes },
+    Response { id: u64, body: Bytes },
     Failure { id: u64, failure: PeerFailure },
 }
 
@@ -118,8 +118,8 @@ pub fn request(id: u64, method: u8, capacity: usize, write: impl FnOnce(&mut Byt
     seal(frame)
 }
 
-pub fn answer(id: u64, body: &[u8]) -> Bytes {
-    let mut frame = begin(ANSWER, 8 + body.len());
+pub fn response(id: u64, body: &[u8]) -> Bytes {
+    let mut frame = begin(RESPONSE, 8 + body.len());
     frame.put_u64_le(id);
     frame.put_slice(body);
     seal(frame)
@@ -152,7 +152,7 @@ pub fn open(mut frame: Bytes) -> Result<Frame, WireError> {
             let method = frame.try_get_u8().map_err(|_| WireError::Short { bytes })?;
             Ok(Frame::Request { id, method, body: frame })
         }
-        ANSWER => Ok(Frame::Answer { id: number(&mut frame)?, body: frame }),
+        RESPONSE => Ok(Frame::Response { id: number(&mut frame)?, body: frame }),
         FAILURE => Ok(Frame::Failure { id: number(&mut frame)?, failure: format::decode(&frame)? }),
         found => Err(WireError::Kind { found }),
     }
@@ -191,7 +191,7 @@ mod tests {
 
     #[test]
     fn every_flipped_bit_is_seen() {
-        let frame = answer(9, b"something");
+        let frame = response(9, b"something");
         for bit in 0..frame.len() * 8 {
             let mut damaged = frame.to_vec();
             damaged[bit / 8] ^= 1 << (bit % 8);

@@ -21,12 +21,12 @@ use crate::types::SnapshotMeta;
 
 mod manifest;
 mod receive;
-mod shelf;
+mod store;
 
 pub use manifest::{FILES_MAX, FileRecord, Manifest};
 pub(crate) use receive::megabytes;
 pub use receive::{Position, SnapshotReceiver};
-pub use shelf::Shelf;
+pub use store::SnapshotStore;
 
 /// Maximum number of bytes that are read from a snapshot's file, or received for one, at a time.
 pub const CHUNK_BYTES_MAX: usize = 4 << 20;
@@ -37,7 +37,7 @@ pub struct SnapshotFiles {
     held: Arc<HeldDirectory>,
 }
 
-/// A directory that the [`Shelf`] does not remove while it is in use.
+/// A directory that the [`SnapshotStore`] does not remove while it is in use.
 #[derive(Debug)]
 struct HeldDirectory {
     disk: SharedDisk,
@@ -81,11 +81,11 @@ impl SnapshotFiles {
     }
 
     /// Marks the files as different from the manifest.
-    pub(crate) fn condemn(&self) {
+    pub(crate) fn mark_corrupt(&self) {
         self.held.condemned.store(true, Ordering::Relaxed);
     }
 
-    pub(crate) fn is_condemned(&self) -> bool {
+    pub(crate) fn is_corrupt(&self) -> bool {
         self.held.condemned.load(Ordering::Relaxed)
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::shelf::Shelf;
+use super::store::SnapshotStore;
 use super::{CHUNK_BYTES_MAX, Manifest, SnapshotFiles};
 use crate::runtime;
 
@@ -16,7 +16,7 @@ const RESERVE_BYTES: u64 = 32 << 20;
 /// A snapshot that is being received. If it is dropped before it is finished, it is removed when the next one begins.
 #[derive(Debug)]
 pub struct SnapshotReceiver {
-    shelf: Arc<Shelf>,
+    snapshot_store: Arc<SnapshotStore>,
     files: SnapshotFiles,
     /// The number of the file being received, and its size and checksum so far.
     file: usize,
@@ -41,8 +41,8 @@ fn refused(reason: String) -> io::Error {
 }
 
 impl SnapshotReceiver {
-    pub(super) fn new(shelf: Arc<Shelf>, files: SnapshotFiles) -> SnapshotReceiver {
-        SnapshotReceiver { shelf, files, file: 0, bytes: 0, crc: 0 }
+    pub(super) fn new(snapshot_store: Arc<SnapshotStore>, files: SnapshotFiles) -> SnapshotReceiver {
+        SnapshotReceiver { snapshot_store, files, file: 0, bytes: 0, crc: 0 }
     }
 
     pub fn manifest(&self) -> &Manifest {
@@ -119,8 +119,8 @@ impl SnapshotReceiver {
         while self.file < self.manifest().files.len() {
             self.complete_file().await?;
         }
-        let (shelf, files) = (self.shelf.clone(), self.files.clone());
-        runtime::blocking(move || shelf.complete(&files)).await?;
+        let (snapshot_store, files) = (self.snapshot_store.clone(), self.files.clone());
+        runtime::blocking(move || snapshot_store.complete(&files)).await?;
         Ok(self.files)
     }
 }

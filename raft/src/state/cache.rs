@@ -108,7 +108,7 @@ impl RowCache {
     }
 
     /// Returns the rows that were given up, for the caller to free.
-    pub fn take_given_up(&mut self) -> Vec<Rows> {
+    pub fn take_evicted(&mut self) -> Vec<Rows> {
         std::mem::take(&mut self.given_up)
     }
 
@@ -143,9 +143,9 @@ mod tests {
             assert!(held <= 22, "{held} rows are held");
         }
         assert_eq!(cache.get(Table::Users, &key(1)), None);
-        let given_up = cache.take_given_up();
+        let given_up = cache.take_evicted();
         assert!(given_up.iter().any(|rows| !rows.is_empty()), "the caller frees the rows");
-        assert!(cache.take_given_up().is_empty());
+        assert!(cache.take_evicted().is_empty());
     }
 
     #[test]

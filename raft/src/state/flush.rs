@@ -15,7 +15,7 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
 use super::Shared;
-use super::folder::{self, Mark, engine_fault, storage};
+use super::database::{self, Mark, engine_fault, storage};
 use super::overlay::Overlay;
 use crate::caches;
 use crate::damage::{Damage, StorageFault};
@@ -87,16 +87,16 @@ impl Flusher {
                     self.engine.report_caches();
                     caches::report("state_rows", shared.read(|held| held.state.store().cached_bytes()));
                 }
-                FlusherOp::Checkpoint { done } => answer(done, self.checkpoint(&shared).await),
+                FlusherOp::Checkpoint { done } => respond(done, self.checkpoint(&shared).await),
                 FlusherOp::Install { files, done } => {
                     let result = latching(&shared, self.install(&shared, &files));
-                    answer(done, result);
+                    respond(done, result);
                 }
                 FlusherOp::Close { done } => {
                     let result = self.close(&shared).await;
                     // The flusher's handle to the database is dropped before the call returns.
                     drop((shared, self, ops));
-                    return answer(done, result);
+                    return respond(done, result);
                 }
             }
         }
@@ -117,7 +117,7 @@ impl Flusher {
         if let Some(fault) = shared.fatal.latched() {
             return Err(fault);
         }
-        drop(shared.read(|held| held.state.store().take_given_up()));
+        drop(shared.read(|held| held.state.store().take_evicted()));
         let Some((rows, mark)) = freeze(shared) else { return Ok(()) };
         self.wait_until_synced(shared, &mark).await?;
         let _watched = shared.watchdog.watch(Purpose::State, "flushing the state");
@@ -145,11 +145,11 @@ impl Flusher {
     /// Writes changed rows together with their position.
     fn write(&mut self, rows: &Overlay, mark: &Mark) -> Result<(), EngineError> {
         let position = mark.encode();
-        let mut changes = rows.rows().chain(std::iter::once(folder::position_row(&position)));
+        let mut changes = rows.rows().chain(std::iter::once(database::position_row(&position)));
         #[cfg(feature = "planted")]
         if at_work(Bug::ApplyTwice) {
             let mut batch = engine::to_batch(&mut changes);
-            self.position = batch.extract_if(.., |change| folder::is_position(change)).collect();
+            self.position = batch.extract_if(.., |change| database::is_position(change)).collect();
             return self.engine.write(batch, Durability::Unsynced);
         }
         self.engine.write_rows(&mut changes, rows.bytes(), Durability::Unsynced)
@@ -181,7 +181,7 @@ impl Flusher {
         if !at_work(Bug::SnapshotUnsynced) {
             latching(shared, self.engine.sync().map_err(engine_fault("syncing the state")))?;
         }
-        let (path, mark) = (shared.shelf.unfinished_path(), folder::read_mark(&*self.engine)?);
+        let (path, mark) = (shared.snapshot_store.unfinished_path(), database::read_mark(&*self.engine)?);
         latching(shared, self.engine.checkpoint(&path).map_err(engine_fault("making a snapshot")))?;
         reach(Point::SnapshotWritten);
         Ok((path, mark))
@@ -191,13 +191,13 @@ impl Flusher {
         let doing = "installing a snapshot";
         reach(Point::BeforeSnapshotInstall);
         let _watched = shared.watchdog.watch(Purpose::State, doing);
-        let directory = folder::next_directory(&self.directory);
+        let directory = database::next_directory(&self.directory);
         self.disk.remove_dir(&directory).map_err(storage(doing))?;
         self.disk.copy_dir(files.path(), &directory).map_err(storage(doing))?;
         self.disk.sync_dir(&directory).map_err(storage(doing))?;
         let engine = self.disk.open_engine(&directory, Purpose::State).map_err(engine_fault(doing))?;
         #[cfg_attr(not(feature = "planted"), expect(unused_mut, reason = "changed by a planted bug alone"))]
-        let (mut state, mark) = folder::load(&engine, shared.settings.cache_bytes_max, shared.settings.versions)?;
+        let (mut state, mark) = database::load(&engine, shared.settings.cache_bytes_max, shared.settings.versions)?;
         #[cfg(feature = "planted")]
         if at_work(Bug::DropKeysAtSnapshot) {
             state.forget_keys().map_err(|error| StorageFault::Storage { doing, reason: error.to_string() })?;
@@ -208,7 +208,7 @@ impl Flusher {
         }
         shared.accept_version(state.meta().version)?;
         reach(Point::SnapshotCopied);
-        folder::point(&self.disk, &directory)?;
+        database::point(&self.disk, &directory)?;
         reach(Point::AfterSnapshotInstall);
         let last_applied = mark.last_applied;
         let replaced = shared.write(|held| {
@@ -258,7 +258,7 @@ pub async fn tick(flusher: mpsc::WeakSender<FlusherOp>, interval: Duration) {
     }
 }
 
-fn answer<T>(done: Done<T>, result: Result<T, StorageFault>) {
+fn respond<T>(done: Done<T>, result: Result<T, StorageFault>) {
     // The caller may have been dropped meanwhile; then nobody waits.
     drop(done.send(result.map_err(io::Error::from)));
 }

@@ -21,8 +21,8 @@ use openraft::{EntryPayload, OptionalSend};
 use openraft_rt::{WatchReceiver as _, WatchSender as _};
 use tokio::sync::oneshot;
 
+use super::database::storage;
 use super::flush::{FlusherOp, QUEUE_OPS_MAX};
-use super::folder::storage;
 use super::{Held, Shared, closed};
 use crate::damage::StorageFault;
 use crate::entry_timing::Stages;
@@ -196,10 +196,10 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, files: SnapshotFiles) -> io::Result<()> {
         self.shared.fatal.check()?;
-        let (shelf, wanted) = (self.shared.shelf.clone(), meta.last_log_id);
+        let (snapshot_store, wanted) = (self.shared.snapshot_store.clone(), meta.last_log_id);
         let placed = runtime::blocking(move || {
             files.verify()?;
-            let placed = shelf.place(files)?;
+            let placed = snapshot_store.place(files)?;
             match placed.meta()?.last_log_id == wanted {
                 true => Ok(placed),
                 false => Err(io::Error::other("a newer snapshot than the one to install is here")),
@@ -212,7 +212,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
-        self.shared.shelf.current().map(as_snapshot).transpose()
+        self.shared.snapshot_store.current().map(as_snapshot).transpose()
     }
 }
 
@@ -240,9 +240,9 @@ impl RaftSnapshotBuilder<TypeConfig> for SnapshotBuilder {
         let (done, result) = oneshot::channel();
         self.shared.flusher.send(FlusherOp::Checkpoint { done }).await.map_err(|_| closed())?;
         let (path, mark) = result.await.map_err(|_| closed())??;
-        let shelf = self.shared.shelf.clone();
+        let snapshot_store = self.shared.snapshot_store.clone();
         let record = asked_at.as_ref().unwrap_or(&mark).record();
-        let added = runtime::blocking(move || shelf.add_checkpoint(&path, record)).await;
+        let added = runtime::blocking(move || snapshot_store.add_checkpoint(&path, record)).await;
         let files = added.map_err(|error| self.shared.fatal.latch(storage("making a snapshot")(error)))?;
         self.shared.raise_durable_end(mark.last_applied);
         as_snapshot(files)

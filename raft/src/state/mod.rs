@@ -23,19 +23,19 @@ use holdfast_ledger::version::{Version, Versions};
 use openraft_rt::{WatchReceiver as _, WatchSender as _};
 use tokio::sync::{mpsc, oneshot};
 
+use self::database::Mark;
 use self::flush::{Flusher, FlusherOp, QUEUE_OPS_MAX};
-use self::folder::Mark;
 use crate::damage::{Fatal, StorageFault};
 use crate::disk::{SharedDisk, Watchdog};
 use crate::log_store::DurableEnd;
 use crate::runtime::{self, WatchReceiver, WatchSender, watch_channel};
-use crate::snapshot::{Manifest, Shelf, SnapshotReceiver};
+use crate::snapshot::{Manifest, SnapshotReceiver, SnapshotStore};
 use crate::types::{LogId, StoredMembership, TypeConfig};
 use crate::version;
 
 mod cache;
+pub(crate) mod database;
 mod flush;
-pub(crate) mod folder;
 mod key;
 mod machine;
 mod overlay;
@@ -101,7 +101,7 @@ struct Shared {
     settings: StateSettings,
     fatal: Fatal,
     watchdog: Watchdog,
-    shelf: Arc<Shelf>,
+    snapshot_store: Arc<SnapshotStore>,
     durable_end: DurableEnd,
     applied: WatchSender<u64>,
     applied_seen: WatchReceiver<u64>,
@@ -123,7 +123,7 @@ impl Shared {
             return Ok(());
         }
         version::check("the cluster", version, self.settings.versions)?;
-        version::mark(&*self.disk, version).map_err(folder::storage("marking the folder's version"))?;
+        version::mark(&*self.disk, version).map_err(database::storage("marking the folder's version"))?;
         self.version.store(version, Ordering::Release);
         tracing::info!(version, "the cluster's version");
         Ok(())
@@ -198,10 +198,10 @@ impl StateHandle {
         self.shared.read(|held| held.membership.clone())
     }
 
-    /// Begins to receive a snapshot; see [`Shelf::receive`] for what is rejected.
+    /// Begins to receive a snapshot; see [`SnapshotStore::receive`] for what is rejected.
     pub async fn receive_snapshot(&self, manifest: Manifest) -> io::Result<SnapshotReceiver> {
-        let shelf = self.shared.shelf.clone();
-        runtime::blocking(move || shelf.receive(manifest)).await
+        let snapshot_store = self.shared.snapshot_store.clone();
+        runtime::blocking(move || snapshot_store.receive(manifest)).await
     }
 
     /// Returns a channel that closes when the state's database can be opened again; see
@@ -248,11 +248,11 @@ pub async fn open(
 ) -> Result<(StateMachine, StateHandle), StorageFault> {
     let LogLink { span, synced_end, durable_end, watchdog } = log;
     let (opened, cache_bytes_max, versions) = (disk.clone(), settings.cache_bytes_max, settings.versions);
-    let find = move || folder::find(&opened, cache_bytes_max, versions, span);
+    let find = move || database::find(&opened, cache_bytes_max, versions, span);
     let found = runtime::blocking(find).await?;
     let version = found.state.meta().version;
-    version::mark(&*disk, version).map_err(folder::storage("marking the folder's version"))?;
-    let shelf = found.shelf.clone();
+    version::mark(&*disk, version).map_err(database::storage("marking the folder's version"))?;
+    let snapshot_store = found.snapshot_store.clone();
     let (applied, applied_seen) = watch_channel(found.mark.last_applied.map_or(0, |id| id.index()));
     let (flusher, ops) = mpsc::channel(QUEUE_OPS_MAX);
     let interval = Duration::from_millis(settings.flush_interval_ms);
@@ -268,7 +268,7 @@ pub async fn open(
         settings,
         fatal,
         watchdog,
-        shelf,
+        snapshot_store,
         durable_end,
         applied,
         applied_seen,

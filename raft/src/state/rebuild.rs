@@ -7,7 +7,7 @@
 use holdfast_ledger::planted::{Bug, at_work};
 
 use crate::damage::{Damage, StorageFault};
-use crate::snapshot::{Shelf, SnapshotFiles};
+use crate::snapshot::{SnapshotFiles, SnapshotStore};
 use crate::types::LogId;
 
 /// The entries that the log has.
@@ -21,9 +21,13 @@ pub struct LogSpan {
 /// Fails unless state, snapshot and log together have every entry; nothing is deleted then. Otherwise removes the
 /// snapshot if replication would install it and it is corrupt. `state` is the last entry of the state, or why the state
 /// cannot be opened. Blocks.
-pub fn prepare(state: Result<Option<LogId>, &Damage>, shelf: &Shelf, log: LogSpan) -> Result<(), StorageFault> {
+pub fn prepare(
+    state: Result<Option<LogId>, &Damage>,
+    snapshot_store: &SnapshotStore,
+    log: LogSpan,
+) -> Result<(), StorageFault> {
     let applied = state.unwrap_or(None);
-    let snapshot = shelf.current().filter(|files| position(files) > applied);
+    let snapshot = snapshot_store.current().filter(|files| position(files) > applied);
     let corruption = match &snapshot {
         Some(files) if !at_work(Bug::TrustSnapshot) => files
             .corruption()
@@ -43,7 +47,7 @@ pub fn prepare(state: Result<Option<LogId>, &Damage>, shelf: &Shelf, log: LogSpa
         });
     }
     let Some(corruption) = corruption else { return Ok(()) };
-    let removed = shelf.abandon_current(&corruption);
+    let removed = snapshot_store.abandon_current(&corruption);
     removed.map_err(|error| StorageFault::Storage { doing: "removing a corrupt snapshot", reason: error.to_string() })
 }
 

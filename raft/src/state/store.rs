@@ -83,8 +83,8 @@ impl StateStore {
     }
 
     /// Returns the rows that the cache has given up, so that the caller can drop them where nobody waits.
-    pub(super) fn take_given_up(&self) -> Vec<Rows> {
-        self.cache.lock().expect("nothing panics while it holds the cache").take_given_up()
+    pub(super) fn take_evicted(&self) -> Vec<Rows> {
+        self.cache.lock().expect("nothing panics while it holds the cache").take_evicted()
     }
 
     /// Begins an entry. Earlier changes can no longer be undone.

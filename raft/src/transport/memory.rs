@@ -38,7 +38,7 @@ impl MemoryNetwork {
     }
 
     /// Allows new connections to `addr` again.
-    pub fn mend(&self, addr: &str) {
+    pub fn heal(&self, addr: &str) {
         self.links.lock().expect("no holder panics").cut.remove(addr);
     }
 }

@@ -15,12 +15,12 @@ const INSTANCE: &str = "instance-";
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Principal {
     pub cluster_id: u128,
-    pub who: Who,
+    pub who: PrincipalKind,
 }
 
 /// The holder's part in the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Who {
+pub enum PrincipalKind {
     Node(NodeId),
     /// The node with this data directory.
     Instance(u128),
@@ -33,11 +33,11 @@ impl Principal {
     pub fn parse(uri: &str) -> Option<Principal> {
         let (cluster, who) = uri.strip_prefix(SCHEME)?.split_once('/')?;
         let who = match who {
-            "any" => Who::AnyNode,
-            "operator" => Who::Operator,
+            "any" => PrincipalKind::AnyNode,
+            "operator" => PrincipalKind::Operator,
             who => match who.strip_prefix(INSTANCE) {
-                Some(instance) => Who::Instance(id_of(instance)?),
-                None if who.bytes().all(|byte| byte.is_ascii_digit()) => Who::Node(who.parse().ok()?),
+                Some(instance) => PrincipalKind::Instance(id_of(instance)?),
+                None if who.bytes().all(|byte| byte.is_ascii_digit()) => PrincipalKind::Node(who.parse().ok()?),
                 None => return None,
             },
         };
@@ -47,10 +47,10 @@ impl Principal {
     /// Returns whether the holder may act as this node.
     pub fn may_be(&self, node_id: NodeId, instance: u128) -> bool {
         match self.who {
-            Who::Node(id) => id == node_id,
-            Who::Instance(id) => id == instance,
-            Who::AnyNode => true,
-            Who::Operator => false,
+            PrincipalKind::Node(id) => id == node_id,
+            PrincipalKind::Instance(id) => id == instance,
+            PrincipalKind::AnyNode => true,
+            PrincipalKind::Operator => false,
         }
     }
 }
@@ -59,10 +59,10 @@ impl fmt::Display for Principal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{SCHEME}{:032x}/", self.cluster_id)?;
         match self.who {
-            Who::Node(id) => write!(f, "{id}"),
-            Who::Instance(id) => write!(f, "{INSTANCE}{id:032x}"),
-            Who::AnyNode => f.write_str("any"),
-            Who::Operator => f.write_str("operator"),
+            PrincipalKind::Node(id) => write!(f, "{id}"),
+            PrincipalKind::Instance(id) => write!(f, "{INSTANCE}{id:032x}"),
+            PrincipalKind::AnyNode => f.write_str("any"),
+            PrincipalKind::Operator => f.write_str("operator"),
         }
     }
 }
@@ -79,7 +79,9 @@ mod tests {
 
     #[test]
     fn a_principal_is_read_as_it_is_written() {
-        for who in [Who::Node(7), Who::Instance(0xab), Who::AnyNode, Who::Operator] {
+        for who in
+            [PrincipalKind::Node(7), PrincipalKind::Instance(0xab), PrincipalKind::AnyNode, PrincipalKind::Operator]
+        {
             let principal = Principal { cluster_id: 0xc1, who };
             assert_eq!(Principal::parse(&principal.to_string()), Some(principal));
         }
@@ -95,7 +97,11 @@ mod tests {
     #[test]
     fn a_holder_can_only_speak_as_itself() {
         let may_be = |who| Principal { cluster_id: 1, who }.may_be(7, 70);
-        assert!(may_be(Who::Node(7)) && may_be(Who::Instance(70)) && may_be(Who::AnyNode));
-        assert!(!may_be(Who::Node(8)) && !may_be(Who::Instance(7)) && !may_be(Who::Operator));
+        assert!(
+            may_be(PrincipalKind::Node(7)) && may_be(PrincipalKind::Instance(70)) && may_be(PrincipalKind::AnyNode)
+        );
+        assert!(
+            !may_be(PrincipalKind::Node(8)) && !may_be(PrincipalKind::Instance(7)) && !may_be(PrincipalKind::Operator)
+        );
     }
 }

@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime};
 
 use bytes::Bytes;
 use holdfast_raft::transport::grpc::Grpc;
-use holdfast_raft::transport::principal::{Principal, Who};
+use holdfast_raft::transport::principal::{Principal, PrincipalKind};
 use holdfast_raft::transport::tls::{Tls, TlsError, TlsFiles};
 use holdfast_raft::transport::{Connection, Transport};
 use rcgen::{
@@ -50,7 +50,7 @@ impl Authority {
     }
 
     fn node(&self, name: &str, cluster_id: u128, last_year: i32) -> Tls {
-        let uri = Principal { cluster_id, who: Who::Node(7) }.to_string();
+        let uri = Principal { cluster_id, who: PrincipalKind::Node(7) }.to_string();
         Tls::load(self.issue(name, &uri, last_year)).unwrap()
     }
 }
@@ -73,7 +73,7 @@ async fn only_members_of_one_cluster_can_talk_to_each_other() {
     let others = Authority::new(&dir.path().join("others"));
     let member = Grpc::secured(ours.node("member", CLUSTER, 2199));
     let (near, far) = spoken(&member, &member).await.expect("members");
-    let seven = Some(Principal { cluster_id: CLUSTER, who: Who::Node(7) });
+    let seven = Some(Principal { cluster_id: CLUSTER, who: PrincipalKind::Node(7) });
     assert_eq!((near.principal, far.principal), (seven, seven));
 
     let strangers = [
@@ -92,7 +92,7 @@ async fn only_members_of_one_cluster_can_talk_to_each_other() {
 fn changed_certificates_are_reloaded_only_for_the_same_holder() {
     let dir = tempfile::tempdir().unwrap();
     let authority = Authority::new(dir.path());
-    let uri = Principal { cluster_id: CLUSTER, who: Who::Node(7) }.to_string();
+    let uri = Principal { cluster_id: CLUSTER, who: PrincipalKind::Node(7) }.to_string();
     let tls = Tls::load(authority.issue("node", &uri, 2100)).unwrap();
     let until = tls.not_after_s();
     assert!(!tls.reload().unwrap(), "nothing has changed");
@@ -101,7 +101,7 @@ fn changed_certificates_are_reloaded_only_for_the_same_holder() {
     assert!(tls.not_after_s() > until);
 
     let until = tls.not_after_s();
-    authority.issue("node", &Principal { cluster_id: CLUSTER, who: Who::Node(8) }.to_string(), 2160);
+    authority.issue("node", &Principal { cluster_id: CLUSTER, who: PrincipalKind::Node(8) }.to_string(), 2160);
     assert!(matches!(tls.reload(), Err(TlsError::Somebody { .. })));
     std::fs::write(dir.path().join("node.pem"), "half of a certif").unwrap();
     assert!(tls.reload().is_err());

@@ -12,7 +12,7 @@ use holdfast_events::outbox::NodeOutbox;
 use holdfast_events::relay::{self, Relay};
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_raft::clock::Clock;
-use holdfast_raft::identity::{Identity, Place};
+use holdfast_raft::identity::{Identity, MemberId};
 use holdfast_raft::membership_plan::ChangeRefusal;
 use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Node, Options, Start};
 use holdfast_raft::types::Intent;
@@ -72,7 +72,7 @@ async fn start(env: &Arc<Environment>, number: u32) -> Result<Node, String> {
 }
 
 /// Asks the members, one after the other, until one admits this data directory.
-async fn admission(env: &Environment, number: u32, instance: u128) -> Place {
+async fn admission(env: &Environment, number: u32, instance: u128) -> MemberId {
     let request = || JoinRequest {
         instance,
         peer_addr: peer_addr(number).to_string(),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use holdfast_raft::disk::FolderCopy;
+use holdfast_raft::disk::DiskCopy;
 use holdfast_raft::failpoint::Point;
 use holdfast_raft::types::NodeId;
 
@@ -19,7 +19,7 @@ pub(super) struct MachineRecords {
     /// The part of each log that a watermark covers.
     pub(super) covered: BTreeMap<u32, Covered>,
     /// Old copies of data directories, by the fault that took them.
-    pub(super) copies: BTreeMap<u32, FolderCopy>,
+    pub(super) copies: BTreeMap<u32, DiskCopy>,
     /// Backups, by the fault that will restore them.
     pub(super) backups: BTreeMap<u32, Arc<Backup>>,
     /// The backup that was restored last.

@@ -7,9 +7,9 @@ use axum::Router;
 use axum::body::Body;
 use holdfast_ledger::command::Submitted;
 use holdfast_ledger::version::Version;
-use holdfast_raft::identity::Place;
+use holdfast_raft::identity::MemberId;
 use holdfast_raft::membership_plan::Change;
-use holdfast_raft::node::{Answer, JoinRequest, ManageError, Node, Unavailable};
+use holdfast_raft::node::{CommandResponse, JoinRequest, ManageError, Node, Unavailable};
 use http::{HeaderMap, Request, Response};
 use http_body_util::BodyExt;
 use madsim::net::Endpoint;
@@ -83,12 +83,12 @@ impl madsim::net::rpc::Request for HttpCall {
 }
 
 impl madsim::net::rpc::Request for Admit {
-    type Response = Result<Place, ManageError>;
+    type Response = Result<MemberId, ManageError>;
     const ID: u64 = 2;
 }
 
 impl madsim::net::rpc::Request for Propose {
-    type Response = Result<Answer, Unavailable>;
+    type Response = Result<CommandResponse, Unavailable>;
     const ID: u64 = 3;
 }
 

@@ -201,7 +201,7 @@ async fn counters_with_labels_exist_before_their_first_event() {
     for function in ["pub fn code(self)", "pub fn code(&self)"] {
         refusals.extend(names_in("ledger/src/transfer_refusal.rs", function));
     }
-    let failures = names_in("raft/src/answer.rs", "pub fn name(&self)");
+    let failures = names_in("raft/src/response.rs", "pub fn name(&self)");
     assert!(refusals.len() > 50 && failures.len() > 5, "{refusals:?} {failures:?}");
     for (name, label, values) in [
         ("holdfast_refusals_total", "code", refusals),

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use holdfast_raft::membership_plan::{ChangeRefusal, Plan, Standing};
+use holdfast_raft::membership_plan::{ChangeRefusal, MemberState, Plan};
 use holdfast_raft::types::Intent;
 use serde_json::{Value, json};
 
@@ -129,7 +129,7 @@ pub async fn add(args: &AddArgs) -> Result<(), Failure> {
 async fn caught_up(operators: &Operators, newcomer: &WaitingView, wait_s: u64) -> Result<Plan, Failure> {
     let mut bar = Bar::new("catching up");
     let deadline = Instant::now() + Duration::from_secs(wait_s);
-    let is_there = |member: &Standing| {
+    let is_there = |member: &MemberState| {
         member.instance == newcomer.instance
             && member.live
             && (member.voter || member.lag_entries.is_some_and(|lag| lag <= CAUGHT_UP_ENTRIES))

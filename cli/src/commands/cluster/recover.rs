@@ -133,7 +133,7 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
 async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Failure> {
     let _folder = crate::data_dir::Folder::take_existing(&args.data)?;
     let complain = |error: std::io::Error| offline::unreadable(&args.data, &error);
-    let disk = disk::Folder::open(&args.data).map_err(complain)?;
+    let disk = disk::FsDisk::open(&args.data).map_err(complain)?;
     let place = Identity::read(&disk).map_err(complain)?.and_then(|identity| identity.place);
     let store = match &args.backup_to {
         Some(place) => Some(Store::open(place, false).await?),

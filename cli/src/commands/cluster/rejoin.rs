@@ -10,7 +10,7 @@ use std::time::{Duration, SystemTime};
 
 use clap::Args;
 use holdfast_raft::disk;
-use holdfast_raft::identity::{Identity, Place};
+use holdfast_raft::identity::{Identity, MemberId};
 use holdfast_raft::membership_plan::{ChangeRefusal, Plan};
 use holdfast_raft::types::Intent;
 use serde_json::json;
@@ -73,7 +73,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
     leftovers.keep();
     let aside = move_aside(&args.data)?;
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", args.data.display()));
-    let disk = disk::Folder::open(&args.data).map_err(complain)?;
+    let disk = disk::FsDisk::open(&args.data).map_err(complain)?;
     identity.join(&disk, place).map_err(complain)?;
     std::fs::remove_dir_all(&newcomer).map_err(complain)?;
     said(args, old, Some(place.node_id), aside)
@@ -81,7 +81,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
 
 /// Returns the member that the directory belongs to; `None` if it has no readable identity.
 fn place(data: &Path) -> Result<Option<u64>, Failure> {
-    let disk = disk::Folder::open(data)
+    let disk = disk::FsDisk::open(data)
         .map_err(|error| Failure::cannot_start(format!("--data {}: {error}", data.display())))?;
     Ok(Identity::read(&disk).ok().flatten().and_then(|identity| identity.place).map(|place| place.node_id))
 }
@@ -135,9 +135,9 @@ fn move_aside(data: &Path) -> Result<Option<PathBuf>, Failure> {
 
 /// Requests admission with a new identity. The identity is stored in the directory `newcomer`, so a repeated request
 /// adds no second member.
-async fn ask(operators: &Operators, newcomer: &Path, join: Join) -> Result<(Identity, Place), Failure> {
+async fn ask(operators: &Operators, newcomer: &Path, join: Join) -> Result<(Identity, MemberId), Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", newcomer.display()));
-    let identity = Identity::open(&disk::Folder::open(newcomer).map_err(complain)?).map_err(complain)?;
+    let identity = Identity::open(&disk::FsDisk::open(newcomer).map_err(complain)?).map_err(complain)?;
     let (address, token) = token::fetch(operators).await?;
     let join = Join { instance: format!("{:032x}", identity.instance), token: Some(token.token), ..join };
     let tls = tls::own()?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comfy_table::{Table, presets};
-use holdfast_raft::membership_plan::{Change, Plan, Side, Standing};
+use holdfast_raft::membership_plan::{Change, MemberState, Plan, Side};
 use holdfast_raft::node::Problem;
 use holdfast_raft::types::Intent;
 
@@ -72,7 +72,7 @@ pub fn has_quorum(plan: &Plan) -> bool {
 /// Describes the effect of the next failure, or of the last one.
 pub fn outlook(plan: &Plan) -> String {
     let (live, voters) = voters(plan);
-    let is_away = |member: &&Standing| !member.live && plan.before.voters.contains(&member.node_id);
+    let is_away = |member: &&MemberState| !member.live && plan.before.voters.contains(&member.node_id);
     let away = plan.members.iter().filter(is_away).map(|member| member.node_id).collect();
     let (away, of) = (nodes(&away), format!("{live} of {voters} {}", if voters == 1 { "voter" } else { "voters" }));
     if !has_quorum(plan) {

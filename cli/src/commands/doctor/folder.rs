@@ -112,7 +112,7 @@ fn identity(data: &Path) -> Option<Finding> {
     if !data.is_dir() {
         return None;
     }
-    let read = disk::Folder::open(data).and_then(|disk| Identity::read(&disk));
+    let read = disk::FsDisk::open(data).and_then(|disk| Identity::read(&disk));
     let failure = offline::unreadable(data, &read.err()?);
     let mend = match failure.exit {
         Exit::Newer => "start a build that knows it",

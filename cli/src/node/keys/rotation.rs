@@ -269,7 +269,7 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         let folder = Arc::new(Folder::take(root.path()).unwrap());
         let options = Options {
-            disk: Arc::new(disk::Folder::open(root.path()).unwrap()),
+            disk: Arc::new(disk::FsDisk::open(root.path()).unwrap()),
             transport: Arc::new(Grpc::default()),
             clock: Arc::new(SystemClock),
             peer_listen: "127.0.0.1:0".into(),

@@ -8,7 +8,7 @@ use std::time::Duration;
 use holdfast_events::overview::Overview;
 use holdfast_events::wire;
 use holdfast_ledger::entities::PaymentStatus;
-use holdfast_raft::node::{Consistency, Figures, Node, Status};
+use holdfast_raft::node::{Consistency, Node, NodeStats, Status};
 use rustix::fs::statvfs;
 
 use crate::node::open_files;
@@ -85,7 +85,7 @@ fn each(metric: &'static str, values: BTreeMap<String, f64>, set: impl Fn(String
     values.into_iter().for_each(|(name, value)| set(name, value));
 }
 
-fn replication(status: &Status, figures: &Figures) {
+fn replication(status: &Status, figures: &NodeStats) {
     let flag = |holds: bool| f64::from(u8::from(holds));
     let voters = status.members.iter().filter(|(_, _, votes)| *votes).count();
     metrics::gauge!("holdfast_has_leader").set(flag(status.leader.is_some()));

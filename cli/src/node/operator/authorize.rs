@@ -7,7 +7,7 @@ use axum::extract::Request;
 use axum::http::{Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use holdfast_raft::transport::principal::{Principal, Who};
+use holdfast_raft::transport::principal::{Principal, PrincipalKind};
 
 use super::error_answer::ErrorAnswer;
 
@@ -16,7 +16,7 @@ use super::error_answer::ErrorAnswer;
 pub async fn require_operator(request: Request, next: Next) -> Response {
     let principal = request.extensions().get::<Principal>();
     let may = match principal.map(|principal| principal.who) {
-        None | Some(Who::Operator) => true,
+        None | Some(PrincipalKind::Operator) => true,
         Some(_) => {
             let path = request.uri().path();
             (request.method() == Method::GET && !path.starts_with("/debug/")) || path == "/cluster/join"

@@ -1,7 +1,7 @@
 //! The messages of the operator's listener.
 
 use holdfast_ledger::version::{Version, Versions};
-use holdfast_raft::identity::Place;
+use holdfast_raft::identity::MemberId;
 use holdfast_raft::node::Status;
 use holdfast_raft::types::Intent;
 use holdfast_raft::version::Build;
@@ -110,8 +110,8 @@ pub struct NewServiceKey {
 }
 
 /// Reads the ids assigned to a joining node from the response.
-pub fn place(joined: Joined) -> Result<Place, Failure> {
+pub fn place(joined: Joined) -> Result<MemberId, Failure> {
     let cluster_id = parse_hex(&joined.cluster_id)
         .ok_or_else(|| Failure::unreachable("--join: the response's cluster_id is not 32 hex digits"))?;
-    Ok(Place { cluster_id, node_id: joined.node_id })
+    Ok(MemberId { cluster_id, node_id: joined.node_id })
 }

@@ -19,7 +19,7 @@ use rand::RngExt;
 
 use self::image::{Fate, File, FileId, Image, not_found, power_lost, prefix};
 
-mod folder;
+mod files;
 mod image;
 
 /// The duration of writes in simulated time. Each is drawn evenly from its range.
@@ -31,7 +31,7 @@ pub struct Latency {
 
 /// A copy of a disk's content.
 #[derive(Debug, Clone)]
-pub struct FolderCopy(BTreeMap<String, Vec<u8>>);
+pub struct DiskCopy(BTreeMap<String, Vec<u8>>);
 
 /// A handle to a simulated disk, for one life of its machine. Clones belong to the same life.
 #[derive(Clone)]
@@ -177,13 +177,13 @@ impl SimDisk {
     }
 
     /// Copies all files with all written data, synced or not.
-    pub fn copy(&self) -> FolderCopy {
+    pub fn copy(&self) -> DiskCopy {
         let image = self.image();
-        FolderCopy(image.names.iter().map(|(name, id)| (name.clone(), image.files[id].content.clone())).collect())
+        DiskCopy(image.names.iter().map(|(name, id)| (name.clone(), image.files[id].content.clone())).collect())
     }
 
     /// Replaces all files with those of `copy`, which are durable.
-    pub fn restore(&self, copy: &FolderCopy) {
+    pub fn restore(&self, copy: &DiskCopy) {
         self.wipe(&[]);
         let mut image = self.image();
         for (name, content) in &copy.0 {

@@ -31,7 +31,7 @@ use super::principal::Principal;
 use verifier::Verifier;
 
 /// Interval between two checks of the files.
-const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The server name in the handshake, which nobody checks.
 const NAME: &str = "holdfast";
 
@@ -104,7 +104,7 @@ impl Tls {
     pub async fn watch(self) {
         let mut reported = String::new();
         loop {
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             let tls = self.clone();
             match crate::runtime::blocking(move || tls.reload()).await {
                 Ok(false) => {}

@@ -10,10 +10,10 @@ use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::clock::{Clock, SystemClock};
-use holdfast_raft::disk::{Folder, SharedDisk, SimDisk};
+use holdfast_raft::disk::{FsDisk, SharedDisk, SimDisk};
 use holdfast_raft::identity::Identity;
 use holdfast_raft::node::{
-    Answer, Consistency, JoinRequest, ManageError, Node, Options, Start, StartError, Unavailable,
+    CommandResponse, Consistency, JoinRequest, ManageError, Node, Options, Start, StartError, Unavailable,
 };
 use holdfast_raft::settings::Settings;
 use holdfast_raft::state::StateSettings;
@@ -69,7 +69,7 @@ impl Environment {
     /// Returns the disk of the node number `at`, as a process finds it that starts now.
     fn disk(&mut self, at: usize) -> SharedDisk {
         match self {
-            Environment::Real(root) => Arc::new(Folder::open(root.path().join(format!("node-{at}"))).unwrap()),
+            Environment::Real(root) => Arc::new(FsDisk::open(root.path().join(format!("node-{at}"))).unwrap()),
             Environment::Simulated(_, disks) | Environment::Filtered(_, disks) => {
                 while disks.len() <= at {
                     disks.push(SimDisk::new(disks.len() as u64));
@@ -310,13 +310,13 @@ pub fn sign_up(name: &str) -> Submitted {
 
 /// Returns whether the response belongs to a completed sign-up, which was made now or by an earlier attempt whose
 /// response was lost.
-pub fn signed_up(answer: &Answer) -> bool {
+pub fn signed_up(answer: &CommandResponse) -> bool {
     matches!(answer.outcome.settled, Ok(Reply::SignedIn { .. }) | Err(Refusal::EmailInUse))
 }
 
 /// Signs `name` up. If the outcome is unknown because the leader changed, retries. Then the sign-up may already
 /// exist.
-pub async fn put(node: &Node, name: &str) -> Answer {
+pub async fn put(node: &Node, name: &str) -> CommandResponse {
     let mut in_doubt = false;
     loop {
         match node.propose(sign_up(name)).await {

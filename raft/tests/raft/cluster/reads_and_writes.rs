@@ -169,7 +169,7 @@ async fn a_node_that_cannot_ask_its_leader_is_not_ready() {
     tokio::time::sleep(Duration::from_secs(2)).await;
     let has = node.readiness();
     assert!(!has.commits && !has.is_ready(), "{has:?}");
-    others.iter().for_each(|addr| network.mend(addr));
+    others.iter().for_each(|addr| network.heal(addr));
     eventually("it is ready", || async { node.readiness().is_ready() }).await;
 }
 

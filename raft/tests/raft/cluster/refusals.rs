@@ -4,9 +4,9 @@ use futures_util::FutureExt;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::damage::{Damage, StorageFault};
 use holdfast_raft::format::{LogIdRecord, VoteRecord};
-use holdfast_raft::identity::{Identity, Place};
+use holdfast_raft::identity::{Identity, MemberId};
 use holdfast_raft::node::{Start, Unavailable};
-use holdfast_raft::session::{Hello, Lane, OpenError, Reach, Session, SessionRefusal};
+use holdfast_raft::session::{DurableExtent, Hello, Lane, OpenError, Session, SessionRefusal};
 use holdfast_raft::version::Build;
 
 use super::harness::{Cluster, Environment, eventually, put, quick, sign_up};
@@ -21,7 +21,7 @@ fn hello(cluster: &Cluster) -> Hello {
         cluster_id: status.cluster_id,
         node_id: 77,
         instance: 78,
-        reach: Reach::default(),
+        reach: DurableExtent::default(),
         expected_node_id: status.node_id,
         expected_instance: record.instance,
         lane: Lane::Control,
@@ -126,7 +126,7 @@ async fn an_old_node_stops_when_a_newer_member_greets_it() {
     assert_eq!(cluster.node(0).fatal().now_or_never(), None, "a stranger stops nobody");
     let (node_id, record, _) = own.members.into_iter().find(|(id, _, _)| *id != own.node_id).expect("a peer");
     // It reports as much as it had acknowledged, because it would otherwise be rejected for that.
-    let reach = Reach {
+    let reach = DurableExtent {
         vote: Some(VoteRecord { term: u64::MAX, node: node_id, committed: false }),
         last_log_id: Some(LogIdRecord { term: u64::MAX, index: u64::MAX }),
     };
@@ -144,7 +144,7 @@ async fn an_old_node_stops_when_a_newer_member_greets_it() {
 async fn an_old_newcomer_without_members_stops_at_a_newer_greeting() {
     let mut cluster = Cluster::none(Environment::simulated(), quick());
     let newcomer = cluster.add();
-    let joined = Start::Joined(Place { cluster_id: 5, node_id: 9 });
+    let joined = Start::Joined(MemberId { cluster_id: 5, node_id: 9 });
     let instance = Identity::open(&*cluster.options(newcomer, joined).disk).unwrap().instance;
     cluster.start(newcomer, joined).await.unwrap();
     let own = cluster.node(newcomer).status();
@@ -153,7 +153,7 @@ async fn an_old_newcomer_without_members_stops_at_a_newer_greeting() {
         cluster_id: 5,
         node_id: 1,
         instance: 78,
-        reach: Reach::default(),
+        reach: DurableExtent::default(),
         expected_node_id: 9,
         expected_instance: instance,
         lane: Lane::Control,
@@ -186,7 +186,7 @@ async fn another_folder_under_a_known_id_takes_no_part() {
     cluster.stop(follower).await;
     let Environment::Simulated(_, disks) = &mut cluster.environment else { unreachable!("as it was made") };
     disks[follower] = holdfast_raft::disk::SimDisk::new(99);
-    let place = Place { cluster_id: status.cluster_id, node_id: status.node_id };
+    let place = MemberId { cluster_id: status.cluster_id, node_id: status.node_id };
     cluster.start(follower, Start::Joined(place)).await.unwrap();
     let leader = cluster.leader_among_others(follower).await;
     for n in 0..10 {

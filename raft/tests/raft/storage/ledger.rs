@@ -98,6 +98,6 @@ fn stories_on_the_simulated_disk() {
 #[test]
 fn stories_on_rocksdb() {
     let root = tempfile::tempdir().expect("a folder");
-    let disk = Arc::new(holdfast_raft::disk::Folder::open(root.path()).expect("opens"));
+    let disk = Arc::new(holdfast_raft::disk::FsDisk::open(root.path()).expect("opens"));
     tell_all(|number| disk.open_engine(&number.to_string(), Purpose::State).expect("opens"));
 }

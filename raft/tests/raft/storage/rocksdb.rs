@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use holdfast_raft::damage::{Damage, StorageFault};
-use holdfast_raft::disk::{Folder, SharedDisk};
+use holdfast_raft::disk::{FsDisk, SharedDisk};
 use holdfast_raft::inspect::Inspection;
 use holdfast_raft::storage::Storage;
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftStateMachine};
@@ -15,7 +15,7 @@ use super::drive;
 use super::script::{self, Step};
 
 fn folder(root: &Path) -> SharedDisk {
-    Arc::new(Folder::open(root).expect("opens"))
+    Arc::new(FsDisk::open(root).expect("opens"))
 }
 
 async fn open(root: &Path) -> Storage {

@@ -78,7 +78,7 @@ fn openraft_storage_suite_on_the_simulated_disk() {
 fn openraft_storage_suite_on_rocksdb() {
     run(|| {
         let root = tempfile::tempdir().expect("a folder");
-        let disk = holdfast_raft::disk::Folder::open(root.path()).expect("opens");
+        let disk = holdfast_raft::disk::FsDisk::open(root.path()).expect("opens");
         (root, Arc::new(disk) as SharedDisk)
     });
 }

@@ -13,7 +13,7 @@ use std::process::{Command, Output};
 use holdfast_cli::testbed::tools;
 use holdfast_cli::understands;
 use holdfast_cli::variables;
-use holdfast_raft::transport::principal::{Principal, Who};
+use holdfast_raft::transport::principal::{Principal, PrincipalKind};
 use serde_json::Value;
 
 use crate::support::{program, text};
@@ -227,7 +227,7 @@ fn renewed_certificates_name_their_holders_and_are_mounted() {
         let uri = spec["uris"][0].as_str().expect("a URI").replace("CLUSTER", &cluster);
         holders.push(Principal::parse(&uri).expect("a holder").who);
     }
-    assert_eq!(holders, [Who::AnyNode, Who::Operator]);
+    assert_eq!(holders, [PrincipalKind::AnyNode, PrincipalKind::Operator]);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::types::{Intent, NodeId};
 
 /// The decision about one command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answer {
+pub struct CommandResponse {
     pub outcome: Outcome,
     /// The entry that carried the command.
     pub index: u64,

@@ -23,7 +23,7 @@ use crate::disk::{Purpose, SharedDisk};
 use crate::engine::{ChangedRow, Engine, EngineError, SharedEngine, TableChange, TableNumber};
 use crate::failpoint::{Point, reach};
 use crate::format::{self, SnapshotMetaRecord};
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotStore;
 use crate::types::{LogId, SnapshotMeta, StoredMembership};
 use crate::version;
 
@@ -77,7 +77,7 @@ pub struct Found {
     pub directory: String,
     pub state: State<StateStore>,
     pub mark: Mark,
-    pub shelf: Arc<Shelf>,
+    pub snapshot_store: Arc<SnapshotStore>,
 }
 
 pub fn storage(doing: &'static str) -> impl Fn(std::io::Error) -> StorageFault {
@@ -98,8 +98,8 @@ pub fn engine_fault(doing: &'static str) -> impl Fn(EngineError) -> StorageFault
 /// that can be neither opened nor rebuilt stays as it is. Blocks.
 pub fn find(disk: &SharedDisk, cache_bytes_max: usize, known: Versions, log: LogSpan) -> Result<Found, StorageFault> {
     let doing = "opening the state";
-    version::check_folder(&**disk, known).map_err(storage(doing))?;
-    let shelf = Arc::new(Shelf::open(disk.clone()).map_err(storage(doing))?);
+    version::check_directory(&**disk, known).map_err(storage(doing))?;
+    let snapshot_store = Arc::new(SnapshotStore::open(disk.clone()).map_err(storage(doing))?);
     let named = read_pointer(disk);
     let is_named = matches!(named, Ok(Some(_)));
     let mut directory = named.clone().ok().flatten().unwrap_or_else(first_directory);
@@ -108,9 +108,9 @@ pub fn find(disk: &SharedDisk, cache_bytes_max: usize, known: Versions, log: Log
         Err(StorageFault::Damage(damage)) => Err(damage),
         Err(fault) => return Err(fault),
     };
-    rebuild::prepare(opened.as_ref().map(|(_, _, mark)| mark.last_applied), &shelf, log)?;
+    rebuild::prepare(opened.as_ref().map(|(_, _, mark)| mark.last_applied), &snapshot_store, log)?;
     if let Err(damage) = &opened {
-        let source = if shelf.current().is_some() { "the snapshot and the log" } else { "the log" };
+        let source = if snapshot_store.current().is_some() { "the snapshot and the log" } else { "the log" };
         tracing::error!(%damage, "the state is rebuilt from {source}");
         reach(Point::StateGivenUp);
         directory = next_directory(&directory);
@@ -127,7 +127,7 @@ pub fn find(disk: &SharedDisk, cache_bytes_max: usize, known: Versions, log: Log
     let (engine, state, mark) = opened.or_else(|_| open(disk, &directory, cache_bytes_max, known))?;
     // Data that a killed process left in the system's cache counts as durable from here on.
     engine.sync().map_err(engine_fault("syncing the state"))?;
-    Ok(Found { engine, directory, state, mark, shelf })
+    Ok(Found { engine, directory, state, mark, snapshot_store })
 }
 
 /// Opens the state that the data directory names, without changing a file. Blocks.
@@ -136,7 +136,7 @@ pub fn read(
     cache_bytes_max: usize,
     known: Versions,
 ) -> Result<(State<StateStore>, Mark), StorageFault> {
-    version::check_folder(&**disk, known).map_err(storage("opening the state"))?;
+    version::check_directory(&**disk, known).map_err(storage("opening the state"))?;
     read_database(disk, &read_pointer(disk)?.unwrap_or_else(first_directory), cache_bytes_max, known)
 }
 

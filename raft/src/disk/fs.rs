@@ -18,22 +18,22 @@ const NEW_SUFFIX: &str = ".new";
 
 /// A directory of the file system.
 #[derive(Debug, Clone)]
-pub struct Folder {
+pub struct FsDisk {
     root: PathBuf,
     files_max: Option<u64>,
 }
 
-impl Folder {
+impl FsDisk {
     /// Opens the directory `root`, and makes it if it does not exist.
-    pub fn open(root: impl Into<PathBuf>) -> io::Result<Folder> {
+    pub fn open(root: impl Into<PathBuf>) -> io::Result<FsDisk> {
         let root = root.into();
         fs::create_dir_all(&root)?;
-        Ok(Folder { root, files_max: None })
+        Ok(FsDisk { root, files_max: None })
     }
 
     /// Limits the number of files that its databases keep open.
-    pub fn with_files_max(self, files_max: u64) -> Folder {
-        Folder { files_max: Some(files_max), ..self }
+    pub fn with_files_max(self, files_max: u64) -> FsDisk {
+        FsDisk { files_max: Some(files_max), ..self }
     }
 
     pub fn root(&self) -> &Path {
@@ -70,7 +70,7 @@ fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-impl Disk for Folder {
+impl Disk for FsDisk {
     fn open_engine(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError> {
         Ok(Arc::new(RocksEngine::open(&self.root, path, purpose, self.files_max)?))
     }
@@ -179,14 +179,14 @@ mod tests {
     #[test]
     fn files_and_directories() {
         let root = tempfile::tempdir().expect("a folder");
-        let disk = Folder::open(root.path().join("node")).expect("opens");
+        let disk = FsDisk::open(root.path().join("node")).expect("opens");
         super::super::simulated::tests::exercise(&disk);
     }
 
     #[test]
     fn a_copied_directory_shares_its_tables() {
         let root = tempfile::tempdir().expect("a folder");
-        let disk = Folder::open(root.path()).expect("opens");
+        let disk = FsDisk::open(root.path()).expect("opens");
         for name in ["1.sst", "CURRENT"] {
             disk.append(&format!("from/{name}"), b"same").expect("written");
         }

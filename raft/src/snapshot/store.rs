@@ -42,21 +42,21 @@ fn age(files: &SnapshotFiles) -> (Option<LogIdRecord>, String) {
     (files.manifest().meta.last_log_id, files.path().to_string())
 }
 
-fn is_damage(error: &io::Error) -> bool {
+fn is_corruption(error: &io::Error) -> bool {
     let fault = error.get_ref().and_then(|inner| inner.downcast_ref::<StorageFault>());
     matches!(fault, Some(StorageFault::Damage(_))) || error.kind() == io::ErrorKind::InvalidData
 }
 
 /// All snapshots of a data directory.
 #[derive(Debug)]
-pub struct Shelf {
+pub struct SnapshotStore {
     disk: SharedDisk,
     directories: Mutex<Directories>,
 }
 
-impl Shelf {
+impl SnapshotStore {
     /// Finds the newest snapshot and removes everything else. Blocks.
-    pub fn open(disk: SharedDisk) -> io::Result<Shelf> {
+    pub fn open(disk: SharedDisk) -> io::Result<SnapshotStore> {
         for name in disk.list(UNFINISHED)? {
             disk.remove_dir(&format!("{UNFINISHED}/{name}"))?;
         }
@@ -69,7 +69,7 @@ impl Shelf {
             match Manifest::read(&*disk, &path) {
                 Ok(Some(manifest)) => found.push(SnapshotFiles::new(disk.clone(), path, manifest)),
                 Ok(None) => abandon(&disk, &path, "it has no manifest")?,
-                Err(error) if is_damage(&error) => abandon(&disk, &path, error)?,
+                Err(error) if is_corruption(&error) => abandon(&disk, &path, error)?,
                 Err(error) => return Err(error),
             }
         }
@@ -78,17 +78,20 @@ impl Shelf {
         for files in found {
             disk.remove_dir(files.path())?;
         }
-        Ok(Shelf { disk, directories: Mutex::new(Directories { current, next_number, ..Directories::default() }) })
+        Ok(SnapshotStore {
+            disk,
+            directories: Mutex::new(Directories { current, next_number, ..Directories::default() }),
+        })
     }
 
-    /// Returns the snapshot that [`open`](Shelf::open) would keep, and removes nothing. Blocks.
+    /// Returns the snapshot that [`open`](SnapshotStore::open) would keep, and removes nothing. Blocks.
     pub(crate) fn newest(disk: &SharedDisk) -> io::Result<Option<SnapshotFiles>> {
         let mut found = Vec::new();
         for name in disk.list(COMPLETE)? {
             let path = format!("{COMPLETE}/{name}");
             match Manifest::read(&**disk, &path) {
                 Ok(manifest) => found.extend(manifest.map(|manifest| SnapshotFiles::new(disk.clone(), path, manifest))),
-                Err(error) if is_damage(&error) => {}
+                Err(error) if is_corruption(&error) => {}
                 Err(error) => return Err(error),
             }
         }
@@ -120,7 +123,7 @@ impl Shelf {
     /// Makes the checkpoint at `path` (in `tmp/`) the current snapshot, unless a newer one was received meanwhile.
     /// Returns the checkpoint in either case, because a received snapshot may not be in the state yet. Blocks.
     pub fn add_checkpoint(&self, path: &str, meta: SnapshotMetaRecord) -> io::Result<SnapshotFiles> {
-        let current = self.current().filter(|current| !current.is_condemned());
+        let current = self.current().filter(|current| !current.is_corrupt());
         let before = current.as_ref().map(|before| (before.path(), before.manifest()));
         let manifest = Manifest::of_directory(&*self.disk, path, meta, before)?;
         // A replaced snapshot is removed only if nobody holds it.
@@ -143,7 +146,7 @@ impl Shelf {
         let mut directories = self.directories();
         if let Some(current) = &directories.current
             && current.manifest().meta.last_log_id >= files.manifest().meta.last_log_id
-            && !current.is_condemned()
+            && !current.is_corrupt()
         {
             let current = current.clone();
             if current.path() != files.path() {
@@ -188,7 +191,7 @@ impl Shelf {
 
     /// Begins to receive a snapshot. Rejects a manifest that no node could have made, and more than a few snapshots at
     /// once. Blocks.
-    pub fn receive(self: &Arc<Shelf>, manifest: Manifest) -> io::Result<SnapshotReceiver> {
+    pub fn receive(self: &Arc<SnapshotStore>, manifest: Manifest) -> io::Result<SnapshotReceiver> {
         manifest.check()?;
         let path = self.unfinished_path();
         let mut directories = self.directories();
