@@ -27,7 +27,7 @@ fn routes() -> OpenApiRouter<App> {
         .merge(crate::routes::branding::routes())
         .merge(orders::routes())
         .merge(refund_requests::routes())
-        .merge(crate::routes::refund_answers::routes())
+        .merge(crate::routes::refund_decisions::routes())
         .merge(history::routes())
         .merge(live::routes())
         .merge(signed_ticket::routes())

@@ -27,7 +27,7 @@ mod replay {
     use std::time::{Duration, Instant};
 
     use clap::Parser;
-    use holdfast_cli::client::{Ask, Client};
+    use holdfast_cli::client::{ApiRequest, Client};
     use holdfast_cli::failure::Failure;
     use holdfast_cli::testbed::cluster::{Cluster, Plan};
     use holdfast_cli::testbed::money;
@@ -260,7 +260,7 @@ mod replay {
     }
 
     async fn is_sold(client: &Client, ticket: &str, node: usize) -> Result<bool, Failure> {
-        let reply = client.send(Ask::get(format!("/api/tickets/{ticket}")).at(node)).await?;
+        let reply = client.send(ApiRequest::get(format!("/api/tickets/{ticket}")).at(node)).await?;
         Ok(reply.expect(200, "ticket")?["status"] == "sold")
     }
 
@@ -278,7 +278,7 @@ mod replay {
                 continue;
             }
             let node = rand::random_range(0..stage.client.nodes());
-            let reply = stage.client.send(Ask::get(format!("/api/tickets/{}", ticket.id)).at(node)).await?;
+            let reply = stage.client.send(ApiRequest::get(format!("/api/tickets/{}", ticket.id)).at(node)).await?;
             let offer = Offer::parse(&reply.expect(200, "ticket")?)?;
             tokio::time::sleep(Duration::from_millis(rand::random_range(THINK_MS))).await;
             let Ok(order) = buyer.lock(&offer, &stage.tally).await? else { continue };

@@ -44,7 +44,7 @@ pub struct Account {
 }
 
 /// One request, before it is sent.
-pub struct Ask<'a> {
+pub struct ApiRequest<'a> {
     method: Method,
     path: String,
     body: Option<Value>,
@@ -67,19 +67,19 @@ pub struct Reply {
 
 /// No node responded in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NoAnswer {
+pub struct NoResponse {
     pub request: String,
     pub last: String,
 }
 
-impl std::fmt::Display for NoAnswer {
+impl std::fmt::Display for NoResponse {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}: {}", self.request, self.last)
     }
 }
 
-impl From<NoAnswer> for Failure {
-    fn from(error: NoAnswer) -> Failure {
+impl From<NoResponse> for Failure {
+    fn from(error: NoResponse) -> Failure {
         Failure::unreachable(error)
     }
 }
@@ -110,35 +110,35 @@ impl Reply {
     }
 }
 
-impl<'a> Ask<'a> {
-    pub fn new(method: Method, path: impl Into<String>) -> Ask<'a> {
-        Ask { method, path: path.into(), body: None, key: None, account: None, first_node: 0 }
+impl<'a> ApiRequest<'a> {
+    pub fn new(method: Method, path: impl Into<String>) -> ApiRequest<'a> {
+        ApiRequest { method, path: path.into(), body: None, key: None, account: None, first_node: 0 }
     }
 
-    pub fn get(path: impl Into<String>) -> Ask<'a> {
-        Ask::new(Method::GET, path)
+    pub fn get(path: impl Into<String>) -> ApiRequest<'a> {
+        ApiRequest::new(Method::GET, path)
     }
 
-    pub fn post(path: impl Into<String>, body: Value) -> Ask<'a> {
-        Ask { body: Some(body), ..Ask::new(Method::POST, path) }
+    pub fn post(path: impl Into<String>, body: Value) -> ApiRequest<'a> {
+        ApiRequest { body: Some(body), ..ApiRequest::new(Method::POST, path) }
     }
 
-    pub fn put(path: impl Into<String>, body: Value) -> Ask<'a> {
-        Ask { body: Some(body), ..Ask::new(Method::PUT, path) }
+    pub fn put(path: impl Into<String>, body: Value) -> ApiRequest<'a> {
+        ApiRequest { body: Some(body), ..ApiRequest::new(Method::PUT, path) }
     }
 
     /// Sets the idempotency key, which every retry carries.
-    pub fn key(self, key: impl Into<String>) -> Ask<'a> {
-        Ask { key: Some(key.into()), ..self }
+    pub fn key(self, key: impl Into<String>) -> ApiRequest<'a> {
+        ApiRequest { key: Some(key.into()), ..self }
     }
 
-    pub fn by(self, account: &'a Account) -> Ask<'a> {
-        Ask { account: Some(account), ..self }
+    pub fn by(self, account: &'a Account) -> ApiRequest<'a> {
+        ApiRequest { account: Some(account), ..self }
     }
 
     /// Sets the node that is tried first, modulo the number of nodes.
-    pub fn at(self, node: usize) -> Ask<'a> {
-        Ask { first_node: node, ..self }
+    pub fn at(self, node: usize) -> ApiRequest<'a> {
+        ApiRequest { first_node: node, ..self }
     }
 }
 
@@ -174,7 +174,7 @@ impl Client {
     }
 
     /// Retries a request until a node returns anything but 429 and 503.
-    pub async fn send(&self, ask: Ask<'_>) -> Result<Reply, NoAnswer> {
+    pub async fn send(&self, ask: ApiRequest<'_>) -> Result<Reply, NoResponse> {
         let started = Instant::now();
         let mut backoff = BACKOFF_MIN;
         for resent in 0.. {
@@ -196,7 +196,7 @@ impl Client {
             };
             if started.elapsed() + wait > self.patience {
                 let request = format!("{} {}{}", ask.method, self.urls[node], ask.path);
-                return Err(NoAnswer { request, last });
+                return Err(NoResponse { request, last });
             }
             tokio::time::sleep(wait).await;
             backoff = (backoff * 2).min(BACKOFF_MAX);
@@ -217,7 +217,7 @@ impl Client {
         self.resting.lock().unwrap_or_else(PoisonError::into_inner)[node] = until;
     }
 
-    async fn try_once(&self, ask: &Ask<'_>, node: usize) -> Result<(Reply, Option<Duration>), reqwest::Error> {
+    async fn try_once(&self, ask: &ApiRequest<'_>, node: usize) -> Result<(Reply, Option<Duration>), reqwest::Error> {
         let mut request = self.http.request(ask.method.clone(), format!("{}{}", self.urls[node], ask.path));
         if let Some(body) = &ask.body {
             request = request.json(body);
@@ -246,9 +246,9 @@ impl Client {
     /// Returns an account for `email`: signed up, or signed in if it exists.
     pub async fn account(&self, email: &str, password: &str, first_node: usize) -> Result<Account, Failure> {
         let body = json!({ "email": email, "password": password });
-        let up = self.send(Ask::post("/api/users/signup", body.clone()).at(first_node)).await?;
+        let up = self.send(ApiRequest::post("/api/users/signup", body.clone()).at(first_node)).await?;
         let reply = if up.status == StatusCode::BAD_REQUEST && up.code() == "email_in_use" {
-            self.send(Ask::post("/api/users/signin", body).at(first_node)).await?
+            self.send(ApiRequest::post("/api/users/signin", body).at(first_node)).await?
         } else {
             up
         };
@@ -257,7 +257,7 @@ impl Client {
 
     /// Returns a new guest, who will give `email` when they pay.
     pub async fn guest(&self, email: &str, first_node: usize) -> Result<Account, Failure> {
-        Account::of(&self.send(Ask::new(Method::POST, "/api/users/guest").at(first_node)).await?, email)
+        Account::of(&self.send(ApiRequest::new(Method::POST, "/api/users/guest").at(first_node)).await?, email)
     }
 
     /// Returns all items of a paged list, at most `items_max`.
@@ -270,7 +270,7 @@ impl Client {
                 Some(cursor) => format!("{path}{joint}limit=100&cursor={cursor}"),
                 None => format!("{path}{joint}limit=100"),
             };
-            let ask = Ask::get(page);
+            let ask = ApiRequest::get(page);
             let reply = self.send(if let Some(account) = account { ask.by(account) } else { ask }).await?;
             cursor = reply.next_cursor.clone();
             match reply.expect(200, path)? {

@@ -19,10 +19,10 @@ use crate::failure::{ErrorCode, Exit, Failure};
 use crate::tls::{self, OperatorClient};
 
 /// The timeout for one response. A leader that is being removed transfers leadership first.
-const ANSWER_WAIT: Duration = Duration::from_secs(20);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Time for which a command looks for a leader, and waits for the end of another change.
-const LOOK_WAIT: Duration = Duration::from_secs(15);
-const LOOK_INTERVAL: Duration = Duration::from_millis(200);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(15);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Timeout for a node to report its cluster. One that is slower is left out of the comparison.
 const COMPARE_WAIT: Duration = Duration::from_secs(1);
 /// The prefix of the error message for a server that is not an operator listener.
@@ -44,7 +44,7 @@ pub struct Addresses {
 
 /// The operator addresses of a cluster, which are tried in turn, and the output format.
 #[derive(Debug, Clone, Args)]
-pub struct Reach {
+pub struct OperatorArgs {
     #[command(flatten)]
     pub at: Addresses,
     /// Print one JSON object, also for errors
@@ -81,24 +81,24 @@ fn normalized(typed: &str) -> String {
 }
 
 impl Operators {
-    pub fn new(reach: &Reach) -> Result<Operators, Failure> {
-        Operators::patient(reach, ANSWER_WAIT)
+    pub fn new(reach: &OperatorArgs) -> Result<Operators, Failure> {
+        Operators::with_timeout(reach, RESPONSE_TIMEOUT)
     }
 
-    /// Makes a client that waits for `answer_wait` for one response.
-    pub fn patient(reach: &Reach, answer_wait: Duration) -> Result<Operators, Failure> {
-        Operators::at(&reach.at.operator, answer_wait)
+    /// Makes a client that waits for `response_timeout` for one response.
+    pub fn with_timeout(reach: &OperatorArgs, response_timeout: Duration) -> Result<Operators, Failure> {
+        Operators::at(&reach.at.operator, response_timeout)
     }
 
     /// Makes a client of the listeners at these addresses.
-    pub fn at(addresses: &[String], answer_wait: Duration) -> Result<Operators, Failure> {
-        Ok(Operators::over(tls::own_client(answer_wait)?, addresses))
+    pub fn at(addresses: &[String], response_timeout: Duration) -> Result<Operators, Failure> {
+        Ok(Operators::over(tls::own_client(response_timeout)?, addresses))
     }
 
     /// Makes a client of nodes that this process has started. They have no certificates, even if the command line names
     /// some.
-    pub fn started_here(addresses: &[String], answer_wait: Duration) -> Result<Operators, Failure> {
-        Ok(Operators::over(tls::client(None, answer_wait)?, addresses))
+    pub fn started_here(addresses: &[String], response_timeout: Duration) -> Result<Operators, Failure> {
+        Ok(Operators::over(tls::client(None, response_timeout)?, addresses))
     }
 
     /// Makes a client of these listeners from an HTTP client.
@@ -121,7 +121,7 @@ impl Operators {
 
     async fn compare_clusters(&self) -> Result<(), Failure> {
         let queries = self.addresses.iter().map(|address| async move {
-            let status = self.ask_at::<ClusterOf>(address, "/cluster/status", None::<&Value>);
+            let status = self.request_at::<ClusterOf>(address, "/cluster/status", None::<&Value>);
             Some((address, tokio::time::timeout(COMPARE_WAIT, status).await.ok()?.ok()?))
         });
         let mut clusters: BTreeMap<(bool, String), Vec<&str>> = BTreeMap::new();
@@ -141,26 +141,26 @@ impl Operators {
     }
 
     /// Sends one request to one address: a POST with `body`, which may change something, or a GET without.
-    pub async fn ask_at<T: DeserializeOwned>(
+    pub async fn request_at<T: DeserializeOwned>(
         &self,
         address: &str,
         path: &str,
         body: Option<&impl Serialize>,
     ) -> Result<T, Failure> {
-        self.answer_at(address, path, body, body.is_some()).await
+        self.response_at(address, path, body, body.is_some()).await
     }
 
     /// Does the same for a POST that changes nothing.
-    pub async fn look_at<T: DeserializeOwned>(
+    pub async fn query_at<T: DeserializeOwned>(
         &self,
         address: &str,
         path: &str,
         body: &impl Serialize,
     ) -> Result<T, Failure> {
-        self.answer_at(address, path, Some(body), false).await
+        self.response_at(address, path, Some(body), false).await
     }
 
-    async fn answer_at<T: DeserializeOwned>(
+    async fn response_at<T: DeserializeOwned>(
         &self,
         address: &str,
         path: &str,
@@ -201,15 +201,15 @@ impl Operators {
             Some(body) => request.json(body),
             None => request,
         };
-        let response = request.send().await.map_err(|error| unanswered(address, &error, changes))?;
+        let response = request.send().await.map_err(|error| no_response(address, &error, changes))?;
         let status = response.status();
-        let answer = response.bytes().await.map_err(|error| unanswered(address, &error, changes))?;
+        let answer = response.bytes().await.map_err(|error| no_response(address, &error, changes))?;
         let strange = |_| Failure::unreachable(format!("--operator {address}: {NOT_AN_OPERATOR}"));
         Ok((status, serde_json::from_slice(&answer).map_err(strange)?))
     }
 
     /// Tries each address once, until one responds. Returns that address and its response.
-    pub async fn ask_first<T: DeserializeOwned>(
+    pub async fn request_first<T: DeserializeOwned>(
         &self,
         path: &str,
         body: Option<&impl Serialize>,
@@ -217,7 +217,7 @@ impl Operators {
         self.check_one_cluster().await?;
         let mut last = Failure::usage("--operator: an address is needed");
         for address in &self.addresses {
-            match self.ask_at(address, path, body).await {
+            match self.request_at(address, path, body).await {
                 Ok(answer) => return Ok((address, answer)),
                 Err(error) if error.code == ErrorCode::Unreachable => last = error,
                 Err(error) => return Err(error),
@@ -228,7 +228,7 @@ impl Operators {
 
     /// Reads bytes from one address.
     pub async fn bytes_at(&self, address: &str, path: &str) -> Result<Bytes, Failure> {
-        let unreachable = |error: reqwest::Error| unanswered(address, &error, false);
+        let unreachable = |error: reqwest::Error| no_response(address, &error, false);
         let response = self.client.http.get(self.url(address, path)).send().await.map_err(unreachable)?;
         let status = response.status();
         if !status.is_success() {
@@ -239,16 +239,16 @@ impl Operators {
 
     /// Tries the addresses in turn, and retries until a deadline. Returns the first response that is not a transient
     /// failure.
-    pub async fn ask<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
-        self.ask_while(path, body, true).await
+    pub async fn request<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
+        self.request_with_retries(path, body, true).await
     }
 
     /// Does the same for a request that changes nothing, so it also skips a node whose response is lost.
-    pub async fn look<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
-        self.ask_while(path, body, false).await
+    pub async fn query<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
+        self.request_with_retries(path, body, false).await
     }
 
-    async fn ask_while<T: DeserializeOwned>(
+    async fn request_with_retries<T: DeserializeOwned>(
         &self,
         path: &str,
         body: &impl Serialize,
@@ -260,7 +260,7 @@ impl Operators {
         loop {
             let mut last: Option<Failure> = None;
             for address in &self.addresses {
-                match self.answer_at(address, path, Some(body), changes).await {
+                match self.response_at(address, path, Some(body), changes).await {
                     // A response is more important than another node's absence.
                     Err(error) if is_retryable(&error) => {
                         last = last.filter(|last| last.code != ErrorCode::Unreachable).or(Some(error));
@@ -270,16 +270,16 @@ impl Operators {
             }
             let error = last.unwrap_or_else(|| Failure::usage("--operator: an address is needed"));
             // An address without a listener is no reason to wait.
-            if error.code == ErrorCode::Unreachable || started.elapsed() > LOOK_WAIT {
+            if error.code == ErrorCode::Unreachable || started.elapsed() > QUERY_TIMEOUT {
                 return Err(error);
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }
 
 /// Converts the loss of a response into an error. `changes`: whether the request may have changed something.
-fn unanswered(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
+fn no_response(address: &str, error: &reqwest::Error, changes: bool) -> Failure {
     if causes(error).any(|cause| matches!(tls_error(cause), Some(rustls::Error::InvalidMessage(_)))) {
         let hint = "it speaks no TLS; is this the address for clients?";
         return Failure::unreachable(format!("--operator {address}: {NOT_AN_OPERATOR}: {hint}"));
@@ -393,7 +393,7 @@ mod tests {
             ("https://node-1.example:5000/", "node-1.example:5000"),
             ("[::1]:5000", "[::1]:5000"),
         ] {
-            let operators = Operators::at(&[typed.to_string()], ANSWER_WAIT).unwrap();
+            let operators = Operators::at(&[typed.to_string()], RESPONSE_TIMEOUT).unwrap();
             assert_eq!(operators.addresses, [wanted]);
             assert_eq!(operators.url(typed, "/keys"), format!("http://{wanted}/keys"));
         }
@@ -404,9 +404,9 @@ mod tests {
         let status = |is_second| json!({ "cluster_id": "aa", "second_cluster": is_second });
         let mut addresses =
             vec![answers(StatusCode::OK, status(false)).await, answers(StatusCode::OK, status(false)).await];
-        assert_eq!(Operators::at(&addresses, ANSWER_WAIT).unwrap().check_one_cluster().await, Ok(()));
+        assert_eq!(Operators::at(&addresses, RESPONSE_TIMEOUT).unwrap().check_one_cluster().await, Ok(()));
         addresses.push(answers(StatusCode::OK, status(true)).await);
-        let error = Operators::at(&addresses, ANSWER_WAIT).unwrap().check_one_cluster().await.unwrap_err();
+        let error = Operators::at(&addresses, RESPONSE_TIMEOUT).unwrap().check_one_cluster().await.unwrap_err();
         assert!(error.message.contains(&format!("{} in cluster aa, just begun", addresses[2])), "{error}");
     }
 
@@ -416,9 +416,9 @@ mod tests {
         let silent = TcpListener::bind("127.0.0.1:0").unwrap();
         let addresses = [silent.local_addr().unwrap().to_string(), answers(StatusCode::OK, json!(7)).await];
         let operators = Operators::at(&addresses, Duration::from_millis(300)).unwrap();
-        assert_eq!(operators.look::<u64>("/cluster/plan", &Value::Null).await.unwrap(), 7);
-        assert_eq!(operators.ask_first::<u64>("/keys", None::<&Value>).await.unwrap().1, 7);
-        let asked = operators.ask::<u64>("/cluster/plan", &Value::Null).await.unwrap_err();
+        assert_eq!(operators.query::<u64>("/cluster/plan", &Value::Null).await.unwrap(), 7);
+        assert_eq!(operators.request_first::<u64>("/keys", None::<&Value>).await.unwrap().1, 7);
+        let asked = operators.request::<u64>("/cluster/plan", &Value::Null).await.unwrap_err();
         assert_eq!(asked.exit, Exit::Unknown, "it may have been done, so no other node is asked");
     }
 
@@ -435,7 +435,7 @@ mod tests {
         ] {
             let address = answers(status, json!({ "error": "why", "code": code })).await;
             let operators = Operators::at(&[address], Duration::from_secs(5)).unwrap();
-            let ended = operators.ask_first::<u64>("/keys/rotate", Some(&Value::Null)).await.unwrap_err();
+            let ended = operators.request_first::<u64>("/keys/rotate", Some(&Value::Null)).await.unwrap_err();
             assert_eq!((ended.exit, ended.code.as_str()), (exit, code), "{}", ended);
         }
     }
@@ -450,10 +450,10 @@ mod tests {
             }
         });
         let operators = Operators::at(&addresses, Duration::from_secs(5)).unwrap();
-        let asked = operators.ask::<u64>("/cluster/change", &Value::Null).await.unwrap_err();
+        let asked = operators.request::<u64>("/cluster/change", &Value::Null).await.unwrap_err();
         assert_eq!(asked.exit, Exit::Unknown, "no other node is asked: {}", asked);
-        assert_eq!(operators.look::<u64>("/cluster/plan", &Value::Null).await.unwrap(), 7);
-        let read = operators.ask_at::<u64>(&addresses[0], "/cluster/status", None::<&Value>).await.unwrap_err();
+        assert_eq!(operators.query::<u64>("/cluster/plan", &Value::Null).await.unwrap(), 7);
+        let read = operators.request_at::<u64>(&addresses[0], "/cluster/status", None::<&Value>).await.unwrap_err();
         assert_eq!(read.exit, Exit::Unreachable, "a request that only reads has done nothing");
     }
 
@@ -464,10 +464,10 @@ mod tests {
         let addresses = [gone.clone(), answers(StatusCode::SERVICE_UNAVAILABLE, busy).await];
         let operators = Operators::at(&addresses, Duration::from_secs(5)).unwrap();
         let waited =
-            tokio::time::timeout(LOOK_INTERVAL * 2, operators.look::<u64>("/cluster/plan", &Value::Null)).await;
+            tokio::time::timeout(POLL_INTERVAL * 2, operators.query::<u64>("/cluster/plan", &Value::Null)).await;
         assert!(waited.is_err(), "it is asked again: {waited:?}");
         let nobody = Operators::at(&[gone], Duration::from_secs(5)).unwrap();
-        let error = nobody.look::<u64>("/cluster/plan", &Value::Null).await.unwrap_err();
+        let error = nobody.query::<u64>("/cluster/plan", &Value::Null).await.unwrap_err();
         assert_eq!(error.code, ErrorCode::Unreachable);
     }
 }

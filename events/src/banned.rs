@@ -21,7 +21,7 @@ const BANS_MAX: usize = 100_000;
 /// The number of messages in one fetch.
 const BATCH_MAX: usize = 256;
 const FETCH_WAIT: Duration = Duration::from_secs(1);
-const AWAY_PAUSE: Duration = Duration::from_millis(500);
+const UNAVAILABLE_BACKOFF: Duration = Duration::from_millis(500);
 
 /// The users banned within the last token lifetime. Clones are the same list.
 #[derive(Clone)]
@@ -92,7 +92,7 @@ pub async fn follow(broker: SharedBroker, users: BannedUsers, mut stop: watch::R
                 }
             }
         }
-        sleep(AWAY_PAUSE).await;
+        sleep(UNAVAILABLE_BACKOFF).await;
     }
 }
 

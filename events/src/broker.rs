@@ -25,7 +25,7 @@ pub const DEAD_STREAM: &str = "LEDGER_DEAD";
 pub enum BrokerError {
     /// The broker is unreachable or timed out. The request may or may not have been executed.
     #[error("the broker is unavailable: {0}")]
-    Away(String),
+    Unavailable(String),
     /// The stream's last sequence number is not the expected one: another relay has published, or the broker has lost
     /// messages.
     #[error("unexpected last sequence number in the stream: {0}")]

@@ -273,7 +273,10 @@ impl Messages {
             }
             let fetched = self.pull.fetch(MESSAGES, MESSAGE_WAIT).await?;
             if fetched.is_empty() {
-                return Err(BrokerError::Away(format!("message {} and those after it do not arrive", self.next)));
+                return Err(BrokerError::Unavailable(format!(
+                    "message {} and those after it do not arrive",
+                    self.next
+                )));
             }
             let mut page = Vec::with_capacity(fetched.len());
             for delivery in fetched {

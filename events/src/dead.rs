@@ -79,7 +79,7 @@ async fn store(connection: &dyn Connection, message: Message) -> Result<(), Brok
     let stored = connection.publish(DEAD_STREAM, message, None).await?;
     match tokio::time::timeout(STORE_WAIT, stored).await {
         Ok(stored) => stored.map(|_| ()),
-        Err(_) => Err(BrokerError::Away("a dead letter is not acknowledged".into())),
+        Err(_) => Err(BrokerError::Unavailable("a dead letter is not acknowledged".into())),
     }
 }
 

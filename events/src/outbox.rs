@@ -12,7 +12,7 @@ use holdfast_raft::node::{Consistency, Node, Unavailable};
 
 /// The range of stored rows, and the stream's progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Figures {
+pub struct OutboxStats {
     pub lineage: u16,
     /// The number of the first stored event, or `last + 1` if there is none.
     pub first: u64,
@@ -30,7 +30,7 @@ pub struct Figures {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rows {
     pub events: Vec<Event>,
-    pub figures: Figures,
+    pub figures: OutboxStats,
     pub index: u64,
 }
 
@@ -43,7 +43,7 @@ pub trait Outbox: Send + Sync + 'static {
     fn cluster(&self) -> String;
 
     /// Returns statistics that reflect every earlier acknowledgement, whichever node made it.
-    fn figures(&self) -> impl Future<Output = Result<Figures, Unavailable>> + Send;
+    fn figures(&self) -> impl Future<Output = Result<OutboxStats, Unavailable>> + Send;
 
     /// Returns at most `limit` rows with a number above `after` that this node has applied. There may be fewer.
     fn rows(&self, after: u64, limit: usize) -> impl Future<Output = Result<Rows, Unavailable>> + Send;
@@ -93,7 +93,7 @@ impl NodeOutbox {
             if at_work(Bug::PublishBeforeCommit) && limit > 0 && after + events.len() as u64 == meta.event_seq {
                 events.extend((meta.event_seq + 1..).map_while(|seq| foreseen(self.0.status().node_id, seq)));
             }
-            let figures = Figures {
+            let figures = OutboxStats {
                 lineage: meta.lineage,
                 first: meta.outbox_first,
                 last: meta.event_seq,
@@ -117,7 +117,7 @@ impl Outbox for NodeOutbox {
         format!("{:032x}", self.0.status().cluster_id)
     }
 
-    async fn figures(&self) -> Result<Figures, Unavailable> {
+    async fn figures(&self) -> Result<OutboxStats, Unavailable> {
         Ok(self.read(Consistency::Linearizable, 0, 0).await?.figures)
     }
 

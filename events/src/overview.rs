@@ -17,7 +17,7 @@ use crate::relay::{Status, StatusWatch};
 /// How long the broker's response is cached.
 const FRESH: Duration = Duration::from_secs(1);
 /// The timeout for all queries of one overview.
-const LOOK_WAIT: Duration = Duration::from_secs(4);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// A snapshot of the broker's stream, consumers and dead letters.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -56,20 +56,20 @@ impl Overview {
     ///
     /// # Errors
     /// Fails if the broker is unavailable or times out.
-    pub async fn look(&self) -> Result<Following, BrokerError> {
+    pub async fn snapshot(&self) -> Result<Following, BrokerError> {
         let mut seen = self.seen.lock().await;
         if let Some((at, found)) = seen.as_ref()
             && at.elapsed() < FRESH
         {
             return found.clone();
         }
-        let late = |_| Err(BrokerError::Away("timed out".into()));
-        let found = timeout(LOOK_WAIT, self.ask()).await.unwrap_or_else(late);
+        let late = |_| Err(BrokerError::Unavailable("timed out".into()));
+        let found = timeout(QUERY_TIMEOUT, self.query_broker()).await.unwrap_or_else(late);
         *seen = Some((Instant::now(), found.clone()));
         found
     }
 
-    async fn ask(&self) -> Result<Following, BrokerError> {
+    async fn query_broker(&self) -> Result<Following, BrokerError> {
         let connection = self.broker.connect().await?;
         let dead_letters = dead::counts(&*connection).await?;
         let Some(lineage) = newest_lineage(&*connection).await? else {

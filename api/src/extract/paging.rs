@@ -117,12 +117,12 @@ impl Listing {
     }
 
     /// Returns the response: `view` of each row, and the URL of the next page.
-    pub fn answer<'r, R: 'r, V: Serialize>(&self, seen: &'r Reading<Page<R>>, view: impl Fn(&'r R) -> V) -> Response {
-        self.answer_page(&seen.value, seen.index, view)
+    pub fn respond<'r, R: 'r, V: Serialize>(&self, seen: &'r Reading<Page<R>>, view: impl Fn(&'r R) -> V) -> Response {
+        self.respond_with_page(&seen.value, seen.index, view)
     }
 
-    /// Returns the response of [`Listing::answer`] for a page that was read together with other values.
-    pub fn answer_page<'r, R: 'r, V: Serialize>(
+    /// Returns the response of [`Listing::respond`] for a page that was read together with other values.
+    pub fn respond_with_page<'r, R: 'r, V: Serialize>(
         &self,
         page: &'r Page<R>,
         log_index: u64,

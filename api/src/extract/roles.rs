@@ -12,20 +12,20 @@ use crate::app::App;
 use crate::wire::error::ApiError;
 
 /// A caller with the role operator-read or operator-admin.
-pub struct Onlooker;
+pub struct OperatorReader;
 
 /// A caller with the role operator-admin.
 pub struct Operator(pub Caller);
 
-impl FromRequestParts<App> for Onlooker {
+impl FromRequestParts<App> for OperatorReader {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Onlooker, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<OperatorReader, ApiError> {
         let (_, roles) = caller_and_roles(parts, app).await?;
         if !(roles.operator_read || roles.operator_admin) {
             return Err(ApiError::forbidden("forbidden", "Your role does not allow this"));
         }
-        Ok(Onlooker)
+        Ok(OperatorReader)
     }
 }
 

@@ -78,7 +78,7 @@ struct Operation {
     parameters: Vec<Parameter>,
     /// An example of the body.
     body: Option<String>,
-    answers: Vec<Answer>,
+    answers: Vec<DocumentedResponse>,
 }
 
 struct Parameter {
@@ -89,7 +89,7 @@ struct Parameter {
     required: bool,
 }
 
-struct Answer {
+struct DocumentedResponse {
     status: String,
     description: String,
 }
@@ -129,7 +129,7 @@ impl Operation {
         let answers = operation["responses"].as_object().into_iter().flatten();
         let answers = answers.map(|(status, answer)| {
             let answer = referred(document, answer).unwrap_or(answer);
-            Answer { status: status.clone(), description: text(&answer["description"]) }
+            DocumentedResponse { status: status.clone(), description: text(&answer["description"]) }
         });
         Operation {
             id: text(&operation["operationId"]),

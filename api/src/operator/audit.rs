@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use crate::app::App;
 use crate::extract::PageQuery;
 use crate::extract::paging::Listing;
-use crate::extract::roles::Onlooker;
+use crate::extract::roles::OperatorReader;
 use crate::wire::error::ApiError;
 use crate::wire::shapes::Time;
 
@@ -80,7 +80,7 @@ impl AuditView {
     get, path = "/api/operator/audit", tag = "operators", security(("session" = ["operator-read"])), params(PageQuery),
     responses((status = 200, description = "A page of the audit log", body = Vec<AuditView>))
 )]
-pub async fn list(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
+pub async fn list(State(app): State<App>, _: OperatorReader, listing: Listing) -> Result<Response, ApiError> {
     let seen = listing.read(&app, query::audit).await?;
-    Ok(listing.answer(&seen, |(seq, row)| AuditView::new(*seq, row)))
+    Ok(listing.respond(&seen, |(seq, row)| AuditView::new(*seq, row)))
 }

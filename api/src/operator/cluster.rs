@@ -14,7 +14,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
-use crate::extract::roles::Onlooker;
+use crate::extract::roles::OperatorReader;
 use crate::routes::live::{self, Frame, Reader, ResumeQuery, Watched};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
@@ -141,7 +141,7 @@ impl ClusterView {
     get, path = "/api/operator/cluster", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The cluster", body = ClusterView))
 )]
-pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     let progress = app.node.progress().await.ok();
     let status = app.node.status();
     let meta = app.read(Consistency::Stale, |state| Ok(state.meta().clone())).await?.value;
@@ -157,7 +157,7 @@ pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiEr
         (status = 200, description = "An event stream", body = String, content_type = "text/event-stream"),
     )
 )]
-pub async fn follow(State(app): State<App>, _: Onlooker, reader: Reader) -> Result<Response, ApiError> {
+pub async fn follow(State(app): State<App>, _: OperatorReader, reader: Reader) -> Result<Response, ApiError> {
     Ok(live::respond(app, reader, ClusterWatched { progress: None, told: None }))
 }
 
@@ -171,14 +171,14 @@ impl Watched for ClusterWatched {
         self.progress = app.node.progress().await.ok();
     }
 
-    fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
+    fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let view = ClusterView::new(app.node.status(), self.progress.as_ref(), state.meta());
         let frame = Frame::new("cluster", Some(state.meta().index), &view);
         let is_known = self.told.replace(frame.clone()).as_ref() == Some(&frame);
         Ok(if is_known { Vec::new() } else { vec![frame] })
     }
 
-    fn look_every(&self) -> Duration {
+    fn poll_interval(&self) -> Duration {
         POLL_INTERVAL
     }
 

@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::services::deployment::ProviderName;
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
@@ -46,7 +46,7 @@ fn respond(seen: &Reading<Deployment>) -> Response {
     get, path = "/api/operator/deployment", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The deployment", body = DeploymentView))
 )]
-pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     Ok(respond(&app.read(Consistency::Linearizable, Ledger::deployment).await?))
 }
 

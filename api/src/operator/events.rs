@@ -10,7 +10,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::App;
-use crate::extract::roles::Onlooker;
+use crate::extract::roles::OperatorReader;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
@@ -128,11 +128,11 @@ impl EventsView {
     get, path = "/api/operator/events", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The broker's state, at most a second old", body = EventsView))
 )]
-pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     let view = match &app.settings.events {
         None => EventsView::silent("none", None),
         Some(events) => {
-            let found = events.look().await;
+            let found = events.snapshot().await;
             let view = found.map_or_else(|error| EventsView::silent("away", Some(error.to_string())), EventsView::of);
             EventsView { relay: Some(RelayView::new(events.relay())), ..view }
         }

@@ -13,7 +13,7 @@ use http::StatusCode;
 
 use crate::app::App;
 use crate::app::scans::{CheckView, ChecksView};
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
@@ -26,7 +26,7 @@ const ROWS_MAX: u64 = 200_000;
     get, path = "/api/operator/invariants", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The last scan", body = ChecksView))
 )]
-pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     Ok(json(StatusCode::OK, &app.checks.view(), app.node.status().applied_index))
 }
 

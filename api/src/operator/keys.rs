@@ -14,7 +14,7 @@ use crate::app::App;
 use crate::app::signing_key::base64url_encode;
 use crate::extract::PathText;
 use crate::extract::precondition;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::wire::error::ApiError;
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{IfMatchParam, Time};
@@ -39,7 +39,7 @@ struct KeyView {
     get, path = "/api/operator/service-keys", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "All service keys", body = Vec<KeyView>))
 )]
-pub async fn list(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn list(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     let seen = app.read(Consistency::Linearizable, query::service_keys).await?;
     let view = |(key_id, key): (String, holdfast_ledger::entities::ServiceKey)| KeyView {
         key_id,

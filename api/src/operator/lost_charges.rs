@@ -9,7 +9,7 @@ use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
 use crate::extract::paging::Listing;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::services::lost_charges::{LostChargeQuery, LostChargeView, page};
 use crate::wire::error::ApiError;
@@ -25,7 +25,7 @@ use crate::wire::shapes::{IdempotencyParam, Problem};
 )]
 pub async fn list(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     QueryOf(filter): QueryOf<LostChargeQuery>,
     listing: Listing,
 ) -> Result<Response, ApiError> {

@@ -22,7 +22,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Listing;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf};
 use crate::routes::orders::{OrderView, respond, respond_page};
 use crate::routes::refund_requests::{ReasonBody, ticket_ids};
@@ -92,7 +92,7 @@ impl OrdersQuery {
 )]
 pub async fn locks(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     QueryOf(query): QueryOf<OrdersQuery>,
     listing: Listing,
 ) -> Result<Response, ApiError> {
@@ -114,7 +114,7 @@ pub async fn locks(
 )]
 pub async fn search(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     QueryOf(query): QueryOf<OrdersQuery>,
     QueryOf(PartQuery { part }): QueryOf<PartQuery>,
     listing: Listing,
@@ -184,7 +184,11 @@ async fn list(
     params(PageQuery),
     responses((status = 200, description = "A page of orders", body = Vec<OrderView>))
 )]
-pub async fn refund_requests(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
+pub async fn refund_requests(
+    State(app): State<App>,
+    _: OperatorReader,
+    listing: Listing,
+) -> Result<Response, ApiError> {
     let seen = listing.read(&app, requested).await?;
     Ok(respond_page(&app, &listing, &seen).await)
 }
@@ -207,7 +211,7 @@ fn requested(state: &Ledger, after: Option<&Cursor>, limit: usize) -> Result<Fou
 )]
 pub async fn show(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {

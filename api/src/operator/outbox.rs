@@ -8,7 +8,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::App;
-use crate::extract::roles::Onlooker;
+use crate::extract::roles::OperatorReader;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
@@ -36,7 +36,7 @@ struct OutboxView {
     get, path = "/api/operator/outbox", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The outbox", body = OutboxView))
 )]
-pub async fn show(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     let seen = app.read(Consistency::Stale, |state| Ok(state.meta().clone())).await?;
     let meta = seen.value;
     let view = OutboxView {

@@ -17,7 +17,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::Listing;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::routes::payments::{dispute_status, refund_status};
 use crate::wire::error::ApiError;
@@ -120,7 +120,7 @@ pub struct StuckQuery {
 )]
 pub async fn stuck(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     QueryOf(query): QueryOf<StuckQuery>,
     listing: Listing,
 ) -> Result<Response, ApiError> {
@@ -140,7 +140,7 @@ pub async fn stuck(
         false => query::payments_stuck(state, open_s * 1_000, after, limit),
     };
     let seen = listing.read(&app, find).await?;
-    Ok(listing.answer(&seen, |(id, payment)| OpenPaymentView::new(*id, payment, seen.now_ms)))
+    Ok(listing.respond(&seen, |(id, payment)| OpenPaymentView::new(*id, payment, seen.now_ms)))
 }
 
 /// `GET /api/operator/payments/:id`: returns one payment.
@@ -154,14 +154,14 @@ pub async fn stuck(
 )]
 pub async fn show(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let seen = app.read(Consistency::Linearizable, |state| query::payment(state, id)).await?;
     let known = seen.value.as_ref().and_then(|payment| tag(payment).not_modified(&headers, seen.index));
-    known.map_or_else(|| answer(StatusCode::OK, id, &seen), Ok)
+    known.map_or_else(|| respond(StatusCode::OK, id, &seen), Ok)
 }
 
 /// Returns the entity tag of a payment. It is weak, because the response contains an elapsed time.
@@ -187,10 +187,10 @@ pub async fn retry_capture(
     let payment = path_id(&id, "id")?;
     let done = idempotency::once(&app, &caller, &headers, Command::RetryCapture { payment }).await??;
     let seen = app.read_own(done.index, |state| query::payment(state, payment)).await?;
-    Ok(marked(answer(StatusCode::ACCEPTED, payment, &seen)?, done.replayed))
+    Ok(marked(respond(StatusCode::ACCEPTED, payment, &seen)?, done.replayed))
 }
 
-fn answer(status: StatusCode, id: PaymentId, seen: &Reading<Option<Payment>>) -> Result<Response, ApiError> {
+fn respond(status: StatusCode, id: PaymentId, seen: &Reading<Option<Payment>>) -> Result<Response, ApiError> {
     let not_found = || ApiError::not_found("payment_not_found").log_index(seen.index);
     let payment = seen.value.as_ref().ok_or_else(not_found)?;
     let mut response = json(status, &OpenPaymentView::new(id, payment, seen.now_ms), seen.index);

@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use crate::app::{App, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, idempotency};
 use crate::routes::room::{RoomReading, RoomView};
 use crate::wire::error::ApiError;
@@ -26,13 +26,13 @@ use crate::wire::shapes::IdempotencyParam;
     get, path = "/api/operator/rooms", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of them", body = Vec<RoomView>))
 )]
-pub async fn list(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
+pub async fn list(State(app): State<App>, _: OperatorReader, listing: Listing) -> Result<Response, ApiError> {
     let seen = listing.read(&app, |state, after, limit| {
         let Page { rows, next } = query::rooms_active(state, after, limit)?;
         let rows = rows.iter().filter_map(|(id, _)| RoomReading::read(&app, state, *id).transpose());
         Ok(Page { rows: rows.collect::<Result<_, _>>()?, next })
     });
-    Ok(listing.answer(&seen.await?, RoomReading::view))
+    Ok(listing.respond(&seen.await?, RoomReading::view))
 }
 
 /// The limit of all waiting rooms together.
@@ -58,7 +58,7 @@ fn ceiling_response(seen: Reading<u32>) -> Response {
     get, path = "/api/operator/room-ceiling", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The ceiling", body = CeilingView))
 )]
-pub async fn ceiling(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn ceiling(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     app.read(Consistency::Linearizable, query::room_ceiling).await.map(ceiling_response)
 }
 

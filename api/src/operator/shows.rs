@@ -15,7 +15,7 @@ use utoipa::ToSchema;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, idempotency};
 use crate::routes::tickets::{TicketView, Views};
 use crate::wire::error::ApiError;
@@ -39,10 +39,14 @@ struct DuplicateSeat<'a> {
     get, path = "/api/operator/duplicate-seats", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of seats", body = Vec<DuplicateSeat>))
 )]
-pub async fn duplicate_seats(State(app): State<App>, _: Onlooker, listing: Listing) -> Result<Response, ApiError> {
+pub async fn duplicate_seats(
+    State(app): State<App>,
+    _: OperatorReader,
+    listing: Listing,
+) -> Result<Response, ApiError> {
     let seen = listing.read(&app, query::duplicate_seats).await?;
     let views = Views::new(seen.version, seen.now_ms);
-    Ok(listing.answer(&seen, |seat| DuplicateSeat {
+    Ok(listing.respond(&seen, |seat| DuplicateSeat {
         show_id: seat.show,
         tickets: seat.tickets.iter().map(|(id, ticket)| views.of(*id, ticket)).collect(),
     }))
@@ -73,7 +77,7 @@ fn policy_response(seen: Reading<ShowPolicy>) -> Response {
     get, path = "/api/operator/show-policy", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The rules", body = PolicyView))
 )]
-pub async fn policy(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn policy(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     app.read(Consistency::Linearizable, |state| Ok(state.meta().shows.policy)).await.map(policy_response)
 }
 
@@ -130,7 +134,11 @@ fn organiser_response(seen: Reading<Option<Organiser>>) -> Result<Response, ApiE
     get, path = "/api/operator/users/{id}/organiser", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "The account as an organiser", body = OrganiserView))
 )]
-pub async fn organiser(State(app): State<App>, _: Onlooker, PathText(id): PathText) -> Result<Response, ApiError> {
+pub async fn organiser(
+    State(app): State<App>,
+    _: OperatorReader,
+    PathText(id): PathText,
+) -> Result<Response, ApiError> {
     let user = path_id(&id, "id")?;
     organiser_response(app.read(Consistency::Linearizable, |state| organiser_of(state, user)).await?)
 }

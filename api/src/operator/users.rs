@@ -19,7 +19,7 @@ use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::paging::Listing;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::routes::users::{check_older_forms, email_refused, new_email};
 use crate::wire::error::ApiError;
@@ -95,7 +95,7 @@ pub struct UsersQuery {
 )]
 pub async fn search(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     QueryOf(query): QueryOf<UsersQuery>,
     listing: Listing,
 ) -> Result<Response, ApiError> {
@@ -116,7 +116,7 @@ pub async fn search(
         }
     };
     let seen = listing.read(&app, find).await?;
-    Ok(listing.answer(&seen, |(id, user, personal)| AccountView::new(*id, user, personal.as_ref())))
+    Ok(listing.respond(&seen, |(id, user, personal)| AccountView::new(*id, user, personal.as_ref())))
 }
 
 /// Responds with the accounts and guests whose email address contains `part`.
@@ -125,7 +125,7 @@ async fn with_part(app: &App, listing: &Listing, part: &str) -> Result<Response,
     let search = query::EmailPart { part: &part, shown: email::shown };
     let find = |state: &Ledger, after: Option<&Cursor>, limit| query::users_by_email_part(state, search, after, limit);
     let seen = listing.read_long(app, find).await?;
-    Ok(listing.answer(&seen, |(id, user, personal)| AccountView::new(*id, user, Some(personal))))
+    Ok(listing.respond(&seen, |(id, user, personal)| AccountView::new(*id, user, Some(personal))))
 }
 
 /// `GET /api/operator/users/:id`: returns one account.
@@ -139,14 +139,14 @@ async fn with_part(app: &App, listing: &Listing, part: &str) -> Result<Response,
 )]
 pub async fn show(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let seen = app.read(Consistency::Linearizable, |state| account(state, id)).await?;
     let known = seen.value.as_ref().and_then(|(user, _)| tag(user).not_modified(&headers, seen.index));
-    known.map_or_else(|| answer(id, &seen), Ok)
+    known.map_or_else(|| respond(id, &seen), Ok)
 }
 
 /// Returns the entity tag of an account. Its counters change without a new version.
@@ -272,10 +272,10 @@ async fn act(
 /// Responds with the account that a command has changed.
 async fn changed(app: &App, id: UserId, done: &Done) -> Result<Response, ApiError> {
     let seen = app.read_own(done.index, |state| account(state, id)).await?;
-    Ok(marked(answer(id, &seen)?, done.replayed))
+    Ok(marked(respond(id, &seen)?, done.replayed))
 }
 
-fn answer(id: UserId, seen: &Reading<Option<(User, Option<Personal>)>>) -> Result<Response, ApiError> {
+fn respond(id: UserId, seen: &Reading<Option<(User, Option<Personal>)>>) -> Result<Response, ApiError> {
     let not_found = || ApiError::not_found("user_not_found").log_index(seen.index);
     let (user, personal) = seen.value.as_ref().ok_or_else(not_found)?;
     let mut response = json(StatusCode::OK, &AccountView::new(id, user, personal.as_ref()), seen.index);

@@ -24,7 +24,7 @@ use crate::app::{App, Ledger};
 use crate::extract::QueryOf;
 use crate::extract::freshness;
 use crate::extract::paging;
-use crate::extract::roles::Onlooker;
+use crate::extract::roles::OperatorReader;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Identity;
 use crate::routes::live::{Frame, Reader, Watched, respond};
@@ -45,7 +45,7 @@ impl FromRequestParts<App> for Follower {
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Follower, ApiError> {
         match parts.extensions.get() {
             Some(Identity::Service(_)) => ServiceCaller::from_request_parts(parts, app).await.map(|_| Follower),
-            _ => Onlooker::from_request_parts(parts, app).await.map(|_| Follower),
+            _ => OperatorReader::from_request_parts(parts, app).await.map(|_| Follower),
         }
     }
 }
@@ -154,7 +154,7 @@ struct Feed {
 }
 
 impl Watched for Feed {
-    fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
+    fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let first_kept = state.meta().outbox_first;
         if self.last_sent < first_kept - 1 {
             // The reader has fallen behind: retention has removed events that it lacks.

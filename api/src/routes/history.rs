@@ -53,7 +53,7 @@ async fn of_ticket(State(app): State<App>, PathText(id): PathText, listing: List
     if !exists {
         return Err(ApiError::not_found("ticket_not_found").log_index(index));
     }
-    Ok(listing.answer_page(&page, index, view))
+    Ok(listing.respond_with_page(&page, index, view))
 }
 
 /// `GET /api/orders/:orderId/history`: returns the changes of the caller's own order.
@@ -73,7 +73,7 @@ async fn of_order(
     };
     let Reading { value: (order, page), index, .. } = listing.read(&app, find).await?;
     owned(order, &caller, index)?;
-    Ok(listing.answer_page(&page, index, view))
+    Ok(listing.respond_with_page(&page, index, view))
 }
 
 fn view((version, change): &(u64, Change)) -> ChangeView {

@@ -1,7 +1,6 @@
 //! The handlers for buyers, sellers and API clients, one file per resource.
 
 pub mod admission;
-pub mod beside;
 pub mod branding;
 mod charge_back;
 pub mod cluster;
@@ -11,9 +10,10 @@ pub mod health;
 pub mod history;
 pub mod line_changes;
 pub mod live;
+pub mod order_details;
 pub mod orders;
 pub mod payments;
-pub mod refund_answers;
+pub mod refund_decisions;
 pub mod refund_requests;
 pub mod refunds;
 pub mod room;

@@ -272,7 +272,7 @@ pub async fn pay(
     };
     match done.reply {
         Reply::Payment { payment: id, .. } => Ok(marked(wait_for_decision(&app, id, &done).await?, done.replayed)),
-        _ => orders::answer(&app, StatusCode::OK, &done).await,
+        _ => orders::respond_to_command(&app, StatusCode::OK, &done).await,
     }
 }
 

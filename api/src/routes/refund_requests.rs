@@ -1,7 +1,7 @@
 //! Buyers' refund requests. Requires cluster version 3.
 //!
 //! An operator grants a request by refunding the order, or refuses it with a reason that the buyer sees. Since cluster
-//! version 6 a request lists tickets, and [their sellers](super::refund_answers) can decide too.
+//! version 6 a request lists tickets, and [their sellers](super::refund_decisions) can decide too.
 
 use axum::extract::State;
 use axum::response::Response;

@@ -163,7 +163,7 @@ impl StatementLine {
 async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
     let seller = caller.signed_in.user;
     let seen = listing.read(&app, |state, after, limit| statement(state, seller, after, limit)).await?;
-    Ok(listing.answer(&seen, StatementLine::view))
+    Ok(listing.respond(&seen, StatementLine::view))
 }
 
 fn statement(

@@ -24,7 +24,7 @@ use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::Listing;
-use crate::extract::roles::Onlooker;
+use crate::extract::roles::OperatorReader;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
 use crate::wire::error::ApiError;
@@ -197,7 +197,7 @@ async fn by_show(State(app): State<App>, caller: Caller, listing: Listing) -> Re
         })
     };
     let seen = listing.read(&app, read).await?;
-    Ok(listing.answer_page(required(&seen)?, seen.index, show_takings))
+    Ok(listing.respond_with_page(required(&seen)?, seen.index, show_takings))
 }
 
 fn show_takings((row, show): &(TakingsRow, Option<Show>)) -> ShowTakingsView<'_> {
@@ -225,7 +225,7 @@ async fn by_day(State(app): State<App>, caller: Caller, listing: Listing) -> Res
         recorded(state, || query::takings_by_day(state, seller, after, limit))
     };
     let seen = listing.read(&app, read).await?;
-    Ok(listing.answer_page(required(&seen)?, seen.index, TakingsView::new))
+    Ok(listing.respond_with_page(required(&seen)?, seen.index, TakingsView::new))
 }
 
 /// `GET /api/shows/:id/takings`: returns the caller's totals in a show, and for its organiser the refunds by status.
@@ -279,7 +279,7 @@ async fn by_hour(
     };
     let seen = listing.read(&app, read).await?;
     let page = required(&seen)?.as_ref().ok_or_else(|| ApiError::not_found("show_not_found").log_index(seen.index))?;
-    Ok(listing.answer_page(page, seen.index, TakingsView::new))
+    Ok(listing.respond_with_page(page, seen.index, TakingsView::new))
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -300,7 +300,7 @@ struct SinceQuery {
 )]
 async fn of_shop(
     State(app): State<App>,
-    _: Onlooker,
+    _: OperatorReader,
     QueryOf(asked): QueryOf<SinceQuery>,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {

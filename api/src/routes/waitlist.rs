@@ -120,7 +120,7 @@ async fn show(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let (user, ticket) = (caller.signed_in.user, path_id(&id, "id")?);
-    answer(StatusCode::OK, ticket, app.read(freshness, |state| standing(state, user, ticket)).await?)
+    respond(StatusCode::OK, ticket, app.read(freshness, |state| standing(state, user, ticket)).await?)
 }
 
 /// `POST /api/tickets/:id/line`: joins the line for a ticket that another buyer holds. A repeated request keeps the
@@ -144,7 +144,7 @@ async fn join(
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let user = caller.signed_in.user;
     let seen = app.read_own(done.index, |state| standing(state, user, ticket)).await?;
-    Ok(marked(answer(StatusCode::CREATED, ticket, seen)?, done.replayed))
+    Ok(marked(respond(StatusCode::CREATED, ticket, seen)?, done.replayed))
 }
 
 /// `DELETE /api/tickets/:id/line`: leaves the line, or declines the offer. The next buyer gets the offer immediately.
@@ -163,7 +163,7 @@ async fn leave(
     Ok(marked(no_content(done.decided_at), done.replayed))
 }
 
-fn answer(status: StatusCode, id: TicketId, seen: Reading<Option<TicketLine>>) -> Result<Response, ApiError> {
+fn respond(status: StatusCode, id: TicketId, seen: Reading<Option<TicketLine>>) -> Result<Response, ApiError> {
     let stand = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
     Ok(json(status, &PlaceView::new(id, &stand, seen.now_ms), seen.index))
 }

@@ -101,5 +101,5 @@ async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Resul
     let user = caller.signed_in.user;
     let seen = listing.read(&app, |state, after, limit| query::watches_of_user(state, user, after, limit)).await?;
     let views = Views::new(seen.version, seen.now_ms);
-    Ok(listing.answer(&seen, |(id, ticket)| views.of(*id, ticket)))
+    Ok(listing.respond(&seen, |(id, ticket)| views.of(*id, ticket)))
 }

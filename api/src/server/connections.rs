@@ -170,7 +170,7 @@ pub struct Connections {
 }
 
 /// The slot of one connection, which is released when this is dropped.
-pub struct Place {
+pub struct ConnectionSlot {
     connections: Arc<Connections>,
     network: Network,
     id: u64,
@@ -191,7 +191,7 @@ impl Connections {
 
     /// Waits for a slot, and evicts idle connections until there is one. Returns `None` immediately if the address has
     /// used up its share.
-    pub async fn place(self: &Arc<Connections>, network: Network) -> Option<Place> {
+    pub async fn place(self: &Arc<Connections>, network: Network) -> Option<ConnectionSlot> {
         if !self.make_room_in_share(network) {
             return None;
         }
@@ -206,7 +206,7 @@ impl Connections {
         };
         let (id, activity) = (self.opened.fetch_add(1, Ordering::Relaxed), Arc::new(Activity::default()));
         self.open().entry(network).or_default().insert(id, activity.clone());
-        Some(Place { connections: self.clone(), network, id, activity, _permit: permit })
+        Some(ConnectionSlot { connections: self.clone(), network, id, activity, _permit: permit })
     }
 
     /// Returns whether the address may open another connection. With a full share it replaces an idle one of its own.
@@ -237,7 +237,7 @@ fn close_longest_idle<'a>(connections: impl Iterator<Item = &'a Arc<Activity>>) 
     idle.max_by_key(|(idle, _)| *idle).map(|(_, activity)| activity.close.notify_one()).is_some()
 }
 
-impl Drop for Place {
+impl Drop for ConnectionSlot {
     fn drop(&mut self) {
         let mut open = self.connections.open();
         let own = open.get_mut(&self.network).expect("an open connection is listed");

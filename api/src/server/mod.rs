@@ -44,7 +44,7 @@ use crate::app::once_a_minute::OnceAMinute;
 use crate::app::visitor::TrustedProxies;
 use crate::routes::live::Stopping;
 use bounded_write::BoundedWrite;
-use connections::{Activity, Connections, Network, Place};
+use connections::{Activity, ConnectionSlot, Connections, Network};
 
 /// Size limit of the head of a request and the data buffered with it, in bytes.
 const HEAD_BYTES_MAX: usize = 32 << 10;
@@ -60,7 +60,7 @@ const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 
 /// The SHA-256 of the client's certificate. Each request on a listener for members carries it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Shown(pub [u8; 32]);
+pub struct ClientCertificate(pub [u8; 32]);
 
 /// The limits of connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -170,7 +170,7 @@ async fn accept(
         tokio::time::sleep(limits.linger).await;
     };
     tokio::pin!(end);
-    let spawn = |stream: TcpStream, peer: SocketAddr, place: Option<Place>| {
+    let spawn = |stream: TcpStream, peer: SocketAddr, place: Option<ConnectionSlot>| {
         let Some(place) = place else { return reject(stream, peer, connections.share, &security) };
         let client = Client {
             peer,
@@ -234,7 +234,7 @@ fn reject(stream: TcpStream, peer: SocketAddr, share: usize, security: &Security
 }
 
 /// Runs a connection until it ends or is evicted.
-async fn hold(place: Place, connection: impl Future<Output = ()>) {
+async fn hold(place: ConnectionSlot, connection: impl Future<Output = ()>) {
     tokio::select! {
         biased;
         () = place.activity.unwanted() => {
@@ -248,7 +248,7 @@ async fn hold(place: Place, connection: impl Future<Output = ()>) {
 struct Client {
     peer: SocketAddr,
     principal: Option<Principal>,
-    shown: Option<Shown>,
+    shown: Option<ClientCertificate>,
     stopping: Stopping,
     activity: Arc<Activity>,
     router: Router,
@@ -268,7 +268,7 @@ async fn open(limits: Limits, security: Security, stream: TcpStream, mut client:
                 client.principal = stream.principal();
                 client.shown = stream.certificate().map(|certificate| {
                     let hash = digest(&SHA256, certificate);
-                    Shown(hash.as_ref().try_into().expect("SHA-256 has 32 bytes"))
+                    ClientCertificate(hash.as_ref().try_into().expect("SHA-256 has 32 bytes"))
                 });
                 serve_http1(limits, stream, client, watcher).await;
             }

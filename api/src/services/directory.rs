@@ -16,7 +16,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery, precondition};
-use crate::routes::beside::Beside;
+use crate::routes::order_details::OrderDetails;
 use crate::routes::orders::OrderView;
 use crate::routes::users::{guest_link, mailed_link};
 use crate::wire::error::ApiError;
@@ -38,8 +38,8 @@ pub async fn order(
     let id: OrderId = path_id(&id, "id")?;
     let seen = app.read(freshness, |state| query::order(state, id)).await?;
     let order = seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
-    let beside = Beside::of(&app, &[(id, &order)]).await;
-    let view = OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&beside);
+    let details = OrderDetails::of(&app, &[(id, &order)]).await;
+    let view = OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&details);
     Ok(json(StatusCode::OK, &view, seen.index))
 }
 
@@ -162,7 +162,7 @@ pub async fn watchers(
     caller.require(Service::Notifications)?;
     let id: TicketId = path_id(&id, "id")?;
     let seen = listing.read(&app, |state, after, limit| query::watchers(state, id, after, limit)).await?;
-    Ok(listing.answer(&seen, |user| *user))
+    Ok(listing.respond(&seen, |user| *user))
 }
 
 /// A URL that events are delivered to, with the secret that signs them.

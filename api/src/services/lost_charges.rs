@@ -92,7 +92,7 @@ pub async fn page(app: &App, filter: LostChargeQuery, listing: Listing) -> Resul
         false => query::lost_charges_unsettled(state, after, limit),
     };
     let seen = listing.read(app, find).await?;
-    Ok(listing.answer(&seen, |(intent_id, charge)| LostChargeView::new(intent_id, charge)))
+    Ok(listing.respond(&seen, |(intent_id, charge)| LostChargeView::new(intent_id, charge)))
 }
 
 /// `GET /api/services/lost-charges`: returns the lost charges that are neither refunded nor kept.

@@ -220,7 +220,7 @@ pub async fn list(
         Some(_) => return Err(ApiError::bad_field("state", "invalid", "state must be open or troubled, or omitted")),
     };
     let seen = listing.read(&app, |state, after, limit| page_of(state, list, after, limit)).await?;
-    Ok(listing.answer(&seen, |(id, found)| PaymentRow::new(*id, found, seen.now_ms)))
+    Ok(listing.respond(&seen, |(id, found)| PaymentRow::new(*id, found, seen.now_ms)))
 }
 
 fn page_of(

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use holdfast_api::Settings;
 use holdfast_ledger::entities::Policy;
-use holdfast_services::payments::provider::Standing;
+use holdfast_services::payments::provider::ChargeStatus;
 use holdfast_services::payments::sandbox::ChargeLine;
 use serde_json::json;
 
@@ -79,7 +79,7 @@ async fn p6_paying_returns_201_and_charges_the_locked_price_in_whole_cents() {
     settled(&mut buyer, &paid.id(), "captured").await;
     let charges = charges(world, &order);
     assert_eq!(charges.len(), 1);
-    assert_eq!((charges[0].amount_minor, charges[0].standing), (1999, Standing::Captured));
+    assert_eq!((charges[0].amount_minor, charges[0].standing), (1999, ChargeStatus::Captured));
     let sold = nobody().get(&format!("/api/tickets/{ticket}")).await;
     assert_eq!((&sold.body["status"], &sold.body["orderId"]), (&json!("sold"), &json!(order)));
 }
@@ -203,7 +203,7 @@ async fn d2_paying_twice_is_one_payment_and_one_charge() {
     assert_eq!(first.id(), again.id());
     settled(&mut buyer, &first.id(), "captured").await;
     let lines = charges(world, &order);
-    assert_eq!((lines.len(), lines[0].standing), (1, Standing::Captured));
+    assert_eq!((lines.len(), lines[0].standing), (1, ChargeStatus::Captured));
 }
 
 #[tokio::test]
@@ -230,7 +230,7 @@ async fn d2_two_workers_at_once_charge_once() {
         let payment = buyer.pay(&order, token).await.is(201).id();
         settled(&mut buyer, &payment, "captured").await;
         let lines = charges(world, &order);
-        assert_eq!((lines.len(), lines[0].standing), (1, Standing::Captured));
+        assert_eq!((lines.len(), lines[0].standing), (1, ChargeStatus::Captured));
         assert_eq!(lines[0].amount_minor, 2000);
     }
     second.abort();
@@ -253,7 +253,7 @@ async fn d3_money_that_comes_after_the_seat_was_sold_is_voided() {
     assert_eq!(answer.code(), "order_expired");
     let payment = answer.body["paymentId"].as_str().unwrap().to_string();
     settled(&mut late, &payment, "voided").await;
-    assert_eq!(charges(world, &lost)[0].standing, Standing::Voided);
+    assert_eq!(charges(world, &lost)[0].standing, ChargeStatus::Voided);
     let sold = quick.get(&format!("/api/tickets/{ticket}")).await;
     assert_eq!(sold.body["orderId"], json!(won));
     assert_eq!(late.get(&format!("/api/orders/{lost}")).await.body["status"], "cancelled");

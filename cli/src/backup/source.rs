@@ -13,7 +13,7 @@ use super::manifest::{FileView, HeldView, Manifest};
 use super::store::{FILE_BYTES_MAX, Store, Upload};
 use crate::failure::{Exit, Failure};
 use crate::hex::hex;
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 
 /// The timeout for a node to take a snapshot and checksum its files.
 const HOLD_WAIT: Duration = Duration::from_secs(1_800);
@@ -34,17 +34,17 @@ pub enum Source {
 
 impl Source {
     /// Asks the first reachable node to make a snapshot and to keep it.
-    pub async fn hold(reach: &Reach) -> Result<Source, Failure> {
+    pub async fn hold(reach: &OperatorArgs) -> Result<Source, Failure> {
         let operators = Operators::new(reach)?;
-        let patient = Operators::patient(reach, HOLD_WAIT)?;
+        let patient = Operators::with_timeout(reach, HOLD_WAIT)?;
         let mut last = Failure::usage("--operator: an address is needed");
         for address in operators.addresses.clone() {
             // A hung node would use up the whole long timeout.
-            if let Err(problem) = operators.ask_at::<Value>(&address, "/cluster/status", None::<&Value>).await {
+            if let Err(problem) = operators.request_at::<Value>(&address, "/cluster/status", None::<&Value>).await {
                 last = problem;
                 continue;
             }
-            match patient.look_at::<HeldView>(&address, "/backup", &Value::Null).await {
+            match patient.query_at::<HeldView>(&address, "/backup", &Value::Null).await {
                 Ok(held) => return Ok(Source::Remote { operators, address, held }),
                 Err(problem) => last = problem,
             }
@@ -116,7 +116,7 @@ impl Source {
         if let Source::Remote { operators, address, held } = self {
             let path = format!("/backup/{}/release", held.id);
             // The node releases it by itself after a while.
-            let _ = operators.ask_at::<Value>(&address, &path, Some(&Value::Null)).await;
+            let _ = operators.request_at::<Value>(&address, &path, Some(&Value::Null)).await;
         }
     }
 }

@@ -13,7 +13,7 @@ use sha2::{Digest, Sha256};
 use crate::failure::Failure;
 use crate::hex::hex;
 use crate::node::operator::AuditPage;
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 
 /// The log of the actions of operators
 #[derive(Debug, Subcommand)]
@@ -25,7 +25,7 @@ pub enum AuditCommand {
 #[derive(Debug, Args)]
 pub struct VerifyArgs {
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
 }
 
 pub async fn run(command: AuditCommand) -> Result<(), Failure> {
@@ -44,7 +44,7 @@ async fn verify(args: &VerifyArgs) -> Result<(), Failure> {
     let mut chain: Option<Chain> = None;
     let mut after = None;
     let (chain, page) = loop {
-        let page: AuditPage = operators.look("/audit", &json!({ "after": after })).await?;
+        let page: AuditPage = operators.query("/audit", &json!({ "after": after })).await?;
         let chain = chain.get_or_insert(Chain { seq: page.last, hash: page.hash });
         for (seq, row) in &page.rows {
             chain.back(*seq, row).map_err(Failure::failed)?;

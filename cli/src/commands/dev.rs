@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Args;
 
 use crate::addresses::{self, LISTEN, ListenAddress};
-use crate::client::{Ask, Client};
+use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 use crate::node;
 use crate::node::event_broker::EventBroker;
@@ -71,7 +71,7 @@ async fn add_samples(url: String) {
 /// Returns the organiser's email address and password, or `None` if there are shows already.
 async fn publish_samples(url: String) -> Result<Option<(String, String)>, Failure> {
     let client = Client::new(&[url], Duration::from_secs(30))?;
-    let listed = client.send(Ask::get("/api/shows?limit=1")).await?.expect(200, "the list of shows")?;
+    let listed = client.send(ApiRequest::get("/api/shows?limit=1")).await?.expect(200, "the list of shows")?;
     if listed.get(0).is_some() {
         return Ok(None);
     }

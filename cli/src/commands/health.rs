@@ -8,7 +8,7 @@ use clap::Args;
 use crate::addresses::ListenAddress;
 use crate::failure::{Exit, Failure};
 
-const ANSWER_WAIT: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Where a node listens if nothing else is set.
 const USUAL: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 3000);
 
@@ -42,7 +42,7 @@ pub async fn run(args: HealthArgs) -> Result<(), Failure> {
     let path = if args.live { "livez" } else { "readyz" };
     let url = format!("{scheme}://{}/{path}", crate::node::reachable(address));
     let http = reqwest::Client::builder()
-        .timeout(ANSWER_WAIT)
+        .timeout(RESPONSE_TIMEOUT)
         .no_proxy()
         .tls_certs_only([])
         // The certificate is for the public name, and nothing secret is sent.

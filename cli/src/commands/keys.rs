@@ -10,10 +10,10 @@ use serde_json::{Value, json};
 use crate::commands::service;
 use crate::failure::{Exit, Failure};
 use crate::node::keys::views::KeysView;
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 
 /// Timeout for a response of the operator listener, which waits for a change with --now.
-const ANSWER_WAIT: Duration = Duration::from_secs(20);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The keys that nodes sign sessions and tickets with
 #[derive(Debug, Subcommand)]
@@ -37,13 +37,13 @@ pub enum KeysCommand {
 #[derive(Debug, Args)]
 pub struct ListArgs {
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
 }
 
 #[derive(Debug, Args)]
 pub struct RotateArgs {
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
     /// Sign with the next key and retire the old one at once; users with a token of it must sign in again
     #[arg(long)]
     now: bool,
@@ -55,7 +55,7 @@ pub struct RetireArgs {
     #[arg(value_name = "KEY_ID")]
     key_id: String,
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
 }
 
 #[derive(Debug, Args)]
@@ -67,7 +67,7 @@ pub struct ServiceArgs {
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
 }
 
 pub async fn run(command: KeysCommand) -> Result<(), Failure> {
@@ -84,8 +84,8 @@ pub async fn run(command: KeysCommand) -> Result<(), Failure> {
     })
 }
 
-async fn list(reach: &Reach) -> Result<(), Failure> {
-    let (_, view) = ask(reach, "/keys", None).await?;
+async fn list(reach: &OperatorArgs) -> Result<(), Failure> {
+    let (_, view) = request(reach, "/keys", None).await?;
     match reach.json {
         true => say!("{}", json!(view)),
         false => show(&view),
@@ -94,7 +94,7 @@ async fn list(reach: &Reach) -> Result<(), Failure> {
 }
 
 async fn rotate(args: &RotateArgs) -> Result<(), Failure> {
-    let (address, view) = ask(&args.reach, "/keys/rotate", Some(json!({ "now": args.now }))).await?;
+    let (address, view) = request(&args.reach, "/keys/rotate", Some(json!({ "now": args.now }))).await?;
     match &view.next {
         _ if args.reach.json => say!("{}", json!(view)),
         Some(next) => say!("{} is published and signs in {} s at {address}", next.key_id, next.signs_in_s),
@@ -104,7 +104,7 @@ async fn rotate(args: &RotateArgs) -> Result<(), Failure> {
 }
 
 async fn retire(args: &RetireArgs) -> Result<(), Failure> {
-    let (_, view) = ask(&args.reach, "/keys/retire", Some(json!({ "key_id": args.key_id }))).await?;
+    let (_, view) = request(&args.reach, "/keys/retire", Some(json!({ "key_id": args.key_id }))).await?;
     match args.reach.json {
         true => say!("{}", json!(view)),
         false => say!("{} is retired", args.key_id),
@@ -113,7 +113,7 @@ async fn retire(args: &RetireArgs) -> Result<(), Failure> {
 }
 
 async fn register(args: &ServiceArgs) -> Result<(), Failure> {
-    let operators = Operators::at(&args.reach.at.operator, ANSWER_WAIT)?;
+    let operators = Operators::at(&args.reach.at.operator, RESPONSE_TIMEOUT)?;
     let was_there = args.key.exists();
     let registered = service::register(&args.service, &args.key, &operators).await;
     let key_id = registered.inspect_err(|failure| {
@@ -150,8 +150,8 @@ fn show(view: &KeysView) {
 }
 
 /// Sends a request to the first reachable node: a POST with `body`, or a GET without. Returns its address as well.
-async fn ask(reach: &Reach, path: &str, body: Option<Value>) -> Result<(String, KeysView), Failure> {
-    let operators = Operators::at(&reach.at.operator, ANSWER_WAIT)?;
-    let (address, view) = operators.ask_first(path, body.as_ref()).await?;
+async fn request(reach: &OperatorArgs, path: &str, body: Option<Value>) -> Result<(String, KeysView), Failure> {
+    let operators = Operators::at(&reach.at.operator, RESPONSE_TIMEOUT)?;
+    let (address, view) = operators.request_first(path, body.as_ref()).await?;
     Ok((address.to_string(), view))
 }

@@ -17,12 +17,12 @@ use prost::Message;
 use crate::node::pprof::{Profile, SECONDS_MAX};
 
 use crate::failure::Failure;
-use crate::operator_client::{Addresses, Operators, Reach};
+use crate::operator_client::{Addresses, OperatorArgs, Operators};
 
 /// Number of functions that are shown.
 const SHOWN: usize = 20;
 /// Time that the response may take beyond the profile itself.
-const ANSWER_WAIT: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Profile the node at the first address, and show its busiest functions
 #[derive(Debug, Args)]
@@ -38,9 +38,9 @@ pub struct ProfileArgs {
 }
 
 pub async fn run(args: ProfileArgs) -> Result<(), Failure> {
-    let reach = Reach { at: args.at, json: false };
-    let wait = Duration::from_secs(args.seconds) + ANSWER_WAIT;
-    let operators = Operators::patient(&reach, wait)?;
+    let reach = OperatorArgs { at: args.at, json: false };
+    let wait = Duration::from_secs(args.seconds) + RESPONSE_TIMEOUT;
+    let operators = Operators::with_timeout(&reach, wait)?;
     let path = format!("/debug/profile?seconds={}", args.seconds);
     let answer = operators.bytes_at(&operators.addresses[0], &path).await?;
     let profile = Profile::decode(answer.clone())

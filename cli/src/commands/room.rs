@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::client::{Ask, Client};
+use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 use crate::hex::{hex, parse_bytes};
 
@@ -124,7 +124,7 @@ impl Record {
     /// Reads the passes before the advances, so that a running sale yields no pass without its advance.
     async fn fetch(client: &Client, show: &str) -> Result<Record, Failure> {
         let path = format!("/api/shows/{show}/room/record");
-        let head: Head = parsed(client.send(Ask::get(path.as_str())).await?.expect(200, "reading the record")?)?;
+        let head: Head = parsed(client.send(ApiRequest::get(path.as_str())).await?.expect(200, "reading the record")?)?;
         let Some(secret) = &head.secret else {
             let (opens, commitment) = (rfc3339(head.opens_at_ms).as_str().to_owned(), &head.commitment);
             return Err(Failure::failed(format!("the room opens at {opens}; note its commitment: {commitment}")));

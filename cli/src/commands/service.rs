@@ -12,7 +12,7 @@ use holdfast_events::broker::SharedBroker;
 use holdfast_ledger::command::{Actor, Service, Submitted};
 use holdfast_ledger::query;
 use holdfast_raft::node::{Consistency, Node};
-use holdfast_services::client::{OverHttp, Patience, Signed};
+use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::health::Readiness;
 use holdfast_services::key::{ServiceKey, service_name};
 use holdfast_services::system_clock;
@@ -55,7 +55,7 @@ impl ApiArgs {
         if self.api.is_empty() {
             return Err(Failure::usage("--api: the URL of a node is needed"));
         }
-        let api = OverHttp::new(&self.api, Patience::default());
+        let api = OverHttp::new(&self.api, Timeouts::default());
         let api = api.map_err(|error| Failure::usage(format!("--api {error}")))?;
         let path =
             self.key.as_deref().ok_or_else(|| Failure::usage("--key: the file of the service's key is needed"))?;
@@ -80,7 +80,7 @@ pub async fn register(service: &str, path: &Path, operators: &Operators) -> Resu
     let key = ServiceKey::from_seed(named, &data_dir::seed_in(path)?);
     let public_key = hex(key.public_key());
     let body = NewServiceKey { service: service.into(), key_id: key.key_id().into(), public_key };
-    let registered = operators.ask_first::<Value>("/cluster/service-keys", Some(&body)).await;
+    let registered = operators.request_first::<Value>("/cluster/service-keys", Some(&body)).await;
     registered?;
     Ok(key.key_id().to_string())
 }

@@ -17,7 +17,7 @@ use serde_json::Value;
 use crate::data_dir::offline;
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::ScanView;
-use crate::operator_client::{Addresses, Operators, Reach};
+use crate::operator_client::{Addresses, OperatorArgs, Operators};
 
 /// Check a stopped node's data, or the state of running ones: state hash and invariants; exit code 1 if one is broken
 #[derive(Debug, Args)]
@@ -42,8 +42,8 @@ pub async fn run(args: VerifyArgs) -> Result<(), Failure> {
 
 /// Makes a node scan its state, and returns its cluster with the result.
 async fn scan(operators: &Operators, address: &str) -> Result<(String, ScanView), Failure> {
-    let status: Value = operators.ask_at(address, "/cluster/status", None::<&Value>).await?;
-    let scan = operators.look_at(address, "/verify", &Value::Null).await?;
+    let status: Value = operators.request_at(address, "/cluster/status", None::<&Value>).await?;
+    let scan = operators.query_at(address, "/verify", &Value::Null).await?;
     let cluster = status["cluster_id"].as_str().unwrap_or_default();
     // With TLS, a cluster that was bootstrapped a second time has the same id.
     let again = if status["second_cluster"] == true { " (bootstrapped again)" } else { "" };
@@ -53,7 +53,7 @@ async fn scan(operators: &Operators, address: &str) -> Result<(String, ScanView)
 /// Makes every node scan its state, also if another cannot. All must belong to one cluster, and those at the same entry
 /// must have the same hash.
 async fn verify_running(operators: Vec<String>) -> Result<(), Failure> {
-    let operators = Operators::new(&Reach { at: Addresses { operator: operators }, json: false })?;
+    let operators = Operators::new(&OperatorArgs { at: Addresses { operator: operators }, json: false })?;
     let mut table = Table::new();
     table.load_style(presets::UTF8_FULL_CONDENSED);
     table.set_header(["node", "up to entry", "state hash", "rows and invariants", "address"]);

@@ -5,7 +5,7 @@ use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use crate::data_dir::{Folder, LOCK};
+use crate::data_dir::{DataDir, LOCK};
 use crate::failure::Failure;
 
 /// Removes everything that was added to a data directory since this process took it, and the directory itself if it is
@@ -25,10 +25,10 @@ fn names(folder: &Path) -> io::Result<BTreeSet<OsString>> {
 }
 
 impl Leftovers {
-    /// Takes a data directory for this process, as [`Folder::take`] does, and records its content.
-    pub fn take(data: &Path) -> Result<(Folder, Leftovers), Failure> {
+    /// Takes a data directory for this process, as [`DataDir::take`] does, and records its content.
+    pub fn take(data: &Path) -> Result<(DataDir, Leftovers), Failure> {
         let is_new = !data.exists();
-        let folder = Folder::take(data)?;
+        let folder = DataDir::take(data)?;
         let complain = |error: io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
         let mut before = names(data).map_err(complain)?;
         if is_new {

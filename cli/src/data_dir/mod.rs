@@ -39,38 +39,38 @@ pub struct Replaced {
 
 /// A data directory that this process has locked. The lock is released when the process exits, however it exits.
 #[derive(Debug)]
-pub struct Folder {
+pub struct DataDir {
     path: PathBuf,
     _lock: Option<File>,
 }
 
-impl Folder {
+impl DataDir {
     /// Locks the directory for this process, and creates it if it does not exist.
-    pub fn take(path: &Path) -> Result<Folder, Failure> {
+    pub fn take(path: &Path) -> Result<DataDir, Failure> {
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
         make_private(path).map_err(complain)?;
-        Folder::hold(path, complain)
+        DataDir::hold(path, complain)
     }
 
     /// Locks the existing directory of a stopped node.
-    pub fn take_existing(path: &Path) -> Result<Folder, Failure> {
+    pub fn take_existing(path: &Path) -> Result<DataDir, Failure> {
         check_exists(path)?;
-        Folder::hold(path, |error| Failure::cannot_start(format!("--data {}: {error}", path.display())))
+        DataDir::hold(path, |error| Failure::cannot_start(format!("--data {}: {error}", path.display())))
     }
 
     /// Keeps a node from starting on the directory while it is read, and writes nothing. Without a lock file, no
     /// process holds it.
-    pub fn take_for_reading(path: &Path) -> Result<Folder, Failure> {
+    pub fn take_for_reading(path: &Path) -> Result<DataDir, Failure> {
         check_exists(path)?;
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
         match File::open(path.join(LOCK)) {
-            Ok(lock) => Folder::lock(path, lock, FlockOperation::NonBlockingLockShared, complain),
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Folder { path: path.to_path_buf(), _lock: None }),
+            Ok(lock) => DataDir::lock(path, lock, FlockOperation::NonBlockingLockShared, complain),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(DataDir { path: path.to_path_buf(), _lock: None }),
             Err(error) => Err(complain(error)),
         }
     }
 
-    fn hold(path: &Path, complain: impl Fn(std::io::Error) -> Failure) -> Result<Folder, Failure> {
+    fn hold(path: &Path, complain: impl Fn(std::io::Error) -> Failure) -> Result<DataDir, Failure> {
         ownership::note(path);
         let lock = OpenOptions::new()
             .create(true)
@@ -79,7 +79,7 @@ impl Folder {
             .mode(0o600)
             .open(path.join(LOCK))
             .map_err(&complain)?;
-        Folder::lock(path, lock, FlockOperation::NonBlockingLockExclusive, complain)
+        DataDir::lock(path, lock, FlockOperation::NonBlockingLockExclusive, complain)
     }
 
     fn lock(
@@ -87,9 +87,9 @@ impl Folder {
         lock: File,
         kind: FlockOperation,
         complain: impl Fn(std::io::Error) -> Failure,
-    ) -> Result<Folder, Failure> {
+    ) -> Result<DataDir, Failure> {
         match flock(&lock, kind) {
-            Ok(()) => Ok(Folder { path: path.to_path_buf(), _lock: Some(lock) }),
+            Ok(()) => Ok(DataDir { path: path.to_path_buf(), _lock: Some(lock) }),
             Err(rustix::io::Errno::WOULDBLOCK) => Err(Failure::cannot_start(format!(
                 "--data {}: another process is using this directory",
                 path.display()
@@ -250,20 +250,20 @@ mod tests {
     fn a_folder_is_held_once_and_keeps_its_key() {
         let root = tempfile::tempdir().unwrap();
         let path = root.path().join("node");
-        let folder = Folder::take(&path).unwrap();
-        assert!(Folder::take(&path).unwrap_err().message.contains("another process"));
+        let folder = DataDir::take(&path).unwrap();
+        assert!(DataDir::take(&path).unwrap_err().message.contains("another process"));
         let seed = folder.signing_seed().unwrap();
         let mode = fs::metadata(path.join("signing-key")).unwrap().permissions().mode();
         assert_eq!(mode & 0o777, 0o600, "the key is for the owner alone");
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o700, "and so is the ledger");
         drop(folder);
-        assert_eq!(Folder::take_existing(&path).unwrap().signing_seed().unwrap(), seed);
+        assert_eq!(DataDir::take_existing(&path).unwrap().signing_seed().unwrap(), seed);
     }
 
     #[test]
     fn the_next_key_replaces_the_signing_key() {
         let root = tempfile::tempdir().unwrap();
-        let folder = Folder::take(root.path()).unwrap();
+        let folder = DataDir::take(root.path()).unwrap();
         let first = folder.signing_seed().unwrap();
         assert_eq!(folder.next_seed().unwrap(), None);
         let next = folder.next_seed_or_new().unwrap();
@@ -305,7 +305,7 @@ mod tests {
     #[test]
     fn a_key_of_another_length_is_damage() {
         let root = tempfile::tempdir().unwrap();
-        let folder = Folder::take(root.path()).unwrap();
+        let folder = DataDir::take(root.path()).unwrap();
         for content in [&b"short"[..], &[7; SEED_BYTES + 1]] {
             fs::write(root.path().join("signing-key"), content).unwrap();
             assert_eq!(folder.signing_seed().unwrap_err().exit, Exit::Damaged);

@@ -12,13 +12,13 @@ use holdfast_raft::identity::Identity;
 use holdfast_raft::inspect::Inspection;
 use holdfast_raft::log_store::LogStore;
 
-use crate::data_dir::Folder;
+use crate::data_dir::DataDir;
 use crate::failure::{Exit, Failure};
 
 /// Holds the directory as long as the result is held, and opens its data read-only. Rejects a directory that a node is
 /// using, and one without a node's data.
-pub async fn open(data: &Path) -> Result<(Folder, Inspection), Failure> {
-    let folder = Folder::take_for_reading(data)?;
+pub async fn open(data: &Path) -> Result<(DataDir, Inspection), Failure> {
+    let folder = DataDir::take_for_reading(data)?;
     let disk = disk::FsDisk::open(data).map_err(|error| unreadable(data, &error))?;
     if !has_data(&disk).map_err(|error| unreadable(data, &error))? {
         return Err(Failure::cannot_start(format!("--data {}: it has no node's data", data.display())));

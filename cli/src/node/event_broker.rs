@@ -52,7 +52,7 @@ impl EventBroker {
 }
 
 /// Relays a node's events to the broker while the node leads.
-pub struct Carrier {
+pub struct RelayTask {
     outbox: NodeOutbox,
     relay: Option<Relay<NodeOutbox>>,
     overview: Option<Arc<Overview>>,
@@ -60,8 +60,8 @@ pub struct Carrier {
     is_external: bool,
 }
 
-impl Carrier {
-    pub fn new(node: Node, broker: Option<SharedBroker>) -> Carrier {
+impl RelayTask {
+    pub fn new(node: Node, broker: Option<SharedBroker>) -> RelayTask {
         let outbox = NodeOutbox::new(node);
         let is_external = broker.as_ref().is_some_and(|broker| broker.is_external());
         let carried = broker.map(|broker| {
@@ -70,7 +70,7 @@ impl Carrier {
             (relay, overview)
         });
         let (relay, overview) = carried.unzip();
-        Carrier { outbox, relay, overview, is_external }
+        RelayTask { outbox, relay, overview, is_external }
     }
 
     /// Returns the relay's progress; `None` without consumers.

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_raft::node::Node;
 
-const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Time without a leader after which the log has a line about it. An election takes less.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 
@@ -27,6 +27,6 @@ pub async fn watch(node: Node) {
             }
             logged = Some(status.leader);
         }
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -38,7 +38,7 @@ use tokio::task::JoinHandle;
 use crate::data_dir::leftovers::Leftovers;
 use crate::data_dir::offline;
 use crate::failure::Failure;
-use crate::node::event_broker::Carrier;
+use crate::node::event_broker::RelayTask;
 use crate::node::open_files::OpenFiles;
 use crate::node::public_listener::PublicListener;
 use crate::node::settings::Resolved;
@@ -73,7 +73,7 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
     // Until here, a node that cannot start leaves no new directory behind.
     leftovers.keep();
     let (secrets, folder) = (Secrets::of(&folder)?, Arc::new(folder));
-    let mut stopped = std::pin::pin!(asked_to_stop(stop_with_stdin));
+    let mut stopped = std::pin::pin!(stop_requested(stop_with_stdin));
     let renewing = tls.clone().map(|tls| tokio::spawn(tls.watch()));
     let renewing_http = public.certificate.clone().map(|certificate| tokio::spawn(certificate.watch()));
     let starting = tokio::spawn(service_manager::starting());
@@ -90,16 +90,16 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
     name_in_traces(&node).await;
     let watching = tokio::spawn(leader::watch(node.clone()));
 
-    let carrier = Carrier::new(node.clone(), broker.clone());
+    let relay_task = RelayTask::new(node.clone(), broker.clone());
     let running = Running::new(node, folder, secrets.signing.key_id(), broker, settings, addresses, files);
-    let operators = running.serve_operators(operator, tls, &carrier, recorder.clone());
-    let collectors = metrics.map(|listener| running.serve_metrics(listener, &carrier, recorder));
+    let operators = running.serve_operators(operator, tls, &relay_task, recorder.clone());
+    let collectors = metrics.map(|listener| running.serve_metrics(listener, &relay_task, recorder));
     let serves = |addresses: &Addresses| {
         announce(addresses);
         starting.abort();
         service_manager::ready("serving");
     };
-    let end = running.serve_clients(public, secrets, carrier, stopped.as_mut(), serves).await?;
+    let end = running.serve_clients(public, secrets, relay_task, stopped.as_mut(), serves).await?;
     running.stop_listeners();
     if matches!(end, End::Asked) {
         let _ = operators.await;
@@ -117,7 +117,7 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
 }
 
 /// Resolves at a signal, or at the end of standard input if `with_stdin`.
-async fn asked_to_stop(with_stdin: bool) {
+async fn stop_requested(with_stdin: bool) {
     tokio::select! {
         biased;
         () = stop::requested() => {}

@@ -15,7 +15,7 @@ use holdfast_services::notifications::{Notifications, Settings};
 use holdfast_services::system_clock;
 use tokio::sync::watch;
 
-use crate::commands::notifications::{folder, sent_log};
+use crate::commands::notifications::{directory_transport, sent_log};
 use crate::commands::service;
 use crate::data_dir::SEED_BYTES;
 use crate::failure::Failure;
@@ -40,7 +40,7 @@ impl Inside {
         stopping: watch::Receiver<bool>,
     ) -> Result<impl Future<Output = ()> + use<>, Failure> {
         let Inside { app, router, broker } = self;
-        let post = Arc::new(folder(&data.join(MAIL))?);
+        let post = Arc::new(directory_transport(&data.join(MAIL))?);
         let sent = sent_log(Some(&data.join(MAIL)))?;
         let settings = Settings {
             public_url: app.settings.public_url.trim_end_matches('/').to_string(),

@@ -14,7 +14,7 @@ use holdfast_ledger::command::Service;
 use holdfast_services::client::{InProcess, Signed};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::payments::sandbox::Sandbox;
-use holdfast_services::payments::{Pauses, Saga, Settings};
+use holdfast_services::payments::{BackoffSettings, Saga, Settings};
 use holdfast_services::system_clock;
 
 use crate::commands::service::publish;
@@ -34,21 +34,21 @@ pub async fn run(app: App, router: Router, seed: [u8; SEED_BYTES], sandbox: Arc<
     let api = Arc::new(InProcess::<Router, Body>::new(router));
     let api = Signed::new(api, key, &app.settings.issuer, system_clock());
     // Polling the sandbox is cheap, and it sends no webhooks.
-    let pauses = Pauses {
+    let pauses = BackoffSettings {
         longest: REST,
         waiting: REST,
         pending_refund: REST,
         each_waiting: Duration::ZERO,
-        ..Pauses::default()
+        ..BackoffSettings::default()
     };
     let settings = Settings { in_hand_max: IN_HAND_MAX, sweep_interval: None, pauses, ..Settings::default() };
     let saga = Saga::new(api, sandbox, settings);
-    let ring = async {
+    let notify = async {
         let mut seen = 0;
         loop {
             seen = app.payments_due(seen).await;
-            saga.ring();
+            saga.notify();
         }
     };
-    saga.run(ring).await;
+    saga.run(notify).await;
 }

@@ -94,7 +94,7 @@ pub struct Function {
 impl Profile {
     /// Converts the sampler's report.
     pub fn of(report: &Report) -> Profile {
-        let mut shaping = Shaping::default();
+        let mut shaping = ProfileBuilder::default();
         shaping.text("");
         let timing = &report.timing;
         let period = 1_000_000_000 / i64::from(timing.frequency.max(1));
@@ -159,14 +159,14 @@ fn is_samplers(symbol: &Symbol) -> bool {
 
 /// A profile that is being built, with the positions of its current content.
 #[derive(Default)]
-struct Shaping {
+struct ProfileBuilder {
     profile: Profile,
     texts: HashMap<String, i64>,
     functions: HashMap<String, u64>,
     locations: HashMap<Vec<(u64, i64)>, u64>,
 }
 
-impl Shaping {
+impl ProfileBuilder {
     fn text(&mut self, text: &str) -> i64 {
         if let Some(place) = self.texts.get(text) {
             return *place;

@@ -24,11 +24,11 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use super::Addresses;
-use crate::data_dir::{Folder, SEED_BYTES};
+use crate::data_dir::{DataDir, SEED_BYTES};
 use crate::failure::Failure;
 use crate::node::backups;
 use crate::node::bootstrap;
-use crate::node::event_broker::{Carrier, EventBroker};
+use crate::node::event_broker::{EventBroker, RelayTask};
 use crate::node::keys;
 use crate::node::keys::{PUBLISHED_WAIT, Rotation};
 use crate::node::notifications;
@@ -61,7 +61,7 @@ pub struct Secrets {
 
 impl Secrets {
     /// Reads the keys, and makes those that are missing.
-    pub fn of(folder: &Folder) -> Result<Secrets, Failure> {
+    pub fn of(folder: &DataDir) -> Result<Secrets, Failure> {
         let signing = SigningKey::from_seed(&folder.signing_seed()?);
         Ok(Secrets { signing, payments: folder.payments_seed()?, notifications: folder.notifications_seed()? })
     }
@@ -87,7 +87,7 @@ impl Running {
     /// Puts the parts together. `signing`: the id of the key that signs.
     pub fn new(
         node: Node,
-        folder: Arc<Folder>,
+        folder: Arc<DataDir>,
         signing: &str,
         broker: Option<SharedBroker>,
         settings: Resolved,
@@ -95,7 +95,7 @@ impl Running {
         files: OpenFiles,
     ) -> Running {
         let rotation = Arc::new(Rotation::new(node.clone(), folder, signing, PUBLISHED_WAIT));
-        let sandbox = (settings.payments == Payments::Beside).then(|| Arc::new(Sandbox::at(&addresses.url)));
+        let sandbox = (settings.payments == Payments::OrderDetails).then(|| Arc::new(Sandbox::at(&addresses.url)));
         let (serving, stop) = (Serving::default(), watch::Sender::new(false));
         Running { node, settings, addresses, files, broker, rotation, sandbox, serving, stop }
     }
@@ -105,15 +105,15 @@ impl Running {
         &self,
         listener: TcpListener,
         tls: Option<Tls>,
-        carrier: &Carrier,
+        relay_task: &RelayTask,
         metrics: PrometheusHandle,
     ) -> JoinHandle<io::Result<()>> {
         let (node, tokens) = (self.node.clone(), JoinTokens::new(self.settings.require_join_token));
         let routes = operator::router(node.clone(), self.serving.clone(), self.sandbox.clone(), tokens)
-            .merge(operator::relay_routes(carrier.watch()))
+            .merge(operator::relay_routes(relay_task.watch()))
             .merge(operator::backup_routes(node))
             .merge(keys::routes(self.rotation.clone()))
-            .merge(self.observed(carrier, metrics));
+            .merge(self.observed(relay_task, metrics));
         let routes = routes.layer(axum::middleware::from_fn(operator::require_operator));
         let stopped = raised(self.stop.subscribe());
         tokio::spawn(server::serve_members(self.files.for_operators(), tls, listener, routes, stopped))
@@ -123,16 +123,16 @@ impl Running {
     pub fn serve_metrics(
         &self,
         listener: TcpListener,
-        carrier: &Carrier,
+        relay_task: &RelayTask,
         metrics: PrometheusHandle,
     ) -> JoinHandle<io::Result<()>> {
-        let (routes, stopped) = (self.observed(carrier, metrics), raised(self.stop.subscribe()));
+        let (routes, stopped) = (self.observed(relay_task, metrics), raised(self.stop.subscribe()));
         tokio::spawn(server::serve_within(self.files.for_operators(), listener, routes, stopped))
     }
 
-    fn observed(&self, carrier: &Carrier, metrics: PrometheusHandle) -> Router {
+    fn observed(&self, relay_task: &RelayTask, metrics: PrometheusHandle) -> Router {
         let data = self.settings.data.clone();
-        observe::routes(self.node.clone(), self.serving.clone(), metrics, carrier.overview(), data)
+        observe::routes(self.node.clone(), self.serving.clone(), metrics, relay_task.overview(), data)
     }
 
     /// Serves clients from the time when the cluster knows the node's key until the node ends, and returns why it ends.
@@ -141,7 +141,7 @@ impl Running {
         &self,
         public: PublicListener,
         secrets: Secrets,
-        carrier: Carrier,
+        relay_task: RelayTask,
         mut stopped: Pin<&mut impl Future<Output = ()>>,
         announce: impl FnOnce(&Addresses),
     ) -> Result<End, Failure> {
@@ -151,11 +151,11 @@ impl Running {
             () = publish(&self.node, &secrets.signing) => {}
         }
         let Secrets { signing, payments, notifications } = secrets;
-        let app = self.app(signing, carrier.overview());
+        let app = self.app(signing, relay_task.overview());
         let routes = router(app.clone());
         // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
-        let tasks = self.start_tasks(&app, &routes, payments, notifications, carrier)?;
+        let tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
         let public = tokio::spawn(public.serve(pages, raised(self.stop.subscribe())));
         self.serving.set(true);
         announce(&self.addresses);
@@ -194,10 +194,10 @@ impl Running {
         routes: &Router,
         payments: [u8; SEED_BYTES],
         notifications: [u8; SEED_BYTES],
-        carrier: Carrier,
+        relay_task: RelayTask,
     ) -> Result<Vec<JoinHandle<()>>, Failure> {
         let Running { node, settings, .. } = self;
-        let mut tasks = vec![tokio::spawn(carrier.run())];
+        let mut tasks = vec![tokio::spawn(relay_task.run())];
         tasks.push(tokio::spawn(app.clone().run_rooms()));
         if let Some(sandbox) = self.sandbox.clone() {
             let service = payments::run(app.clone(), routes.clone(), payments, sandbox);

@@ -11,7 +11,7 @@ use holdfast_raft::transport::grpc::Grpc;
 use holdfast_raft::transport::tls::Tls;
 use tokio::net::TcpListener;
 
-use crate::data_dir::Folder;
+use crate::data_dir::DataDir;
 use crate::data_dir::offline;
 use crate::failure::Failure;
 use crate::node::open_files::OpenFiles;
@@ -25,7 +25,7 @@ use crate::versions;
 /// the node waits for `holdfast cluster init` or `add`. `listeners`: the public one and the operators'.
 pub async fn told(
     mut settings: Resolved,
-    folder: &Folder,
+    folder: &DataDir,
     http_addr: &str,
     tls: Option<Tls>,
     listeners: (&PublicListener, &TcpListener),
@@ -50,7 +50,7 @@ pub async fn told(
     Ok(settings)
 }
 
-fn identity(folder: &Folder) -> Result<Identity, Failure> {
+fn identity(folder: &DataDir) -> Result<Identity, Failure> {
     let complain = |error: std::io::Error| offline::unreadable(folder.path(), &error);
     Identity::open(&disk::FsDisk::open(folder.path()).map_err(complain)?).map_err(complain)
 }
@@ -58,7 +58,7 @@ fn identity(folder: &Folder) -> Result<Identity, Failure> {
 /// Starts replication: continues, bootstraps, or joins first.
 pub async fn start(
     settings: &Resolved,
-    folder: &Folder,
+    folder: &DataDir,
     http_addr: String,
     tls: Option<Tls>,
     files: OpenFiles,
@@ -79,7 +79,7 @@ pub async fn start(
             let token = settings.join_token.clone();
             let join =
                 Join { instance, peer_addr, http_addr, intent: settings.intent, token, versions: versions::known() };
-            Start::Joined(operator::place(operator::ask_to_join(&settings.join, &join, tls.as_ref()).await?)?)
+            Start::Joined(operator::place(operator::request_join(&settings.join, &join, tls.as_ref()).await?)?)
         }
         None => return Err(start_failure(settings, StartError::NoCluster)),
     };

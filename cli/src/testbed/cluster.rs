@@ -26,7 +26,7 @@ const BOOK_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for a node to stop on request.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two checks of the nodes.
-const LOOK_INTERVAL: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// The ports on which nodes listen.
 const PORTS: std::ops::Range<u16> = 10_000..32_000;
@@ -160,7 +160,7 @@ impl Cluster {
                     if let Some(status) = child.try_wait()? {
                         return Ok(status.code());
                     }
-                    std::thread::sleep(LOOK_INTERVAL);
+                    std::thread::sleep(POLL_INTERVAL);
                 }
                 child.kill()?;
                 child.wait().map(|status| status.code())
@@ -190,7 +190,7 @@ impl Cluster {
     pub async fn status(&self) -> Vec<Option<StatusView>> {
         let mut all = Vec::with_capacity(self.members.len());
         for member in &self.members {
-            all.push(if member.child.is_some() { self.ask(member.operator).await } else { None });
+            all.push(if member.child.is_some() { self.status_of(member.operator).await } else { None });
         }
         all
     }
@@ -220,7 +220,7 @@ impl Cluster {
             if started.elapsed() > FORM_TIMEOUT {
                 return Err(Failure::cannot_start(format!("no operator's token in {}", log.display())));
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -265,11 +265,11 @@ impl Cluster {
                     "waited {FORM_TIMEOUT:?} until {what}; see the logs in {logs}"
                 )));
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
-    async fn ask(&self, operator: SocketAddr) -> Option<StatusView> {
+    async fn status_of(&self, operator: SocketAddr) -> Option<StatusView> {
         let url = format!("{}://{operator}/cluster/status", self.operators.scheme);
         let response = self.operators.http.get(url).send().await.ok()?;
         serde_json::from_value(response.json::<Value>().await.ok()?).ok()

@@ -22,7 +22,7 @@ use crate::stop;
 /// Timeout for the program to end after SIGTERM, before SIGKILL.
 const STOP_TIMEOUT: Duration = Duration::from_secs(20);
 /// Interval between two checks of a log, or of a process that is to end.
-const LOOK_INTERVAL: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Run another program until standard input closes
 #[derive(Debug, Args)]
@@ -153,7 +153,7 @@ impl Guarded {
             if started.elapsed() > patience {
                 return Err(Failure::cannot_start(format!("{words:?} was not written within {patience:?}: see {log}")));
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 

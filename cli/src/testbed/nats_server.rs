@@ -17,7 +17,7 @@ use crate::testbed::guard::Guarded;
 /// Timeout for a broker to become ready. It reads its store first.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two attempts to reach it.
-const LOOK_INTERVAL: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// One broker, running or not. Dropping it kills it.
 pub struct NatsServer {
@@ -76,7 +76,7 @@ impl NatsServer {
             if !guarded.is_running() || started.elapsed() > START_TIMEOUT {
                 return Err(Failure::cannot_start(format!("nats-server: see {}", self.log.display())));
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         self.running = Some(guarded);
         Ok(())

@@ -9,7 +9,7 @@ use crate::failure::Failure;
 use crate::operator_client::Operators;
 use crate::testbed::cluster::Cluster;
 
-const ANSWER_WAIT: Duration = Duration::from_secs(15);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A change that can be undone.
 pub struct PolicyChange {
@@ -20,13 +20,13 @@ pub struct PolicyChange {
 impl PolicyChange {
     /// Lets each user of the operator's cluster hold at least `locks` tickets at a time.
     pub async fn raise_locks(operator: &str, locks: u32) -> Result<PolicyChange, Failure> {
-        PolicyChange::make(Operators::at(&[operator.to_string()], ANSWER_WAIT)?, locks).await
+        PolicyChange::make(Operators::at(&[operator.to_string()], RESPONSE_TIMEOUT)?, locks).await
     }
 
     /// Does the same in a cluster that this process has started.
     pub async fn raise_locks_here(cluster: &Cluster, locks: u32) -> Result<PolicyChange, Failure> {
         let operator = cluster.members[0].operator.to_string();
-        PolicyChange::make(Operators::started_here(&[operator], ANSWER_WAIT)?, locks).await
+        PolicyChange::make(Operators::started_here(&[operator], RESPONSE_TIMEOUT)?, locks).await
     }
 
     async fn make(operators: Operators, locks: u32) -> Result<PolicyChange, Failure> {

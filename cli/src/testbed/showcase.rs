@@ -6,7 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use serde_json::{Value, json};
 
 use super::shows::{buy_as_guest, id_of, post};
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 
 const DAY_MS: u64 = 86_400_000;
@@ -240,8 +240,10 @@ impl Production {
 
     /// Lets guests buy tickets. Those with seats sit here and there in the front rows.
     async fn sell(&self, client: &Client, show: &str) -> Result<(), Failure> {
-        let plan =
-            client.send(Ask::get(format!("/api/shows/{show}/seats?limit=100"))).await?.expect(200, "the seats")?;
+        let plan = client
+            .send(ApiRequest::get(format!("/api/shows/{show}/seats?limit=100")))
+            .await?
+            .expect(200, "the seats")?;
         for party in 0..self.parties {
             let email = format!("guest-{party}@samples.example");
             let Some(seats) = plan[party * 5 % 33]["seats"].as_array() else {

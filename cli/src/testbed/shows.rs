@@ -6,7 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 
 const DAY_MS: u64 = 86_400_000;
@@ -90,13 +90,13 @@ pub async fn buy_as_guest(client: &Client, show: &str, email: &str, quantity: u3
 
 /// Returns the number of sold tickets of a show.
 pub async fn sold(client: &Client, show: &str) -> Result<u64, Failure> {
-    let show = client.send(Ask::get(format!("/api/shows/{show}"))).await?.expect(200, "the show")?;
+    let show = client.send(ApiRequest::get(format!("/api/shows/{show}"))).await?.expect(200, "the show")?;
     Ok(show["categories"].as_array().into_iter().flatten().filter_map(|category| category["sold"].as_u64()).sum())
 }
 
 /// Sends a request under a new idempotency key, and returns the body of its successful response.
 pub async fn post(client: &Client, by: &Account, path: &str, body: Option<Value>) -> Result<Value, Failure> {
-    let ask = body.map_or_else(|| Ask::new(Method::POST, path), |body| Ask::post(path, body));
+    let ask = body.map_or_else(|| ApiRequest::new(Method::POST, path), |body| ApiRequest::post(path, body));
     let ask = ask.by(by).key(rand::random::<u128>().to_string()).at(rand::random_range(0..client.nodes()));
     let reply = client.send(ask).await?;
     match reply.status {

@@ -8,7 +8,7 @@
 //! that the inbox covers.
 //!
 //! An event that cannot be decoded or handled does not block others. It goes to the dead-letter stream with its reason,
-//! and an operator can replay it. The handler decides whether a dependency is merely unavailable (`HandlerError::Away`)
+//! and an operator can replay it. The handler decides whether a dependency is merely unavailable (`HandlerError::Unavailable`)
 //! or the message itself is bad; only the latter counts as a failure. We count failures ourselves, because the broker's
 //! delivery count includes waiting for a gap to close.
 //!
@@ -21,7 +21,7 @@ mod work;
 
 #[cfg(not(madsim))]
 pub use inbox::FileInbox;
-pub use inbox::{Inbox, InboxError, Key, MemoryInbox, Place, SharedInbox, shared};
+pub use inbox::{Inbox, InboxError, Key, MemoryInbox, Position, SharedInbox, shared};
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -101,7 +101,7 @@ pub struct Received {
 pub enum HandlerError {
     /// A dependency is unavailable. The event is redelivered, and no failure is counted.
     #[error("{0}")]
-    Away(String),
+    Unavailable(String),
     /// The event is redelivered after this delay, without a limit. The handler counts attempts itself.
     #[error("{1}")]
     Later(Duration, String),

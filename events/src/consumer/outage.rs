@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn only_lasting_failures_and_their_end_are_logged() {
-        let (outage, down) = (Outage::default(), BrokerError::Away("no leader".into()));
+        let (outage, down) = (Outage::default(), BrokerError::Unavailable("no leader".into()));
         assert!(!outage.failed(&down) && !outage.ended(), "an election");
 
         assert!(!outage.failed(&down));

@@ -10,7 +10,7 @@ use holdfast_ledger::planted::{Bug, at_work};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::inbox::{InboxError, Key, Place};
+use super::inbox::{InboxError, Key, Position};
 use super::outage::Outage;
 use super::{Consumer, HandlerError, OnGap, Received, Settings};
 use crate::backoff::{Backoff, jittered};
@@ -40,20 +40,20 @@ struct Work<'a> {
 }
 
 /// The reason why a delivery is not settled.
-enum Undone {
+enum Unsettled {
     Unhandled(HandlerError),
     Later,
 }
 
-impl From<InboxError> for Undone {
-    fn from(error: InboxError) -> Undone {
-        Undone::Unhandled(HandlerError::Away(error.to_string()))
+impl From<InboxError> for Unsettled {
+    fn from(error: InboxError) -> Unsettled {
+        Unsettled::Unhandled(HandlerError::Unavailable(error.to_string()))
     }
 }
 
-impl From<HandlerError> for Undone {
-    fn from(trouble: HandlerError) -> Undone {
-        Undone::Unhandled(trouble)
+impl From<HandlerError> for Unsettled {
+    fn from(trouble: HandlerError) -> Unsettled {
+        Unsettled::Unhandled(trouble)
     }
 }
 
@@ -200,23 +200,25 @@ impl Work<'_> {
                 self.failing().remove(&delivery.seq);
                 delivery.ack().await
             }
-            Err(Undone::Later) => self.put_off(delivery, &received, "an earlier event has not arrived").await,
-            Err(Undone::Unhandled(HandlerError::Away(reason))) => self.put_off(delivery, &received, &reason).await,
-            Err(Undone::Unhandled(HandlerError::Later(delay, _))) => delivery.nak(delay).await,
-            Err(Undone::Unhandled(HandlerError::Hopeless(reason))) => {
+            Err(Unsettled::Later) => self.postpone(delivery, &received, "an earlier event has not arrived").await,
+            Err(Unsettled::Unhandled(HandlerError::Unavailable(reason))) => {
+                self.postpone(delivery, &received, &reason).await
+            }
+            Err(Unsettled::Unhandled(HandlerError::Later(delay, _))) => delivery.nak(delay).await,
+            Err(Unsettled::Unhandled(HandlerError::Hopeless(reason))) => {
                 self.bury(delivery, Some(&received), &reason).await
             }
-            Err(Undone::Unhandled(HandlerError::Failed(reason))) => {
+            Err(Unsettled::Unhandled(HandlerError::Failed(reason))) => {
                 if self.count_failure(delivery.seq) >= self.consumer.settings.failures_max {
                     return self.bury(delivery, Some(&received), &reason).await;
                 }
-                self.put_off(delivery, &received, &reason).await
+                self.postpone(delivery, &received, &reason).await
             }
         }
     }
 
     /// Handles the event, and meanwhile sends in-progress acknowledgements so that no other worker gets it.
-    async fn settle_in_time(&self, delivery: &Delivery, received: &Received) -> Result<(), Undone> {
+    async fn settle_in_time(&self, delivery: &Delivery, received: &Received) -> Result<(), Unsettled> {
         let keep = async {
             loop {
                 tokio::time::sleep(self.consumer.settings.ack_wait / 3).await;
@@ -233,32 +235,32 @@ impl Work<'_> {
     }
 
     /// Handles the event if it is next in its entity's order.
-    async fn settle(&self, received: &Received) -> Result<(), Undone> {
+    async fn settle(&self, received: &Received) -> Result<(), Unsettled> {
         let envelope = &received.message.envelope;
         self.follow_lineage(envelope.lineage).await?;
         let inbox = &self.consumer.inbox;
         // A message that was not acknowledged in time can reach another worker while the first still handles it.
-        let Some(_claim) = inbox.claim(Key::of(envelope)) else { return Err(Undone::Later) };
+        let Some(_claim) = inbox.claim(Key::of(envelope)) else { return Err(Unsettled::Later) };
         match inbox.place(envelope) {
-            Place::Over => return Ok(()),
+            Position::Over => return Ok(()),
             // An operator has replayed it, so it is handled even after later events.
             _ if received.replayed => {}
-            Place::Seen => return Ok(()),
-            Place::Next => {}
-            Place::Gap(seen) => match self.consumer.handler.gap(received, seen).await? {
+            Position::Seen => return Ok(()),
+            Position::Next => {}
+            Position::Gap(seen) => match self.consumer.handler.gap(received, seen).await? {
                 OnGap::Handle => {}
-                OnGap::Later => return Err(Undone::Later),
+                OnGap::Later => return Err(Unsettled::Later),
                 OnGap::CaughtUp { version } => {
                     inbox.record(envelope, version)?;
                     // The state that was read may be older than the event. The missing changes then arrive soon.
-                    return if version >= envelope.version { Ok(()) } else { Err(Undone::Later) };
+                    return if version >= envelope.version { Ok(()) } else { Err(Unsettled::Later) };
                 }
             },
         }
         let begun = Instant::now();
         match timeout(self.consumer.settings.handle_timeout, self.consumer.handler.handle(received)).await {
             Ok(handled) => handled?,
-            Err(_) => return Err(HandlerError::Away("the handler timed out".into()).into()),
+            Err(_) => return Err(HandlerError::Unavailable("the handler timed out".into()).into()),
         }
         tracing::trace!(
             target: "holdfast::spans",
@@ -272,7 +274,7 @@ impl Work<'_> {
         Ok(())
     }
 
-    async fn follow_lineage(&self, lineage: u16) -> Result<(), Undone> {
+    async fn follow_lineage(&self, lineage: u16) -> Result<(), Unsettled> {
         if lineage <= self.consumer.inbox.lineage() {
             return Ok(());
         }
@@ -280,7 +282,7 @@ impl Work<'_> {
         Ok(self.consumer.inbox.raise(lineage)?)
     }
 
-    async fn put_off(&self, delivery: &Delivery, received: &Received, reason: &str) -> Result<(), BrokerError> {
+    async fn postpone(&self, delivery: &Delivery, received: &Received, reason: &str) -> Result<(), BrokerError> {
         if delivery.deliveries >= self.consumer.settings.deliveries_max {
             let reason = format!("delivered {} times; last: {reason}", delivery.deliveries);
             return self.bury(delivery, Some(received), &reason).await;

@@ -53,11 +53,11 @@ struct Inner {
     generation: u64,
     faults: Faults,
     draw: Draw,
-    ghosts: Vec<Ghost>,
+    ghosts: Vec<DelayedPublish>,
 }
 
 /// A delayed publish, which is executed later than its sender believes.
-struct Ghost {
+struct DelayedPublish {
     due: Instant,
     stream: String,
     message: Message,
@@ -151,7 +151,7 @@ impl Broker for Memory {
     fn connect(&self) -> BoxFuture<'_, Result<Arc<dyn Connection>, BrokerError>> {
         let inner = self.shared.lock();
         let connected = match inner.away {
-            true => Err(BrokerError::Away("it was stopped".into())),
+            true => Err(BrokerError::Unavailable("it was stopped".into())),
             false => {
                 let connection = MemoryConnection { shared: self.shared.clone(), generation: inner.generation };
                 Ok(Arc::new(connection) as Arc<dyn Connection>)
@@ -171,7 +171,7 @@ impl Shared {
     fn reach(&self, generation: u64) -> Result<MutexGuard<'_, Inner>, BrokerError> {
         let mut inner = self.lock();
         if inner.away || inner.generation != generation {
-            return Err(BrokerError::Away("the connection broke".into()));
+            return Err(BrokerError::Unavailable("the connection broke".into()));
         }
         inner.carry_out_ghosts(self.messages_max);
         Ok(inner)
@@ -185,7 +185,8 @@ impl Inner {
 
     fn carry_out_ghosts(&mut self, messages_max: usize) {
         let now = Instant::now();
-        let (due, waiting) = std::mem::take(&mut self.ghosts).into_iter().partition(|ghost: &Ghost| ghost.due <= now);
+        let (due, waiting) =
+            std::mem::take(&mut self.ghosts).into_iter().partition(|ghost: &DelayedPublish| ghost.due <= now);
         self.ghosts = waiting;
         for ghost in due {
             // The sender no longer waits for the acknowledgement.
@@ -209,7 +210,7 @@ impl Inner {
         }
         if self.draw.happens(faults.publish_late_permille) && self.ghosts.len() < GHOSTS_MAX {
             let due = Instant::now() + self.draw.up_to(faults.late_max);
-            self.ghosts.push(Ghost { due, stream: stream.into(), message, expected_last });
+            self.ghosts.push(DelayedPublish { due, stream: stream.into(), message, expected_last });
             return Ok(std::future::pending().boxed());
         }
         let appended = self.stream(stream)?.append(message, expected_last, messages_max);

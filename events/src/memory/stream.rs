@@ -204,7 +204,7 @@ impl Stream {
     /// the next redelivery is due.
     pub fn take(&mut self, consumer: &str, limit: usize) -> Result<(Due, Option<Instant>), BrokerError> {
         let Some(mut consumer) = self.consumers.remove(consumer).map(|found| (consumer.to_string(), found)) else {
-            return Err(BrokerError::Away(format!("consumer {consumer} does not exist")));
+            return Err(BrokerError::Unavailable(format!("consumer {consumer} does not exist")));
         };
         let taken = self.take_for(&mut consumer.1, limit);
         let next = consumer.1.pending.values().map(|pending| pending.again).min();

@@ -6,7 +6,7 @@ use async_nats::jetstream::ErrorCode;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Answer, NatsConnection};
+use super::{ApiResponse, NatsConnection};
 use crate::broker::{BrokerError, ConsumerState};
 
 /// The number of consumers that are read: the server lists this many at once.
@@ -54,10 +54,10 @@ struct Subjects {
 impl NatsConnection {
     pub(super) async fn durable_consumers(&self, stream: &str) -> Result<Vec<ConsumerState>, BrokerError> {
         let first = json!({ "offset": 0 });
-        let listed = match self.ask::<Listed>(format!("CONSUMER.LIST.{stream}"), Some(&first)).await? {
-            Answer::Good(listed) => listed.consumers.unwrap_or_default(),
-            Answer::Code(ErrorCode::STREAM_NOT_FOUND, _) => Vec::new(),
-            Answer::Code(_, error) => return Err(error),
+        let listed = match self.api_request::<Listed>(format!("CONSUMER.LIST.{stream}"), Some(&first)).await? {
+            ApiResponse::Good(listed) => listed.consumers.unwrap_or_default(),
+            ApiResponse::Code(ErrorCode::STREAM_NOT_FOUND, _) => Vec::new(),
+            ApiResponse::Code(_, error) => return Err(error),
         };
         let durable = listed.into_iter().filter(|consumer| consumer.config.durable_name.is_some());
         let mut consumers: Vec<ConsumerState> = durable.take(CONSUMERS_MAX).map(Consumer::state).collect();
@@ -71,10 +71,10 @@ impl NatsConnection {
         filter: &str,
     ) -> Result<BTreeMap<String, u64>, BrokerError> {
         let wanted = json!({ "subjects_filter": filter });
-        match self.ask::<Info>(format!("STREAM.INFO.{stream}"), Some(&wanted)).await? {
-            Answer::Good(info) => Ok(info.state.subjects),
-            Answer::Code(ErrorCode::STREAM_NOT_FOUND, _) => Ok(BTreeMap::new()),
-            Answer::Code(_, error) => Err(error),
+        match self.api_request::<Info>(format!("STREAM.INFO.{stream}"), Some(&wanted)).await? {
+            ApiResponse::Good(info) => Ok(info.state.subjects),
+            ApiResponse::Code(ErrorCode::STREAM_NOT_FOUND, _) => Ok(BTreeMap::new()),
+            ApiResponse::Code(_, error) => Err(error),
         }
     }
 }

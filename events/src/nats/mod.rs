@@ -100,7 +100,7 @@ impl Nats {
                     self.preferred.store(index, Ordering::Relaxed);
                     return Ok(connection);
                 }
-                Err(BrokerError::Away(reason)) => reasons.push(reason),
+                Err(BrokerError::Unavailable(reason)) => reasons.push(reason),
                 Err(BrokerError::Refused(reason)) => {
                     // An error from a server that responded is more useful than one from a server that did not.
                     refused = true;
@@ -110,7 +110,7 @@ impl Nats {
             }
         }
         let reasons = reasons.join("; ");
-        Err(if refused { BrokerError::Refused(reasons) } else { BrokerError::Away(reasons) })
+        Err(if refused { BrokerError::Refused(reasons) } else { BrokerError::Unavailable(reasons) })
     }
 
     /// Connects to a server. If there is a choice, its JetStream must respond too: a server that is partitioned from
@@ -119,7 +119,7 @@ impl Nats {
         let connection = within(CONNECT_TIMEOUT + REQUEST_TIMEOUT, self.open_at(server)).await?;
         if self.servers.len() > 1 {
             let names = within(CONNECT_TIMEOUT, connection.names()).await;
-            names.map_err(|error| BrokerError::Away(format!("{}: {error}", name_of(server))))?;
+            names.map_err(|error| BrokerError::Unavailable(format!("{}: {error}", name_of(server))))?;
         }
         Ok(connection)
     }
@@ -171,7 +171,7 @@ fn name_of(server: &ServerAddr) -> String {
 
 /// Gives a call a deadline. The client's own timeouts do not cover its queue, which fills when a server stops reading.
 async fn within<T>(limit: Duration, call: impl Future<Output = Result<T, BrokerError>>) -> Result<T, BrokerError> {
-    timeout(limit, call).await.unwrap_or_else(|_| Err(BrokerError::Away("timed out".into())))
+    timeout(limit, call).await.unwrap_or_else(|_| Err(BrokerError::Unavailable("timed out".into())))
 }
 
 /// Describes the problem with a server, and its possible solution, without secrets.
@@ -186,7 +186,7 @@ fn no_connection(server: &ServerAddr, error: &ConnectError) -> BrokerError {
         kind if kind == ConnectErrorKind::Tls || text.contains("certificate") => BrokerError::Refused(format!(
             "{name}: {text}: set the CA file to the certificate of the CA that issued the server's"
         )),
-        _ => BrokerError::Away(format!("{name}: {text}")),
+        _ => BrokerError::Unavailable(format!("{name}: {text}")),
     }
 }
 
@@ -215,18 +215,18 @@ struct NatsConnection {
 const EMPTY: Option<&()> = None;
 
 /// A JetStream response: its content or its error code.
-enum Answer<T> {
+enum ApiResponse<T> {
     Good(T),
     Code(ErrorCode, BrokerError),
 }
 
 impl NatsConnection {
     /// Sends a request to JetStream's API. Some requests must have no body.
-    async fn ask<T: DeserializeOwned>(
+    async fn api_request<T: DeserializeOwned>(
         &self,
         subject: String,
         body: Option<&(impl Serialize + ?Sized)>,
-    ) -> Result<Answer<T>, BrokerError> {
+    ) -> Result<ApiResponse<T>, BrokerError> {
         self.check()?;
         let body = body.map(|body| serde_json::to_vec(body).expect("requests are JSON")).unwrap_or_default();
         let client = self.context.client();
@@ -234,15 +234,15 @@ impl NatsConnection {
         let answer = match timeout(REQUEST_TIMEOUT, asked).await {
             Ok(Ok(answer)) => answer,
             Ok(Err(error)) if matches!(error.kind(), RequestErrorKind::NoResponders) => {
-                return Err(BrokerError::Away("JetStream is not enabled there, or has no leader".into()));
+                return Err(BrokerError::Unavailable("JetStream is not enabled there, or has no leader".into()));
             }
-            Ok(Err(error)) => return Err(BrokerError::Away(format!("{subject}: {error}"))),
-            Err(_) => return Err(BrokerError::Away(format!("{subject}: timed out"))),
+            Ok(Err(error)) => return Err(BrokerError::Unavailable(format!("{subject}: {error}"))),
+            Err(_) => return Err(BrokerError::Unavailable(format!("{subject}: timed out"))),
         };
         match serde_json::from_slice::<Response<T>>(&answer.payload) {
-            Ok(Response::Ok(answer)) => Ok(Answer::Good(answer)),
+            Ok(Response::Ok(answer)) => Ok(ApiResponse::Good(answer)),
             Ok(Response::Err { error }) => {
-                Ok(Answer::Code(error.error_code(), BrokerError::Refused(format!("{subject}: {error}"))))
+                Ok(ApiResponse::Code(error.error_code(), BrokerError::Refused(format!("{subject}: {error}"))))
             }
             Err(error) => Err(BrokerError::Refused(format!("{subject}: malformed response: {error}"))),
         }
@@ -260,7 +260,7 @@ impl NatsConnection {
         let mut names = self.context.stream_names();
         let mut found = Vec::new();
         while let Some(name) = names.next().await {
-            found.push(name.map_err(|error| BrokerError::Away(format!("names of streams: {error}")))?);
+            found.push(name.map_err(|error| BrokerError::Unavailable(format!("names of streams: {error}")))?);
             if found.len() >= STREAMS_MAX {
                 break;
             }
@@ -298,7 +298,7 @@ impl NatsConnection {
 }
 
 fn broken() -> BrokerError {
-    BrokerError::Away("the connection broke".into())
+    BrokerError::Unavailable("the connection broke".into())
 }
 
 fn headers(pairs: &[(std::borrow::Cow<'static, str>, String)]) -> Result<HeaderMap, BrokerError> {
@@ -317,7 +317,7 @@ fn publish_failure(error: async_nats::jetstream::context::PublishError) -> Broke
         PublishErrorKind::WrongLastSequence | PublishErrorKind::WrongLastMessageId => BrokerError::WrongLast(text),
         PublishErrorKind::StreamNotFound => BrokerError::NoStream(text),
         PublishErrorKind::TimedOut | PublishErrorKind::BrokenPipe | PublishErrorKind::MaxAckPending => {
-            BrokerError::Away(text)
+            BrokerError::Unavailable(text)
         }
         PublishErrorKind::MaxPayloadExceeded | PublishErrorKind::Other => BrokerError::Refused(text),
     }

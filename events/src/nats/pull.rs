@@ -17,7 +17,7 @@ use crate::broker::{Acker, BrokerError, Delivery, Pull, PullSettings, StartAt, V
 use crate::wire::time::rfc3339;
 
 /// Extra time for the server's response, beyond the requested wait.
-const ANSWER_WAIT: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The server keeps a pull request open while the consumer is at its limit of unacknowledged messages. So this much
 /// time without a message is taken to mean that no more are available.
 const SILENCE_MAX: Duration = Duration::from_secs(1);
@@ -104,14 +104,14 @@ fn config(settings: &PullSettings) -> Config {
 impl NatsPull {
     /// Returns the messages that are available at once, or else the first one that arrives.
     async fn take(&self, limit: usize, wait: Duration) -> Result<Vec<Delivery>, BrokerError> {
-        let failed = |error: jetstream::consumer::pull::BatchError| BrokerError::Away(with_cause(&error));
+        let failed = |error: jetstream::consumer::pull::BatchError| BrokerError::Unavailable(with_cause(&error));
         let there = self.consumer.fetch().max_messages(limit).messages().await.map_err(failed)?;
         let there = collect(there, SILENCE_MAX).await?;
         if !there.is_empty() || wait.is_zero() {
             return Ok(there);
         }
         let first = self.consumer.batch().max_messages(1).expires(wait).messages().await.map_err(failed)?;
-        collect(first, wait + ANSWER_WAIT).await
+        collect(first, wait + RESPONSE_TIMEOUT).await
     }
 }
 
@@ -122,8 +122,8 @@ impl Pull for NatsPull {
             tokio::select! {
                 biased;
                 _ = is_lost.wait_for(|lost| *lost) => Err(broken()),
-                taken = timeout(wait + ANSWER_WAIT, self.take(limit, wait)) => {
-                    taken.unwrap_or_else(|_| Err(BrokerError::Away("the pull request timed out".into())))
+                taken = timeout(wait + RESPONSE_TIMEOUT, self.take(limit, wait)) => {
+                    taken.unwrap_or_else(|_| Err(BrokerError::Unavailable("the pull request timed out".into())))
                 }
             }
         }
@@ -139,7 +139,7 @@ async fn collect(mut batch: Batch, silence_max: Duration) -> Result<Vec<Delivery
             Ok(fetched) => deliveries.push(delivery(fetched)?),
             // The messages so far are handled, and the next fetch reports the error.
             Err(_) if !deliveries.is_empty() => break,
-            Err(error) => return Err(BrokerError::Away(error.to_string())),
+            Err(error) => return Err(BrokerError::Unavailable(error.to_string())),
         }
     }
     Ok(deliveries)
@@ -163,7 +163,8 @@ impl Acker for NatsAcker {
             Verdict::Working => AckKind::Progress,
             Verdict::Again(delay) => AckKind::Nak(Some(delay)),
         };
-        let sent = async move { self.0.ack_with(kind).await.map_err(|error| BrokerError::Away(error.to_string())) };
+        let sent =
+            async move { self.0.ack_with(kind).await.map_err(|error| BrokerError::Unavailable(error.to_string())) };
         within(REQUEST_TIMEOUT, sent).boxed()
     }
 }

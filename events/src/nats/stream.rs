@@ -6,7 +6,7 @@ use async_nats::jetstream::stream::{
 };
 use serde::Deserialize;
 
-use super::{Answer, EMPTY, NatsConnection, message, with_cause};
+use super::{ApiResponse, EMPTY, NatsConnection, message, with_cause};
 use crate::broker::{BrokerError, Stored, StreamSettings, StreamState, lineage_of};
 
 /// The replica counts to try, highest first. A cluster allows as many replicas as it has servers.
@@ -25,10 +25,10 @@ pub(super) fn state(info: &Info) -> StreamState {
 
 impl NatsConnection {
     pub(super) async fn stream_info(&self, stream: &str) -> Result<Option<Info>, BrokerError> {
-        match self.ask::<Info>(format!("STREAM.INFO.{stream}"), EMPTY).await? {
-            Answer::Good(info) => Ok(Some(info)),
-            Answer::Code(ErrorCode::STREAM_NOT_FOUND, _) => Ok(None),
-            Answer::Code(_, error) => Err(error),
+        match self.api_request::<Info>(format!("STREAM.INFO.{stream}"), EMPTY).await? {
+            ApiResponse::Good(info) => Ok(Some(info)),
+            ApiResponse::Code(ErrorCode::STREAM_NOT_FOUND, _) => Ok(None),
+            ApiResponse::Code(_, error) => Err(error),
         }
     }
 
@@ -54,20 +54,20 @@ impl NatsConnection {
         for replicas in REPLICAS {
             let config = config(settings, replicas);
             let subject = format!("STREAM.CREATE.{}", settings.name);
-            let mut made = self.ask(subject.clone(), Some(&config)).await?;
-            if matches!(made, Answer::Code(ErrorCode::STREAM_SUBJECT_OVERLAP, _)) {
+            let mut made = self.api_request(subject.clone(), Some(&config)).await?;
+            if matches!(made, ApiResponse::Code(ErrorCode::STREAM_SUBJECT_OVERLAP, _)) {
                 self.retire_older(settings).await?;
-                made = self.ask(subject, Some(&config)).await?;
+                made = self.api_request(subject, Some(&config)).await?;
             }
             match made {
-                Answer::Good(info) => return Ok(info),
-                Answer::Code(
+                ApiResponse::Good(info) => return Ok(info),
+                ApiResponse::Code(
                     ErrorCode::STREAM_REPLICAS_NOT_SUPPORTED
                     | ErrorCode::INSUFFICIENT_RESOURCES
                     | ErrorCode::CLUSTER_NO_PEERS,
                     error,
                 ) => last = Some(error),
-                Answer::Code(_, error) => return Err(error),
+                ApiResponse::Code(_, error) => return Err(error),
             }
         }
         Err(last.expect("at least one number of replicas was tried"))
@@ -82,8 +82,8 @@ impl NatsConnection {
         }
         for replicas in REPLICAS.into_iter().filter(|replicas| *replicas > info.config.num_replicas) {
             let config = Config { num_replicas: replicas, ..info.config.clone() };
-            let updated = self.ask::<Info>(format!("STREAM.UPDATE.{}", config.name), Some(&config)).await;
-            if let Ok(Answer::Good(more)) = updated {
+            let updated = self.api_request::<Info>(format!("STREAM.UPDATE.{}", config.name), Some(&config)).await;
+            if let Ok(ApiResponse::Good(more)) = updated {
                 tracing::info!(stream = config.name, replicas, "raised the stream's replica count");
                 return more;
             }
@@ -92,9 +92,9 @@ impl NatsConnection {
     }
 
     async fn update(&self, config: &Config) -> Result<(), BrokerError> {
-        match self.ask::<Info>(format!("STREAM.UPDATE.{}", config.name), Some(config)).await? {
-            Answer::Good(_) => Ok(()),
-            Answer::Code(_, error) => Err(error),
+        match self.api_request::<Info>(format!("STREAM.UPDATE.{}", config.name), Some(config)).await? {
+            ApiResponse::Good(_) => Ok(()),
+            ApiResponse::Code(_, error) => Err(error),
         }
     }
 
@@ -123,7 +123,7 @@ impl NatsConnection {
             return Ok(None);
         }
         let handle = self.context.get_stream_no_info(stream).await;
-        let handle = handle.map_err(|error| BrokerError::Away(error.to_string()))?;
+        let handle = handle.map_err(|error| BrokerError::Unavailable(error.to_string()))?;
         match handle.get_raw_message(seq).await {
             Ok(found) => {
                 Ok(Some(Stored { seq, message: message(&found.subject, Some(&found.headers), found.payload) }))
@@ -135,25 +135,25 @@ impl NatsConnection {
                     ErrorCode::STREAM_NOT_FOUND => Err(BrokerError::NoStream(stream.into())),
                     _ => Err(BrokerError::Refused(error.to_string())),
                 },
-                _ => Err(BrokerError::Away(with_cause(&error))),
+                _ => Err(BrokerError::Unavailable(with_cause(&error))),
             },
         }
     }
 
     pub(super) async fn delete_stream(&self, stream: &str) -> Result<bool, BrokerError> {
-        match self.ask::<Success>(format!("STREAM.DELETE.{stream}"), EMPTY).await? {
-            Answer::Good(deleted) => Ok(deleted.success),
-            Answer::Code(ErrorCode::STREAM_NOT_FOUND, _) => Ok(false),
-            Answer::Code(_, error) => Err(error),
+        match self.api_request::<Success>(format!("STREAM.DELETE.{stream}"), EMPTY).await? {
+            ApiResponse::Good(deleted) => Ok(deleted.success),
+            ApiResponse::Code(ErrorCode::STREAM_NOT_FOUND, _) => Ok(false),
+            ApiResponse::Code(_, error) => Err(error),
         }
     }
 
     pub(super) async fn delete_message(&self, stream: &str, seq: u64) -> Result<bool, BrokerError> {
         let body = serde_json::json!({ "seq": seq });
-        match self.ask::<Success>(format!("STREAM.MSG.DELETE.{stream}"), Some(&body)).await? {
-            Answer::Good(deleted) => Ok(deleted.success),
-            Answer::Code(ErrorCode::NO_MESSAGE_FOUND, _) => Ok(false),
-            Answer::Code(_, error) => match self.stored(stream, seq).await? {
+        match self.api_request::<Success>(format!("STREAM.MSG.DELETE.{stream}"), Some(&body)).await? {
+            ApiResponse::Good(deleted) => Ok(deleted.success),
+            ApiResponse::Code(ErrorCode::NO_MESSAGE_FOUND, _) => Ok(false),
+            ApiResponse::Code(_, error) => match self.stored(stream, seq).await? {
                 // Older servers have no specific code for it.
                 None => Ok(false),
                 Some(_) => Err(error),
@@ -162,10 +162,10 @@ impl NatsConnection {
     }
 
     pub(super) async fn delete_consumer(&self, stream: &str, durable: &str) -> Result<bool, BrokerError> {
-        match self.ask::<Success>(format!("CONSUMER.DELETE.{stream}.{durable}"), EMPTY).await? {
-            Answer::Good(deleted) => Ok(deleted.success),
-            Answer::Code(ErrorCode::CONSUMER_NOT_FOUND | ErrorCode::STREAM_NOT_FOUND, _) => Ok(false),
-            Answer::Code(_, error) => Err(error),
+        match self.api_request::<Success>(format!("CONSUMER.DELETE.{stream}.{durable}"), EMPTY).await? {
+            ApiResponse::Good(deleted) => Ok(deleted.success),
+            ApiResponse::Code(ErrorCode::CONSUMER_NOT_FOUND | ErrorCode::STREAM_NOT_FOUND, _) => Ok(false),
+            ApiResponse::Code(_, error) => Err(error),
         }
     }
 }

@@ -48,12 +48,12 @@ pub struct Settings {
     /// The maximum backoff.
     pub backoff_max: Duration,
     /// The delay before it rechecks a stream that only an operator can repair.
-    pub stopped_pause: Duration,
+    pub stopped_backoff: Duration,
     /// The interval at which a node checks whether it is the leader.
-    pub leader_look: Duration,
+    pub leader_poll_interval: Duration,
     /// The interval at which an idle relay polls the stream's last sequence number, so that it also notices and
     /// republishes events that the stream loses meanwhile.
-    pub stream_look: Duration,
+    pub stream_poll_interval: Duration,
     /// The interval at which an idle relay tries to raise the stream's replica count.
     pub spread_interval: Duration,
 }
@@ -67,9 +67,9 @@ impl Default for Settings {
             mirror_interval: Duration::from_secs(5),
             backoff_min: Duration::from_millis(50),
             backoff_max: Duration::from_secs(5),
-            stopped_pause: Duration::from_secs(10),
-            leader_look: Duration::from_millis(200),
-            stream_look: Duration::from_secs(5),
+            stopped_backoff: Duration::from_secs(10),
+            leader_poll_interval: Duration::from_millis(200),
+            stream_poll_interval: Duration::from_secs(5),
             spread_interval: Duration::from_secs(60),
         }
     }
@@ -137,13 +137,13 @@ impl<O: Outbox> Relay<O> {
         loop {
             if !self.outbox.leads() {
                 self.shared.set_following();
-                sleep(self.settings.leader_look).await;
+                sleep(self.settings.leader_poll_interval).await;
                 continue;
             }
             let Err(ended) = self.session(&mut delay).await;
             let wait = match &ended {
                 RelayError::NotLeader => continue,
-                RelayError::Stopped(_) => self.settings.stopped_pause,
+                RelayError::Stopped(_) => self.settings.stopped_backoff,
                 // Another relay was faster, or a late publish has arrived. The next session shows which.
                 RelayError::Broker(BrokerError::WrongLast(_)) | RelayError::Lost(_) | RelayError::OutboxChanged => {
                     self.settings.backoff_min

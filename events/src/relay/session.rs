@@ -17,7 +17,7 @@ use super::{Relay, RelayError};
 use crate::broker::{
     Acknowledged, BrokerError, Connection, Message, Stored, StreamSettings, ledger_stream, newest_lineage,
 };
-use crate::outbox::{Figures, Outbox};
+use crate::outbox::{Outbox, OutboxStats};
 use crate::wire;
 
 /// The number of outbox rows per read.
@@ -73,7 +73,7 @@ impl<O: Outbox> Relay<O> {
     pub(super) async fn session(&self, delay: &mut Option<Duration>) -> Result<Infallible, RelayError> {
         self.shared.set_opening();
         let opening = tokio::time::timeout(self.settings.ack_timeout * 2, self.open()).await;
-        let timed_out = || BrokerError::Away("timed out".into());
+        let timed_out = || BrokerError::Unavailable("timed out".into());
         let opened = opening.map_err(|_| RelayError::Broker(timed_out()))??;
         self.shared.set_relaying(&opened.stream, opened.last);
         self.publish_loop(opened, delay).await
@@ -87,7 +87,7 @@ impl<O: Outbox> Relay<O> {
         // Any event in the stream beyond this range does not come from this ledger.
         let figures = self.outbox.figures().await?;
         self.shared.record_backlog(&figures);
-        let Figures { lineage, last: emitted, first: kept, .. } = figures;
+        let OutboxStats { lineage, last: emitted, first: kept, .. } = figures;
         if let Some(newer) = newest_lineage(&*connection).await?.filter(|newest| *newest > lineage) {
             return Err(RelayError::Stopped(format!(
                 "the broker holds events of lineage {newer} and this ledger is of lineage {lineage}: an older ledger must not publish to the same broker. \
@@ -135,7 +135,7 @@ impl<O: Outbox> Relay<O> {
 
     /// Returns the number of the first stored event of the current lineage, or one past the last event if there is
     /// none.
-    async fn first_of_lineage(&self, figures: &Figures) -> Result<u64, RelayError> {
+    async fn first_of_lineage(&self, figures: &OutboxStats) -> Result<u64, RelayError> {
         let (mut low, mut high) = (figures.first, figures.last + 1);
         while low < high {
             let middle = low + (high - low) / 2;
@@ -185,7 +185,7 @@ impl<O: Outbox> Relay<O> {
     /// Checks that the stream still ends at `confirmed`. Otherwise the session fails, and the next one investigates.
     async fn poll_end(&self, opened: &Opened, confirmed: u64) -> Result<(), RelayError> {
         let state = tokio::time::timeout(self.settings.ack_timeout, opened.connection.state(&opened.stream)).await;
-        match state.map_err(|_| BrokerError::Away("timed out".into()))?? {
+        match state.map_err(|_| BrokerError::Unavailable("timed out".into()))?? {
             Some(state) if state.last == confirmed => Ok(()),
             state => {
                 let ends = state.map_or("is not there".into(), |state| format!("ends with {}", state.last));
@@ -238,7 +238,7 @@ impl<O: Outbox> Relay<O> {
                 }
                 Step::Tick if !self.outbox.leads() => return Err(RelayError::NotLeader),
                 Step::Tick => {
-                    if window.acks.is_empty() && window.confirmed_at.elapsed() >= self.settings.stream_look {
+                    if window.acks.is_empty() && window.confirmed_at.elapsed() >= self.settings.stream_poll_interval {
                         self.poll_end(&opened, window.confirmed).await?;
                         window.confirmed_at = Instant::now();
                     }
@@ -304,7 +304,7 @@ impl<O: Outbox> Relay<O> {
                 None => std::future::pending().await,
             }
         };
-        let next_tick = Instant::now() + self.settings.leader_look;
+        let next_tick = Instant::now() + self.settings.leader_poll_interval;
         let step = tokio::select! {
             biased;
             Some(acknowledged) = window.acks.next(), if waiting => {
@@ -317,7 +317,7 @@ impl<O: Outbox> Relay<O> {
             }
             result = checkpointed, if checkpointing => Step::Checkpointed(result),
             () = sleep_until(window.ack_deadline), if waiting => {
-                return Err(RelayError::Broker(BrokerError::Away("timed out waiting for an acknowledgement".into())));
+                return Err(RelayError::Broker(BrokerError::Unavailable("timed out waiting for an acknowledgement".into())));
             }
             () = self.outbox.applied_beyond(index), if idle => Step::Applied,
             () = sleep_until(next_tick) => Step::Tick,

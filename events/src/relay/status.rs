@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use serde::{Deserialize, Serialize};
 
 use super::RelayError;
-use crate::outbox::Figures;
+use crate::outbox::OutboxStats;
 
 /// The phases of the relay.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,7 +127,7 @@ impl SharedStatus {
         });
     }
 
-    pub fn record_backlog(&self, figures: &Figures) {
+    pub fn record_backlog(&self, figures: &OutboxStats) {
         self.change(|status| {
             status.emitted = figures.last;
             status.waiting = figures.last.saturating_sub(status.published.max(figures.acked));

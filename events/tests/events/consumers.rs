@@ -252,7 +252,7 @@ async fn consumers_wait_for_an_unreachable_party() {
     let _relay = relay(&ledger, &broker, quick());
     ledger.emit_ticket(Id::mint(0, 3, 1), 0, "waits");
     let (workers, moody) =
-        (Workers::new(), Moody::refusing("waits", HandlerError::Away("the mail server is away".into())));
+        (Workers::new(), Moody::refusing("waits", HandlerError::Unavailable("the mail server is away".into())));
     workers.start(&broker, settings("patient"), inbox(), moody.clone());
     // This is longer than the failures that make a dead letter.
     tokio::time::sleep(Duration::from_millis(500)).await;

@@ -130,7 +130,7 @@ async fn a_stray_message_stops_the_relay_until_the_stream_is_removed() {
     let Some(server) = Server::start(VERSIONS[0]).await else { return };
     let (ledger, broker, stream) = (Ledger::new(1), server.broker(), ledger_stream(0));
     ledger.emit_tickets(2);
-    let relay = relay(&ledger, &broker, Settings { stream_look: Duration::from_secs(3_600), ..patient() });
+    let relay = relay(&ledger, &broker, Settings { stream_poll_interval: Duration::from_secs(3_600), ..patient() });
     relay.has_published(2).await;
     let connection = broker.connect().await.expect("a connection");
     let stray = Message { subject: "ledger.v1.test".into(), headers: Vec::new(), body: "hello".into() };

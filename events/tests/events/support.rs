@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::check::{OutboxRows, Report, check};
 use holdfast_events::memory::Memory;
-use holdfast_events::outbox::{Figures, Outbox, Rows};
+use holdfast_events::outbox::{Outbox, OutboxStats, Rows};
 use holdfast_events::relay::{Phase, Relay, Settings};
 use holdfast_ledger::entities::Holding;
 use holdfast_ledger::event::{Event, EventBody, EventType};
@@ -162,7 +162,7 @@ impl Outbox for Ledger {
         format!("{:032x}", self.0.cluster)
     }
 
-    async fn figures(&self) -> Result<Figures, Unavailable> {
+    async fn figures(&self) -> Result<OutboxStats, Unavailable> {
         Ok(self.rows(0, 0).await?.figures)
     }
 
@@ -175,7 +175,7 @@ impl Outbox for Ledger {
                 .take(limit)
                 .cloned()
                 .collect(),
-            figures: Figures {
+            figures: OutboxStats {
                 lineage: inner.lineage,
                 first: inner.first,
                 last: inner.events.len() as u64,
@@ -219,9 +219,9 @@ pub fn quick() -> Settings {
         mirror_interval: Duration::from_millis(50),
         backoff_min: Duration::from_millis(2),
         backoff_max: Duration::from_millis(50),
-        stopped_pause: Duration::from_millis(50),
-        leader_look: Duration::from_millis(20),
-        stream_look: Duration::from_millis(50),
+        stopped_backoff: Duration::from_millis(50),
+        leader_poll_interval: Duration::from_millis(20),
+        stream_poll_interval: Duration::from_millis(50),
         spread_interval: Duration::from_millis(500),
     }
 }

@@ -16,7 +16,7 @@ pub use in_process::InProcess;
 #[cfg(not(madsim))]
 pub(crate) use over_http::innermost;
 #[cfg(not(madsim))]
-pub use over_http::{OverHttp, Patience, UrlError};
+pub use over_http::{OverHttp, Timeouts, UrlError};
 pub use signed::{RequestError, Signed};
 
 /// No node responded. The request may or may not have been executed.

@@ -21,11 +21,11 @@ const URLS_MAX: usize = 32;
 
 /// The client's timeouts and backoff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Patience {
+pub struct Timeouts {
     /// The connect timeout.
     pub connect: Duration,
     /// The timeout of one attempt on one node.
-    pub answer: Duration,
+    pub response: Duration,
     /// The deadline for the whole request, across all nodes.
     pub whole: Duration,
     /// The initial backoff between attempts. It doubles up to `back_off_max`, and the actual delay is drawn at random
@@ -34,11 +34,11 @@ pub struct Patience {
     pub back_off_max: Duration,
 }
 
-impl Default for Patience {
-    fn default() -> Patience {
-        Patience {
+impl Default for Timeouts {
+    fn default() -> Timeouts {
+        Timeouts {
             connect: Duration::from_secs(2),
-            answer: Duration::from_secs(10),
+            response: Duration::from_secs(10),
             whole: Duration::from_secs(15),
             back_off_min: Duration::from_millis(20),
             back_off_max: Duration::from_millis(500),
@@ -60,7 +60,7 @@ pub struct OverHttp {
     urls: Vec<String>,
     /// The index of the node that responded last.
     answered: AtomicUsize,
-    patience: Patience,
+    timeouts: Timeouts,
 }
 
 impl OverHttp {
@@ -68,7 +68,7 @@ impl OverHttp {
     ///
     /// # Errors
     /// Fails if there is no URL, if there are too many, or if one is not `http://` or `https://` with a host.
-    pub fn new(urls: &[String], patience: Patience) -> Result<OverHttp, UrlError> {
+    pub fn new(urls: &[String], timeouts: Timeouts) -> Result<OverHttp, UrlError> {
         let error = |url: &str, why: &str| UrlError { url: url.into(), why: why.into() };
         if urls.is_empty() || urls.len() > URLS_MAX {
             return Err(error(&urls.join(","), &format!("1 to {URLS_MAX} URLs are expected")));
@@ -80,14 +80,14 @@ impl OverHttp {
             }
         }
         let mut builder =
-            reqwest::Client::builder().connect_timeout(patience.connect).timeout(patience.answer).no_proxy();
+            reqwest::Client::builder().connect_timeout(timeouts.connect).timeout(timeouts.response).no_proxy();
         if urls.iter().all(|url| url.starts_with("http://")) {
             // A machine without a certificate store can still talk to its own cluster.
             builder = builder.tls_certs_only([]);
         }
         let http = builder.build().map_err(|why| error(&urls[0], &format!("HTTP client: {why}")))?;
         let urls = urls.iter().map(|url| url.trim_end_matches('/').to_string()).collect();
-        Ok(OverHttp { http, urls, answered: AtomicUsize::new(0), patience })
+        Ok(OverHttp { http, urls, answered: AtomicUsize::new(0), timeouts })
     }
 
     async fn try_node(
@@ -120,9 +120,9 @@ impl OverHttp {
 impl Api for OverHttp {
     fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
         async move {
-            let give_up = Instant::now() + self.patience.whole;
+            let give_up = Instant::now() + self.timeouts.whole;
             let first = self.answered.load(Ordering::Relaxed);
-            let backoff = Backoff::new(self.patience.back_off_min, self.patience.back_off_max);
+            let backoff = Backoff::new(self.timeouts.back_off_min, self.timeouts.back_off_max);
             for tried in 0.. {
                 let index = (first + tried) % self.urls.len();
                 let why = match self.try_node(index, &request).await {

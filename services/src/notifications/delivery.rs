@@ -14,7 +14,7 @@ use super::letter::{Letter, Limit, Template};
 use super::lookup::found;
 use super::mime::{Mail, Sender};
 use super::sent_log::{SendState, Sending, SentLog};
-use super::transport::{DeliveryError, Post};
+use super::transport::{DeliveryError, EmailTransport};
 use crate::client::Signed;
 
 /// The minimum backoff of an email that waits for an operator to fix the configuration.
@@ -39,7 +39,7 @@ struct ContactView {
 /// Sends letters as emails.
 pub(super) struct Delivery {
     pub(super) api: Signed,
-    pub(super) post: Arc<dyn Post>,
+    pub(super) post: Arc<dyn EmailTransport>,
     pub(super) sent: SentLog,
     pub(super) sender: Sender,
     pub(super) limit: DailyLimit,
@@ -79,7 +79,7 @@ impl Delivery {
     fn begin(&self, letter: &Letter) -> Result<Option<Sending>, HandlerError> {
         match self.sent.begin(&letter.name) {
             SendState::Sent => Ok(None),
-            SendState::Busy => Err(HandlerError::Away("it is being sent".into())),
+            SendState::Busy => Err(HandlerError::Unavailable("it is being sent".into())),
             SendState::New(sending) => Ok(Some(sending)),
         }
     }
@@ -122,10 +122,13 @@ impl Delivery {
             }
             Err(DeliveryError::Later(why)) => {
                 count(letter, "later");
-                return Err(HandlerError::Away(why));
+                return Err(HandlerError::Unavailable(why));
             }
         }
-        sending.done().and(slot.map_or(Ok(()), Sending::done)).map_err(|error| HandlerError::Away(error.to_string()))
+        sending
+            .done()
+            .and(slot.map_or(Ok(()), Sending::done))
+            .map_err(|error| HandlerError::Unavailable(error.to_string()))
     }
 }
 

@@ -8,7 +8,7 @@ use crate::client::RequestError;
 pub(super) fn trouble(error: RequestError) -> HandlerError {
     match error {
         RequestError::Unreachable(_) | RequestError::Refused { status: 401 | 403, .. } => {
-            HandlerError::Away(error.to_string())
+            HandlerError::Unavailable(error.to_string())
         }
         RequestError::Refused { .. } | RequestError::Malformed(_) => HandlerError::Failed(error.to_string()),
     }

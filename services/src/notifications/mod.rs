@@ -47,7 +47,7 @@ use daily_limit::DailyLimit;
 use delivery::{Delivery, RETRY_MAX};
 use emails::locks::Unpaid;
 use mailer::Mailer;
-use transport::Post;
+use transport::EmailTransport;
 #[cfg(not(madsim))]
 use webhooks::Webhooks;
 
@@ -91,7 +91,7 @@ pub struct Settings {
 
 /// The redelivery timeout and the backoff of emails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Patience {
+pub struct RetrySettings {
     /// An event that an instance has not acknowledged within this time is redelivered to another.
     pub ack_wait: Duration,
     /// The initial backoff before an email is retried.
@@ -100,9 +100,9 @@ pub struct Patience {
     pub retry_max: Duration,
 }
 
-impl Default for Patience {
-    fn default() -> Patience {
-        Patience { ack_wait: Duration::from_secs(30), retry_min: RETRY_MIN, retry_max: RETRY_MAX }
+impl Default for RetrySettings {
+    fn default() -> RetrySettings {
+        RetrySettings { ack_wait: Duration::from_secs(30), retry_min: RETRY_MIN, retry_max: RETRY_MAX }
     }
 }
 
@@ -110,10 +110,10 @@ impl Default for Patience {
 pub struct Notifications {
     api: Signed,
     broker: SharedBroker,
-    post: Arc<dyn Post>,
+    post: Arc<dyn EmailTransport>,
     sent: SentLog,
     settings: Settings,
-    patience: Patience,
+    retry_settings: RetrySettings,
     limit: DailyLimit,
     lock_email_delay: Duration,
 }
@@ -122,7 +122,7 @@ impl Notifications {
     pub fn new(
         api: Signed,
         broker: SharedBroker,
-        post: Arc<dyn Post>,
+        post: Arc<dyn EmailTransport>,
         sent: SentLog,
         settings: Settings,
     ) -> Notifications {
@@ -132,15 +132,15 @@ impl Notifications {
             post,
             sent,
             settings,
-            patience: Patience::default(),
+            retry_settings: RetrySettings::default(),
             limit: DailyLimit(UNCONFIRMED_PER_DAY),
             lock_email_delay: LOCK_EMAIL_DELAY,
         }
     }
 
     /// Sets the redelivery timeout and the backoff of emails.
-    pub fn patience(self, patience: Patience) -> Notifications {
-        Notifications { patience, ..self }
+    pub fn retry_settings(self, retry_settings: RetrySettings) -> Notifications {
+        Notifications { retry_settings, ..self }
     }
 
     /// Sets how many emails of one kind an unconfirmed address gets in a day. 0: no limit.
@@ -166,7 +166,7 @@ impl Notifications {
         };
         let mailer = Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery });
         let mut workers: Vec<Consumer> =
-            (0..WORKERS).map(|_| self.consumer(DURABLE, None, Mails(mailer.clone()))).collect();
+            (0..WORKERS).map(|_| self.consumer(DURABLE, None, EmailHandler(mailer.clone()))).collect();
         let unpaid = Unpaid { mailer: mailer.clone(), delay: self.lock_email_delay, stop: stop.clone() };
         workers.push(self.consumer(LOCKS_DURABLE, Some(EventType::OrderCreated), unpaid));
         let notices = emails::notices::Notices::new(mailer.clone());
@@ -186,8 +186,8 @@ impl Notifications {
         let mut settings = consumer::Settings::new(durable, only.map(wire::filter_of));
         settings.handle_timeout = HANDLE_TIMEOUT;
         settings.put_off_max = PUT_OFF_MAX;
-        settings.ack_wait = self.patience.ack_wait;
-        (settings.retry_min, settings.retry_max) = (self.patience.retry_min, self.patience.retry_max);
+        settings.ack_wait = self.retry_settings.ack_wait;
+        (settings.retry_min, settings.retry_max) = (self.retry_settings.retry_min, self.retry_settings.retry_max);
         // Only events that are being handled get in-progress acknowledgements, so none may wait in a batch.
         settings.batch_max = if only.is_some() { WAITING_BATCH_MAX } else { settings.batch_max };
         Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), handler)
@@ -213,9 +213,9 @@ async fn is_overdue(mut stop: watch::Receiver<bool>) {
 }
 
 /// The handler of the consumer for emails.
-struct Mails(Arc<Mailer>);
+struct EmailHandler(Arc<Mailer>);
 
-impl Handler for Mails {
+impl Handler for EmailHandler {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
         emails::handle(&self.0, received).boxed()
     }

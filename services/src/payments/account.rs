@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
 use super::lost_charges;
-use super::provider::{Intent, MoneyBack, PaymentProvider, ProviderError, Standing};
+use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::refunds::{self, Refunds};
 use super::row::{PaymentRow, payments_of};
 use super::saga::Saga;
@@ -47,7 +47,7 @@ const OVERLAP_S: u64 = 60;
 /// Charges that wait to be checked.
 const QUEUE_MAX: usize = 1_024;
 /// Payments that need attention, among which those with an open dispute are sought.
-const TROUBLED_MAX: usize = 10_000;
+const NEEDING_ATTENTION_MAX: usize = 10_000;
 
 pub fn is_about_money_back(event_type: &str) -> bool {
     MONEY_BACK_EVENTS.contains(&event_type)
@@ -66,9 +66,9 @@ impl Account {
 
 /// The last logged reason why the account's events cannot be read.
 #[derive(Default)]
-struct Unread(Option<ProviderError>);
+struct LastReadError(Option<ProviderError>);
 
-impl Unread {
+impl LastReadError {
     /// Records the result of a poll. Returns whether it differs from the previous one.
     fn note(&mut self, why: Option<&ProviderError>) -> bool {
         let is_news = self.0.as_ref() != why;
@@ -94,7 +94,7 @@ impl AccountWatch {
     }
 
     async fn run(self, mut queue: mpsc::Receiver<String>) {
-        let (mut waiting, mut unread) = (BTreeSet::new(), Unread::default());
+        let (mut waiting, mut unread) = (BTreeSet::new(), LastReadError::default());
         let (mut next, mut since_s) = (Instant::now(), self.api.now_s().saturating_sub(FIRST_S));
         let (mut are_disputes_read, mut events_due) = (false, next);
         let events_interval = if self.has_webhooks { INTERVAL_WITH_WEBHOOKS } else { INTERVAL };
@@ -133,14 +133,14 @@ impl AccountWatch {
     /// down, before the period of the first poll. Returns whether the ledger has responded.
     async fn add_open_disputes(&self, waiting: &mut BTreeSet<String>) -> bool {
         let path = "/api/services/payments?state=troubled";
-        let Ok(rows) = self.api.pages::<PaymentRow>(path, TROUBLED_MAX).await else { return false };
+        let Ok(rows) = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await else { return false };
         let open = rows.into_iter().filter(|row| row.dispute == Some(DisputeStatus::Opened));
         waiting.extend(open.filter_map(|row| row.intent_id));
         true
     }
 
     /// Adds the charges of new events, and returns the time from which the next poll reads.
-    async fn read_events(&self, since_s: u64, waiting: &mut BTreeSet<String>, unread: &mut Unread) -> u64 {
+    async fn read_events(&self, since_s: u64, waiting: &mut BTreeSet<String>, unread: &mut LastReadError) -> u64 {
         let now_s = self.api.now_s();
         match self.provider.given_back(since_s).await {
             Ok(intent_ids) => {
@@ -184,7 +184,7 @@ impl AccountWatch {
         };
         match rows.into_iter().find(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             Some(row) => self.settle(row, intent).await,
-            None if intent.standing == Standing::Refunded => {
+            None if intent.standing == ChargeStatus::Refunded => {
                 lost_charges::record_refunded(&self.api, &intent.id).await.is_ok()
             }
             None => true,
@@ -202,7 +202,7 @@ impl AccountWatch {
         }
         match row.status {
             PaymentStatus::Captured | PaymentStatus::Refunded => {}
-            PaymentStatus::CaptureFailed if intent.standing == Standing::Voided && row.takes_reports() => {
+            PaymentStatus::CaptureFailed if intent.standing == ChargeStatus::Voided && row.takes_reports() => {
                 return self.end_authorization(&row).await;
             }
             _ => return true,
@@ -322,7 +322,7 @@ mod tests {
             refunded_minor,
             disputed,
             currency: "USD".into(),
-            standing: Standing::Captured,
+            standing: ChargeStatus::Captured,
             failure: None,
             action_url: None,
         }
@@ -357,7 +357,7 @@ mod tests {
     #[test]
     fn unread_events_are_news_once_for_each_reason() {
         let (right, down) = (ProviderError::Fault("a right".into()), ProviderError::Unreachable("down".into()));
-        let mut unread = Unread::default();
+        let mut unread = LastReadError::default();
         let polls = [None, Some(&right), Some(&right), Some(&down), Some(&down), Some(&right), None, None];
         let news = polls.map(|why| unread.note(why));
         assert_eq!(news, [false, true, false, true, false, true, true, false]);

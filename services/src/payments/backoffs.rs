@@ -19,7 +19,7 @@ const PAYMENTS_MAX: usize = 100_000;
 
 /// The lengths of the backoffs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Pauses {
+pub struct BackoffSettings {
     /// The first backoff after a step. It doubles while nothing changes.
     pub first: Duration,
     /// The longest backoff after a step that timed out or was rejected.
@@ -32,9 +32,9 @@ pub struct Pauses {
     pub each_waiting: Duration,
 }
 
-impl Default for Pauses {
-    fn default() -> Pauses {
-        Pauses {
+impl Default for BackoffSettings {
+    fn default() -> BackoffSettings {
+        BackoffSettings {
             first: Duration::from_millis(500),
             longest: Duration::from_secs(15),
             waiting: Duration::from_secs(30),
@@ -66,7 +66,7 @@ struct Entry {
 
 /// The payments that back off.
 pub struct Backoffs {
-    pauses: Pauses,
+    pauses: BackoffSettings,
     entries: Mutex<BTreeMap<PaymentId, Entry>>,
 }
 
@@ -75,7 +75,7 @@ fn state_of(row: &PaymentRow) -> State {
 }
 
 impl Backoffs {
-    pub fn new(pauses: Pauses) -> Backoffs {
+    pub fn new(pauses: BackoffSettings) -> Backoffs {
         Backoffs { pauses, entries: Mutex::default() }
     }
 
@@ -100,7 +100,7 @@ impl Backoffs {
 
     /// Starts a backoff, twice as long as the last one if nothing has changed since.
     pub fn begin(&self, row: &PaymentRow, cause: Cause) {
-        let Pauses { first, longest, waiting, pending_refund, each_waiting } = self.pauses;
+        let BackoffSettings { first, longest, waiting, pending_refund, each_waiting } = self.pauses;
         let state = state_of(row);
         let mut entries = self.lock();
         let last = entries.get(&row.id).filter(|entry| entry.state == state && entry.cause == cause);
@@ -142,7 +142,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn backoffs_double_until_something_changes() {
-        let backoffs = Backoffs::new(Pauses::default());
+        let backoffs = Backoffs::new(BackoffSettings::default());
         let requested = PaymentRow::requested(1);
         assert!(backoffs.is_due(&requested));
         for seconds in [0.5, 1.0, 2.0, 4.0, 8.0, 15.0, 15.0] {
@@ -161,7 +161,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn five_hundred_pending_challenges_cost_two_polls_per_second() {
-        let backoffs = Backoffs::new(Pauses::default());
+        let backoffs = Backoffs::new(BackoffSettings::default());
         let challenged =
             |number| PaymentRow { action_url: Some("https://bank".into()), ..PaymentRow::requested(number) };
         let buyers: Vec<_> = (0..500).map(challenged).collect();

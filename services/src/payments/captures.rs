@@ -11,7 +11,7 @@ use holdfast_events::wire::types::PaymentStatus;
 use tokio::time::sleep;
 use tracing::{info, warn};
 
-use super::provider::{PaymentProvider, Standing};
+use super::provider::{ChargeStatus, PaymentProvider};
 use super::row::PaymentRow;
 use super::saga::Saga;
 use crate::client::Signed;
@@ -21,7 +21,7 @@ const INTERVAL: Duration = Duration::from_secs(5);
 /// The delays after rejections, in ledger time.
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(5), Duration::from_secs(3_600));
 /// Payments in one poll. The others have their turn when these are settled.
-const TROUBLED_MAX: usize = 10_000;
+const NEEDING_ATTENTION_MAX: usize = 10_000;
 
 /// Retries failed captures.
 pub struct FailedCaptures {
@@ -42,7 +42,7 @@ impl FailedCaptures {
             sleep(INTERVAL).await;
             // If the ledger cannot be read, the saga reports it.
             let path = "/api/services/payments?state=troubled";
-            let rows = self.api.pages::<PaymentRow>(path, TROUBLED_MAX).await.unwrap_or_default();
+            let rows = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await.unwrap_or_default();
             for row in rows.iter().filter(|row| is_due(row)) {
                 self.retry(row).await;
             }
@@ -54,10 +54,10 @@ impl FailedCaptures {
         let Some(intent_id) = &row.intent_id else { return };
         let Ok(intent) = self.provider.inspect(intent_id).await else { return };
         let what = match intent.standing {
-            Standing::Held => "retry-capture",
-            Standing::Captured | Standing::Refunded => "captured",
-            Standing::Voided | Standing::Declined => "authorization-cancelled",
-            Standing::Created | Standing::Waits => return,
+            ChargeStatus::Held => "retry-capture",
+            ChargeStatus::Captured | ChargeStatus::Refunded => "captured",
+            ChargeStatus::Voided | ChargeStatus::Declined => "authorization-cancelled",
+            ChargeStatus::Created | ChargeStatus::Waits => return,
         };
         let (payment, order) = (row.id, row.order_id);
         let path = format!("/api/services/payments/{payment}/{what}");

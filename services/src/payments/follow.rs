@@ -16,11 +16,11 @@ use super::saga::Saga;
 pub const DURABLE: &str = "payments";
 
 /// Passes events to the saga.
-pub struct Follow {
+pub struct EventHandler {
     pub saga: Saga,
 }
 
-impl Handler for Follow {
+impl Handler for EventHandler {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
         let event = &received.message.envelope;
         self.saga.hint(PaymentId(event.entity), Revision { lineage: event.lineage, version: event.version });

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use tokio::time::Instant;
 use tracing::{info, warn};
 
-use super::provider::{Intent, PaymentProvider, ProviderError, Refund, Standing};
+use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
 use super::reconcile::ROWS_MAX;
 use crate::client::{RequestError, Signed};
 
@@ -109,7 +109,7 @@ async fn refund(provider: &dyn PaymentProvider, order: OrderId, intent_id: &str)
     match provider.refund(&provider_key(order, "refund", intent_id), intent_id).await {
         Ok(refund @ (Refund::Arrived | Refund::Pending)) => Ok(refund),
         // An operator may have refunded it at the provider.
-        _ if provider.inspect(intent_id).await?.standing == Standing::Refunded => Ok(Refund::Arrived),
+        _ if provider.inspect(intent_id).await?.standing == ChargeStatus::Refunded => Ok(Refund::Arrived),
         failed => failed,
     }
 }

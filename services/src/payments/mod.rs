@@ -32,5 +32,5 @@ mod tokens;
 #[cfg(not(madsim))]
 pub mod webhook;
 
-pub use backoffs::Pauses;
+pub use backoffs::BackoffSettings;
 pub use saga::{PaymentProgress, Saga, Settings};

@@ -121,7 +121,7 @@ impl ProviderRefund {
 
 /// The state of a charge at the provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
+pub enum ChargeStatus {
     /// Announced, not confirmed.
     Created,
     /// The buyer or the issuer has to decide.
@@ -153,7 +153,7 @@ pub struct Intent {
     pub disputed: bool,
     /// The ISO 4217 code, in upper case.
     pub currency: String,
-    pub standing: Standing,
+    pub standing: ChargeStatus,
     pub failure: Option<String>,
     pub action_url: Option<String>,
 }

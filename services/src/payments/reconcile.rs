@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use super::deployment::Deployment;
 use super::lost_charges;
-use super::provider::{Intent, PaymentProvider, ProviderError, Standing};
+use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError};
 use super::refunds::attempts;
 use super::row::{PaymentRow, RefundRow};
 use crate::client::{RequestError, Signed};
@@ -108,7 +108,7 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
     let kept = if deployment.is_stored() { lost_charges::kept(api).await? } else { BTreeSet::new() };
     let names = deployment.payment_keys.into_iter().chain([api.key_id().to_string()]).collect();
     let (mut own, others) = split(names, intents, &after);
-    for intent in own.iter_mut().filter(|intent| intent.disputed && intent.standing == Standing::Captured) {
+    for intent in own.iter_mut().filter(|intent| intent.disputed && intent.standing == ChargeStatus::Captured) {
         // A lost dispute about a part of the price is a refund in the ledger.
         let back = provider.money_back(intent).await?;
         intent.refunded_minor = back.refunded_minor;
@@ -153,7 +153,7 @@ fn compare(
     after: &BTreeMap<PaymentId, PaymentRow>,
 ) -> Report {
     let mut report = Report { payments: after.len(), charges: intents.len(), ..Report::default() };
-    for intent in intents.iter().filter(|intent| intent.standing == Standing::Captured) {
+    for intent in intents.iter().filter(|intent| intent.standing == ChargeStatus::Captured) {
         report.captured += 1;
         let sum = report.captured_minor.entry(intent.currency.clone()).or_default();
         *sum = sum.saturating_add(intent.amount_minor.saturating_sub(intent.refunded_minor));
@@ -203,8 +203,8 @@ async fn paid_twice(provider: &dyn PaymentProvider, row: &PaymentRow) -> Result<
     Ok(row.refunds.iter().filter_map(difference).collect())
 }
 
-fn has_money(standing: Standing) -> bool {
-    matches!(standing, Standing::Held | Standing::Captured)
+fn has_money(standing: ChargeStatus) -> bool {
+    matches!(standing, ChargeStatus::Held | ChargeStatus::Captured)
 }
 
 /// Compares a settled payment with its charge, and returns the differences.
@@ -231,17 +231,17 @@ fn against(row: &PaymentRow, intent_id: &str, intent: Option<&Intent>) -> Vec<Di
         found.push(difference(Kind::CurrencyDiffers, row.currency.clone(), intent.currency.clone()));
     }
     let kind = match (row.status, intent.standing) {
-        (PaymentStatus::Captured, Standing::Captured) if intent.disputed && row.dispute.is_none() => {
+        (PaymentStatus::Captured, ChargeStatus::Captured) if intent.disputed && row.dispute.is_none() => {
             Some(Kind::Disputed)
         }
-        (PaymentStatus::Captured, Standing::Captured) if has_other_refunds => Some(Kind::RefundDiffers),
-        (PaymentStatus::Captured, Standing::Captured) | (PaymentStatus::Refunded, Standing::Refunded) => None,
-        (PaymentStatus::Refunded, _) | (_, Standing::Refunded) => Some(Kind::RefundDiffers),
+        (PaymentStatus::Captured, ChargeStatus::Captured) if has_other_refunds => Some(Kind::RefundDiffers),
+        (PaymentStatus::Captured, ChargeStatus::Captured) | (PaymentStatus::Refunded, ChargeStatus::Refunded) => None,
+        (PaymentStatus::Refunded, _) | (_, ChargeStatus::Refunded) => Some(Kind::RefundDiffers),
         (PaymentStatus::Captured, _) => Some(Kind::NotTaken),
-        (_, Standing::Captured) => Some(Kind::TakenUnrecorded),
+        (_, ChargeStatus::Captured) => Some(Kind::TakenUnrecorded),
         // A capture that failed leaves the money reserved until an operator decides or the reservation runs out.
-        (PaymentStatus::CaptureFailed, Standing::Held) => None,
-        (_, Standing::Held) => Some(Kind::StillHeld),
+        (PaymentStatus::CaptureFailed, ChargeStatus::Held) => None,
+        (_, ChargeStatus::Held) => Some(Kind::StillHeld),
         _ => None,
     };
     let standing = match intent.refunded_minor {
@@ -266,7 +266,7 @@ fn orphan(intent: &Intent, payments: &BTreeMap<PaymentId, PaymentRow>) -> Option
         }
         // Given up before it had a charge, by a ledger that was restored from before that.
         Some(row) if row.intent_id.is_none() && row.next.is_none() => {
-            let taken = intent.standing == Standing::Captured;
+            let taken = intent.standing == ChargeStatus::Captured;
             (if taken { Kind::TakenUnrecorded } else { Kind::StillHeld }, format!("{:?}", row.status))
         }
         Some(_) => return None,
@@ -291,7 +291,7 @@ mod tests {
         }
     }
 
-    fn intent(number: u32, standing: Standing) -> Intent {
+    fn intent(number: u32, standing: ChargeStatus) -> Intent {
         Intent {
             id: format!("pi_{number}"),
             payment: Some(PaymentId(Id::mint(0, 1, number))),
@@ -318,12 +318,12 @@ mod tests {
         use PaymentStatus::*;
         let rows = [row(1, Captured), row(2, Declined), row(3, Voided), row(4, Refunded), row(5, CaptureFailed)];
         let intents = [
-            intent(1, Standing::Captured),
-            intent(2, Standing::Declined),
-            intent(3, Standing::Voided),
-            intent(4, Standing::Refunded),
-            intent(5, Standing::Held),
-            intent(9, Standing::Voided),
+            intent(1, ChargeStatus::Captured),
+            intent(2, ChargeStatus::Declined),
+            intent(3, ChargeStatus::Voided),
+            intent(4, ChargeStatus::Refunded),
+            intent(5, ChargeStatus::Held),
+            intent(9, ChargeStatus::Voided),
         ];
         assert_eq!(found(&rows, &intents), []);
     }
@@ -332,30 +332,33 @@ mod tests {
     fn every_difference_has_its_name() {
         use PaymentStatus::*;
         assert_eq!(found(&[row(1, Captured)], &[]), [Kind::MissingAtProvider]);
-        assert_eq!(found(&[], &[intent(1, Standing::Held)]), [Kind::UnknownToLedger]);
-        assert_eq!(found(&[row(1, Captured)], &[intent(1, Standing::Held)]), [Kind::NotTaken]);
-        assert_eq!(found(&[row(1, Voided)], &[intent(1, Standing::Captured)]), [Kind::TakenUnrecorded]);
-        assert_eq!(found(&[row(1, Declined)], &[intent(1, Standing::Held)]), [Kind::StillHeld]);
-        assert_eq!(found(&[row(1, Captured)], &[intent(1, Standing::Refunded)]), [Kind::RefundDiffers]);
-        let dearer = Intent { amount_minor: 2000, ..intent(1, Standing::Captured) };
+        assert_eq!(found(&[], &[intent(1, ChargeStatus::Held)]), [Kind::UnknownToLedger]);
+        assert_eq!(found(&[row(1, Captured)], &[intent(1, ChargeStatus::Held)]), [Kind::NotTaken]);
+        assert_eq!(found(&[row(1, Voided)], &[intent(1, ChargeStatus::Captured)]), [Kind::TakenUnrecorded]);
+        assert_eq!(found(&[row(1, Declined)], &[intent(1, ChargeStatus::Held)]), [Kind::StillHeld]);
+        assert_eq!(found(&[row(1, Captured)], &[intent(1, ChargeStatus::Refunded)]), [Kind::RefundDiffers]);
+        let dearer = Intent { amount_minor: 2000, ..intent(1, ChargeStatus::Captured) };
         assert_eq!(found(&[row(1, Captured)], &[dearer]), [Kind::AmountDiffers]);
-        let in_part = Intent { refunded_minor: 500, ..intent(1, Standing::Captured) };
+        let in_part = Intent { refunded_minor: 500, ..intent(1, ChargeStatus::Captured) };
         assert_eq!(found(&[row(1, Captured)], std::slice::from_ref(&in_part)), [Kind::RefundDiffers]);
         assert_eq!(found(&[PaymentRow { refunded_minor: 500, ..row(1, Captured) }], &[in_part]), [], "it is recorded");
-        let disputed = Intent { disputed: true, ..intent(1, Standing::Captured) };
+        let disputed = Intent { disputed: true, ..intent(1, ChargeStatus::Captured) };
         assert_eq!(found(&[row(1, Captured)], std::slice::from_ref(&disputed)), [Kind::Disputed]);
         let recorded = PaymentRow { dispute: Some(DisputeStatus::Opened), ..row(1, Captured) };
         assert_eq!(found(&[recorded], &[disputed]), [], "it is recorded");
         let given_up = PaymentRow { intent_id: None, ..row(1, Voided) };
-        assert_eq!(found(std::slice::from_ref(&given_up), &[intent(1, Standing::Captured)]), [Kind::TakenUnrecorded]);
-        assert_eq!(found(&[given_up], &[intent(1, Standing::Held)]), [Kind::StillHeld]);
-        let second = Intent { id: "pi_second".into(), ..intent(1, Standing::Captured) };
-        assert_eq!(found(&[row(1, Captured)], &[intent(1, Standing::Captured), second]), [Kind::SecondCharge]);
+        assert_eq!(
+            found(std::slice::from_ref(&given_up), &[intent(1, ChargeStatus::Captured)]),
+            [Kind::TakenUnrecorded]
+        );
+        assert_eq!(found(&[given_up], &[intent(1, ChargeStatus::Held)]), [Kind::StillHeld]);
+        let second = Intent { id: "pi_second".into(), ..intent(1, ChargeStatus::Captured) };
+        assert_eq!(found(&[row(1, Captured)], &[intent(1, ChargeStatus::Captured), second]), [Kind::SecondCharge]);
     }
 
     #[test]
     fn charges_of_other_ledgers_are_left_out() {
-        let named = |number, name: &str| Intent { ledger: Some(name.into()), ..intent(number, Standing::Captured) };
+        let named = |number, name: &str| Intent { ledger: Some(name.into()), ..intent(number, ChargeStatus::Captured) };
         let rows = BTreeMap::from([(row(1, PaymentStatus::Captured).id, row(1, PaymentStatus::Captured))]);
         let intents = vec![named(1, "earlier"), named(2, "earlier"), named(3, "now"), named(4, "other")];
         let (own, others) = split(BTreeSet::from(["now".into()]), intents, &rows);
@@ -366,7 +369,7 @@ mod tests {
     fn payments_under_way_are_not_compared() {
         let open = PaymentRow { next: Some(PaymentStep::Capture), ..row(1, PaymentStatus::Authorized) };
         let rows = BTreeMap::from([(open.id, open)]);
-        let report = compare(&rows, &[intent(1, Standing::Captured)], &rows);
+        let report = compare(&rows, &[intent(1, ChargeStatus::Captured)], &rows);
         assert_eq!((report.under_way, report.differences.len(), report.captured), (1, 0, 1));
     }
 }

@@ -23,7 +23,7 @@ use tracing::{error, info, warn};
 
 use super::deployment::Deployment;
 use super::lost_charges::{self, provider_key};
-use super::provider::{Intent, PaymentProvider, ProviderError, Refund, Standing};
+use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
 use super::reconcile::{ROWS_MAX, ReconcileError};
 use super::row::{PaymentRow, payments_of};
 use crate::client::{RequestError, Signed};
@@ -102,7 +102,7 @@ impl<'a> Recovery<'a> {
 
     async fn resolve(&self, deployment: &Deployment, intent: Intent) -> Result<Resolution, ReconcileError> {
         let (Some(payment), Some(order)) = (intent.payment, intent.order) else { return Ok(Resolution::NoDifference) };
-        let has_money = matches!(intent.standing, Standing::Waits | Standing::Held | Standing::Captured);
+        let has_money = matches!(intent.standing, ChargeStatus::Waits | ChargeStatus::Held | ChargeStatus::Captured);
         if !has_money || payment.0.lineage() == self.lineage {
             return Ok(Resolution::NoDifference);
         }
@@ -118,7 +118,7 @@ impl<'a> Recovery<'a> {
         if rows.iter().any(awaits_it) && self.attach(payment, &intent).await? {
             return Ok(Resolution::Resolved);
         }
-        if intent.standing != Standing::Captured && self.void(order, &intent).await? {
+        if intent.standing != ChargeStatus::Captured && self.void(order, &intent).await? {
             return Ok(Resolution::Resolved);
         }
         if deployment.is_stored() {
@@ -147,12 +147,14 @@ impl<'a> Recovery<'a> {
             return Ok(true);
         };
         match self.provider.inspect(&intent.id).await?.standing {
-            Standing::Captured => Ok(false),
-            Standing::Held => Err(error),
+            ChargeStatus::Captured => Ok(false),
+            ChargeStatus::Held => Err(error),
             // A charge that the issuer is processing cannot be cancelled. Nobody captures it, so it lapses.
-            Standing::Created | Standing::Waits | Standing::Declined | Standing::Voided | Standing::Refunded => {
-                Ok(true)
-            }
+            ChargeStatus::Created
+            | ChargeStatus::Waits
+            | ChargeStatus::Declined
+            | ChargeStatus::Voided
+            | ChargeStatus::Refunded => Ok(true),
         }
     }
 

@@ -18,7 +18,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::{debug, info, warn};
 
-use super::backoffs::{Backoffs, Cause, Pauses};
+use super::backoffs::{BackoffSettings, Backoffs, Cause};
 use super::deployment::{Clearance, Gate};
 use super::provider::PaymentProvider;
 use super::restores::RestoreWatch;
@@ -37,16 +37,16 @@ const DRAIN_POLL: Duration = Duration::from_millis(10);
 pub struct Settings {
     /// The maximum number of payments in flight at the same time.
     pub in_hand_max: usize,
-    /// Interval between two sweeps of the ledger's open payments. `None`: the saga sweeps only after [`Saga::ring`].
+    /// Interval between two sweeps of the ledger's open payments. `None`: the saga sweeps only after [`Saga::notify`].
     pub sweep_interval: Option<Duration>,
     /// The age from which a sweep takes up a payment, in milliseconds of ledger time. Events lead to the younger ones.
     pub sweep_age_ms: u64,
-    /// The shortest time between two sweeps after [`Saga::ring`].
-    pub look_again: Duration,
+    /// The shortest time between two sweeps after [`Saga::notify`].
+    pub poll_again: Duration,
     /// The interval between two checks for a restore, and for lost charges to refund.
     pub recovery_interval: Duration,
     /// The backoffs between the steps of a payment.
-    pub pauses: Pauses,
+    pub pauses: BackoffSettings,
     /// How long steps in flight may take to finish when the service stops.
     pub drain: Duration,
 }
@@ -57,9 +57,9 @@ impl Default for Settings {
             in_hand_max: 256,
             sweep_interval: Some(Duration::from_secs(1)),
             sweep_age_ms: 0,
-            look_again: Duration::from_millis(5),
+            poll_again: Duration::from_millis(5),
             recovery_interval: Duration::from_secs(2),
-            pauses: Pauses::default(),
+            pauses: BackoffSettings::default(),
             drain: Duration::from_secs(20),
         }
     }
@@ -77,7 +77,7 @@ pub enum PaymentProgress {
     /// No such payment.
     Unknown,
     /// The provider or the cluster did not respond. The step is retried.
-    Away(String),
+    Unavailable(String),
     /// The provider rejects the step until an operator has corrected the cause. The step is repeated.
     Fault(String),
 }
@@ -114,12 +114,12 @@ impl Saga {
     }
 
     /// Wakes the service, which then sweeps all open payments, whatever their age.
-    pub fn ring(&self) {
+    pub fn notify(&self) {
         self.0.slots.sweep_wanted.notify_one();
     }
 
     /// Returns whether the cluster responded to the last request for open payments.
-    pub fn is_answered(&self) -> bool {
+    pub fn is_cluster_reachable(&self) -> bool {
         self.0.is_connected.load(Ordering::Relaxed)
     }
 
@@ -134,7 +134,7 @@ impl Saga {
     }
 
     /// Takes all steps of one payment that are possible now, even during a backoff.
-    pub async fn take_up(&self, payment: PaymentId) -> PaymentProgress {
+    pub async fn drive(&self, payment: PaymentId) -> PaymentProgress {
         match self.0.slots.take(payment) {
             Some(slot) => self.work_on(slot, true).await,
             None => PaymentProgress::Busy,
@@ -155,7 +155,7 @@ impl Saga {
         self.0.backoffs.end(payment);
         if !self.0.slots.request_rerun(payment) {
             let saga = self.clone();
-            tokio::spawn(async move { saga.take_up(payment).await });
+            tokio::spawn(async move { saga.drive(payment).await });
         }
     }
 
@@ -165,7 +165,7 @@ impl Saga {
                 Ok(row) if !is_woken && !self.0.backoffs.is_due(&row) => PaymentProgress::Waits,
                 Ok(row) => self.process(row).await,
                 Err(RequestError::Refused { status: 404, .. }) => PaymentProgress::Unknown,
-                Err(error) => PaymentProgress::Away(error.to_string()),
+                Err(error) => PaymentProgress::Unavailable(error.to_string()),
             };
             is_woken = slot.take_rerun();
             if !is_woken {
@@ -212,7 +212,7 @@ impl Saga {
             };
             min_age_ms = if is_notified || self.0.slots.has_backlog() { 0 } else { settings.sweep_age_ms };
             // A long list is read again after a longer delay, so that the payments themselves have the time.
-            sleep(settings.look_again.max(took)).await;
+            sleep(settings.poll_again.max(took)).await;
         }
     }
 
@@ -305,14 +305,14 @@ impl Saga {
                     debug!(payment = %id, ?step, %code, "the ledger is at another step; the payment is read again");
                     match self.read(id).await {
                         Ok(next) => row = next,
-                        Err(error) => return PaymentProgress::Away(error.to_string()),
+                        Err(error) => return PaymentProgress::Unavailable(error.to_string()),
                     }
                 }
                 error => return self.back_off(&row, step, error).await,
             }
         }
         self.0.backoffs.begin(&row, Cause::Failed);
-        PaymentProgress::Away(format!("still open after {STEPS_MAX} steps"))
+        PaymentProgress::Unavailable(format!("still open after {STEPS_MAX} steps"))
     }
 
     /// Starts the backoff of a payment.
@@ -326,7 +326,7 @@ impl Saga {
             }
             StepError::Unavailable(why) | StepError::Overtaken(why) => {
                 warn!(%payment, ?step, %why, "payment step failed; retrying with backoff");
-                (Cause::Failed, PaymentProgress::Away(why))
+                (Cause::Failed, PaymentProgress::Unavailable(why))
             }
         };
         self.0.backoffs.begin(row, cause);

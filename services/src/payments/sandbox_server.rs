@@ -26,8 +26,8 @@ use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::provider::{
-    Charge, Dispute, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Standing,
-    Submission,
+    Charge, ChargeStatus, Dispute, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund,
+    RefundTag, Submission,
 };
 use super::sandbox::{ChargeLine, Sandbox};
 
@@ -60,8 +60,8 @@ impl From<ChargeLine> for ChargeView {
         ChargeView {
             order: line.order_id(),
             amount_minor: line.amount_minor,
-            captured: line.standing == Standing::Captured,
-            held: line.standing == Standing::Held,
+            captured: line.standing == ChargeStatus::Captured,
+            held: line.standing == ChargeStatus::Held,
             captures: line.captures,
             refunded_minor: line.refunded_minor,
             intent_id: line.intent_id,
@@ -173,17 +173,17 @@ fn key_of(headers: &HeaderMap) -> &str {
 
 fn view(intent: &Intent, headers: &HeaderMap) -> Value {
     let host = headers.get("host").and_then(|host| host.to_str().ok()).unwrap_or("localhost");
-    let action = (intent.standing == Standing::Waits).then(|| {
+    let action = (intent.standing == ChargeStatus::Waits).then(|| {
         let url = format!("http://{host}/sandbox/bank/{}", intent.id);
         json!({ "type": "redirect_to_url", "redirect_to_url": { "url": url } })
     });
     let status = match intent.standing {
-        Standing::Created if intent.payment.is_some() => "requires_confirmation",
-        Standing::Created | Standing::Declined => "requires_payment_method",
-        Standing::Waits => "requires_action",
-        Standing::Held => "requires_capture",
-        Standing::Captured | Standing::Refunded => "succeeded",
-        Standing::Voided => "canceled",
+        ChargeStatus::Created if intent.payment.is_some() => "requires_confirmation",
+        ChargeStatus::Created | ChargeStatus::Declined => "requires_payment_method",
+        ChargeStatus::Waits => "requires_action",
+        ChargeStatus::Held => "requires_capture",
+        ChargeStatus::Captured | ChargeStatus::Refunded => "succeeded",
+        ChargeStatus::Voided => "canceled",
     };
     let error = intent.failure.as_ref().map(|code| json!({ "type": "card_error", "decline_code": code }));
     json!({
@@ -196,7 +196,7 @@ fn view(intent: &Intent, headers: &HeaderMap) -> Value {
         "last_payment_error": error,
         "next_action": action,
         "latest_charge": {
-            "refunded": intent.standing == Standing::Refunded,
+            "refunded": intent.standing == ChargeStatus::Refunded,
             "amount_refunded": units(intent, intent.refunded_minor),
             "disputed": intent.disputed,
         },
@@ -226,7 +226,7 @@ async fn challenge(State(sandbox): State<Arc<Sandbox>>, Path(id): Path<String>) 
         Some(url) => format!("<p>You have answered. <a href=\"{url}\">Back to your order</a></p>"),
         None => "<p>You have answered. Go back to your order.</p>".into(),
     };
-    let rest = if intent.standing == Standing::Waits { asks } else { &answered };
+    let rest = if intent.standing == ChargeStatus::Waits { asks } else { &answered };
     Ok(Html(format!(
         "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content=\"width=device-width\">\
         <meta name=color-scheme content=\"light dark\"><title>Sandbox bank</title>\

@@ -19,7 +19,9 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use tracing::{error, warn};
 
-use super::provider::{Authorization, Charge, Intent, PaymentProvider, ProviderError, Refund, Standing, UNKNOWN_TOKEN};
+use super::provider::{
+    Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN,
+};
 use super::refunds::Refunds;
 use super::row::PaymentRow;
 use crate::client::{RequestError, Signed};
@@ -160,7 +162,7 @@ impl Work<'_> {
     async fn authorize(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         if !self.just_seen || !self.row.is_awaited() {
             let intent = self.inspect(intent_id).await?;
-            if intent.standing != Standing::Created || !self.row.is_awaited() {
+            if intent.standing != ChargeStatus::Created || !self.row.is_awaited() {
                 return self.settle(intent, None).await;
             }
         }
@@ -199,29 +201,29 @@ impl Work<'_> {
     /// confirm.
     async fn settle(&self, intent: Intent, rejection: Option<ProviderError>) -> Result<PaymentRow, StepError> {
         match intent.standing {
-            Standing::Held => self.held(&intent.id).await,
-            Standing::Captured => self.record_authorized().await,
-            Standing::Declined => {
+            ChargeStatus::Held => self.held(&intent.id).await,
+            ChargeStatus::Captured => self.record_authorized().await,
+            ChargeStatus::Declined => {
                 let code = match rejection {
                     Some(ProviderError::Declined(code)) => Some(code),
                     _ => intent.failure,
                 };
                 self.record_failure("declined", code.as_deref().unwrap_or("declined")).await
             }
-            Standing::Voided if !self.row.is_awaited() => self.record_done("voided").await,
-            Standing::Voided => self.record_failure("declined", "canceled").await,
+            ChargeStatus::Voided if !self.row.is_awaited() => self.record_done("voided").await,
+            ChargeStatus::Voided => self.record_failure("declined", "canceled").await,
             // Nothing is left to release. The void finds that out, and ends the payment.
-            Standing::Refunded if !self.row.is_awaited() => self.give_up().await,
-            Standing::Refunded => {
+            ChargeStatus::Refunded if !self.row.is_awaited() => self.give_up().await,
+            ChargeStatus::Refunded => {
                 Err(StepError::Fault("the provider gave the money back before a refund was requested".into()))
             }
-            Standing::Created | Standing::Waits if !self.row.is_awaited() => self.give_up().await,
-            Standing::Created => match rejection {
+            ChargeStatus::Created | ChargeStatus::Waits if !self.row.is_awaited() => self.give_up().await,
+            ChargeStatus::Created => match rejection {
                 Some(ProviderError::Declined(code)) => self.record_failure("declined", &code).await,
                 Some(error) => Err(error.into()),
                 None => Err(StepError::Unavailable("the provider has not begun".into())),
             },
-            Standing::Waits => match (intent.action_url, rejection) {
+            ChargeStatus::Waits => match (intent.action_url, rejection) {
                 (Some(url), _) => self.record_challenge(url).await,
                 // The issuer requires a 3-D Secure challenge, which cannot be shown.
                 (None, Some(ProviderError::Fault(why))) => Err(StepError::Fault(why)),
@@ -248,7 +250,7 @@ impl Work<'_> {
         if !self.just_seen {
             let standing = self.inspect(intent_id).await?.standing;
             // The sandbox of a node that has just become the leader does not remember that it holds the money.
-            if !matches!(standing, Standing::Held | Standing::Created) {
+            if !matches!(standing, ChargeStatus::Held | ChargeStatus::Created) {
                 return self.settle_capture(standing, "canceled".into()).await;
             }
         }
@@ -262,13 +264,13 @@ impl Work<'_> {
     }
 
     /// Decides about a capture by the state of its charge. `code` is the provider's reason if it did not capture.
-    async fn settle_capture(&self, standing: Standing, code: String) -> Result<PaymentRow, StepError> {
+    async fn settle_capture(&self, standing: ChargeStatus, code: String) -> Result<PaymentRow, StepError> {
         match standing {
-            Standing::Captured | Standing::Refunded => self.record_done("captured").await,
-            Standing::Held if !self.row.takes_reports() => {
+            ChargeStatus::Captured | ChargeStatus::Refunded => self.record_done("captured").await,
+            ChargeStatus::Held if !self.row.takes_reports() => {
                 Err(StepError::Fault(format!("a capture is rejected while the money is held: {code}")))
             }
-            Standing::Voided | Standing::Declined if self.row.takes_reports() => {
+            ChargeStatus::Voided | ChargeStatus::Declined if self.row.takes_reports() => {
                 warn!(payment = %self.row.id, order = %self.row.order_id, %code,
                     "the authorisation ended before the capture: the order is cancelled");
                 self.record_done("authorization-cancelled").await
@@ -284,8 +286,8 @@ impl Work<'_> {
             Err(error) => error.to_string(),
         };
         match self.inspect(intent_id).await?.standing {
-            Standing::Voided | Standing::Declined | Standing::Refunded => self.record_done("voided").await,
-            Standing::Captured => self.refund_orphan(intent_id).await,
+            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Refunded => self.record_done("voided").await,
+            ChargeStatus::Captured => self.refund_orphan(intent_id).await,
             standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
         }
     }
@@ -312,7 +314,7 @@ impl Work<'_> {
             Err(rejection) => rejection,
         };
         match (self.inspect(intent_id).await?.standing, rejection) {
-            (Standing::Refunded, _) => self.record_done("refunded").await,
+            (ChargeStatus::Refunded, _) => self.record_done("refunded").await,
             // A disputed charge, for example: the provider will not change its mind.
             (_, ProviderError::Refused(code) | ProviderError::Declined(code)) => self.fail_refund(&code).await,
             (standing, rejection) => {

@@ -9,7 +9,7 @@ use super::evidence::{Evidence, OrderEnd, Subject};
 use super::lineages;
 use crate::clients::history::Call;
 use crate::clients::request::Request;
-use crate::world::bank::{Line, Standing};
+use crate::world::bank::{ChargeStatus, Line};
 
 /// Checks that money was taken once for every complete order, at the locked price, and for nothing else. It was
 /// refunded where an operator requested this. The provider knows each payment once.
@@ -53,25 +53,27 @@ fn is_before_restore(evidence: &Evidence, at_ns: u64) -> bool {
 }
 
 fn charge_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'static str> {
-    let has_money = matches!(line.standing, Standing::Authorized | Standing::Captured);
+    let has_money = matches!(line.standing, ChargeStatus::Authorized | ChargeStatus::Captured);
     if has_money && evidence.is_lost(&line.order) {
         return (!evidence.reported_charges.contains(intent)).then_some("was lost by a restore, and nobody is told");
     }
     match line.standing {
-        Standing::Authorized => Some("was neither captured nor voided"),
-        Standing::Captured if !evidence.orders.contains_key(&line.order) => Some("was charged, and there is no order"),
-        Standing::Captured if line.refunded_minor() > 0 && !may_be_refunded(evidence, &line.order) => {
+        ChargeStatus::Authorized => Some("was neither captured nor voided"),
+        ChargeStatus::Captured if !evidence.orders.contains_key(&line.order) => {
+            Some("was charged, and there is no order")
+        }
+        ChargeStatus::Captured if line.refunded_minor() > 0 && !may_be_refunded(evidence, &line.order) => {
             (!is_before_restore(evidence, line.created_ns)).then_some("was refunded in part without a request")
         }
-        Standing::Captured => {
+        ChargeStatus::Captured => {
             let is_owed = refunds(&evidence.calls, &line.order).any(|status| status == Some(202));
             is_owed.then_some("was to be refunded and was not")
         }
-        Standing::Refunded => {
+        ChargeStatus::Refunded => {
             let has_reason = may_be_refunded(evidence, &line.order) || is_before_restore(evidence, line.created_ns);
             (!has_reason).then_some("was refunded without a request")
         }
-        Standing::Created | Standing::Declined | Standing::Voided => None,
+        ChargeStatus::Created | ChargeStatus::Declined | ChargeStatus::Voided => None,
     }
 }
 
@@ -79,12 +81,12 @@ fn charge_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'st
 fn order_problem(evidence: &Evidence, order: &OrderEnd, lines: &[&Line]) -> Option<String> {
     // Money from before a restore that has been returned is no second charge.
     let is_charged = |line: &&&Line| {
-        line.standing == Standing::Captured
-            || line.standing == Standing::Refunded && !is_before_restore(evidence, line.created_ns)
+        line.standing == ChargeStatus::Captured
+            || line.standing == ChargeStatus::Refunded && !is_before_restore(evidence, line.created_ns)
     };
     // It has paid for the order if an operator or a lost lineage returned it, but not if the reconciliation did.
     let has_paid = |line: &&Line| {
-        line.standing == Standing::Refunded
+        line.standing == ChargeStatus::Refunded
             && (may_be_refunded(evidence, &line.order) || is_before_restore(evidence, line.asked_ns))
     };
     let captures: u32 = lines.iter().filter(is_charged).map(|line| line.captures).sum();

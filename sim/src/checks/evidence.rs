@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::lineages::{self, EndedLineage, lineage_of_event};
 use super::linearizability::Survey;
 use super::room_evidence::RoomEvidence;
-use crate::clients::history::{Answer, Call};
+use crate::clients::history::{Call, CallResult};
 use crate::clients::request::{Place, Request};
 use crate::clients::trade::Code;
 use crate::world::bank::Line;
@@ -91,7 +91,7 @@ pub struct Evidence {
 
 impl Evidence {
     /// Returns the completed calls, with their responses.
-    pub fn answered(&self) -> impl Iterator<Item = (&Call, &Answer)> {
+    pub fn answered(&self) -> impl Iterator<Item = (&Call, &CallResult)> {
         self.calls.iter().filter_map(|call| Some((call, call.answer.as_ref()?)))
     }
 

@@ -134,13 +134,13 @@ pub fn split(calls: Vec<Call>, ended: &[EndedLineage]) -> (Vec<Call>, Vec<Call>)
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::clients::history::Answer;
+    use crate::clients::history::CallResult;
     use crate::clients::tests as example;
 
     const ENDED: EndedLineage = EndedLineage { lineage: 0, index: 0x20, event_seq: 7, until_ns: 1_000 };
 
     fn call(request: Request, returned_ns: u64, index: u64) -> Call {
-        example::call(1, request, (0, returned_ns), Answer { id: None, ..example::answer(201, index, "") })
+        example::call(1, request, (0, returned_ns), CallResult { id: None, ..example::answer(201, index, "") })
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::evidence::Evidence;
 use super::lineages::index_of;
 use super::trading::Model;
-use crate::clients::history::{Answer, Call};
+use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
 use crate::world::clocks::EPOCH_MS;
 
@@ -121,7 +121,7 @@ pub fn leases(evidence: &Evidence) -> Vec<String> {
 
 /// Returns the log index at which the lock of an order began. A repeated response shows a newer state than that, but
 /// the order's id has the index.
-fn began_at(answer: &Answer) -> Option<u64> {
+fn began_at(answer: &CallResult) -> Option<u64> {
     let id = answer.id.as_deref().filter(|_| answer.replayed);
     id.map_or(answer.log_index, index_of)
 }

@@ -7,7 +7,7 @@ use super::lineages;
 use super::trading::Model;
 use crate::clients::history::Call;
 use crate::clients::request::Request;
-use crate::world::bank::Standing;
+use crate::world::bank::ChargeStatus;
 
 /// Checks that every acknowledged purchase exists, at the price that the buyer saw.
 pub fn purchases(evidence: &Evidence) -> Vec<String> {
@@ -25,7 +25,7 @@ pub fn purchases(evidence: &Evidence) -> Vec<String> {
         // rightly cancelled.
         let mut charges = evidence.charges.values().filter(|line| line.order == *order);
         let has_lapsed = charges.any(|line| {
-            line.standing == Standing::Voided && lineages::is_before(&evidence.ended_lineages, line.asked_ns)
+            line.standing == ChargeStatus::Voided && lineages::is_before(&evidence.ended_lineages, line.asked_ns)
         });
         if has_lapsed {
             continue;

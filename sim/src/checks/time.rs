@@ -5,7 +5,7 @@
 
 use super::evidence::Evidence;
 use super::lineages::index_of;
-use crate::clients::history::Answer;
+use crate::clients::history::CallResult;
 use crate::world::clocks::EPOCH_MS;
 
 /// The amount by which ledger time may be ahead of true time, in milliseconds, and the additional rate while clocks
@@ -15,7 +15,7 @@ const AHEAD_PERCENT_MAX: u64 = 25;
 
 /// Checks that a later log entry has no earlier ledger time, in events and in responses.
 pub fn ledger_time(evidence: &Evidence) -> Vec<String> {
-    let answer = |(_, answer): (_, &Answer)| Some((index_of(answer.id.as_deref()?)?, answer.created_ms?));
+    let answer = |(_, answer): (_, &CallResult)| Some((index_of(answer.id.as_deref()?)?, answer.created_ms?));
     let mut moments: Vec<(u64, u64)> = evidence.answered().filter_map(answer).collect();
     moments.extend(evidence.events.rows.iter().map(|row| (row.index, row.time_ms)));
     moments.sort_unstable();
@@ -64,7 +64,7 @@ mod tests {
     fn made(index: u64, created_ms: u64) -> Call {
         let request = Request::PlaceOrder { ticket: "t1".into(), price_minor: 500 };
         let id = format!("0000{index:012x}00000000");
-        let answer = Answer { created_ms: Some(created_ms), ..answer(201, index, &id) };
+        let answer = CallResult { created_ms: Some(created_ms), ..answer(201, index, &id) };
         call(1, request, (0, AT_MS * 1_000_000), answer)
     }
 

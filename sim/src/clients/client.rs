@@ -11,7 +11,7 @@ use rand::rngs::SmallRng;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use super::history::{Answer, History};
+use super::history::{CallResult, History};
 use super::market::Market;
 use super::request::Request;
 use super::trade::Trade;
@@ -151,21 +151,21 @@ impl Client {
     }
 
     /// Retries until there is a response, and returns it with its body; `None` if the client gives up.
-    pub async fn call(&mut self, request: Request) -> Option<(Answer, Value)> {
+    pub async fn call(&mut self, request: Request) -> Option<(CallResult, Value)> {
         self.send(request, KEYLESS_PERCENT).await
     }
 
     /// The same, for a request about sold tickets.
-    pub async fn trade(&mut self, trade: Trade) -> Option<(Answer, Value)> {
+    pub async fn trade(&mut self, trade: Trade) -> Option<(CallResult, Value)> {
         self.call(Request::Trade(trade)).await
     }
 
     /// The same, but never without an idempotency key.
-    pub async fn call_with_key(&mut self, request: Request) -> Option<(Answer, Value)> {
+    pub async fn call_with_key(&mut self, request: Request) -> Option<(CallResult, Value)> {
         self.send(request, 0).await
     }
 
-    async fn send(&mut self, request: Request, keyless_percent: u32) -> Option<(Answer, Value)> {
+    async fn send(&mut self, request: Request, keyless_percent: u32) -> Option<(CallResult, Value)> {
         let mut wire = request.wire();
         let is_payment = matches!(request, Request::Pay { .. });
         if let Some(email) = self.guest_email.as_deref().filter(|_| is_payment) {
@@ -216,7 +216,7 @@ impl Client {
     }
 
     /// Asks one node, once, without retries.
-    pub async fn look(&mut self, request: Request, node: u32) -> Option<Answer> {
+    pub async fn look(&mut self, request: Request, node: u32) -> Option<CallResult> {
         let wire = request.wire();
         let call = HttpCall { method: wire.method.into(), path: wire.path, ..HttpCall::default() };
         self.node = node;

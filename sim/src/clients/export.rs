@@ -10,7 +10,7 @@ use std::fmt::Write as _;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::history::{Answer, Call};
+use super::history::{Call, CallResult};
 use super::request::Request;
 
 /// Distance between successive process numbers of one client.
@@ -153,7 +153,7 @@ fn name(request: &Request) -> (&'static str, Value) {
 }
 
 /// Returns the value of a call with its response.
-fn completed(mut request: Value, answer: &Answer) -> Value {
+fn completed(mut request: Value, answer: &CallResult) -> Value {
     request["told"] = serde_json::to_value(answer).expect("an answer has a JSON form");
     request
 }

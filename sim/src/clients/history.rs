@@ -12,7 +12,7 @@ use super::trade::Code;
 
 /// The final response to a call.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Answer {
+pub struct CallResult {
     pub status: u16,
     /// The log index that the response reflects.
     pub log_index: Option<u64>,
@@ -64,7 +64,7 @@ pub struct Call {
     /// `None` if the call got no response.
     pub returned_ns: Option<u64>,
     #[serde(rename = "told")]
-    pub answer: Option<Answer>,
+    pub answer: Option<CallResult>,
 }
 
 impl Call {
@@ -72,7 +72,7 @@ impl Call {
     /// response describes only the last attempt. Then the client was banned meanwhile, or an earlier attempt may arrive
     /// after a rejection that is not kept under the key.
     pub fn may_have_happened(&self) -> bool {
-        let of_last = |answer: &Answer| {
+        let of_last = |answer: &CallResult| {
             answer.status == UNAUTHORIZED || answer.code.as_deref().is_some_and(|code| NOT_KEPT.contains(&code))
         };
         match &self.answer {
@@ -135,7 +135,7 @@ impl History {
     }
 
     /// Records whether a 503 promises that its attempt did nothing, or that it was carried out.
-    pub fn undecided(&self, number: usize, answer: &Answer) {
+    pub fn undecided(&self, number: usize, answer: &CallResult) {
         let Some(code) = answer.code.as_deref().filter(|_| answer.status == UNAVAILABLE) else { return };
         let (is_behind, is_done) = (code == BEHIND, answer.log_index.is_some());
         let call = &mut self.calls()[number];
@@ -143,7 +143,7 @@ impl History {
         call.done |= is_behind && is_done;
     }
 
-    pub fn end(&self, number: usize, answer: Answer, returned_ns: u64) {
+    pub fn end(&self, number: usize, answer: CallResult, returned_ns: u64) {
         let call = &mut self.calls()[number];
         call.answer = Some(answer);
         call.returned_ns = Some(returned_ns);
@@ -159,8 +159,8 @@ mod tests {
     use super::*;
     use crate::clients::tests::answer;
 
-    fn unavailable(code: &str, log_index: Option<u64>) -> Answer {
-        Answer { log_index, code: Some(code.into()), id: None, ..answer(UNAVAILABLE, 0, "") }
+    fn unavailable(code: &str, log_index: Option<u64>) -> CallResult {
+        CallResult { log_index, code: Some(code.into()), id: None, ..answer(UNAVAILABLE, 0, "") }
     }
 
     #[test]

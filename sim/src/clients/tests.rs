@@ -1,10 +1,10 @@
 //! Responses and calls, for the tests of everything that reads a history.
 
-use super::history::{Answer, Call};
+use super::history::{Call, CallResult};
 use super::request::Request;
 
-pub fn answer(status: u16, log_index: u64, id: &str) -> Answer {
-    Answer {
+pub fn answer(status: u16, log_index: u64, id: &str) -> CallResult {
+    CallResult {
         status,
         log_index: Some(log_index),
         replayed: false,
@@ -20,7 +20,7 @@ pub fn answer(status: u16, log_index: u64, id: &str) -> Answer {
     }
 }
 
-pub fn call(client: u32, request: Request, span_ns: (u64, u64), answer: Answer) -> Call {
+pub fn call(client: u32, request: Request, span_ns: (u64, u64), answer: CallResult) -> Call {
     Call {
         client,
         request,

@@ -3,7 +3,7 @@
 use holdfast_events::wire::time::parse_rfc3339;
 use serde_json::{Value, json};
 
-use super::history::{Answer, Stock};
+use super::history::{CallResult, Stock};
 use super::request::{Listing, Request, RoomRequest, Segment};
 use super::trade::Code;
 use crate::world::bank::{BAD_TOKEN, GOOD_TOKEN};
@@ -187,9 +187,9 @@ pub fn minor(value: &Value) -> Option<u64> {
 }
 
 /// Reads the parts of a response that the checks need.
-pub(super) fn read(http: &HttpResponse, body: &Value) -> Answer {
+pub(super) fn read(http: &HttpResponse, body: &Value) -> CallResult {
     let text = |value: &Value| value.as_str().map(str::to_string);
-    Answer {
+    CallResult {
         status: http.status,
         log_index: http.log_index,
         replayed: http.replayed,

@@ -10,7 +10,7 @@ use serde_json::Value;
 use tokio::time::sleep;
 
 use super::client::Client;
-use super::history::Answer;
+use super::history::CallResult;
 use super::holders;
 use super::request::Request;
 use super::wire::minor;
@@ -267,7 +267,7 @@ pub(super) async fn settle(buyer: &mut Client, work: &Workload, order: String) {
 }
 
 /// Pays for an order. A buyer who is shown that a seat has changed accepts that once.
-async fn pay(buyer: &mut Client, order: &str, declined: bool) -> Option<Answer> {
+async fn pay(buyer: &mut Client, order: &str, declined: bool) -> Option<CallResult> {
     let request = Request::Pay { order: order.into(), declined };
     let (answer, _) = buyer.call(request.clone()).await?;
     if answer.code.as_deref() != Some("ticket_changed") {

@@ -4,7 +4,7 @@ use holdfast_raft::failpoint::Point;
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
-use super::{COPIES, FaultKind, Harm, Part, Program, Target};
+use super::{COPIES, Corruption, FaultKind, Part, Program, Target};
 
 /// The times of a family, in milliseconds: the pause between two of its faults, and the duration of each.
 pub struct Family {
@@ -356,7 +356,7 @@ fn losses(rng: &mut SmallRng, nodes: u32) -> FaultKind {
         1 => FaultKind::BadBlock { node },
         _ => {
             let part = Part::ALL[rng.random_range(0..Part::ALL.len())];
-            FaultKind::Damage { node, part, harm: Harm::ALL[rng.random_range(0..Harm::ALL.len())] }
+            FaultKind::Damage { node, part, harm: Corruption::ALL[rng.random_range(0..Corruption::ALL.len())] }
         }
     }
 }

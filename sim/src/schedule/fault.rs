@@ -73,7 +73,7 @@ pub enum FaultKind {
     WrongPeer { at: u32, reaches: u32 },
     /// While the node is down, a part of its data directory is corrupted. It need not recover, but it must notice the
     /// corruption, and an operator replaces it.
-    Damage { node: Target, part: Part, harm: Harm },
+    Damage { node: Target, part: Part, harm: Corruption },
     /// While the node is down, a block that its state and its snapshot share is corrupted. The node must recover by
     /// itself if its log is complete.
     BadBlock { node: Target },
@@ -349,7 +349,7 @@ impl Part {
 /// The kinds of corruption.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Harm {
+pub enum Corruption {
     /// One bit is flipped.
     Flip,
     /// The end is cut off.
@@ -358,6 +358,6 @@ pub enum Harm {
     Lose,
 }
 
-impl Harm {
-    pub const ALL: [Harm; 3] = [Harm::Flip, Harm::Truncate, Harm::Lose];
+impl Corruption {
+    pub const ALL: [Corruption; 3] = [Corruption::Flip, Corruption::Truncate, Corruption::Lose];
 }

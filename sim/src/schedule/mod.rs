@@ -22,7 +22,7 @@ use holdfast_ledger::version::{Feature, Version, Versions};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
-pub use fault::{COPIES, FaultKind, Harm, Part, Program, ScheduledFault, Scope, Target};
+pub use fault::{COPIES, Corruption, FaultKind, Part, Program, ScheduledFault, Scope, Target};
 pub use shows::{Room, Shows};
 pub use trading::Trading;
 

@@ -14,7 +14,7 @@ use holdfast_raft::disk::{Disk, SimDisk};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
-use crate::schedule::{Harm, Part};
+use crate::schedule::{Corruption, Part};
 
 /// The log's journal, as the simulated engine keeps it.
 const JOURNAL: &str = "log/journal";
@@ -63,8 +63,8 @@ impl Covered {
 }
 
 /// Corrupts a part, and returns a description. `None` if the part has nothing to corrupt.
-pub fn inflict(disk: &SimDisk, part: Part, harm: Harm, covered: &Covered, rng: &mut SmallRng) -> Option<String> {
-    if harm == Harm::Lose && matches!(part, Part::Log | Part::Vote) {
+pub fn inflict(disk: &SimDisk, part: Part, harm: Corruption, covered: &Covered, rng: &mut SmallRng) -> Option<String> {
+    if harm == Corruption::Lose && matches!(part, Part::Log | Part::Vote) {
         disk.lose("log");
         return Some("the log is lost".into());
     }
@@ -73,17 +73,17 @@ pub fn inflict(disk: &SimDisk, part: Part, harm: Harm, covered: &Covered, rng: &
         disk.lose(WATERMARK_COPY);
     }
     match harm {
-        Harm::Flip => {
+        Corruption::Flip => {
             let (byte, bit) = (rng.random_range(range), rng.random_range(0..8));
             disk.flip_bit(&path, byte, bit).ok()?;
             Some(format!("bit {bit} of byte {byte} of {path} is flipped"))
         }
-        Harm::Truncate => {
+        Corruption::Truncate => {
             let bytes = rng.random_range(range);
             disk.shorten(&path, bytes).ok()?;
             Some(format!("{path} is cut to {bytes} bytes"))
         }
-        Harm::Lose => {
+        Corruption::Lose => {
             disk.lose(&path);
             Some(format!("{path} is lost"))
         }
@@ -134,7 +134,7 @@ mod tests {
         let disk = SimDisk::new(1);
         let mut covered = Covered::default();
         let mut rng = stream(1, "test");
-        let mut strike = |covered: &Covered| inflict(&disk, Part::Log, Harm::Flip, covered, &mut rng);
+        let mut strike = |covered: &Covered| inflict(&disk, Part::Log, Corruption::Flip, covered, &mut rng);
         disk.append(JOURNAL, &[0; 10]).expect("written");
         covered.look(&disk);
         assert_eq!(strike(&covered), None, "no watermark has been written since");
@@ -159,7 +159,7 @@ mod tests {
         covered.look(&disk);
         disk.replace(WATERMARK, b"1").expect("written");
         covered.look(&disk);
-        inflict(&disk, Part::Vote, Harm::Flip, &covered, &mut stream(1, "test")).expect("it is there");
+        inflict(&disk, Part::Vote, Corruption::Flip, &covered, &mut stream(1, "test")).expect("it is there");
         let journal = disk.read(JOURNAL).expect("reads").expect("is there");
         assert_eq!(&journal[..7], b"before ");
         assert_eq!(&journal[40..], &b"before vote the vote's bytes, and much that comes after it"[40..]);

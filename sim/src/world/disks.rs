@@ -10,7 +10,7 @@ use super::clocks::elapsed;
 use super::environment::STALL_MS;
 use super::{POLL_INTERVAL, World, damage, latency, release};
 use crate::random::stream;
-use crate::schedule::{Harm, Part};
+use crate::schedule::{Corruption, Part};
 
 /// The time for which a write may hang before its node must have reported that, and must have given up leadership.
 const HUNG_UNNOTICED_MAX: Duration = Duration::from_millis(STALL_MS + 3_000);
@@ -55,7 +55,7 @@ impl World {
     }
 
     /// Corrupts parts of a machine's data directory while it is down.
-    pub(super) fn damage(&self, number: u32, fault: u32, parts: &[Part], harm: Harm) {
+    pub(super) fn damage(&self, number: u32, fault: u32, parts: &[Part], harm: Corruption) {
         let mut harmed = self.records().harmed.get(&number).cloned().unwrap_or_default();
         harmed.extend(parts);
         if damage::is_loss(&harmed) && !self.is_safe_to_lose() {

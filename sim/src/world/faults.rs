@@ -19,7 +19,7 @@ use super::points::{Armed, Reached};
 use super::rpc::Propose;
 use super::{CLIENTS_FROM, POLL_INTERVAL, World, latency, service_number, take};
 use crate::random::stream;
-use crate::schedule::{FaultKind, Harm, Part, ScheduledFault, Scope};
+use crate::schedule::{Corruption, FaultKind, Part, ScheduledFault, Scope};
 
 /// How long a caller of an overload waits for a response.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -169,7 +169,7 @@ impl World {
             }
             FaultKind::LyingDisk { .. } => machine().disk().ignore_syncs(true),
             FaultKind::Damage { part, harm, .. } => self.damage(node(), id, &[part], harm),
-            FaultKind::BadBlock { .. } => self.damage(node(), id, &[Part::State, Part::Snapshot], Harm::Flip),
+            FaultKind::BadBlock { .. } => self.damage(node(), id, &[Part::State, Part::Snapshot], Corruption::Flip),
             FaultKind::Wipe { keeps_identity, .. } => self.lose_disk(node(), id, keeps_identity),
             FaultKind::Stale { .. } => _ = self.records().copies.insert(id, machine().disk().copy()),
             FaultKind::StartTwice { .. } => self.operate(self.clone().start_twice(node(), id, ends)),

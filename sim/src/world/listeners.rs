@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_services::notifications::Mail;
-use holdfast_services::notifications::transport::{DeliveryError, Post};
+use holdfast_services::notifications::transport::{DeliveryError, EmailTransport};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
@@ -90,7 +90,7 @@ fn without_guest_link(text: &str) -> String {
     text.split_inclusive(char::is_whitespace).filter(|word| !word.contains("/auth/guest?token=")).collect()
 }
 
-impl Post for SentMail {
+impl EmailTransport for SentMail {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let (delay_ms, draw) = {

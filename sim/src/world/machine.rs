@@ -123,7 +123,7 @@ async fn relay(env: Arc<Environment>, number: u32, node: Node) {
         mirror_events: 128,
         mirror_interval: Duration::from_secs(1),
         backoff_max: Duration::from_secs(1),
-        stopped_pause: Duration::from_secs(2),
+        stopped_backoff: Duration::from_secs(2),
         ..relay::Settings::default()
     };
     let relay = Relay::new(NodeOutbox::new(node), env.broker.broker(), settings);

@@ -16,9 +16,9 @@ use holdfast_events::wire::{self, Body};
 use holdfast_ledger::command::{Command, Service as LedgerService};
 use holdfast_services::client::Signed;
 use holdfast_services::key::ServiceKey;
-use holdfast_services::notifications::{Notifications, Patience, SentLog, Settings};
+use holdfast_services::notifications::{Notifications, RetrySettings, SentLog, Settings};
 use holdfast_services::payments::account::AccountWatch;
-use holdfast_services::payments::follow::{DURABLE as PAYMENTS, Follow};
+use holdfast_services::payments::follow::{DURABLE as PAYMENTS, EventHandler};
 use holdfast_services::payments::{self, Saga};
 use rand::RngExt;
 use rand::rngs::SmallRng;
@@ -103,13 +103,13 @@ fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
 
 async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let api = signed(&env, payments_key(&env), copy).await;
-    let pauses = payments::Pauses { longest: RETRY_MAX, ..payments::Pauses::default() };
+    let pauses = payments::BackoffSettings { longest: RETRY_MAX, ..payments::BackoffSettings::default() };
     let saga_settings = payments::Settings { sweep_age_ms: SWEEP_AGE_MS, pauses, ..payments::Settings::default() };
     let saga = Saga::new(api.clone(), env.bank.clone(), saga_settings);
     let account = AccountWatch { api, provider: env.bank.clone(), saga: saga.clone(), has_webhooks: false };
     let (_webhooks, watching) = account.start();
     let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
-    let follow = Follow { saga: saga.clone() };
+    let follow = EventHandler { saga: saga.clone() };
     let settings = settings(PAYMENTS, Some(wire::filter("payment")));
     let consumer = Consumer::new(env.broker.broker(), settings, inbox, follow);
     let (_never, stop) = watch::channel(false);
@@ -123,12 +123,12 @@ async fn notify(env: Arc<Environment>, copy: u32) {
         sender: "tickets@example.org".parse().expect("an address"),
         allow_private: false,
     };
-    let patience = Patience { ack_wait: ACK_WAIT, retry_min: RETRY_MIN, retry_max: RETRY_MAX };
+    let retry_settings = RetrySettings { ack_wait: ACK_WAIT, retry_min: RETRY_MIN, retry_max: RETRY_MAX };
     let post = env.sent_mail.clone();
     let service = Notifications::new(api, env.broker.broker(), post, SentLog::memory(NAMES_MAX), settings);
     let (_never, stop) = watch::channel(false);
     // The check of emails expects every one, whatever the limit for unconfirmed addresses.
-    service.unconfirmed_per_day(0).patience(patience).run(stop).await;
+    service.unconfirmed_per_day(0).retry_settings(retry_settings).run(stop).await;
 }
 
 async fn mirror(env: Arc<Environment>, copy: u32) {
@@ -170,7 +170,7 @@ impl Handler for Mirroring {
             let trace = &self.env.trace;
             if draw < FAILED_WRITES_PERCENT {
                 trace.note(format_args!("mirror cannot take {} {} {}", ticket.id, ticket.version, copied.status));
-                return Err(HandlerError::Away("the disk is busy".into()));
+                return Err(HandlerError::Unavailable("the disk is busy".into()));
             }
             trace.note(format_args!("mirror has {} {} {}", ticket.id, ticket.version, copied.status));
             self.env.ticket_copy.take_in(received.message.envelope.lineage, ticket.id.to_string(), copied);

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Output;
 use std::time::Duration;
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 
 use crate::backups::{said, sell, str_of, until};
@@ -55,7 +55,7 @@ async fn assert_restarts_with(cluster: &mut Cluster, ticket: &str) {
     cluster.restart(0).expect("starts again");
     cluster.wait_for_leader().await.expect("leads again");
     let client = Client::new(&cluster.urls(), WAIT).expect("a client");
-    let read = client.send(Ask::get(format!("/api/tickets/{ticket}?consistency=linearizable"))).await;
+    let read = client.send(ApiRequest::get(format!("/api/tickets/{ticket}?consistency=linearizable"))).await;
     assert_eq!(read.expect("a response").status, 200);
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
     assert_verified(&cluster.members[0].data);

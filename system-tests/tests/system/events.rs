@@ -4,7 +4,7 @@ use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
 use std::time::Instant;
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::nats_server::NatsServer;
 use holdfast_cli::testbed::tools;
 use holdfast_events::broker::{Broker, Message, StreamSettings};
@@ -70,7 +70,7 @@ async fn an_operator_compares_the_stream_with_the_ledger() {
     let client = Client::new(std::slice::from_ref(&node.url), WAIT).expect("a URL");
     let seller = client.account("seller@test.com", "passw0rd", 0).await.expect("signed up");
     let ticket = json!({ "title": "Row A, seat 1", "price": "20.00" });
-    let ticket = client.send(Ask::post("/api/tickets", ticket).by(&seller)).await.expect("an answer");
+    let ticket = client.send(ApiRequest::post("/api/tickets", ticket).by(&seller)).await.expect("an answer");
     let ticket = ticket.expect(201, "a ticket").expect("made")["id"].as_str().expect("an id").to_string();
 
     let started = Instant::now();

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use serde_json::json;
 
 use crate::support::small_disk::SmallDisk;
@@ -30,7 +30,7 @@ async fn a_full_disk_stops_the_node_and_loses_nothing() {
     cluster.restart(0).expect("starts again");
     cluster.wait_for_leader().await.expect("leads again");
     for ticket in &acknowledged {
-        let read = client.send(Ask::get(format!("/api/tickets/{ticket}"))).await.expect("an answer");
+        let read = client.send(ApiRequest::get(format!("/api/tickets/{ticket}"))).await.expect("an answer");
         assert_eq!(read.status, 200, "ticket {ticket} was acknowledged");
     }
     cluster.stop_all();
@@ -45,7 +45,7 @@ async fn fill(client: &Client, seller: &holdfast_cli::client::Account) -> Vec<St
         assert!(started.elapsed() < Duration::from_secs(180), "the disk becomes full");
         let ticket = json!({ "title": "x".repeat(250), "price": 1, "venue": "y".repeat(200) });
         let body = serde_json::Value::Array(vec![ticket; 100]);
-        match client.send(Ask::post("/api/tickets/bulk", body).by(seller)).await {
+        match client.send(ApiRequest::post("/api/tickets/bulk", body).by(seller)).await {
             Ok(reply) if reply.status == 200 => {
                 let ids = reply.body.as_array().into_iter().flatten().filter_map(|line| line["id"].as_str());
                 acknowledged.extend(ids.map(str::to_string));

@@ -2,7 +2,7 @@
 
 use std::process::{Command, Output, Stdio};
 
-use holdfast_cli::client::{Account, Ask, Client};
+use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -30,7 +30,7 @@ impl Seller {
         Seller { cluster, client, account, dir }
     }
 
-    async fn send(&self, request: Ask<'_>, status: u16) -> Value {
+    async fn send(&self, request: ApiRequest<'_>, status: u16) -> Value {
         self.client
             .send(request.by(&self.account))
             .await
@@ -41,11 +41,11 @@ impl Seller {
 
     async fn draft(&self) -> String {
         let body = json!({"name": "Final", "venue": "Arena", "timeZone": "America/Chicago", "startsAt": "2031-09-27T23:05:00Z", "currency": "USD"});
-        self.send(Ask::post("/api/shows", body), 201).await["id"].as_str().expect("an id").to_string()
+        self.send(ApiRequest::post("/api/shows", body), 201).await["id"].as_str().expect("an id").to_string()
     }
 
     async fn free(&self, show: &str) -> u64 {
-        self.send(Ask::get(format!("/api/shows/{show}")), 200).await["free"].as_u64().expect("a count")
+        self.send(ApiRequest::get(format!("/api/shows/{show}")), 200).await["free"].as_u64().expect("a count")
     }
 
     fn command(&self, lines: &str, flags: &[&str]) -> Command {

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::json;
 
@@ -84,7 +84,8 @@ async fn a_node_with_few_files_accepts_writes_despite_idle_connections() {
     let seller = client.account("seller@test.example", "password", 0).await.expect("an account");
     // The log's watermark is written once a second.
     for number in 0..4 {
-        let ticket = Ask::post("/api/tickets", json!({ "title": format!("Seat {number}"), "price": 5 })).by(&seller);
+        let ticket =
+            ApiRequest::post("/api/tickets", json!({ "title": format!("Seat {number}"), "price": 5 })).by(&seller);
         client.send(ticket).await.expect("an answer").expect(201, "a ticket").expect("a ticket");
         tokio::time::sleep(Duration::from_secs(1)).await;
     }

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Output;
 use std::time::Instant;
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::{Cluster, Plan};
 use holdfast_cli::testbed::nats_server::NatsServer;
 use holdfast_cli::testbed::tools;
@@ -99,7 +99,7 @@ async fn differences(client: &Client, copy: &[Value]) -> Vec<(Value, Value)> {
     }
     for ticket in copy {
         let path = format!("/api/tickets/{}", ticket["id"].as_str().unwrap_or_default());
-        let truth = client.send(Ask::get(path)).await.expect("an answer").body;
+        let truth = client.send(ApiRequest::get(path)).await.expect("an answer").body;
         if FIELDS.iter().any(|field| ticket[field] != truth[field]) {
             differ.push((ticket.clone(), truth));
         }

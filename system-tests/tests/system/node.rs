@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::support::{Load, PATIENCE, assert_verified, cluster, holdfast, program, text};
@@ -39,17 +39,17 @@ async fn dev_keeps_its_data() {
     let client = Client::new(&[url], PATIENCE).expect("a client");
     let seller = client.account("a@b.example", "password", 0).await.expect("an account");
     let body = serde_json::json!({ "title": "Kept", "price": "20.00" });
-    let created = client.send(Ask::post("/api/tickets", body).by(&seller)).await.expect("an answer");
+    let created = client.send(ApiRequest::post("/api/tickets", body).by(&seller)).await.expect("an answer");
     assert_eq!(created.status, 201, "{}", created.body);
     assert_eq!(stop(child, Signal::TERM), Some(0));
 
     let (child, url) = dev(&data);
     let client = Client::new(&[url], PATIENCE).expect("a client");
     let id = created.body["id"].as_str().expect("an id");
-    let read = client.send(Ask::get(format!("/api/tickets/{id}"))).await.expect("an answer");
+    let read = client.send(ApiRequest::get(format!("/api/tickets/{id}"))).await.expect("an answer");
     assert_eq!((read.status, &read.body["title"]), (200, &created.body["title"]));
     // The session outlives the process, because the key does.
-    let me = client.send(Ask::get("/api/users/currentuser").by(&seller)).await.expect("an answer");
+    let me = client.send(ApiRequest::get("/api/users/currentuser").by(&seller)).await.expect("an answer");
     assert_eq!(me.body["currentUser"]["id"].as_str(), Some(seller.id.as_str()));
     assert_eq!(stop(child, Signal::INT), Some(0));
     assert_verified(&data);

@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
@@ -73,12 +73,13 @@ async fn buy_a_ticket(root: &Path) {
     let seller = client.account("ann@example.com", "password", 0).await.expect("an account");
     let buyer = client.account("bob@example.com", "password", 1).await.expect("an account");
     let ticket =
-        client.send(Ask::post("/api/tickets", json!({ "title": "Row 4", "price": "46.19" })).by(&seller)).await;
+        client.send(ApiRequest::post("/api/tickets", json!({ "title": "Row 4", "price": "46.19" })).by(&seller)).await;
     let ticket = ticket.expect("an answer").body["id"].clone();
-    let order = client.send(Ask::post("/api/orders", json!({ "ticketId": ticket, "price": "46.19" })).by(&buyer)).await;
+    let order =
+        client.send(ApiRequest::post("/api/orders", json!({ "ticketId": ticket, "price": "46.19" })).by(&buyer)).await;
     let order = order.expect("an answer").body["id"].clone();
     let body = json!({ "token": "tok_visa", "orderId": order });
-    let paid = client.send(Ask::post("/api/payments", body).by(&buyer)).await.expect("an answer");
+    let paid = client.send(ApiRequest::post("/api/payments", body).by(&buyer)).await.expect("an answer");
     assert_eq!(paid.status, 201, "{}", paid.body);
     kill_process(Pid::from_raw(node.id() as i32).expect("a process id"), Signal::TERM).expect("it runs");
     assert_eq!(node.wait().expect("it ends").code(), Some(0));

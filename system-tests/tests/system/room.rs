@@ -7,7 +7,7 @@ use axum::extract::Path;
 use axum::routing::get;
 use axum::{Json, Router};
 use futures_util::future::join_all;
-use holdfast_cli::client::{Account, Ask, Client};
+use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::shows::{STANDING, post};
 use holdfast_events::wire::time::rfc3339;
 use reqwest::Method;
@@ -45,13 +45,13 @@ pub async fn set_sale_start(url: &str, organiser: &Account, show: &str, days: i6
 
 /// Gets a token from one node. The client sends no session, so its cookie does not matter.
 async fn join(client: &Client, show: &str, node: usize) -> Value {
-    let request = Ask::new(Method::POST, format!("{show}/room/tokens")).at(node);
+    let request = ApiRequest::new(Method::POST, format!("{show}/room/tokens")).at(node);
     client.send(request).await.expect("a response").expect(201, "a token").expect("a token")["token"].clone()
 }
 
 async fn enter_and_order(client: &Client, show: &str, buyer: &Account, token: &Value) {
     let request_pass = async || {
-        let request = Ask::post(format!("{show}/room/passes"), json!({ "token": token })).by(buyer);
+        let request = ApiRequest::post(format!("{show}/room/passes"), json!({ "token": token })).by(buyer);
         let reply = client.send(request).await.expect("a response");
         assert!(reply.status == 201 || ["not_your_turn", "room_full"].contains(&reply.code()), "{}", reply.body);
         (reply.status == 201).then_some(())
@@ -70,7 +70,7 @@ async fn verify(page: &str, flags: &[&str]) -> (Option<i32>, String) {
 async fn assert_tampering_is_found(client: &Client, show: &str) {
     let path = format!("{show}/room/record");
     let list = async |name: &str| client.list(&format!("{path}/{name}"), None, usize::MAX).await.expect("a list");
-    let head = client.send(Ask::get(path.as_str())).await.expect("a response").body;
+    let head = client.send(ApiRequest::get(path.as_str())).await.expect("a response").body;
     let genuine = json!({ "record": head, "passes": list("passes").await, "advances": list("advances").await });
     let served = Arc::new(Mutex::new(Value::Null));
     let shared = served.clone();
@@ -107,7 +107,7 @@ async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
     let id = STANDING.publish(&client, &organiser).await.expect("a show");
     let show = format!("/api/shows/{id}");
     set_sale_start(&urls[0], &organiser, &show, 1).await;
-    let put = Ask::put(format!("{show}/room"), json!({ "mode": "anonymous" })).by(&organiser);
+    let put = ApiRequest::put(format!("{show}/room"), json!({ "mode": "anonymous" })).by(&organiser);
     let room = client.send(put).await.expect("a response").expect(200, "a room").expect("a room");
     let commitment = room["commitment"].as_str().expect("a commitment");
     let (code, said) = verify(&format!("{}/shows/{id}", urls[0]), &[]).await;
@@ -124,7 +124,7 @@ async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
     cluster.kill(leader);
     let (second, third) = ((leader + 1) % 3, (leader + 2) % 3);
     buyers.push((client.guest("", second).await.expect("a guest"), join(&client, &show, second).await));
-    let jump = Ask::post(format!("{show}/orders"), json!({ "quantity": 1 })).by(&buyers[1].0);
+    let jump = ApiRequest::post(format!("{show}/orders"), json!({ "quantity": 1 })).by(&buyers[1].0);
     assert_eq!(client.send(jump).await.expect("a response").code(), "pass_required");
     join_all(buyers[1..].iter().map(|(buyer, token)| enter_and_order(&client, &show, buyer, token))).await;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use holdfast_cli::client::{Account, Ask, Client};
+use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::sale::Seller;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use serde_json::json;
@@ -49,7 +49,7 @@ async fn rush(client: &Client, users: &[Arc<Account>], ticket: &str, round: usiz
         let body = json!({ "ticketId": ticket });
         asking.spawn(async move {
             start.wait().await;
-            let ask = Ask::post("/api/orders", body).key(format!("round-{round}")).by(&user).at(number);
+            let ask = ApiRequest::post("/api/orders", body).key(format!("round-{round}")).by(&user).at(number);
             let reply = client.send(ask).await.expect("an answer");
             (reply.status, reply.code().to_string())
         });

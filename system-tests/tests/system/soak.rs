@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use holdfast_cli::testbed::shows::{self, SampleShow, Stock};
 use rustix::process::Signal;
@@ -52,7 +52,12 @@ async fn visit(client: Client, shows: Vec<String>, until: Instant, times: Arc<Mu
     while interval.tick().await.into_std() < until {
         // The seated show gets every twentieth visit, so that it lasts for an hour.
         let (show, began) = (&shows[usize::from(bought % 40 != 0)], Instant::now());
-        client.send(Ask::get("/api/shows?q=seated")).await.expect("a response").expect(200, "a search").expect("shows");
+        client
+            .send(ApiRequest::get("/api/shows?q=seated"))
+            .await
+            .expect("a response")
+            .expect(200, "a search")
+            .expect("shows");
         shows::sold(&client, show).await.expect("the show");
         let email = format!("guest-{}@soak.example", rand::random::<u64>());
         shows::buy_as_guest(&client, show, &email, 2).await.expect("a purchase");

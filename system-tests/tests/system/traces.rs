@@ -8,7 +8,7 @@ use axum::Router;
 use axum::body::Bytes;
 use axum::routing::post;
 use holdfast_api::server;
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan};
 use holdfast_cli::testbed::tools;
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
@@ -91,14 +91,15 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
     let client = Client::new(&deployment.cluster.urls(), PATIENCE).expect("a client");
     let seller = client.account("seller@test.example", "password", 0).await.expect("an account");
     let buyer = client.account("buyer@test.example", "password", 1).await.expect("an account");
-    let ticket = Ask::post("/api/tickets", json!({ "title": "Traced", "price": "20.00" })).by(&seller);
+    let ticket = ApiRequest::post("/api/tickets", json!({ "title": "Traced", "price": "20.00" })).by(&seller);
     let ticket = client.send(ticket).await.expect("an answer").expect(201, "a ticket").expect("a ticket");
     // The request goes to a node that does not lead, so two processes measure the request and its entry.
     let leader = deployment.cluster.wait_for_leader().await.expect("a leader");
-    let order = Ask::post("/api/orders", json!({ "ticketId": ticket["id"] })).by(&buyer).at(leader + 1).key("traced");
+    let order =
+        ApiRequest::post("/api/orders", json!({ "ticketId": ticket["id"] })).by(&buyer).at(leader + 1).key("traced");
     let order = client.send(order).await.expect("an answer").expect(201, "an order").expect("an order");
     let pay = json!({ "orderId": order["id"], "token": "tok_visa" });
-    let paid = client.send(Ask::post("/api/payments", pay).by(&buyer).at(leader + 1)).await.expect("an answer");
+    let paid = client.send(ApiRequest::post("/api/payments", pay).by(&buyer).at(leader + 1)).await.expect("an answer");
     assert!(matches!(paid.status, 201 | 202), "{}", paid.body);
 
     let stages = ["log entry", "queue", "append", "sync", "commit", "apply"];

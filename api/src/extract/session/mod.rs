@@ -89,7 +89,7 @@ impl Identity {
 }
 
 /// The state of a session on this node.
-enum Standing {
+enum SessionState {
     Holds,
     Over,
     /// This node has not applied the entry that created the session yet.
@@ -203,10 +203,10 @@ async fn key_of(app: &App, token: &str) -> Result<Option<(String, Vec<u8>)>, Api
 /// Returns whether a token's session is still valid, and its key still trusted, as far as this node knows.
 async fn counts(app: &App, verified: &Verified) -> Result<bool, ApiError> {
     let find = |state: &Ledger| match standing(state, verified.signed_in)? {
-        Standing::Holds => {
+        SessionState::Holds => {
             // A key that this node has not applied yet is not retired: it has just verified the token.
             let key = query::node_key(state, &verified.key_id)?;
-            Ok(if key.is_none_or(|key| key.retired_ms.is_none()) { Standing::Holds } else { Standing::Over })
+            Ok(if key.is_none_or(|key| key.retired_ms.is_none()) { SessionState::Holds } else { SessionState::Over })
         }
         other => Ok(other),
     };
@@ -222,34 +222,34 @@ pub async fn holds(app: &App, signed_in: SignedIn) -> Result<bool, ApiError> {
 async fn settled(
     app: &App,
     signed_in: SignedIn,
-    find: impl Fn(&Ledger) -> Result<Standing, StoreError> + Send + Sync,
+    find: impl Fn(&Ledger) -> Result<SessionState, StoreError> + Send + Sync,
 ) -> Result<bool, ApiError> {
     match app.node.read(Consistency::Stale, &find).await? {
-        Standing::Holds => return Ok(true),
-        Standing::Over => return Ok(false),
-        Standing::NotYetHere => {}
+        SessionState::Holds => return Ok(true),
+        SessionState::Over => return Ok(false),
+        SessionState::NotYetHere => {}
     }
     let made_at = Consistency::AtLeast(signed_in.session.0.log_index());
     match timeout(SESSION_WAIT, app.node.read(made_at, &find)).await {
-        Ok(standing) => Ok(matches!(standing?, Standing::Holds)),
+        Ok(standing) => Ok(matches!(standing?, SessionState::Holds)),
         Err(_) => Err(ApiError::undone("not_caught_up", "This node has not caught up with your session yet")),
     }
 }
 
-fn standing(state: &Ledger, signed_in: SignedIn) -> Result<Standing, StoreError> {
+fn standing(state: &Ledger, signed_in: SignedIn) -> Result<SessionState, StoreError> {
     let Some(session) = query::session(state, signed_in.user, signed_in.session)? else {
         // Ids are unique, so no session has the id of a key. A key's row is deleted when the key is revoked or its
         // account is erased.
         if query::api_key(state, signed_in.user, ApiKeyId(signed_in.session.0))?.is_some() {
-            return Ok(Standing::Holds);
+            return Ok(SessionState::Holds);
         }
         let arrived = state.meta().index >= signed_in.session.0.log_index();
-        return Ok(if arrived { Standing::Over } else { Standing::NotYetHere });
+        return Ok(if arrived { SessionState::Over } else { SessionState::NotYetHere });
     };
     let user = query::user(state, signed_in.user)?;
     let good = user.is_some_and(|user| !user.banned && !user.erased && user.epoch == signed_in.epoch)
         && state.meta().now_ms < session.expires_ms;
-    Ok(if good { Standing::Holds } else { Standing::Over })
+    Ok(if good { SessionState::Holds } else { SessionState::Over })
 }
 
 /// Returns the token of a request, and whether it came in a cookie. A bearer token has priority. Over HTTPS only the

@@ -21,13 +21,13 @@ use crate::app::App;
 use crate::wire::shapes::Time;
 
 /// The stream with the responses. Its messages are objects with a response for each webhook's id.
-const ANSWERS: &str = "WEBHOOK_ANSWERS";
+const RESPONSES_STREAM: &str = "WEBHOOK_ANSWERS";
 /// The maximum number of messages that are read. Each instance of the service keeps one, even after it has exited.
 const COPIES_MAX: usize = 200;
 /// The timeout for reading the messages of that stream.
-const ANSWERS_WAIT: Duration = Duration::from_millis(200);
+const RESPONSES_TIMEOUT: Duration = Duration::from_millis(200);
 /// The timeout for connecting to the broker and reading all responses.
-const LOOK_WAIT: Duration = Duration::from_secs(4);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 /// Number of dead letters that are read at a time.
 const LETTERS_READ: usize = 500;
 /// Maximum number of events that one request sends again.
@@ -65,9 +65,9 @@ pub struct Deliveries {
 }
 
 impl Deliveries {
-    pub async fn look(app: &App) -> Deliveries {
+    pub async fn read(app: &App) -> Deliveries {
         let Some(events) = &app.settings.events else { return Deliveries::default() };
-        let (following, answers) = join(events.look(), timeout(LOOK_WAIT, answers(events))).await;
+        let (following, answers) = join(events.snapshot(), timeout(QUERY_TIMEOUT, answers(events))).await;
         let answers = answers.map(Result::unwrap_or_default);
         Deliveries { following: following.unwrap_or_default(), answers: answers.unwrap_or_default() }
     }
@@ -99,9 +99,9 @@ async fn answers(events: &Overview) -> Result<BTreeMap<String, LastAnswer>, Brok
         ack_wait: Duration::from_secs(30),
         ack_pending_max: COPIES_MAX,
     };
-    let pull = connection.pull(ANSWERS, settings).await?;
+    let pull = connection.pull(RESPONSES_STREAM, settings).await?;
     let mut newest: BTreeMap<String, LastAnswer> = BTreeMap::new();
-    for delivery in pull.fetch(COPIES_MAX, ANSWERS_WAIT).await? {
+    for delivery in pull.fetch(COPIES_MAX, RESPONSES_TIMEOUT).await? {
         let of_copy: BTreeMap<String, LastAnswer> = serde_json::from_slice(&delivery.message.body).unwrap_or_default();
         for (webhook, answer) in of_copy {
             if newest.get(&webhook).is_none_or(|known| known.at <= answer.at) {

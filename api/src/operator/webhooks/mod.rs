@@ -26,7 +26,7 @@ use crate::extract::PathText;
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::precondition;
-use crate::extract::roles::{Onlooker, Operator};
+use crate::extract::roles::{Operator, OperatorReader};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -165,9 +165,9 @@ fn new_secret() -> String {
     get, path = "/api/operator/webhooks", tag = "operators", security(("session" = ["operator-read"])),
     responses((status = 200, description = "All webhooks", body = Vec<WebhookView>))
 )]
-pub async fn list(State(app): State<App>, _: Onlooker) -> Result<Response, ApiError> {
+pub async fn list(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
     let seen = app.read(Consistency::Linearizable, query::webhooks).await?;
-    let deliveries = Deliveries::look(&app).await;
+    let deliveries = Deliveries::read(&app).await;
     let views = seen.value.iter().map(|(id, webhook)| {
         let view = WebhookView::new(*id, webhook, seen.now_ms);
         view.with(deliveries.of(*id))

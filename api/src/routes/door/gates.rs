@@ -121,7 +121,7 @@ pub async fn list(
 ) -> Result<Response, ApiError> {
     let door = Credentials::Session(Ok(caller)).check(&app, &id).await?.door;
     let seen = listing.read_long(&app, |state, after, limit| query::gates(state, door, after, limit)).await?;
-    Ok(listing.answer(&seen, |(id, gate)| GateView::new(&app, *id, gate)))
+    Ok(listing.respond(&seen, |(id, gate)| GateView::new(&app, *id, gate)))
 }
 
 /// `DELETE /api/shows/:id/gates/:gateId`: revokes a gate's link permanently. Its admissions stay. Scans that it has not

@@ -155,7 +155,7 @@ pub async fn door_list(
         let rows = valid.map(|guest| DoorTicket::new(guest.code, guest.ticket, guest.admission.as_ref()));
         Ok(Page { rows: rows.collect(), next })
     };
-    Ok(listing.answer(&collect(&app, &listing, &paging, find).await?, |row| row))
+    Ok(listing.respond(&collect(&app, &listing, &paging, find).await?, |row| row))
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -228,12 +228,12 @@ pub async fn guests(
     if let Some(order) = named_order(search) {
         let seen = app.read(Consistency::Stale, |state| of_order(state, door, order)).await?;
         if !seen.value.rows.is_empty() {
-            return Ok(listing.answer(&seen, |row| row));
+            return Ok(listing.respond(&seen, |row| row));
         }
     }
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
         let Page { rows, next } = query::guests(state, door, search, after, limit)?;
         Ok(Page { rows: guest_views(state, rows)?, next })
     };
-    Ok(listing.answer(&collect(&app, &listing, &paging, find).await?, |row| row))
+    Ok(listing.respond(&collect(&app, &listing, &paging, find).await?, |row| row))
 }

@@ -193,5 +193,5 @@ pub async fn conflicts(
         }
         Ok(Page { rows, next: page.next })
     };
-    Ok(listing.answer(&listing.read(&app, find).await?, ConflictView::new))
+    Ok(listing.respond(&listing.read(&app, find).await?, ConflictView::new))
 }

@@ -77,7 +77,7 @@ struct Availability {
 }
 
 impl Watched for Availability {
-    fn look(&mut self, _app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
+    fn poll(&mut self, _app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let meta = state.meta();
         let is_missed =
             |last_sent: u64| last_sent + 1 < meta.outbox_first || meta.event_seq > last_sent + BACKLOG_EVENTS_MAX;

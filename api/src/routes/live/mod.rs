@@ -56,16 +56,16 @@ pub struct Stopping(pub Arc<watch::Receiver<bool>>);
 
 /// An entity that a stream watches.
 pub trait Watched: Send + Sync + 'static {
-    /// Prepares the next [`Watched::look`], for example by querying other nodes.
+    /// Prepares the next [`Watched::poll`], for example by querying other nodes.
     fn prepare(&mut self, _app: &App) -> impl Future<Output = ()> + Send {
         async {}
     }
 
     /// Returns what is new since the last call. It must be fast, because no entry is applied meanwhile.
-    fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError>;
+    fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError>;
 
     /// Returns the maximum interval between two polls, which applies while no entry is applied.
-    fn look_every(&self) -> Duration {
+    fn poll_interval(&self) -> Duration {
         KEEP_ALIVE
     }
 
@@ -213,8 +213,8 @@ impl<W: Watched> Running<W> {
             }
             self.watched.prepare(&self.app).await;
             let (app, watched) = (&self.app, &mut self.watched);
-            let look = |state: &Ledger| Ok((watched.look(app, state)?, state.meta().index));
-            let Ok((frames, index)) = self.app.node.read(Consistency::Stale, look).await else {
+            let poll = |state: &Ledger| Ok((watched.poll(app, state)?, state.meta().index));
+            let Ok((frames, index)) = self.app.node.read(Consistency::Stale, poll).await else {
                 return Some(self.end("stopping"));
             };
             if !frames.is_empty() {
@@ -233,7 +233,7 @@ impl<W: Watched> Running<W> {
     /// Waits until the node has applied more than `index`, the next poll or keep-alive is due, or the server stops.
     async fn wait(&mut self, index: u64) -> Woken {
         let silent = KEEP_ALIVE.saturating_sub(self.said_at.elapsed());
-        let applied = timeout(silent.min(self.watched.look_every()), self.app.node.applied_beyond(index));
+        let applied = timeout(silent.min(self.watched.poll_interval()), self.app.node.applied_beyond(index));
         let stopping = async {
             match &mut self.stopping {
                 // An error means that the sender was dropped: the server stops, too.

@@ -16,7 +16,7 @@ use super::{Reader, ResumeQuery, Watched, respond};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::session::Caller;
-use crate::routes::beside::Beside;
+use crate::routes::order_details::OrderDetails;
 use crate::routes::orders::{OrderView, owned};
 use crate::routes::tickets::Views;
 use crate::wire::error::ApiError;
@@ -124,7 +124,7 @@ struct TicketSent {
 }
 
 impl Watched for TicketWatched {
-    fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
+    fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let Some(ticket) = query::ticket(state, self.id)? else { return Ok(Vec::new()) };
         let held_until_ms = query::held_until_ms(state, &ticket)?;
         let now = TicketSent { version: ticket.version, waiting: ticket.waiting, held_until_ms };
@@ -155,7 +155,7 @@ struct OrderSent {
 }
 
 impl Watched for OrderWatched {
-    fn look(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
+    fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let Some(order) = query::order(state, self.id)? else { return Ok(Vec::new()) };
         let (action_url, refund) =
             last_payment(state, &order)?.map_or((None, None), |payment| (payment.action_url, payment.refund));
@@ -166,8 +166,8 @@ impl Watched for OrderWatched {
         }
         self.sent = now;
         let now_ms = app.ledger_clock.observe(state.meta().now_ms);
-        let beside = Beside::read(state, &[(self.id, &order)])?;
-        let view = OrderView::new(self.id, &order, now_ms, state.meta().policy.lock_extensions_max).with(&beside);
+        let details = OrderDetails::read(state, &[(self.id, &order)])?;
+        let view = OrderView::new(self.id, &order, now_ms, state.meta().policy.lock_extensions_max).with(&details);
         Ok(vec![Frame::new("order", Some(state.meta().index), &view)])
     }
 }

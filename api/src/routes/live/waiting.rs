@@ -44,7 +44,7 @@ struct Waits {
 }
 
 impl Watched for WaitsWatched {
-    fn look(&mut self, _: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
+    fn poll(&mut self, _: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let categories = query::waiting_lists_of_user(state, self.user)?.into_iter().map(|(id, _)| id).collect();
         let mut waits = Waits { categories, lines: Vec::new() };
         for (_, place) in query::places_of_user(state, self.user)? {

@@ -27,7 +27,7 @@ use crate::extract::paging::Listing;
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery};
-use crate::routes::beside::Beside;
+use crate::routes::order_details::OrderDetails;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked, no_content};
@@ -137,7 +137,7 @@ pub async fn extend(
 ) -> Result<Response, ApiError> {
     let command = Command::ExtendLock { order: path_id(&id, "orderId")? };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    answer(&app, StatusCode::OK, &done).await
+    respond_to_command(&app, StatusCode::OK, &done).await
 }
 
 /// `DELETE /api/orders/:orderId`: cancels the order and releases its tickets. Also returns 204 if the order is already
@@ -170,8 +170,8 @@ pub async fn cancel(
 
 /// Returns the entity tag of an order. It covers the seats and the policy, which can change without a new order
 /// version. The tag is weak, because the response contains a countdown.
-fn tag(order: &Order, beside: &Beside, extensions_max: u32) -> Tag {
-    Tag::of(order.version).with(&[order.deadline_ms, beside.digest(), extensions_max.into()]).weak()
+fn tag(order: &Order, details: &OrderDetails, extensions_max: u32) -> Tag {
+    Tag::of(order.version).with(&[order.deadline_ms, details.digest(), extensions_max.into()]).weak()
 }
 
 /// Responds with an order. For a read, `read` has the request's headers, so that `If-None-Match` can yield 304.
@@ -183,12 +183,12 @@ pub async fn respond(
     read: Option<&HeaderMap>,
 ) -> Result<Response, ApiError> {
     let order = seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
-    let beside = Beside::of(app, &[(id, &order)]).await;
-    let tag = tag(&order, &beside, seen.extensions_max);
+    let details = OrderDetails::of(app, &[(id, &order)]).await;
+    let tag = tag(&order, &details, seen.extensions_max);
     if let Some(response) = read.and_then(|headers| tag.not_modified(headers, seen.index)) {
         return Ok(response);
     }
-    let view = OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&beside);
+    let view = OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&details);
     let mut response = json(status, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)
@@ -197,12 +197,12 @@ pub async fn respond(
 /// Responds with a page of orders.
 pub async fn respond_page(app: &App, listing: &Listing, seen: &Reading<Page<(OrderId, Order)>>) -> Response {
     let orders: Vec<(OrderId, &Order)> = seen.value.rows.iter().map(|(id, order)| (*id, order)).collect();
-    let beside = Beside::of(app, &orders).await;
-    listing.answer(seen, |(id, order)| OrderView::new(*id, order, seen.now_ms, seen.extensions_max).with(&beside))
+    let details = OrderDetails::of(app, &orders).await;
+    listing.respond(seen, |(id, order)| OrderView::new(*id, order, seen.now_ms, seen.extensions_max).with(&details))
 }
 
 /// Responds with the order that a command has created or changed, in its current state.
-pub async fn answer(app: &App, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
+pub async fn respond_to_command(app: &App, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
     let (id, seen) = result_of(app, done).await?;
     Ok(marked(respond(app, status, id, seen, None).await?, done.replayed))
 }

@@ -9,8 +9,8 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::routes::admission;
-use crate::routes::beside::{Beside, RefundRequestView};
 use crate::routes::line_changes::LineChange;
+use crate::routes::order_details::{OrderDetails, RefundRequestView};
 use crate::routes::refunds::{RefundView, TicketRefund};
 use crate::routes::tickets::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
@@ -179,33 +179,33 @@ impl<'a> OrderView<'a> {
     }
 
     /// Adds each ticket's seat, event and admission, and the order's refund request and chargeback.
-    pub fn with(mut self, beside: &'a Beside) -> OrderView<'a> {
+    pub fn with(mut self, details: &'a OrderDetails) -> OrderView<'a> {
         for line in self.tickets.iter_mut().chain(&mut self.ticket) {
-            line.seat = beside.seat(line.id);
-            line.was = beside.unseen(self.id, line.id).map(|seen| SeenTicket {
+            line.seat = details.seat(line.id);
+            line.was = details.unseen(self.id, line.id).map(|seen| SeenTicket {
                 title: &seen.title,
                 seat: SeatView::of(None, &seen.details, seen.zone.as_deref()),
             });
-            line.changed_after_sale = beside.is_changed_after_sale(self.id, line.id).then_some(true);
-            line.custody = beside.custody(self.id, self.user_id, line.id);
-            line.resale = beside.is_resale(line.id).then_some(true);
-            match beside.change(self.id, line.id) {
+            line.changed_after_sale = details.is_changed_after_sale(self.id, line.id).then_some(true);
+            line.custody = details.custody(self.id, self.user_id, line.id);
+            line.resale = details.is_resale(line.id).then_some(true);
+            match details.change(self.id, line.id) {
                 Some(LineChange::Cancelled) => line.show_cancelled = Some(true),
                 Some(LineChange::Moved { refunds_end_ms }) => {
                     (line.changed_after_sale, line.refundable_until) = (Some(true), Some(rfc3339(refunds_end_ms)));
                 }
                 None => {}
             }
-            let left_minor = beside.money_back.get(&self.id).and_then(|back| back.refundable_of(line.id));
+            let left_minor = details.money_back.get(&self.id).and_then(|back| back.refundable_of(line.id));
             line.refundable = left_minor.map(|minor| Price::new(minor, self.currency));
-            let admission = beside.admission(self.id, line.id);
+            let admission = details.admission(self.id, line.id);
             line.admitted_at = admission.map(|admission| rfc3339(admission.admitted_ms));
             line.gate = admission.and_then(admission::gate);
         }
-        self.refunds = beside.money_back.get(&self.id).map(|back| back.refunds.clone()).unwrap_or_default();
-        self.refund_request = beside.refund_request(self.id);
-        self.from_waiting_list = beside.from_waiting_list.contains(&self.id).then_some(true);
-        self.charged_back = beside.is_charged_back(self.id).then_some(true);
+        self.refunds = details.money_back.get(&self.id).map(|back| back.refunds.clone()).unwrap_or_default();
+        self.refund_request = details.refund_request(self.id);
+        self.from_waiting_list = details.from_waiting_list.contains(&self.id).then_some(true);
+        self.charged_back = details.is_charged_back(self.id).then_some(true);
         self
     }
 }

@@ -89,7 +89,7 @@ pub async fn advances(State(app): State<App>, PathText(id): PathText, mut list: 
     let id = path_id(&id, "id")?;
     list.read_first(&app, |state| published(&app, state, id)).await?.value.ok_or_else(no_room)?;
     let seen = list.read(&app, |state, after, limit| query::room_advances(state, id, after, limit)).await?;
-    Ok(list.answer(&seen, |(frontier, advance)| AdvanceView { frontier: frontier.to_string(), at_ms: advance.at_ms }))
+    Ok(list.respond(&seen, |(frontier, advance)| AdvanceView { frontier: frontier.to_string(), at_ms: advance.at_ms }))
 }
 
 /// `GET /api/shows/:id/room/record/passes`: every pass, the lowest rank first.
@@ -101,7 +101,7 @@ pub async fn passes(State(app): State<App>, PathText(id): PathText, mut list: Li
     let id = path_id(&id, "id")?;
     list.read_first(&app, |state| published(&app, state, id)).await?.value.ok_or_else(no_room)?;
     let seen = list.read(&app, |state, after, limit| query::ranks_used(state, id, after, limit)).await?;
-    Ok(list.answer(&seen, |(rank, used)| RecordedPass {
+    Ok(list.respond(&seen, |(rank, used)| RecordedPass {
         rank: rank.to_string(),
         subject: HEXLOWER.encode(&used.subject),
         at_ms: used.entered_ms,

@@ -252,5 +252,5 @@ pub async fn list(
         tokio::task::yield_now().await;
     }
     let next = position.cursor().filter(|_| position.source < sources.len());
-    Ok(listing.answer_page(&Page { rows, next }, seen.index, ShowView::new))
+    Ok(listing.respond_with_page(&Page { rows, next }, seen.index, ShowView::new))
 }

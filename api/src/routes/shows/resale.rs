@@ -27,5 +27,5 @@ pub async fn resale_offers(
     let now_ms = found(listing.read_first(&app, |state| visible(state, id, None)).await?)?.now_ms;
     let seen = listing.read(&app, |state, after, limit| query::resale_offers(state, id, now_ms, after, limit)).await?;
     let views = Views::new(seen.version, seen.now_ms);
-    Ok(listing.answer(&seen, |(id, ticket)| views.of(*id, ticket)))
+    Ok(listing.respond(&seen, |(id, ticket)| views.of(*id, ticket)))
 }

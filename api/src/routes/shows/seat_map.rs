@@ -96,7 +96,7 @@ pub async fn list(
             seen
         }
     };
-    Ok(listing.answer(&seen, Segment::new))
+    Ok(listing.respond(&seen, Segment::new))
 }
 
 /// Returns a page of the segments with these numbers. Its cursor is the last number.

@@ -89,5 +89,5 @@ pub async fn list(
     }
     let end = first + rows.len();
     let next = (end < names.len()).then(|| format!("{end:08x}").parse().expect("a cursor is hex digits"));
-    Ok(listing.answer_page(&Page { rows, next }, seen.index, |section| section))
+    Ok(listing.respond_with_page(&Page { rows, next }, seen.index, |section| section))
 }

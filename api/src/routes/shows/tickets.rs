@@ -71,5 +71,5 @@ pub async fn list(
     };
     let seen = listing.read_long(&app, find).await?;
     let views = Views::new(seen.version, seen.now_ms).read_by(reader.as_ref());
-    Ok(listing.answer(&seen, |(id, ticket)| views.of(*id, ticket)))
+    Ok(listing.respond(&seen, |(id, ticket)| views.of(*id, ticket)))
 }

@@ -243,7 +243,7 @@ pub(super) async fn held(State(app): State<App>, caller: Caller, listing: Listin
     };
     let seen = listing.read(&app, find).await?;
     let rows = seen.value.rows.iter().flat_map(|order| order.views(&app)).collect();
-    Ok(listing.answer_page(&Page { rows, next: seen.value.next.clone() }, seen.index, |view| view))
+    Ok(listing.respond_with_page(&Page { rows, next: seen.value.next.clone() }, seen.index, |view| view))
 }
 
 /// `GET /api/users/me/tickets/:id`: returns one ticket that the caller holds. Returns 404 for any other.

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE};
-use super::timing::{AskedTiming, TimeMembers};
+use super::timing::{RequestedTiming, TimeMembers};
 use crate::wire::fields::{self, Complaints, Members, Raw, filled};
 use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
@@ -70,7 +70,7 @@ pub struct TicketBody<'a> {
 #[derive(Clone)]
 pub struct NewListing {
     pub new: NewTicket,
-    pub timing: AskedTiming,
+    pub timing: RequestedTiming,
 }
 
 impl Members for TicketBody<'_> {
@@ -154,7 +154,7 @@ impl TicketBody<'_> {
         })
     }
 
-    pub fn timing(&self, complaints: &mut Complaints) -> AskedTiming {
+    pub fn timing(&self, complaints: &mut Complaints) -> RequestedTiming {
         self.time_members().timing(complaints)
     }
 

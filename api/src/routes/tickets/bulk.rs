@@ -23,7 +23,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::body::{NewListing, TicketBody};
 use super::chargeable;
 use super::known::Wanted;
-use super::timing::{AskedTiming, outdated_sale_end};
+use super::timing::{RequestedTiming, outdated_sale_end};
 use super::versioned::{self, Versioned};
 use super::view::Views;
 use crate::app::{App, Ledger};
@@ -197,11 +197,11 @@ fn creation(good: &[NewListing]) -> Versioned {
     let new = || good.iter().map(|listing| listing.new.clone());
     let timings: Vec<Timing> = good.iter().map(|listing| listing.timing.applied(&Timing::default(), false)).collect();
     let is_timed = timings.iter().any(|timing| *timing != Timing::default());
-    let asked: Vec<&AskedTiming> = good.iter().map(|listing| &listing.timing).collect();
+    let asked: Vec<&RequestedTiming> = good.iter().map(|listing| &listing.timing).collect();
     Versioned {
         first: Command::CreateTickets(new().collect()),
         second: is_timed.then(|| Command::ListTickets(new().zip(timings).collect())),
-        beside: AskedTiming::identity(&asked),
+        extra_identity: RequestedTiming::identity(&asked),
     }
 }
 

@@ -7,7 +7,7 @@ use holdfast_ledger::money::{Currency, Decimal};
 
 use super::body::TicketBody;
 use super::price::BAD_PRICE_EDIT;
-use super::timing::{AskedTiming, outdated_sale_end};
+use super::timing::{RequestedTiming, outdated_sale_end};
 use crate::wire::error::ApiError;
 use crate::wire::fields::Complaints;
 
@@ -16,7 +16,7 @@ pub struct Edit {
     title: String,
     pub price: Decimal,
     details: Option<TicketDetails>,
-    pub timing: AskedTiming,
+    pub timing: RequestedTiming,
     version: Option<u64>,
 }
 

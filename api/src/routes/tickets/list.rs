@@ -108,5 +108,5 @@ pub async fn list(
         listing.read_whole(&app, find).await?
     };
     let views = Views::new(seen.version, seen.now_ms).read_by(reader.as_ref());
-    Ok(listing.answer(&seen, |(id, ticket)| views.of(*id, ticket)))
+    Ok(listing.respond(&seen, |(id, ticket)| views.of(*id, ticket)))
 }

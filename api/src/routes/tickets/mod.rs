@@ -39,7 +39,7 @@ use self::edit::Edit;
 use self::price::{BAD_PRICE, BAD_PRICE_EDIT, RelistBody};
 pub use self::price::{PriceRange, price_or_free};
 pub use self::seat::SeatView;
-use self::timing::AskedTiming;
+use self::timing::RequestedTiming;
 use self::versioned::Versioned;
 pub use self::view::{TicketView, Views};
 use crate::app::{App, Done, Ledger};
@@ -84,10 +84,11 @@ pub async fn create(
     let NewListing { new, timing: asked } = listing.map_err(Complaints::into_error)?;
     let timing = asked.applied(&Timing::default(), false);
     let second = (timing != Timing::default()).then(|| Command::ListTicket { new: new.clone(), timing });
-    let request = Versioned { first: Command::CreateTicket(new), second, beside: AskedTiming::identity(&[&asked]) };
+    let request =
+        Versioned { first: Command::CreateTicket(new), second, extra_identity: RequestedTiming::identity(&[&asked]) };
     let done = request.once(&app, &caller, &headers).await??;
     let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("creating a ticket replies with its id") };
-    Ok(located(answer(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
+    Ok(located(respond_to_command(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
 }
 
 /// `PUT /api/tickets/:id`: updates a ticket. If the request has no details, only the title and the price change.
@@ -117,9 +118,10 @@ pub async fn edit(
     let own = found.filter(|ticket| ticket.seller == caller.signed_in.user);
     own.as_ref().map_or(Ok(()), |ticket| edit.check_sale_end(ticket))?;
     let second = own.and_then(|ticket| edit.revision(id, &ticket));
-    let request = Versioned { first: edit.command(id), second, beside: AskedTiming::identity(&[&edit.timing]) };
+    let request =
+        Versioned { first: edit.command(id), second, extra_identity: RequestedTiming::identity(&[&edit.timing]) };
     let done = request.once(&app, &caller, &headers).await??;
-    answer(&app, &caller, StatusCode::OK, &done).await
+    respond_to_command(&app, &caller, StatusCode::OK, &done).await
 }
 
 /// `POST /api/tickets/:id/relist` `{price}`: puts a ticket on sale again that was taken off sale or refunded.
@@ -147,7 +149,7 @@ pub async fn relist(
     }
     let command = Command::RelistTicket { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    answer(&app, &caller, StatusCode::OK, &done).await
+    respond_to_command(&app, &caller, StatusCode::OK, &done).await
 }
 
 /// `PUT /api/tickets/:id/next-price` `{price}`: sets a price that takes effect at the next release, or immediately if
@@ -184,7 +186,7 @@ pub async fn schedule_price(
     chargeable::new_price(&app, ticket, price).await?;
     let command = Command::SchedulePrice { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    ticket_answer(&app, &caller, StatusCode::OK, ticket, &done).await
+    ticket_response(&app, &caller, StatusCode::OK, ticket, &done).await
 }
 
 /// `DELETE /api/tickets/:id`: takes the ticket off sale. If a buyer holds it, this happens at its release. Returns the
@@ -202,7 +204,7 @@ pub async fn withdraw(
     let ticket = path_id(&id, "id")?;
     let command = Command::WithdrawTicket { ticket };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    ticket_answer(&app, &caller, StatusCode::OK, ticket, &done).await
+    ticket_response(&app, &caller, StatusCode::OK, ticket, &done).await
 }
 
 /// Returns the currency in which the price of a ticket is written. `None` if there is no such ticket, for which the
@@ -214,14 +216,14 @@ async fn currency_of(app: &App, id: &str) -> Result<Option<Currency>, ApiError> 
 }
 
 /// Responds with the ticket that a command has created or changed.
-async fn answer(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
+async fn respond_to_command(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> Result<Response, ApiError> {
     let Reply::Ticket { ticket, .. } = done.reply else {
         unreachable!("a command on a ticket replies with the ticket")
     };
-    ticket_answer(app, caller, status, ticket, done).await
+    ticket_response(app, caller, status, ticket, done).await
 }
 
-async fn ticket_answer(
+async fn ticket_response(
     app: &App,
     caller: &Caller,
     status: StatusCode,

@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE};
 use super::view::TicketView;
-use super::{chargeable, currency_of, ticket_answer};
+use super::{chargeable, currency_of, ticket_response};
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
@@ -59,7 +59,7 @@ pub(super) async fn list_resale(
     chargeable::new_price(&app, ticket, Some(price)).await?;
     let done = idempotency::once(&app, &caller, &headers, Command::ListResale { ticket, price }).await??;
     let Reply::Ticket { ticket: listing, .. } = done.reply else { unreachable!("a resale replies with its listing") };
-    let response = ticket_answer(&app, &caller, StatusCode::CREATED, listing, &done).await?;
+    let response = ticket_response(&app, &caller, StatusCode::CREATED, listing, &done).await?;
     Ok(located(response, &format!("/api/tickets/{listing}")))
 }
 

@@ -30,7 +30,7 @@ impl TimeMembers<'_> {
         complaints.time_ms(raw, field, named.or_else(|| self.zone_of_venue()).as_ref())
     }
 
-    pub fn timing(&self, complaints: &mut Complaints) -> AskedTiming {
+    pub fn timing(&self, complaints: &mut Complaints) -> RequestedTiming {
         let mut keep = |field, unread: ParseError| complaints.add(field, unread.code, unread.message);
         let no_text = |what: &str| ParseError { code: "invalid", message: format!("Must be {what}") };
         let zone = self.time_zone.map(|raw| match (raw.get(), fields::text(Some(raw))) {
@@ -47,7 +47,7 @@ impl TimeMembers<'_> {
         });
         let sells_after_start =
             sells_after_start.transpose().map_err(|unread| keep("sellsAfterStart", unread)).ok().flatten();
-        AskedTiming { zone, sells_after_start, implied: self.implied_zone().map(|zone| zone.name().to_string()) }
+        RequestedTiming { zone, sells_after_start, implied: self.implied_zone().map(|zone| zone.name().to_string()) }
     }
 
     /// Returns the time zone of an event whose request does not name one.
@@ -63,7 +63,7 @@ impl TimeMembers<'_> {
 
 /// A ticket's timing, as far as a request has it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
-pub struct AskedTiming {
+pub struct RequestedTiming {
     /// The zone's name, or that there is none. `None`: it is left out.
     pub zone: Option<Option<String>>,
     pub sells_after_start: Option<bool>,
@@ -72,7 +72,7 @@ pub struct AskedTiming {
     pub implied: Option<String>,
 }
 
-impl AskedTiming {
+impl RequestedTiming {
     fn is_given(&self) -> bool {
         self.zone.is_some() || self.sells_after_start.is_some()
     }
@@ -91,7 +91,7 @@ impl AskedTiming {
 
     /// Returns the part of a request's identity that describes the timing. Empty without any timing. Idempotency keys
     /// are compared with it.
-    pub fn identity(timings: &[&AskedTiming]) -> Vec<u8> {
+    pub fn identity(timings: &[&RequestedTiming]) -> Vec<u8> {
         if timings.iter().any(|timing| timing.is_given()) { codec::encode(&timings).to_vec() } else { Vec::new() }
     }
 }
@@ -116,12 +116,15 @@ mod tests {
     fn omitted_times_are_unchanged() {
         let zone = |name: &str| Some(name.to_string());
         let has = Timing { zone: zone("America/Los_Angeles"), sells_after_start: true };
-        let asked = AskedTiming { implied: zone("America/New_York"), ..AskedTiming::default() };
+        let asked = RequestedTiming { implied: zone("America/New_York"), ..RequestedTiming::default() };
         assert_eq!(asked.applied(&has, false), has);
         assert_eq!(asked.applied(&has, true).zone, zone("America/New_York"), "the event has moved");
         assert_eq!(asked.applied(&Timing::default(), false).zone, zone("America/New_York"));
-        let cleared = AskedTiming { zone: Some(None), sells_after_start: Some(false), ..asked.clone() };
+        let cleared = RequestedTiming { zone: Some(None), sells_after_start: Some(false), ..asked.clone() };
         assert_eq!(cleared.applied(&has, true), Timing::default());
-        assert!(AskedTiming::identity(&[&asked]).is_empty() && !AskedTiming::identity(&[&asked, &cleared]).is_empty());
+        assert!(
+            RequestedTiming::identity(&[&asked]).is_empty()
+                && !RequestedTiming::identity(&[&asked, &cleared]).is_empty()
+        );
     }
 }

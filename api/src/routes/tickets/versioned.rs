@@ -23,7 +23,7 @@ pub(super) struct Versioned {
     /// For version 2 and later. `None` if `first` carries the whole request.
     pub second: Option<Command>,
     /// Members of the request that `first` does not carry, encoded.
-    pub beside: Vec<u8>,
+    pub extra_identity: Vec<u8>,
 }
 
 impl Versioned {
@@ -34,8 +34,8 @@ impl Versioned {
         caller: &Caller,
         headers: &HeaderMap,
     ) -> Result<Result<Done, RefusedCommand>, ApiError> {
-        let Versioned { first, second, beside } = self;
-        let request = [&codec::encode(&first)[..], &beside].concat();
+        let Versioned { first, second, extra_identity } = self;
+        let request = [&codec::encode(&first)[..], &extra_identity].concat();
         let key = idempotency::key(headers, &request)?;
         precondition::check(app, caller, headers, key.as_ref(), &first).await?;
         let is_second = second.is_some() && is_second(app).await?;

@@ -61,7 +61,7 @@ pub(super) fn role_names(user: &User) -> Vec<&'static str> {
 }
 
 /// Responds with the caller's account. Returns 401 if it was erased after the request was authenticated.
-pub(super) fn account_answer(id: UserId, seen: &Reading<Option<(User, Personal)>>) -> Result<Response, ApiError> {
+pub(super) fn account_response(id: UserId, seen: &Reading<Option<(User, Personal)>>) -> Result<Response, ApiError> {
     let (user, personal) = seen.value.as_ref().ok_or_else(ApiError::not_signed_in)?;
     let view = AccountView {
         id,
@@ -94,7 +94,7 @@ pub async fn show(State(app): State<App>, caller: Caller, headers: HeaderMap) ->
     let seen = app.read(Consistency::Linearizable, |state| account_of(state, id)).await?;
     let tag = seen.value.as_ref().map(|(user, _)| Tag::of(user.version));
     let known = tag.and_then(|tag| tag.not_modified(&headers, seen.index));
-    known.map_or_else(|| account_answer(id, &seen), Ok)
+    known.map_or_else(|| account_response(id, &seen), Ok)
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -138,7 +138,7 @@ pub async fn change_email(
     check_older_forms(&app, &email).await?;
     let done = app.propose(caller.actor(), None, command).await?.map_err(email_refused)?;
     let id = caller.signed_in.user;
-    account_answer(id, &app.read_own(done.index, |state| account_of(state, id)).await?)
+    account_response(id, &app.read_own(done.index, |state| account_of(state, id)).await?)
 }
 
 #[derive(Deserialize, ToSchema)]

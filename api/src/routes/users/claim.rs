@@ -9,9 +9,9 @@ use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use super::account::{AccountView, account_answer, account_of};
+use super::account::{AccountView, account_of, account_response};
 use super::credentials::{session_of, with_session};
-use super::guesses::Guesser;
+use super::guesses::AttemptOwner;
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, RefusedCommand};
 use crate::extract::body::JsonBody;
@@ -68,12 +68,12 @@ pub async fn claim_operator(
         let token = complaints.require(token, "token", BAD_TOKEN);
         complaints.settle(token)?
     };
-    Guesser::Session(caller.signed_in.user).count(&app, "operator token")?;
+    AttemptOwner::Session(caller.signed_in.user).count(&app, "operator token")?;
     let command = Command::ClaimOperator { token_hash: hash_of(&token) };
     match precondition::propose(&app, &caller, &headers, command).await? {
         Ok(done) => {
             let id = caller.signed_in.user;
-            let response = account_answer(id, &app.read_own(done.index, |state| account_of(state, id)).await?)?;
+            let response = account_response(id, &app.read_own(done.index, |state| account_of(state, id)).await?)?;
             Ok(with_session(&app, response, session_of(&done)))
         }
         Err(RefusedCommand { refusal: Refusal::BootstrapRefused, .. }) => {

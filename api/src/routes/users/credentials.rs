@@ -11,7 +11,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::header;
 
-use super::guesses::Guesser;
+use super::guesses::AttemptOwner;
 use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
@@ -58,7 +58,7 @@ pub(super) fn wrong_password() -> ApiError {
 pub(super) async fn is_password(app: &App, caller: &Caller, password: String) -> Result<bool, ApiError> {
     let user = caller.signed_in.user;
     let personal = app.read(Consistency::Linearizable, |state| query::personal(state, user)).await?.value;
-    Guesser::Session(user).try_password(app, password, personal.map(|personal| personal.password_hash)).await
+    AttemptOwner::Session(user).try_password(app, password, personal.map(|personal| personal.password_hash)).await
 }
 
 /// Reads the caller's current password, which the body must have.

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::credentials::{account_at, known_email, new_password};
-use super::guesses::Guesser;
+use super::guesses::AttemptOwner;
 use crate::app::token::Purpose;
 use crate::app::{App, Done, RefusedCommand};
 use crate::extract::body::JsonBody;
@@ -88,7 +88,7 @@ pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: Jso
     };
     let account = app.read(Consistency::Linearizable, |state| account_at(state, &forms)).await?.value;
     let user = account.map(|(user, _, _)| user);
-    Guesser::of(&app, &headers, &forms[0], user).await?.count(&app, "reset")?;
+    AttemptOwner::of(&app, &headers, &forms[0], user).await?.count(&app, "reset")?;
     let (lineage, index, ordinal) = NOBODY;
     let user = user.unwrap_or(UserId(Id::mint(lineage, index, ordinal)));
     // The ledger rejects unknown and banned users, and those with too many emails. The response does not reveal it.

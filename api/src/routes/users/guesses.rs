@@ -19,7 +19,7 @@ const KNOWN_BROWSER_S: u64 = 365 * 24 * 3_600;
 
 /// The owner of a budget.
 #[derive(Hash)]
-pub enum Guesser {
+pub enum AttemptOwner {
     /// Anybody who names this email address. It need not have an account: a limit for existing accounts only would
     /// reveal which addresses have one.
     Stranger(String),
@@ -35,9 +35,14 @@ struct KnownBrowser {
     sub: UserId,
 }
 
-impl Guesser {
+impl AttemptOwner {
     /// Returns the sender of a request that names `email`, which belongs to `account` if it has one.
-    pub async fn of(app: &App, headers: &HeaderMap, email: &str, account: Option<UserId>) -> Result<Guesser, ApiError> {
+    pub async fn of(
+        app: &App,
+        headers: &HeaderMap,
+        email: &str,
+        account: Option<UserId>,
+    ) -> Result<AttemptOwner, ApiError> {
         // Both are read whether or not there is an account, so that the response time reveals nothing.
         let of_session = session::token_owner(app, headers).await?;
         let of_cookie = match session::cookies(headers).find(|(name, _)| *name == cookie_shape(app).0) {
@@ -46,9 +51,9 @@ impl Guesser {
         };
         Ok(match account {
             Some(user) if [of_session, of_cookie.map(|known| known.sub)].contains(&account) => {
-                Guesser::KnownClient(user)
+                AttemptOwner::KnownClient(user)
             }
-            _ => Guesser::Stranger(email.to_lowercase()),
+            _ => AttemptOwner::Stranger(email.to_lowercase()),
         })
     }
 

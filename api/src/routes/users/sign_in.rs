@@ -16,7 +16,7 @@ use super::credentials::{
     BAD_EMAIL, account_at, check_older_forms, known_email, new_email, new_password, present_password, session_of,
     with_session,
 };
-use super::guesses::{Guesser, known_browser_cookie};
+use super::guesses::{AttemptOwner, known_browser_cookie};
 use super::retry::start_session;
 use crate::app::{App, Done, RefusedCommand};
 use crate::extract::body::JsonBody;
@@ -128,7 +128,7 @@ pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody)
     };
     let account = app.read(Consistency::Linearizable, |state| account_at(state, &forms)).await?.value;
     let phc = account.as_ref().map(|(_, _, personal)| personal.password_hash.clone());
-    let guesser = Guesser::of(&app, &headers, &forms[0], account.as_ref().map(|(user, _, _)| *user)).await?;
+    let guesser = AttemptOwner::of(&app, &headers, &forms[0], account.as_ref().map(|(user, _, _)| *user)).await?;
     let matches = guesser.try_password(&app, password, phc).await?;
     let Some((user, record, personal)) = account.filter(|_| matches) else {
         return Err(ApiError::invalid_credentials());

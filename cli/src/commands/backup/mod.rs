@@ -18,7 +18,7 @@ use crate::backup::source::Source;
 use crate::backup::{Store, catalog};
 use crate::failure::{Exit, Failure};
 use crate::node::backups::serve_steps;
-use crate::operator_client::Reach;
+use crate::operator_client::OperatorArgs;
 use crate::versions;
 
 /// The maximum number of corrupt files that a message lists.
@@ -50,7 +50,7 @@ pub struct CreateArgs {
     #[arg(long, value_name = "STORE")]
     to: String,
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
 }
 
 #[derive(Debug, Args)]

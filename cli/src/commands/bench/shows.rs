@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::prepare::{PATIENCE, create_tickets, in_own_folder, sign_up_users};
 use super::usage;
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
 use crate::testbed::policy::PolicyChange;
@@ -70,11 +70,12 @@ async fn measure(args: &ShowsArgs, dir: &Path) -> Result<Vec<(String, u64)>, Fai
     let (hall, stadium) = (bench.publish("Hall", HALL_SEATS).await?, bench.publish("Stadium", seats).await?);
     bench.list_open_shows(args.shows).await?;
     let loose = create_tickets(&bench.client, requests as u64, "shows").await?;
-    let best = |quantity: u32| Ask::post(format!("/api/shows/{stadium}/orders"), json!({ "quantity": quantity }));
+    let best =
+        |quantity: u32| ApiRequest::post(format!("/api/shows/{stadium}/orders"), json!({ "quantity": quantity }));
     bench.cpu_us((seats / 10 * 9 / PARTY) as usize, |at| best(PARTY).by(bench.buyer(at))).await?;
 
-    let by_id = |at: usize| Ask::post("/api/orders", json!({ "ticketId": loose[at] })).by(bench.buyer(at));
-    let page = async |path: String| bench.cpu_us(requests, |_| Ask::get(path.clone())).await;
+    let by_id = |at: usize| ApiRequest::post("/api/orders", json!({ "ticketId": loose[at] })).by(bench.buyer(at));
+    let page = async |path: String| bench.cpu_us(requests, |_| ApiRequest::get(path.clone())).await;
     let rows = vec![
         ("lock by id".into(), bench.cpu_us(requests, by_id).await?),
         (
@@ -120,7 +121,7 @@ impl Bench {
     }
 
     /// Sends `count` requests that must succeed, and returns the node's CPU time for each, in microseconds.
-    async fn cpu_us<'a>(&'a self, count: usize, request: impl Fn(usize) -> Ask<'a>) -> Result<u64, Failure> {
+    async fn cpu_us<'a>(&'a self, count: usize, request: impl Fn(usize) -> ApiRequest<'a>) -> Result<u64, Failure> {
         let before = usage::cpu_us(self.pid)?;
         let sent = stream::iter(0..count).map(|at| self.client.send(request(at))).buffer_unordered(REQUESTS_IN_FLIGHT);
         let check = async |reply: crate::client::Reply| match reply.status {

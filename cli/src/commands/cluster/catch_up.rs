@@ -9,7 +9,7 @@ use super::leader::planned;
 use crate::failure::Failure;
 use crate::operator_client::Operators;
 
-const LOOK_INTERVAL: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// How long to wait for a change that the leader makes by itself.
 const IN_PROGRESS_WAIT: Duration = Duration::from_secs(5);
 
@@ -60,7 +60,7 @@ pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan
         if started.elapsed() > patience {
             break;
         }
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         plan = planned(operators, plan.change.clone()).await?;
     }
     bar.end();

@@ -5,17 +5,17 @@ use serde_json::{Value, json};
 
 use crate::failure::Failure;
 use crate::node::operator::ClaimTokenView;
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 
 #[derive(Debug, Args)]
 pub struct ClaimTokenArgs {
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 pub async fn run(args: &ClaimTokenArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
-    let given: ClaimTokenView = operators.ask("/cluster/claim-token", &Value::Null).await?;
+    let given: ClaimTokenView = operators.request("/cluster/claim-token", &Value::Null).await?;
     match args.reach.json {
         true => say!("{}", json!({ "token": given.token })),
         false => {

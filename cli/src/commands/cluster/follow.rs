@@ -8,13 +8,13 @@ use serde_json::json;
 
 use super::{show, status};
 use crate::failure::Failure;
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 use crate::stop;
 
-const LOOK_INTERVAL: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Prints the outlook at once and after each change, until a signal ends it.
-pub async fn run(reach: &Reach) -> Result<(), Failure> {
+pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
     // Invalid flags end the command here. Later problems are printed as status lines.
     Operators::new(reach)?;
     let mut stopped = std::pin::pin!(stop::requested());
@@ -35,14 +35,14 @@ pub async fn run(reach: &Reach) -> Result<(), Failure> {
         tokio::select! {
             biased;
             () = &mut stopped => return Ok(()),
-            () = tokio::time::sleep(LOOK_INTERVAL) => {}
+            () = tokio::time::sleep(POLL_INTERVAL) => {}
         }
     }
 }
 
 /// Returns the effect of the next failure, or why nobody can tell, and the nodes that have problems. Their messages are
 /// left out, because they change with every poll.
-async fn outlook(reach: &Reach) -> String {
+async fn outlook(reach: &OperatorArgs) -> String {
     let (standing, problems) = tokio::join!(status::standing(reach), status::problems(reach));
     let outlook = standing.map_or_else(|failure| failure.message, |plan| show::outlook(&plan));
     if problems.is_empty() {

@@ -13,16 +13,16 @@ use super::node_name::NodeName;
 use super::{refused, show, token};
 use crate::failure::{ErrorCode, Failure};
 use crate::node::operator::{Order, StatusView, WaitingView};
-use crate::operator_client::{NOT_AN_OPERATOR, Operators, Reach};
+use crate::operator_client::{NOT_AN_OPERATOR, OperatorArgs, Operators};
 
-const LOOK_INTERVAL: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const NOTHING: Option<&Value> = None;
 /// A learner that is at most this many entries behind has caught up, as the leader sees it by default.
 const CAUGHT_UP_ENTRIES: u64 = 1_000;
 
 /// Options of both commands.
 #[derive(Debug, Args)]
-struct Welcoming {
+struct JoinOptions {
     /// Time to wait until the nodes have started, are members and have caught up, in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     wait: u64,
@@ -34,9 +34,9 @@ struct Welcoming {
 #[derive(Debug, Args)]
 pub struct InitArgs {
     #[command(flatten)]
-    how: Welcoming,
+    how: JoinOptions,
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 #[derive(Debug, Args)]
@@ -51,9 +51,9 @@ pub struct AddArgs {
     #[arg(long, value_name = "NODE")]
     in_place_of: Option<NodeName>,
     #[command(flatten)]
-    how: Welcoming,
+    how: JoinOptions,
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 /// Bootstraps a cluster on the first address, and joins the others to it. All nodes must be waiting.
@@ -154,7 +154,7 @@ async fn started(operators: &Operators, address: &str, deadline: Instant) -> Res
                     say_aside!("{}; waiting for it", problem.message);
                     is_told = true;
                 }
-                tokio::time::sleep(LOOK_INTERVAL).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
             answer => return answer,
         }
@@ -164,9 +164,9 @@ async fn started(operators: &Operators, address: &str, deadline: Instant) -> Res
 /// Checks that a node is waiting to be assigned to a cluster. Only an address where nothing responds stays
 /// `Unreachable`, and is retried.
 async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Failure> {
-    match operators.ask_at(address, "/cluster/waiting", NOTHING).await {
+    match operators.request_at(address, "/cluster/waiting", NOTHING).await {
         Err(failure) if failure.code == ErrorCode::Unreachable && !failure.message.contains("no response") => {
-            let reason = match operators.ask_at::<StatusView>(address, "/cluster/status", NOTHING).await {
+            let reason = match operators.request_at::<StatusView>(address, "/cluster/status", NOTHING).await {
                 Ok(_) => "this node belongs to a cluster already: `holdfast cluster status`".to_string(),
                 Err(_) => format!("{NOT_AN_OPERATOR}: name the node's --operator address, not its --http"),
             };
@@ -177,7 +177,7 @@ async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Fa
 }
 
 async fn order(operators: &Operators, address: &str, order: &Order) -> Result<(), Failure> {
-    operators.ask_at::<Value>(address, "/cluster/order", Some(order)).await.map(|_| ())
+    operators.request_at::<Value>(address, "/cluster/order", Some(order)).await.map(|_| ())
 }
 
 /// Polls the members until `reached` is true. A node that has just been assigned is briefly unavailable.
@@ -191,7 +191,7 @@ async fn until(
         let looked = planned(operators, None).await;
         match looked {
             Ok(plan) if reached(&plan) => return Ok(plan),
-            _ if Instant::now() < deadline => tokio::time::sleep(LOOK_INTERVAL).await,
+            _ if Instant::now() < deadline => tokio::time::sleep(POLL_INTERVAL).await,
             Ok(_) => {
                 let message =
                     format!("gave up waiting until {what}; see `holdfast cluster status` and the nodes' logs");

@@ -8,5 +8,5 @@ use crate::operator_client::Operators;
 
 /// Returns the leader's plan for a change, or the state of the members if there is none.
 pub async fn planned(operators: &Operators, change: Option<Change>) -> Result<Plan, Failure> {
-    operators.look("/cluster/plan", &Asked { change, basis: None }).await
+    operators.query("/cluster/plan", &Asked { change, basis: None }).await
 }

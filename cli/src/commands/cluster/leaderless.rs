@@ -13,7 +13,7 @@ use crate::operator_client::Operators;
 /// Returns the status of each reachable node, with its address.
 pub async fn answering(operators: &Operators) -> Vec<(String, StatusView)> {
     let asked = operators.addresses.iter().map(|address| async move {
-        let status = operators.ask_at::<StatusView>(address, "/cluster/status", None::<&Value>).await;
+        let status = operators.request_at::<StatusView>(address, "/cluster/status", None::<&Value>).await;
         status.ok().map(|status| (address.clone(), status))
     });
     join_all(asked).await.into_iter().flatten().collect()
@@ -21,7 +21,7 @@ pub async fn answering(operators: &Operators) -> Vec<(String, StatusView)> {
 
 /// Returns why there is no leader, as far as the nodes at the operator addresses know. Falls back to `problem`, the
 /// error that a node returned.
-pub async fn look(operators: &Operators, problem: Failure) -> Failure {
+pub async fn diagnose(operators: &Operators, problem: Failure) -> Failure {
     let answering = answering(operators).await;
     let Some((_, known)) = answering.iter().max_by_key(|(_, status)| status.applied_index) else { return problem };
     let voters: BTreeSet<u64> = known.members.iter().filter(|it| it.voter).map(|it| it.node_id).collect();

@@ -13,19 +13,19 @@ use serde_json::{Value, json};
 use super::leader::planned;
 use super::{leaderless, show};
 use crate::failure::{ErrorCode, Exit, Failure};
-use crate::node::operator::{StatusView, Whereabout, Whereabouts};
-use crate::operator_client::{Operators, Reach};
+use crate::node::operator::{PeerAddress, PeerAddresses, StatusView};
+use crate::operator_client::{OperatorArgs, Operators};
 
 /// How long the nodes may take to start.
 const START_WAIT: Duration = Duration::from_secs(30);
 /// How long the nodes may take to connect and to elect a leader.
 const LEADER_WAIT: Duration = Duration::from_secs(30);
-const LOOK_INTERVAL: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
 pub struct MeetArgs {
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
@@ -42,10 +42,10 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
     }
     let nodes = answering
         .iter()
-        .filter_map(|(_, status)| Some(Whereabout { node_id: status.node_id, peer_addr: status.peer_addr.clone()? }));
-    let all = Whereabouts { cluster_id, nodes: nodes.collect() };
+        .filter_map(|(_, status)| Some(PeerAddress { node_id: status.node_id, peer_addr: status.peer_addr.clone()? }));
+    let all = PeerAddresses { cluster_id, nodes: nodes.collect() };
     for (address, _) in &answering {
-        operators.ask_at::<Value>(address, "/cluster/addresses", Some(&all)).await?;
+        operators.request_at::<Value>(address, "/cluster/addresses", Some(&all)).await?;
     }
     if !args.reach.json {
         all.nodes.iter().for_each(|node| say!("node {} is at {}", node.node_id, node.peer_addr));
@@ -61,12 +61,12 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
                 return Ok(());
             }
             Err(problem) if started.elapsed() > LEADER_WAIT => {
-                return Err(leaderless::look(&operators, problem).await);
+                return Err(leaderless::diagnose(&operators, problem).await);
             }
             Ok(plan) if started.elapsed() > LEADER_WAIT => {
                 return Err(Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, show::outlook(&plan)));
             }
-            _ => tokio::time::sleep(LOOK_INTERVAL).await,
+            _ => tokio::time::sleep(POLL_INTERVAL).await,
         }
     }
 }
@@ -86,6 +86,6 @@ async fn started(operators: &Operators) -> Vec<(String, StatusView)> {
             say_aside!("{there} of {all} nodes respond; the others have {} seconds to start", START_WAIT.as_secs());
             is_told = true;
         }
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -29,7 +29,7 @@ use serde_json::json;
 
 use crate::failure::Failure;
 use crate::node::operator::{Asked, Drain, Draining};
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 use leader::planned;
 use node_name::NodeName;
 
@@ -76,7 +76,7 @@ pub struct StatusArgs {
     #[arg(long)]
     follow: bool,
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
 }
 
 #[derive(Debug, Args)]
@@ -88,12 +88,12 @@ pub struct PlanArgs {
     #[arg(long)]
     undo: bool,
     #[command(flatten)]
-    make: Make,
+    make: ChangeOptions,
 }
 
 /// Options of every change.
 #[derive(Debug, Clone, Args)]
-pub struct Make {
+pub struct ChangeOptions {
     /// Only show the plan
     #[arg(long)]
     dry_run: bool,
@@ -101,7 +101,7 @@ pub struct Make {
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=86_400))]
     wait: u64,
     #[command(flatten)]
-    reach: Reach,
+    reach: OperatorArgs,
 }
 
 #[derive(Debug, Args)]
@@ -110,7 +110,7 @@ pub struct OneArgs {
     #[arg(value_name = "NODE")]
     node: NodeName,
     #[command(flatten)]
-    make: Make,
+    make: ChangeOptions,
 }
 
 #[derive(Debug, Args)]
@@ -122,7 +122,7 @@ pub struct ReplaceArgs {
     #[arg(long, value_name = "NODE")]
     by: NodeName,
     #[command(flatten)]
-    make: Make,
+    make: ChangeOptions,
 }
 
 impl OneArgs {
@@ -188,7 +188,7 @@ async fn plan(args: &PlanArgs) -> Result<(), Failure> {
 }
 
 /// Plans a change, shows the plan, and applies it.
-async fn make(operators: &Operators, how: &Make, change: Change) -> Result<(), Failure> {
+async fn make(operators: &Operators, how: &ChangeOptions, change: Change) -> Result<(), Failure> {
     let plan = planned(operators, Some(change.clone())).await?;
     let plan = catch_up::wait(operators, plan, how.wait).await?;
     if !how.reach.json {
@@ -204,14 +204,14 @@ async fn make(operators: &Operators, how: &Make, change: Change) -> Result<(), F
         drain(operators, how, node_id).await;
     }
     let asked = Asked { change: Some(change), basis: Some(plan.basis) };
-    let after: Option<Plan> = operators.ask("/cluster/change", &asked).await?;
+    let after: Option<Plan> = operators.request("/cluster/change", &asked).await?;
     said(how, &plan, true, after)
 }
 
 /// Takes a member out of the load balancers, and waits for its drain time. One that is down, or a cluster of an older
 /// build, is removed without that.
-async fn drain(operators: &Operators, how: &Make, node_id: u64) {
-    let draining = operators.ask_first::<Draining>("/cluster/drain", Some(&Drain { node_id })).await;
+async fn drain(operators: &Operators, how: &ChangeOptions, node_id: u64) {
+    let draining = operators.request_first::<Draining>("/cluster/drain", Some(&Drain { node_id })).await;
     let wait = Duration::from_millis(draining.map_or(0, |(_, draining)| draining.wait_ms));
     if !wait.is_zero() && !how.reach.json {
         say!("node {node_id} is not ready any more, and drains for {wait:?}");
@@ -224,7 +224,7 @@ fn refused(refusal: &ChangeRefusal) -> Failure {
 }
 
 /// Prints the plan and its result.
-fn said(how: &Make, plan: &Plan, done: bool, after: Option<Plan>) -> Result<(), Failure> {
+fn said(how: &ChangeOptions, plan: &Plan, done: bool, after: Option<Plan>) -> Result<(), Failure> {
     if how.reach.json {
         say!("{}", json!({ "plan": plan, "done": done, "cluster": after }));
     } else if done {

@@ -9,12 +9,12 @@ use serde_json::json;
 use super::refused;
 use crate::failure::Failure;
 use crate::node::operator::Raise;
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 
 #[derive(Debug, Args)]
 pub struct VersionArgs {
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 #[derive(Debug, Args)]
@@ -26,13 +26,13 @@ pub struct RaiseArgs {
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 /// Shows the cluster's version and the versions that the members support.
 pub async fn version(args: &VersionArgs) -> Result<(), Failure> {
     let asked = Raise { to: None, dry_run: true };
-    let plan: RaisePlan = Operators::new(&args.reach)?.look("/cluster/raise", &asked).await?;
+    let plan: RaisePlan = Operators::new(&args.reach)?.query("/cluster/raise", &asked).await?;
     if args.reach.json {
         say!("{}", json!(plan));
         return Ok(());
@@ -49,7 +49,7 @@ pub async fn version(args: &VersionArgs) -> Result<(), Failure> {
 /// Raises the version, unless a member does not support it.
 pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
-    let plan: RaisePlan = operators.look("/cluster/raise", &Raise { to: args.to, dry_run: true }).await?;
+    let plan: RaisePlan = operators.query("/cluster/raise", &Raise { to: args.to, dry_run: true }).await?;
     if !args.reach.json {
         say!("{}", builds(&plan));
         say!("plan:    from version {} to {}; there is no way back", plan.version, plan.to);
@@ -59,7 +59,7 @@ pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
     }
     let (plan, done) = match args.dry_run {
         true => (plan, false),
-        false => (operators.ask("/cluster/raise", &Raise { to: Some(plan.to), dry_run: false }).await?, true),
+        false => (operators.request("/cluster/raise", &Raise { to: Some(plan.to), dry_run: false }).await?, true),
     };
     match (args.reach.json, done) {
         (true, _) => say!("{}", json!({ "plan": plan, "done": done })),

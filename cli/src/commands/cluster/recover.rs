@@ -131,7 +131,7 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
 
 /// Makes the directory a new cluster, and returns it with its lineage, which is above the `current` one.
 async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Failure> {
-    let _folder = crate::data_dir::Folder::take_existing(&args.data)?;
+    let _folder = crate::data_dir::DataDir::take_existing(&args.data)?;
     let complain = |error: std::io::Error| offline::unreadable(&args.data, &error);
     let disk = disk::FsDisk::open(&args.data).map_err(complain)?;
     let place = Identity::read(&disk).map_err(complain)?.and_then(|identity| identity.place);

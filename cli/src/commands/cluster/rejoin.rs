@@ -21,7 +21,7 @@ use crate::data_dir::leftovers::Leftovers;
 use crate::data_dir::{KEPT, LOST_AND_FOUND};
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::{self, Join};
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 use crate::tls;
 
 /// The directory, within the data directory, of the new identity until the cluster has admitted it.
@@ -39,7 +39,7 @@ pub struct RejoinArgs {
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
@@ -58,7 +58,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
         return said(args, old, None, None);
     }
     let newcomer = args.data.join(NEWCOMER);
-    let (identity, place) = match ask(&operators, &newcomer, join).await {
+    let (identity, place) = match request_admission(&operators, &newcomer, join).await {
         Ok(admitted) => admitted,
         Err(problem) => {
             // The node may have been admitted. It keeps its identity, so that another attempt adds no second
@@ -135,13 +135,17 @@ fn move_aside(data: &Path) -> Result<Option<PathBuf>, Failure> {
 
 /// Requests admission with a new identity. The identity is stored in the directory `newcomer`, so a repeated request
 /// adds no second member.
-async fn ask(operators: &Operators, newcomer: &Path, join: Join) -> Result<(Identity, MemberId), Failure> {
+async fn request_admission(
+    operators: &Operators,
+    newcomer: &Path,
+    join: Join,
+) -> Result<(Identity, MemberId), Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", newcomer.display()));
     let identity = Identity::open(&disk::FsDisk::open(newcomer).map_err(complain)?).map_err(complain)?;
     let (address, token) = token::fetch(operators).await?;
     let join = Join { instance: format!("{:032x}", identity.instance), token: Some(token.token), ..join };
     let tls = tls::own()?;
-    let place = operator::place(operator::ask_to_join(&[address], &join, tls.as_ref()).await?)?;
+    let place = operator::place(operator::request_join(&[address], &join, tls.as_ref()).await?)?;
     Ok((identity, place))
 }
 

@@ -10,14 +10,14 @@ use serde_json::{Value, json};
 use super::leader::planned;
 use super::{leaderless, show};
 use crate::failure::{ErrorCode, Exit, Failure};
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 
 /// Timeout for a node to collect the problems of the members.
 const HEALTH_WAIT: Duration = Duration::from_secs(5);
 
 /// Shows the members. Without a quorum this fails, after it has shown the known state. In JSON, the error is part of
 /// the one object.
-pub async fn run(reach: &Reach) -> Result<(), Failure> {
+pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
     let (standing, problems) = tokio::join!(standing(reach), problems(reach));
     let (plan, failure) = match standing {
         Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
@@ -53,18 +53,18 @@ pub async fn run(reach: &Reach) -> Result<(), Failure> {
 }
 
 /// Queries the leader for the state of the members, or finds out why there is none.
-pub async fn standing(reach: &Reach) -> Result<Plan, Failure> {
+pub async fn standing(reach: &OperatorArgs) -> Result<Plan, Failure> {
     let operators = Operators::new(reach)?;
     match planned(&operators, None).await {
-        Err(problem) if problem.code == ErrorCode::NoLeader => Err(leaderless::look(&operators, problem).await),
+        Err(problem) if problem.code == ErrorCode::NoLeader => Err(leaderless::diagnose(&operators, problem).await),
         plan => plan,
     }
 }
 
 /// Returns the problems that any of the nodes reports, each once. Nodes of an older build report none.
-pub async fn problems(reach: &Reach) -> Vec<Problem> {
-    let Ok(operators) = Operators::patient(reach, HEALTH_WAIT) else { return Vec::new() };
-    let query = |address| operators.ask_at::<Health>(address, "/cluster/health", None::<&Value>);
+pub async fn problems(reach: &OperatorArgs) -> Vec<Problem> {
+    let Ok(operators) = Operators::with_timeout(reach, HEALTH_WAIT) else { return Vec::new() };
+    let query = |address| operators.request_at::<Health>(address, "/cluster/health", None::<&Value>);
     let reports = join_all(operators.addresses.iter().map(|address| query(address))).await;
     let mut problems: Vec<Problem> = reports.into_iter().flatten().flat_map(|health| health.problems).collect();
     problems.sort_by_key(|problem| (problem.node_id, problem.kind));

@@ -5,12 +5,12 @@ use serde_json::{Value, json};
 
 use crate::failure::Failure;
 use crate::node::operator::TokenView;
-use crate::operator_client::{Operators, Reach};
+use crate::operator_client::{OperatorArgs, Operators};
 
 #[derive(Debug, Args)]
 pub struct TokenArgs {
     #[command(flatten)]
-    pub reach: Reach,
+    pub reach: OperatorArgs,
 }
 
 pub async fn run(args: &TokenArgs) -> Result<(), Failure> {
@@ -27,7 +27,7 @@ pub async fn run(args: &TokenArgs) -> Result<(), Failure> {
 pub async fn fetch(operators: &Operators) -> Result<(String, TokenView), Failure> {
     let mut last = None;
     for address in &operators.addresses {
-        match operators.ask_at(address, "/cluster/join-token", Some(&Value::Null)).await {
+        match operators.request_at(address, "/cluster/join-token", Some(&Value::Null)).await {
             Ok(token) => return Ok((address.clone(), token)),
             Err(problem) => last = last.or(Some(problem)),
         }

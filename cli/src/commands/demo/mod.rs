@@ -21,7 +21,7 @@ use rand::seq::IndexedRandom;
 use serde_json::json;
 use tokio::task::JoinSet;
 
-use crate::client::{Ask, Client};
+use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 use crate::stop;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -33,7 +33,7 @@ use setup::Demo;
 /// Number of the demonstration's nodes.
 const NODES: usize = 3;
 /// How long a client retries a request before it gives up.
-const PATIENCE: Duration = Duration::from_secs(30);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum number of sign-ups in progress at once.
 const SIGN_UPS_MAX: usize = 8;
 /// Timeout for the whole sale.
@@ -120,7 +120,7 @@ struct Sale {
 async fn demonstrate(args: &DemoArgs, plan: Plan) -> Result<(Report, Demo), Failure> {
     say!("Starting {NODES} nodes, a broker, a sandbox payment provider, payments and notifications on loopback …");
     let mut demo = Demo::start(plan).await?;
-    let client = Client::new(&demo.deployment.cluster.urls(), PATIENCE)?;
+    let client = Client::new(&demo.deployment.cluster.urls(), RETRY_TIMEOUT)?;
     open_office(&client, &demo).await?;
     say!("Signing up a seller and {} buyers, putting {} tickets on sale …", args.buyers, args.tickets);
     let seller = open_sale(&client, args.tickets).await?;
@@ -165,7 +165,7 @@ async fn demonstrate(args: &DemoArgs, plan: Plan) -> Result<(Report, Demo), Fail
 async fn open_office(client: &Client, demo: &Demo) -> Result<(), Failure> {
     let operator = client.account(OPERATOR, PASSWORD, 0).await?;
     let token = demo.deployment.cluster.operator_token().await?;
-    let ask = Ask::post("/api/users/claim-operator", json!({ "token": token })).by(&operator);
+    let ask = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&operator);
     client.send(ask).await?.expect(200, "the operator's token").map(|_| ())
 }
 
@@ -230,7 +230,7 @@ async fn race(sale: Arc<Sale>, mut buyer: Buyer) -> Result<(Buyer, Vec<Purchase>
 /// Returns a random ticket from the front of the list; `None` if nothing is on sale.
 async fn pick(client: &Client) -> Result<Option<Offer>, Failure> {
     let node = rand::random_range(0..client.nodes());
-    let reply = client.send(Ask::get(format!("/api/tickets?limit={SHELF}&consistency=stale")).at(node)).await?;
+    let reply = client.send(ApiRequest::get(format!("/api/tickets?limit={SHELF}&consistency=stale")).at(node)).await?;
     let body = reply.expect(200, "tickets")?;
     body.as_array().and_then(|shelf| shelf.choose(&mut rand::rng())).map(Offer::parse).transpose()
 }

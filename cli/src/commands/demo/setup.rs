@@ -17,7 +17,7 @@ use crate::testbed::tools;
 /// The timeout for the sandbox provider to start.
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two checks whether everything has arrived.
-const LOOK_INTERVAL: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The sandbox provider requires a key, and accepts any.
 const BANK_KEY: &str = "sk_test_demo";
 
@@ -79,7 +79,7 @@ impl Demo {
         let started = Instant::now();
         let mut last = None;
         loop {
-            let settled = self.look().await?;
+            let settled = self.poll().await?;
             let held = settled.charges.iter().filter(|charge| charge.held).count();
             let captured = settled.charges.iter().filter(|charge| charge.captured).count();
             // Two equal checks mean that nothing is in flight any more.
@@ -89,11 +89,11 @@ impl Demo {
                 return Ok(settled);
             }
             last = Some(now);
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
-    async fn look(&self) -> Result<Settled, Failure> {
+    async fn poll(&self) -> Result<Settled, Failure> {
         let url = format!("{}/sandbox/charges", self.bank_url);
         let complain = |error: reqwest::Error| Failure::unreachable(format!("{url}: {error}"));
         let charges = self.http.get(&url).send().await.map_err(complain)?.json().await.map_err(complain)?;

@@ -13,7 +13,7 @@ const CHECK: &str = "--backup-to";
 const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Returns a warning at worst, because a node serves without its store.
-pub async fn look(settings: &Resolved) -> Option<Finding> {
+pub async fn check(settings: &Resolved) -> Option<Finding> {
     let place = &settings.backups.as_ref()?.to;
     Some(match read(place).await {
         Ok(catalog) => match catalog.heads().len() {

@@ -9,7 +9,7 @@ use crate::node::settings::Resolved;
 const CHECK: &str = "--nats";
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-pub async fn look(settings: &Resolved) -> Option<Finding> {
+pub async fn check(settings: &Resolved) -> Option<Finding> {
     if !matches!(settings.bus, EventBroker::Nats { .. }) {
         return None;
     }

@@ -13,7 +13,7 @@ const DAY_S: u64 = 86_400;
 /// Certificates are usually renewed weeks before they expire. One with fewer days was probably forgotten.
 const DAYS_FEW: u64 = 14;
 
-pub fn look(settings: &Resolved) -> Vec<Finding> {
+pub fn check(settings: &Resolved) -> Vec<Finding> {
     let mut findings = Vec::new();
     if let Some(files) = settings.tls.clone() {
         findings.push(match tls::load(files) {

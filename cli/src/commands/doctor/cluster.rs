@@ -9,14 +9,14 @@ use crate::tls;
 
 const JOIN: &str = "--join";
 const CLOCK: &str = "clock";
-const ANSWER_WAIT: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The clock cannot be earlier than this build: 1 January 2026, in seconds since the Unix epoch.
 const BUILT_AFTER_S: u64 = 1_767_225_600;
 /// The maximum clock skew, in seconds. The header `Date` has whole seconds, and the response takes time.
 const DIFFERENCE_MAX_S: u64 = 2;
 const SET_CLOCK: &str = "synchronise the clock with NTP: timedatectl set-ntp true, or run chrony";
 
-pub async fn look(settings: &Resolved) -> Vec<Finding> {
+pub async fn check(settings: &Resolved) -> Vec<Finding> {
     let now_s = now_s();
     if now_s < BUILT_AFTER_S {
         return vec![Finding::bad(CLOCK, Exit::CannotStart, "it is years behind", SET_CLOCK)];
@@ -25,7 +25,7 @@ pub async fn look(settings: &Resolved) -> Vec<Finding> {
     let (mut answers, mut apart) = (None, None);
     // The node's own certificate, which may be named in its configuration file.
     let tls = settings.tls.clone().map(tls::load).transpose();
-    if let Ok(client) = tls.and_then(|tls| tls::client(tls.as_ref(), ANSWER_WAIT)) {
+    if let Ok(client) = tls.and_then(|tls| tls::client(tls.as_ref(), RESPONSE_TIMEOUT)) {
         for address in &settings.join {
             let url = format!("{}://{address}/livez", client.scheme);
             let Ok(answer) = client.http.get(url).send().await else { continue };

@@ -7,7 +7,7 @@ use super::finding::Finding;
 use crate::failure::Exit;
 use crate::node::settings::Resolved;
 
-pub fn look(settings: &Resolved, runs: bool) -> Vec<Finding> {
+pub fn check(settings: &Resolved, runs: bool) -> Vec<Finding> {
     let listeners = [
         ("--http", Some(settings.http)),
         ("--peer", Some(settings.peer)),

@@ -12,7 +12,7 @@ const FILES_FEW: u64 = 4_096;
 /// The memory that a node needs under load, in bytes: caches, write buffers and the hashing of passwords.
 const MEMORY_FEW: u64 = 1 << 30;
 
-pub fn look() -> Vec<Finding> {
+pub fn check() -> Vec<Finding> {
     [Some(open_files()), memory()].into_iter().flatten().collect()
 }
 

@@ -8,8 +8,8 @@ mod backups;
 mod broker;
 mod certificates;
 mod cluster;
+mod data_dir;
 mod finding;
-mod folder;
 mod listeners;
 mod machine;
 mod peers;
@@ -48,7 +48,7 @@ pub async fn run(args: DoctorArgs) -> Result<(), Failure> {
             findings.push(Finding::failed("settings", &failure, "correct the flag, the variable or the file"))
         }
     }
-    findings.extend(machine::look());
+    findings.extend(machine::check());
     let bad: Vec<&Finding> = findings.iter().filter(|finding| finding.state == State::Bad).collect();
     if args.json {
         say!("{}", serde_json::json!({ "ok": bad.is_empty(), "checks": findings }));
@@ -65,15 +65,15 @@ pub async fn run(args: DoctorArgs) -> Result<(), Failure> {
 }
 
 async fn of_node(settings: &Resolved) -> Vec<Finding> {
-    let runs = folder::is_used(&settings.data);
+    let runs = data_dir::is_used(&settings.data);
     let mut findings = vec![Finding::good("settings", "complete")];
-    findings.extend(folder::look(&settings.data, runs));
-    findings.extend(listeners::look(settings, runs));
-    findings.extend(certificates::look(settings));
-    findings.extend(cluster::look(settings).await);
-    findings.extend(peers::look(settings, runs).await);
-    findings.extend(broker::look(settings).await);
-    findings.extend(backups::look(settings).await);
+    findings.extend(data_dir::check(&settings.data, runs));
+    findings.extend(listeners::check(settings, runs));
+    findings.extend(certificates::check(settings));
+    findings.extend(cluster::check(settings).await);
+    findings.extend(peers::check(settings, runs).await);
+    findings.extend(broker::check(settings).await);
+    findings.extend(backups::check(settings).await);
     findings
 }
 

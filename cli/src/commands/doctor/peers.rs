@@ -20,7 +20,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// The minimum of this many round trips is used. The first includes connection setup, and any may hit a busy node.
 const SAMPLES: usize = 3;
 
-pub async fn look(settings: &Resolved, runs: bool) -> Vec<Finding> {
+pub async fn check(settings: &Resolved, runs: bool) -> Vec<Finding> {
     let tls = settings.tls.clone().map(tls::load).transpose();
     let Ok(client) = tls.and_then(|tls| tls::client(tls.as_ref(), TIMEOUT)) else { return Vec::new() };
     let operators = Operators::over(client, &settings.join);
@@ -36,7 +36,9 @@ pub async fn look(settings: &Resolved, runs: bool) -> Vec<Finding> {
 async fn of_running_node(operators: &Operators, address: &str) -> (Vec<(String, u64)>, Vec<Finding>) {
     let mut health = Health::default();
     for _ in 0..SAMPLES {
-        let Ok(sample) = operators.ask_at::<Health>(address, "/cluster/health", None::<&Value>).await else { break };
+        let Ok(sample) = operators.request_at::<Health>(address, "/cluster/health", None::<&Value>).await else {
+            break;
+        };
         for (id, ms) in sample.round_trip_ms {
             health.round_trip_ms.entry(id).and_modify(|shortest| *shortest = ms.min(*shortest)).or_insert(ms);
         }

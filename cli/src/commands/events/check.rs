@@ -6,7 +6,7 @@ use clap::Args;
 use holdfast_events::check::{CheckError, RowPage, Rows, check};
 use serde_json::Value;
 
-use super::{ANSWER_WAIT, BrokerArgs, failed};
+use super::{BrokerArgs, RESPONSE_TIMEOUT, failed};
 use crate::failure::Failure;
 use crate::operator_client::{Addresses, Operators};
 
@@ -27,13 +27,13 @@ struct Remote {
 
 impl Rows for Remote {
     async fn page(&self, after: u64) -> Result<RowPage, String> {
-        let page = self.operators.ask_first(&format!("/events/rows?after={after}"), None::<&Value>).await;
+        let page = self.operators.request_first(&format!("/events/rows?after={after}"), None::<&Value>).await;
         page.map(|(_, page)| page).map_err(|error| self.failed.get_or_init(|| error).message.clone())
     }
 }
 
 pub async fn run(args: CheckArgs) -> Result<(), Failure> {
-    let outbox = Remote { operators: Operators::at(&args.at.operator, ANSWER_WAIT)?, failed: OnceLock::new() };
+    let outbox = Remote { operators: Operators::at(&args.at.operator, RESPONSE_TIMEOUT)?, failed: OnceLock::new() };
     let connection = args.nats.connect().await?;
     let report = check(&outbox, &*connection).await.map_err(|error| match error {
         CheckError::Broker(error) => failed(error),

@@ -15,7 +15,7 @@ use crate::commands::nats_args::NatsArgs;
 use crate::failure::{Exit, Failure};
 
 /// Timeout for a response of an operator listener.
-const ANSWER_WAIT: Duration = Duration::from_secs(20);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Read the events that were relayed to NATS
 #[derive(Debug, Subcommand)]
@@ -52,7 +52,7 @@ impl BrokerArgs {
 /// Converts a broker error into a command failure.
 fn failed(error: BrokerError) -> Failure {
     let exit = match error {
-        BrokerError::Away(_) => Exit::Unreachable,
+        BrokerError::Unavailable(_) => Exit::Unreachable,
         BrokerError::Misconfigured(_) => Exit::Usage,
         BrokerError::NoStream(_) | BrokerError::Refused(_) | BrokerError::WrongLast(_) => Exit::Refused,
     };

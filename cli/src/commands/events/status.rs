@@ -3,7 +3,7 @@
 use clap::Args;
 use holdfast_events::relay::{Phase, Status};
 
-use super::ANSWER_WAIT;
+use super::RESPONSE_TIMEOUT;
 use crate::failure::Failure;
 use crate::operator_client::{Addresses, Operators};
 
@@ -17,7 +17,7 @@ pub struct StatusArgs {
 }
 
 pub async fn run(args: StatusArgs) -> Result<(), Failure> {
-    let status = relaying(&Operators::at(&args.at.operator, ANSWER_WAIT)?).await?;
+    let status = relaying(&Operators::at(&args.at.operator, RESPONSE_TIMEOUT)?).await?;
     match &status {
         _ if args.json => say!("{}", serde_json::json!(status)),
         None => say!("This node relays no events: it was started without --nats."),
@@ -41,7 +41,7 @@ pub async fn run(args: StatusArgs) -> Result<(), Failure> {
 async fn relaying(operators: &Operators) -> Result<Option<Status>, Failure> {
     let (mut first, mut last) = (None, Failure::usage("--operator: an address is needed"));
     for address in &operators.addresses {
-        match operators.ask_at::<Option<Status>>(address, "/events/relay", None::<&serde_json::Value>).await {
+        match operators.request_at::<Option<Status>>(address, "/events/relay", None::<&serde_json::Value>).await {
             Ok(status) if status.as_ref().is_none_or(|status| status.phase == Phase::Following) => {
                 first = first.or(Some(status));
             }

@@ -13,20 +13,20 @@ pub use args::ImportArgs;
 use holdfast_intake::file::Limits;
 use serde_json::json;
 
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 
 /// How long the sign-in is retried.
-const SIGN_IN_PATIENCE: Duration = Duration::from_secs(20);
+const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a later request is retried. A large import has to wait for the next minute of its rate limit.
-const PATIENCE: Duration = Duration::from_secs(75);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(75);
 /// The account that is used by default, and created if it is missing.
 const DEFAULT_EMAIL: &str = "seller@holdfast.example";
 const DEFAULT_PASSWORD: &str = "holdfast-development";
 
 /// Imports the file; fails if a line was rejected.
 pub async fn run(args: ImportArgs) -> Result<(), Failure> {
-    let client = Client::new(&args.url, SIGN_IN_PATIENCE)?;
+    let client = Client::new(&args.url, SIGN_IN_TIMEOUT)?;
     let bytes = bounded(&args.file)?;
     if let Some(show) = args.plan.show {
         return signed_in(&args, &client, async |client, account| {
@@ -48,9 +48,9 @@ async fn signed_in(
     let email = args.email.as_deref().unwrap_or(DEFAULT_EMAIL);
     let password = args.password.as_deref().unwrap_or(DEFAULT_PASSWORD);
     let account = client.account(email, password, 0).await?;
-    let result = import(&Client::new(&args.url, PATIENCE)?, &account).await;
+    let result = import(&Client::new(&args.url, RETRY_TIMEOUT)?, &account).await;
     // The result of the import does not depend on this response.
-    let _ = client.send(Ask::post("/api/users/signout", json!({})).by(&account)).await;
+    let _ = client.send(ApiRequest::post("/api/users/signout", json!({})).by(&account)).await;
     result
 }
 

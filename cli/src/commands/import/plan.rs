@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::args::ImportArgs;
 use super::output::{note, print_faults, print_table, progress_bar};
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 
 /// The response of `POST /api/shows/{id}/plan`.
@@ -39,14 +39,14 @@ pub async fn import(
     account: &Account,
 ) -> Result<(), Failure> {
     let path = format!("/api/shows/{show}");
-    let found = client.send(Ask::get(&path).by(account)).await?.expect(200, &format!("--show {show}"))?;
+    let found = client.send(ApiRequest::get(&path).by(account)).await?.expect(200, &format!("--show {show}"))?;
     let currency: Option<Currency> = found["currency"].as_str().and_then(|code| code.parse().ok());
     let currency = currency.ok_or_else(|| Failure::failed(format!("--show {show}: the response names no currency")))?;
     let plan = read(args, bytes, currency)?;
     let body = json!({ "text": plan.to_json(currency), "createCategories": args.plan.create_categories });
     let path = format!("{path}/plan?check={}", args.check);
     let send = async || {
-        let reply = client.send(Ask::post(&path, body.clone()).by(account)).await?;
+        let reply = client.send(ApiRequest::post(&path, body.clone()).by(account)).await?;
         if reply.status == 400 {
             let errors = reply.body["errors"].as_array().into_iter().flatten();
             errors.for_each(|error| note(error["message"].as_str().unwrap_or_default()));

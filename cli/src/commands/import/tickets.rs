@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::args::{First, ImportArgs, Reading};
 use super::output::{note, print_faults, print_table, progress_bar};
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 
 /// Tickets in one request.
@@ -109,7 +109,7 @@ async fn send(client: &Client, account: &Account, listing: &Listing, query: &str
         if lines.is_empty() {
             break;
         }
-        let ask = Ask::post(format!("/api/tickets/bulk{query}"), Value::Array(bodies)).by(account);
+        let ask = ApiRequest::post(format!("/api/tickets/bulk{query}"), Value::Array(bodies)).by(account);
         let Value::Array(answers) = client.send(ask).await?.expect(200, "bulk")? else {
             return Err(Failure::failed("bulk: the response is not a list"));
         };

@@ -9,8 +9,8 @@ use holdfast_events::broker::SharedBroker;
 use holdfast_ledger::command::Service;
 use holdfast_services::client::Signed;
 use holdfast_services::health::{self, Readiness};
-use holdfast_services::notifications::transport::{Folder, Post, Smtp};
-use holdfast_services::notifications::{Notifications, Patience, Sender, SentLog, Settings, UNCONFIRMED_PER_DAY};
+use holdfast_services::notifications::transport::{DirectoryTransport, EmailTransport, Smtp};
+use holdfast_services::notifications::{Notifications, RetrySettings, Sender, SentLog, Settings, UNCONFIRMED_PER_DAY};
 use tokio::task::JoinHandle;
 
 use crate::addresses::ListenAddress;
@@ -80,9 +80,9 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     let broker: SharedBroker = Arc::new(args.nats.servers()?);
     let api = args.api.signed(Service::Notifications)?;
     // Directories are created last, so that a rejected command leaves none behind.
-    let post: Arc<dyn Post> = match &smtp {
+    let post: Arc<dyn EmailTransport> = match &smtp {
         Some(smtp) => smtp.clone(),
-        None => Arc::new(folder(&args.outbox)?),
+        None => Arc::new(directory_transport(&args.outbox)?),
     };
     let sent = sent_log(args.data.as_deref())?;
     let public_url = args.public_url.or_else(|| args.api.api.first().cloned()).unwrap_or_default();
@@ -111,10 +111,10 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
         tokio::spawn(watch_api(api.clone(), readiness.clone())),
         tokio::spawn(service::watch_nats(broker.clone(), readiness)),
     ];
-    let usual = Patience::default();
-    let patience = Patience { ack_wait: args.ack_wait.map_or(usual.ack_wait, Duration::from_secs), ..usual };
+    let usual = RetrySettings::default();
+    let retry_settings = RetrySettings { ack_wait: args.ack_wait.map_or(usual.ack_wait, Duration::from_secs), ..usual };
     Notifications::new(api, broker, post, sent, settings)
-        .patience(patience)
+        .retry_settings(retry_settings)
         .unconfirmed_per_day(args.unconfirmed_per_day)
         .run(stopping)
         .await;
@@ -142,8 +142,9 @@ fn sender(typed: Option<Sender>, smtp: Option<&Smtp>) -> Result<Sender, Failure>
     }
 }
 
-pub fn folder(path: &Path) -> Result<Folder, Failure> {
-    Folder::new(path).map_err(|error| Failure::cannot_start(format!("--outbox {}: {error}", path.display())))
+pub fn directory_transport(path: &Path) -> Result<DirectoryTransport, Failure> {
+    DirectoryTransport::new(path)
+        .map_err(|error| Failure::cannot_start(format!("--outbox {}: {error}", path.display())))
 }
 
 /// Opens the log of sent names in `data`; without a directory it is in memory.

@@ -14,7 +14,7 @@ use holdfast_ledger::command::Service;
 use holdfast_services::health::{self, Readiness};
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::captures::FailedCaptures;
-use holdfast_services::payments::follow::{DURABLE, Follow};
+use holdfast_services::payments::follow::{DURABLE, EventHandler};
 use holdfast_services::payments::webhook::Webhooks;
 use holdfast_services::payments::{Saga, Settings, sandbox_server};
 use holdfast_services::system_clock;
@@ -94,7 +94,7 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
     let following = broker.map(|broker| {
         let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
         let settings = consumer::Settings::new(DURABLE, wire::filter("payment"));
-        let follow = Follow { saga: saga.clone() };
+        let follow = EventHandler { saga: saga.clone() };
         let consumer = Consumer::new(broker, settings, inbox, follow);
         let stopping = stopping.clone();
         tokio::spawn(async move { consumer.run(stopping).await })
@@ -123,7 +123,7 @@ fn routes(opened: &Opened, webhooks: Option<Webhooks>, readiness: Readiness) -> 
 
 async fn watch_api(saga: Saga, readiness: Readiness) {
     loop {
-        readiness.set("api", saga.is_answered());
+        readiness.set("api", saga.is_cluster_reachable());
         readiness.set("provider", !saga.has_wrong_provider());
         tokio::time::sleep(READY_INTERVAL).await;
     }

@@ -6,10 +6,10 @@ use ratatui::style::{Color, Modifier, Style, Stylize};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Cell, Paragraph, Row, Table};
 
-use super::look::{Figures, NodePicture, Picture};
+use super::scrape::{ClusterSample, MetricValues, NodeSample};
 
 /// Draws the whole frame.
-pub fn draw(frame: &mut Frame<'_>, picture: &Picture) {
+pub fn draw(frame: &mut Frame<'_>, picture: &ClusterSample) {
     let nodes = u16::try_from(picture.nodes.len()).unwrap_or(u16::MAX).saturating_add(3);
     let areas = Layout::vertical([
         Constraint::Length(1),
@@ -21,7 +21,7 @@ pub fn draw(frame: &mut Frame<'_>, picture: &Picture) {
     let [head, table, ledger, work, foot] = areas.areas(frame.area());
     frame.render_widget(headline(picture), head);
     frame.render_widget(node_table(picture), table);
-    let nothing = Figures::default();
+    let nothing = MetricValues::default();
     let best = picture.best();
     let figures = best.and_then(|node| node.figures.as_ref()).unwrap_or(&nothing);
     draw_ledger(frame, ledger, figures);
@@ -29,8 +29,8 @@ pub fn draw(frame: &mut Frame<'_>, picture: &Picture) {
     frame.render_widget(Paragraph::new("q ends it").dim(), foot);
 }
 
-fn headline(picture: &Picture) -> Line<'static> {
-    let answering: Vec<&Figures> = picture.nodes.iter().filter_map(|node| node.figures.as_ref()).collect();
+fn headline(picture: &ClusterSample) -> Line<'static> {
+    let answering: Vec<&MetricValues> = picture.nodes.iter().filter_map(|node| node.figures.as_ref()).collect();
     let ready = answering.iter().filter(|figures| figures.holds("holdfast_ready")).count();
     let leads = answering.iter().any(|figures| figures.holds("holdfast_is_leader"));
     let faults = answering.iter().filter(|figures| figures.holds("holdfast_fault")).count();
@@ -51,7 +51,7 @@ fn headline(picture: &Picture) -> Line<'static> {
     ])
 }
 
-fn node_table(picture: &Picture) -> Table<'static> {
+fn node_table(picture: &ClusterSample) -> Table<'static> {
     let header = ["node", "role", "term", "log", "committed", "applied", "behind", "snapshot", "sync ms", "requests/s"];
     let most = picture.best().and_then(|node| node.figures.as_ref());
     let newest = most.map_or(0.0, |figures| figures.get("holdfast_last_log_index"));
@@ -62,7 +62,7 @@ fn node_table(picture: &Picture) -> Table<'static> {
         .block(Block::bordered().title(" nodes "))
 }
 
-fn node_row(node: &NodePicture, newest: f64) -> Row<'static> {
+fn node_row(node: &NodeSample, newest: f64) -> Row<'static> {
     let Some(figures) = &node.figures else {
         let away = Cell::from("away").style(Style::new().fg(Color::Red));
         return Row::new(vec![Cell::from(node.operator.clone()), away]);
@@ -88,7 +88,7 @@ fn node_row(node: &NodePicture, newest: f64) -> Row<'static> {
     ])
 }
 
-fn draw_ledger(frame: &mut Frame<'_>, area: Rect, figures: &Figures) {
+fn draw_ledger(frame: &mut Frame<'_>, area: Rect, figures: &MetricValues) {
     let [tickets, events] = Layout::horizontal([Constraint::Percentage(50), Constraint::Percentage(50)]).areas(area);
     let lines = [
         ("tickets", whole(figures.get("holdfast_tickets"))),
@@ -112,7 +112,7 @@ fn draw_ledger(frame: &mut Frame<'_>, area: Rect, figures: &Figures) {
     frame.render_widget(list(" payments, events ", &lines), events);
 }
 
-fn draw_work(frame: &mut Frame<'_>, area: Rect, picture: &Picture, best: Option<&NodePicture>) {
+fn draw_work(frame: &mut Frame<'_>, area: Rect, picture: &ClusterSample, best: Option<&NodeSample>) {
     let [rates, stages] = Layout::horizontal([Constraint::Percentage(50), Constraint::Percentage(50)]).areas(area);
     let lines = [
         ("commands/s", shown(picture.rate("holdfast_commands_total"))),

@@ -6,7 +6,7 @@
 //! It changes nothing, so it is safe to leave open.
 
 mod frame;
-mod look;
+mod scrape;
 
 use std::io::IsTerminal;
 use std::time::Duration;
@@ -18,14 +18,14 @@ use ratatui::crossterm::event::{self, Event, KeyCode, KeyModifiers};
 
 use crate::failure::Failure;
 use crate::operator_client::Addresses;
-use look::{Looker, Picture};
+use scrape::{ClusterSample, Scraper};
 
 /// Interval between two frames.
-const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval at which keys are read.
 const KEY_INTERVAL: Duration = Duration::from_millis(50);
 /// The timeout for a node's response. After it, the node is shown as unavailable.
-const ANSWER_WAIT: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum number of nodes that are shown.
 const NODES_MAX: usize = 16;
 /// The size of a frame that is written to a file or a pipe.
@@ -46,29 +46,29 @@ pub async fn run(args: TopArgs) -> Result<(), Failure> {
     if args.at.operator.len() > NODES_MAX {
         return Err(Failure::usage(format!("--operator: more than {NODES_MAX} nodes")));
     }
-    let mut looker = Looker::new(&args.at.operator, ANSWER_WAIT)?;
-    looker.check_one_cluster().await?;
+    let mut scraper = Scraper::new(&args.at.operator, RESPONSE_TIMEOUT)?;
+    scraper.check_one_cluster().await?;
     if args.once {
-        let first = looker.look(None).await;
+        let first = scraper.scrape(None).await;
         if first.nodes.iter().all(|node| node.figures.is_none()) {
             return Err(Failure::unreachable("--operator: no node responds"));
         }
         // Rates need two readings.
-        tokio::time::sleep(LOOK_INTERVAL).await;
-        say!("{}", text(&looker.look(Some(&first)).await));
+        tokio::time::sleep(POLL_INTERVAL).await;
+        say!("{}", text(&scraper.scrape(Some(&first)).await));
         return Ok(());
     }
     if !std::io::stdout().is_terminal() {
         return Err(Failure::usage("top needs a terminal; --once prints one frame"));
     }
     let mut terminal = ratatui::try_init().map_err(|error| Failure::cannot_start(format!("terminal: {error}")))?;
-    let watched = watch(&mut looker, &mut terminal).await;
+    let watched = watch(&mut scraper, &mut terminal).await;
     ratatui::restore();
     watched.map_err(|error| Failure::cannot_start(format!("terminal: {error}")))
 }
 
 /// Returns one frame as text.
-fn text(picture: &Picture) -> String {
+fn text(picture: &ClusterSample) -> String {
     let mut terminal = Terminal::new(TestBackend::new(WIDTH, HEIGHT)).expect("a terminal in memory");
     terminal.draw(|frame| frame::draw(frame, picture)).expect("a terminal in memory");
     let buffer = terminal.backend().buffer();
@@ -77,13 +77,13 @@ fn text(picture: &Picture) -> String {
     rows.join("\n").trim_end().to_string()
 }
 
-async fn watch(looker: &mut Looker, terminal: &mut ratatui::DefaultTerminal) -> std::io::Result<()> {
+async fn watch(scraper: &mut Scraper, terminal: &mut ratatui::DefaultTerminal) -> std::io::Result<()> {
     let mut last = None;
     loop {
-        let picture = looker.look(last.as_ref()).await;
+        let picture = scraper.scrape(last.as_ref()).await;
         terminal.draw(|frame| frame::draw(frame, &picture))?;
         last = Some(picture);
-        let next = tokio::time::Instant::now() + LOOK_INTERVAL;
+        let next = tokio::time::Instant::now() + POLL_INTERVAL;
         while tokio::time::Instant::now() < next {
             while event::poll(Duration::ZERO)? {
                 match event::read()? {
@@ -107,7 +107,7 @@ fn ends(code: KeyCode, modifiers: KeyModifiers) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::look::tests::picture;
+    use super::scrape::tests::picture;
     use super::*;
 
     const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/commands/top/frame.txt");

@@ -24,13 +24,13 @@ use holdfast_raft::node::{Consistency, Node, Unavailable};
 use tokio::sync::{Mutex, Notify, watch};
 
 use super::views::{KeyView, KeysView, NextView, ReplacedView};
-use crate::data_dir::{Folder, Replaced};
+use crate::data_dir::{DataDir, Replaced};
 use crate::failure::Failure;
 
 /// How long a key is published before it signs: 1.5 times as long as other services may cache the list of keys.
 pub const PUBLISHED_WAIT: Duration = Duration::from_secs(90);
 /// Interval between two checks whether a step is due.
-const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The timeout of an immediate rotation.
 const AT_ONCE_WAIT: Duration = Duration::from_secs(10);
 /// Maximum number of this node's keys that wait to be retired. Beyond it the oldest is retired at once.
@@ -40,7 +40,7 @@ const REPLACED_MAX: usize = 16;
 #[derive(Debug, thiserror::Error)]
 pub enum RotationError {
     #[error("{0}")]
-    Folder(Failure),
+    DataDir(Failure),
     #[error("{0}")]
     Unavailable(#[from] Unavailable),
     #[error("the ledger rejects this: {0}")]
@@ -53,14 +53,14 @@ pub enum RotationError {
 
 impl From<Failure> for RotationError {
     fn from(failure: Failure) -> RotationError {
-        RotationError::Folder(failure)
+        RotationError::DataDir(failure)
     }
 }
 
 /// The rotation of this node's key.
 pub struct Rotation {
     node: Node,
-    folder: Arc<Folder>,
+    folder: Arc<DataDir>,
     published_wait: Duration,
     /// The id of the key that signs.
     signing: watch::Sender<String>,
@@ -73,7 +73,7 @@ pub struct Rotation {
 
 impl Rotation {
     /// Makes the rotation of a node. `signing` is the id of the key that signs now.
-    pub fn new(node: Node, folder: Arc<Folder>, signing: &str, published_wait: Duration) -> Rotation {
+    pub fn new(node: Node, folder: Arc<DataDir>, signing: &str, published_wait: Duration) -> Rotation {
         Rotation {
             node,
             folder,
@@ -158,7 +158,7 @@ impl Rotation {
             tokio::select! {
                 biased;
                 () = self.wake.notified() => {}
-                () = tokio::time::sleep(LOOK_INTERVAL) => {}
+                () = tokio::time::sleep(POLL_INTERVAL) => {}
             }
         }
     }
@@ -260,14 +260,14 @@ mod tests {
     /// A single node, its directory, and the rotation of its key.
     struct World {
         node: Node,
-        folder: Arc<Folder>,
+        folder: Arc<DataDir>,
         rotation: Arc<Rotation>,
         root: tempfile::TempDir,
     }
 
     async fn world(published_wait: Duration) -> World {
         let root = tempfile::tempdir().unwrap();
-        let folder = Arc::new(Folder::take(root.path()).unwrap());
+        let folder = Arc::new(DataDir::take(root.path()).unwrap());
         let options = Options {
             disk: Arc::new(disk::FsDisk::open(root.path()).unwrap()),
             transport: Arc::new(Grpc::default()),

@@ -33,10 +33,10 @@ struct Retire {
 impl IntoResponse for RotationError {
     fn into_response(self) -> Response {
         let (status, code) = match &self {
-            RotationError::Folder(failure) if failure.exit == Exit::Damaged => {
+            RotationError::DataDir(failure) if failure.exit == Exit::Damaged => {
                 (StatusCode::INTERNAL_SERVER_ERROR, "damaged")
             }
-            RotationError::Folder(_) => (StatusCode::INTERNAL_SERVER_ERROR, "storage"),
+            RotationError::DataDir(_) => (StatusCode::INTERNAL_SERVER_ERROR, "storage"),
             // It may still be done.
             RotationError::Unavailable(Unavailable::Unknown) | RotationError::Unfinished => {
                 (StatusCode::SERVICE_UNAVAILABLE, "unknown")

@@ -67,7 +67,7 @@ pub async fn sample(node: &Node, serves: bool, overview: Option<&Overview>, data
 async fn followers(overview: &Overview, leads: bool) {
     let mut waiting = BTreeMap::new();
     if leads {
-        let Ok(Ok(following)) = tokio::time::timeout(BROKER_WAIT, overview.look()).await else { return };
+        let Ok(Ok(following)) = tokio::time::timeout(BROKER_WAIT, overview.snapshot()).await else { return };
         let consumers = following.consumers.into_iter();
         waiting.extend(consumers.map(|consumer| (consumer.name, (consumer.pending + consumer.ack_pending) as f64)));
     }

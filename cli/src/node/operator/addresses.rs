@@ -8,7 +8,7 @@ use holdfast_raft::node::Node;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::error_answer::ErrorAnswer;
+use super::error_response::ErrorResponse;
 use crate::hex::parse_hex;
 use crate::node::settings::host_and_port;
 
@@ -18,16 +18,16 @@ const NODES_MAX: usize = 64;
 /// The addresses of the nodes of a cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Whereabouts {
+pub struct PeerAddresses {
     /// 32 hex digits. Nodes of other clusters reject the request.
     pub cluster_id: String,
-    pub nodes: Vec<Whereabout>,
+    pub nodes: Vec<PeerAddress>,
 }
 
 /// The address at which peers reach a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Whereabout {
+pub struct PeerAddress {
     pub node_id: u64,
     pub peer_addr: String,
 }
@@ -35,17 +35,17 @@ pub struct Whereabout {
 /// `POST /cluster/addresses`: records the addresses of the other members. Each connection verifies the peer's identity.
 pub async fn learn(
     State(node): State<Node>,
-    body: Result<Json<Whereabouts>, JsonRejection>,
-) -> Result<Json<Value>, ErrorAnswer> {
-    let Json(Whereabouts { cluster_id, nodes }) = body?;
-    let refused = |message: String| ErrorAnswer(StatusCode::BAD_REQUEST, message);
+    body: Result<Json<PeerAddresses>, JsonRejection>,
+) -> Result<Json<Value>, ErrorResponse> {
+    let Json(PeerAddresses { cluster_id, nodes }) = body?;
+    let refused = |message: String| ErrorResponse(StatusCode::BAD_REQUEST, message);
     if parse_hex(&cluster_id) != Some(node.status().cluster_id) {
         return Err(refused("cluster_id: this node belongs to another cluster".into()));
     }
     if nodes.len() > NODES_MAX {
         return Err(refused(format!("nodes: at most {NODES_MAX}")));
     }
-    for Whereabout { peer_addr, .. } in &nodes {
+    for PeerAddress { peer_addr, .. } in &nodes {
         host_and_port("peer_addr", peer_addr).map_err(|failure| refused(failure.to_string()))?;
     }
     node.learn_addresses(nodes.into_iter().map(|it| (it.node_id, it.peer_addr)).collect());

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
-use holdfast_api::server::Shown;
+use holdfast_api::server::ClientCertificate;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::{Operation, Step};
 use holdfast_raft::membership_plan::Change;
@@ -25,7 +25,7 @@ impl<S: Sync> FromRequestParts<S> for AuditActor {
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<AuditActor, Infallible> {
-        Ok(AuditActor(parts.extensions.get::<Shown>().map(|shown| shown.0)))
+        Ok(AuditActor(parts.extensions.get::<ClientCertificate>().map(|shown| shown.0)))
     }
 }
 

@@ -9,7 +9,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use holdfast_raft::transport::principal::{Principal, PrincipalKind};
 
-use super::error_answer::ErrorAnswer;
+use super::error_response::ErrorResponse;
 
 /// Rejects a request that its certificate does not permit. Without TLS, everybody who reaches the listener is an
 /// operator.
@@ -26,7 +26,7 @@ pub async fn require_operator(request: Request, next: Next) -> Response {
         true => next.run(request).await,
         false => {
             let message = "an operator's certificate is needed: holdfast certs issue --operator";
-            ErrorAnswer(StatusCode::FORBIDDEN, message.into()).into_response()
+            ErrorResponse(StatusCode::FORBIDDEN, message.into()).into_response()
         }
     }
 }

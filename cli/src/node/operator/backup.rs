@@ -17,7 +17,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::audit::AuditActor;
-use super::error_answer::ErrorAnswer;
+use super::error_response::ErrorResponse;
 use crate::backup::{HeldView, described};
 
 /// The maximum number of snapshots that are kept at once. Each keeps its files from being removed.
@@ -47,16 +47,16 @@ pub fn backup_routes(node: Node) -> Router {
 }
 
 /// `POST /backup`: makes a snapshot and keeps it.
-async fn hold(State(held): State<Held>, by: AuditActor) -> Result<Json<HeldView>, ErrorAnswer> {
+async fn hold(State(held): State<Held>, by: AuditActor) -> Result<Json<HeldView>, ErrorResponse> {
     {
         let mut snapshots = held.snapshots();
         snapshots.retain(|_, (used, _)| used.elapsed() < IDLE_MAX);
         if snapshots.len() >= HELD_MAX {
             let message = format!("{HELD_MAX} backups are in progress on this node: wait for one to finish");
-            return Err(ErrorAnswer(StatusCode::CONFLICT, message));
+            return Err(ErrorResponse(StatusCode::CONFLICT, message));
         }
     }
-    let unavailable = |error: &dyn std::fmt::Display| ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, error.to_string());
+    let unavailable = |error: &dyn std::fmt::Display| ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, error.to_string());
     let backup = held.node.backup().await.map_err(|error| unavailable(&error))?;
     let manifest = described(&backup).await.map_err(|error| unavailable(&error))?;
     // Without a quorum the row cannot be written, and the backup is needed all the more.
@@ -77,14 +77,16 @@ async fn piece(
     State(held): State<Held>,
     Path((id, file)): Path<(u64, usize)>,
     Query(query): Query<PieceQuery>,
-) -> Result<Bytes, ErrorAnswer> {
+) -> Result<Bytes, ErrorResponse> {
     let backup = held.snapshots().get_mut(&id).map(|(used, backup)| {
         *used = Instant::now();
         backup.clone()
     });
-    let backup = backup.ok_or_else(|| ErrorAnswer(StatusCode::NOT_FOUND, "no such snapshot is held here".into()))?;
+    let backup = backup.ok_or_else(|| ErrorResponse(StatusCode::NOT_FOUND, "no such snapshot is held here".into()))?;
     let read = backup.read(file, query.offset, CHUNK_BYTES_MAX).await;
-    read.map_err(|error| ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, format!("the snapshot cannot be read: {error}")))
+    read.map_err(|error| {
+        ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, format!("the snapshot cannot be read: {error}"))
+    })
 }
 
 /// `POST /backup/ID/release`.

@@ -5,7 +5,7 @@ use axum::extract::State;
 use holdfast_raft::node::Node;
 use serde::{Deserialize, Serialize};
 
-use super::members::Declined;
+use super::members::Rejected;
 use crate::node::bootstrap;
 
 /// A token that makes an account the first operator's.
@@ -15,11 +15,11 @@ pub struct ClaimTokenView {
 }
 
 /// `POST /cluster/claim-token`: makes a token that replaces earlier ones. Returns 409 while there is an administrator.
-pub async fn give(State(node): State<Node>) -> Result<Json<ClaimTokenView>, Declined> {
+pub async fn give(State(node): State<Node>) -> Result<Json<ClaimTokenView>, Rejected> {
     let claimed = || {
         let message =
             "the first operator's role was claimed already: its holder gives roles to others, at /operator/users";
-        Declined::for_good(message)
+        Rejected::for_good(message)
     };
     let token = bootstrap::offer(&node).await?.ok_or_else(claimed)?;
     Ok(Json(ClaimTokenView { token }))

@@ -10,7 +10,7 @@ use holdfast_events::relay::{Status, StatusWatch};
 use holdfast_raft::node::Node;
 use serde::Deserialize;
 
-use super::error_answer::ErrorAnswer;
+use super::error_response::ErrorResponse;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -19,9 +19,9 @@ pub struct RowsQuery {
 }
 
 /// `GET /events/rows?after=N`: returns the rows after a number that this node has applied.
-pub async fn rows(State(node): State<Node>, Query(query): Query<RowsQuery>) -> Result<Json<RowPage>, ErrorAnswer> {
+pub async fn rows(State(node): State<Node>, Query(query): Query<RowsQuery>) -> Result<Json<RowPage>, ErrorResponse> {
     let page = OutboxRows(&NodeOutbox::new(node)).page(query.after).await;
-    page.map(Json).map_err(|error| ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, error))
+    page.map(Json).map_err(|error| ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, error))
 }
 
 /// Returns the route for the relay; `watch` is `None` if this node has no broker.

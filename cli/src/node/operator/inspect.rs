@@ -10,7 +10,7 @@ use holdfast_ledger::query::{self, Cursor};
 use holdfast_raft::node::{Consistency, Node};
 use serde::{Deserialize, Serialize};
 
-use super::error_answer::ErrorAnswer;
+use super::error_response::ErrorResponse;
 
 /// Rows of one page.
 const ROWS_PER_PAGE: usize = 100;
@@ -43,11 +43,13 @@ pub struct AuditPage {
 pub async fn audit(
     State(node): State<Node>,
     body: Result<Json<AuditQuery>, JsonRejection>,
-) -> Result<Json<AuditPage>, ErrorAnswer> {
+) -> Result<Json<AuditPage>, ErrorResponse> {
     let Json(asked) = body?;
     let after: Option<Cursor> = match asked.after.map(|after| after.parse()).transpose() {
         Ok(after) => after,
-        Err(_) => return Err(ErrorAnswer(StatusCode::BAD_REQUEST, "after: not a cursor from an earlier page".into())),
+        Err(_) => {
+            return Err(ErrorResponse(StatusCode::BAD_REQUEST, "after: not a cursor from an earlier page".into()));
+        }
     };
     let page = node.read(Consistency::Stale, move |state| {
         let page = query::audit(state, after.as_ref(), ROWS_PER_PAGE)?;
@@ -79,7 +81,7 @@ pub struct ScanView {
 
 /// `POST /verify`: computes the state's hash from all rows and checks every invariant. No log entry is applied
 /// meanwhile.
-pub async fn scan(State(node): State<Node>) -> Result<Json<ScanView>, ErrorAnswer> {
+pub async fn scan(State(node): State<Node>) -> Result<Json<ScanView>, ErrorResponse> {
     let rows = node.read(Consistency::Stale, |state| {
         let meta = state.meta();
         let events = (meta.event_seq + 1).saturating_sub(meta.outbox_first);
@@ -90,7 +92,7 @@ pub async fn scan(State(node): State<Node>) -> Result<Json<ScanView>, ErrorAnswe
         let message = format!(
             "about {rows} rows, and {SCANNED_ROWS_MAX} are scanned while a node serves: use `holdfast backup drill`, or `holdfast verify --data` on a stopped node"
         );
-        return Err(ErrorAnswer(StatusCode::CONFLICT, message));
+        return Err(ErrorResponse(StatusCode::CONFLICT, message));
     }
     let node_id = node.status().node_id;
     let scanned = node.scan(move |state| {

@@ -11,16 +11,16 @@ use crate::operator_client::Operators;
 use crate::tls;
 
 /// How long a joining node retries before it gives up.
-const JOIN_PATIENCE: Duration = Duration::from_secs(60);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 const JOIN_TRY_TIMEOUT: Duration = Duration::from_secs(10);
 const JOIN_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Tries each operator address in turn, for a limited time, because the cluster may still be forming.
-pub async fn ask_to_join(addresses: &[String], join: &Join, tls: Option<&Tls>) -> Result<Joined, Failure> {
+pub async fn request_join(addresses: &[String], join: &Join, tls: Option<&Tls>) -> Result<Joined, Failure> {
     let operators = Operators::over(tls::client(tls, JOIN_TRY_TIMEOUT)?, addresses);
     let started = Instant::now();
     let mut last = String::new();
-    while started.elapsed() < JOIN_PATIENCE {
+    while started.elapsed() < JOIN_TIMEOUT {
         for address in &operators.addresses {
             match operators.exchange(Method::POST, address, "/cluster/join", Some(join)).await {
                 Ok((status, body)) if status.is_success() => {
@@ -43,5 +43,5 @@ pub async fn ask_to_join(addresses: &[String], join: &Join, tls: Option<&Tls>) -
         }
         tokio::time::sleep(JOIN_INTERVAL).await;
     }
-    Err(Failure::unreachable(format!("--join: not admitted within {JOIN_PATIENCE:?}; last, {last}")))
+    Err(Failure::unreachable(format!("--join: not admitted within {JOIN_TIMEOUT:?}; last, {last}")))
 }

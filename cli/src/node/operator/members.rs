@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::audit::{AuditActor, named};
-use super::error_answer::retry_after;
+use super::error_response::retry_after;
 
 /// A change to plan or to make.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,25 +37,25 @@ pub struct Draining {
 }
 
 /// The reason why a change was not planned or made: a status, a stable name for scripts, and one line.
-pub struct Declined {
+pub struct Rejected {
     status: StatusCode,
     code: &'static str,
     message: String,
 }
 
-impl Declined {
+impl Rejected {
     /// Returns a permanent rejection.
-    pub fn for_good(message: &str) -> Declined {
-        Declined { status: StatusCode::CONFLICT, code: "refused", message: message.into() }
+    pub fn for_good(message: &str) -> Rejected {
+        Rejected { status: StatusCode::CONFLICT, code: "refused", message: message.into() }
     }
 
     /// Returns the rejection of a malformed request body.
-    pub fn malformed(message: &str) -> Declined {
-        Declined { status: StatusCode::BAD_REQUEST, code: "bad_request", message: message.into() }
+    pub fn malformed(message: &str) -> Rejected {
+        Rejected { status: StatusCode::BAD_REQUEST, code: "bad_request", message: message.into() }
     }
 }
 
-impl IntoResponse for Declined {
+impl IntoResponse for Rejected {
     fn into_response(self) -> Response {
         let is_undone = ["no_leader", "overloaded", "stopping", "removed"].contains(&self.code);
         let retry = retry_after(self.status).filter(|_| is_undone);
@@ -63,8 +63,8 @@ impl IntoResponse for Declined {
     }
 }
 
-impl From<Unavailable> for Declined {
-    fn from(error: Unavailable) -> Declined {
+impl From<Unavailable> for Rejected {
+    fn from(error: Unavailable) -> Rejected {
         let code = match error {
             Unavailable::NoLeader => "no_leader",
             Unavailable::Unknown => "unknown",
@@ -74,32 +74,32 @@ impl From<Unavailable> for Declined {
             Unavailable::Version { .. } => "version",
             Unavailable::Removed => "removed",
         };
-        Declined { status: StatusCode::SERVICE_UNAVAILABLE, code, message: error.to_string() }
+        Rejected { status: StatusCode::SERVICE_UNAVAILABLE, code, message: error.to_string() }
     }
 }
 
-impl From<ManageError> for Declined {
-    fn from(error: ManageError) -> Declined {
+impl From<ManageError> for Rejected {
+    fn from(error: ManageError) -> Rejected {
         match error {
             ManageError::Unavailable(error) => error.into(),
             ManageError::Refused(refusal) => {
-                Declined { status: StatusCode::CONFLICT, code: refusal.code(), message: refusal.to_string() }
+                Rejected { status: StatusCode::CONFLICT, code: refusal.code(), message: refusal.to_string() }
             }
             ManageError::NotTakenOver(_) => {
-                Declined { status: StatusCode::SERVICE_UNAVAILABLE, code: "not_taken_over", message: error.to_string() }
+                Rejected { status: StatusCode::SERVICE_UNAVAILABLE, code: "not_taken_over", message: error.to_string() }
             }
         }
     }
 }
 
-impl From<JsonRejection> for Declined {
-    fn from(rejection: JsonRejection) -> Declined {
-        Declined { status: rejection.status(), code: "bad_request", message: rejection.body_text() }
+impl From<JsonRejection> for Rejected {
+    fn from(rejection: JsonRejection) -> Rejected {
+        Rejected { status: rejection.status(), code: "bad_request", message: rejection.body_text() }
     }
 }
 
 /// `POST /cluster/plan`: returns the effect of a change.
-pub async fn plan(State(node): State<Node>, body: Result<Json<Asked>, JsonRejection>) -> Result<Json<Plan>, Declined> {
+pub async fn plan(State(node): State<Node>, body: Result<Json<Asked>, JsonRejection>) -> Result<Json<Plan>, Rejected> {
     let Json(asked) = body?;
     Ok(Json(node.plan(asked.change).await?))
 }
@@ -108,7 +108,7 @@ pub async fn plan(State(node): State<Node>, body: Result<Json<Asked>, JsonReject
 pub async fn drain(
     State(node): State<Node>,
     body: Result<Json<Drain>, JsonRejection>,
-) -> Result<Json<Draining>, Declined> {
+) -> Result<Json<Draining>, Rejected> {
     let Json(Drain { node_id }) = body?;
     Ok(Json(Draining { wait_ms: node.drain_member(node_id).await.as_millis() as u64 }))
 }
@@ -118,9 +118,9 @@ pub async fn change(
     State(node): State<Node>,
     by: AuditActor,
     body: Result<Json<Asked>, JsonRejection>,
-) -> Result<Json<Option<Plan>>, Declined> {
+) -> Result<Json<Option<Plan>>, Rejected> {
     let Json(asked) = body?;
-    let change = asked.change.ok_or_else(|| Declined::malformed("change: which one?"))?;
+    let change = asked.change.ok_or_else(|| Rejected::malformed("change: which one?"))?;
     let (operation, of) = named(&change);
     by.asks(&node, operation, of).await?;
     let made = node.change(change, asked.basis).await;

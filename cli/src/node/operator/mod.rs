@@ -11,7 +11,7 @@ mod audit;
 mod authorize;
 mod backup;
 mod claim;
-mod error_answer;
+mod error_response;
 mod events;
 mod inspect;
 mod join;
@@ -24,14 +24,14 @@ mod version;
 mod views;
 mod waiting;
 
-pub use addresses::{Whereabout, Whereabouts};
+pub use addresses::{PeerAddress, PeerAddresses};
 pub use authorize::require_operator;
 pub use backup::backup_routes;
 pub use claim::ClaimTokenView;
-pub(crate) use error_answer::retry_after;
+pub(crate) use error_response::retry_after;
 pub use events::relay_routes;
 pub use inspect::{AuditPage, ScanView};
-pub use join::ask_to_join;
+pub use join::request_join;
 pub use members::{Asked, Drain, Draining};
 pub use service_keys::service_named;
 pub use tokens::{JoinTokens, TokenView};
@@ -56,7 +56,7 @@ use crate::hex::parse_hex;
 use crate::node::observe::Serving;
 
 use audit::AuditActor;
-use error_answer::ErrorAnswer;
+use error_response::ErrorResponse;
 
 /// The maximum request body size on the operator listener, in bytes.
 const BODY_BYTES_MAX: usize = 64 << 10;
@@ -76,7 +76,7 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
         .route("/cluster/plan", post(members::plan))
         .route("/cluster/change", post(members::change))
         .route("/cluster/drain", post(members::drain))
-        .route("/cluster/version", get(version::look))
+        .route("/cluster/version", get(version::show))
         .route("/cluster/raise", post(version::raise))
         .route("/cluster/policy", get(policy::get).put(policy::put))
         .route("/cluster/service-keys", post(service_keys::register))
@@ -110,13 +110,13 @@ async fn join(
     by: AuditActor,
     Extension(tokens): Extension<Arc<JoinTokens>>,
     body: Result<Json<Join>, JsonRejection>,
-) -> Result<Json<Joined>, ErrorAnswer> {
+) -> Result<Json<Joined>, ErrorResponse> {
     let Json(join) = body?;
     let instance = parse_hex(&join.instance)
-        .ok_or_else(|| ErrorAnswer(StatusCode::BAD_REQUEST, "instance: not 32 hex digits".into()))?;
+        .ok_or_else(|| ErrorResponse(StatusCode::BAD_REQUEST, "instance: not 32 hex digits".into()))?;
     if !tokens.lets_in(join.token.as_deref(), instance) {
         let message = "a token of this node is needed, which no other node has used: holdfast cluster token";
-        return Err(ErrorAnswer(StatusCode::FORBIDDEN, message.into()));
+        return Err(ErrorResponse(StatusCode::FORBIDDEN, message.into()));
     }
     let Join { peer_addr, http_addr, intent, versions, .. } = join;
     let request = JoinRequest { instance, peer_addr, http_addr, intent, versions };

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::audit::AuditActor;
-use super::members::Declined;
+use super::members::Rejected;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rules {
@@ -22,7 +22,7 @@ pub struct Rules {
 }
 
 /// `GET /cluster/policy`
-pub async fn get(State(node): State<Node>) -> Result<Json<Rules>, Declined> {
+pub async fn get(State(node): State<Node>) -> Result<Json<Rules>, Rejected> {
     let rules = node.read(Consistency::Linearizable, |state| {
         Ok(Rules { policy: state.meta().policy.clone(), quotas: state.quotas()? })
     });
@@ -34,15 +34,15 @@ pub async fn put(
     State(node): State<Node>,
     by: AuditActor,
     body: Result<Json<Value>, JsonRejection>,
-) -> Result<Json<Rules>, Declined> {
+) -> Result<Json<Rules>, Rejected> {
     let Json(changes) = body?;
     let Json(current) = get(State(node.clone())).await?;
-    let rules = changed(&current, changes).map_err(|message| Declined::malformed(&message))?;
+    let rules = changed(&current, changes).map_err(|message| Rejected::malformed(&message))?;
     let mut commands = vec![Command::SetPolicy(rules.policy.clone())];
     if rules.quotas != current.quotas {
         if !Feature::Quotas.enabled(node.status().version) {
             let needed = Feature::Quotas.since();
-            return Err(Declined::malformed(&format!("quotas need cluster version {needed}: raise the version first")));
+            return Err(Rejected::malformed(&format!("quotas need cluster version {needed}: raise the version first")));
         }
         commands.push(Command::SetQuotas(rules.quotas));
     }
@@ -50,7 +50,7 @@ pub async fn put(
     for command in commands {
         let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
         if let Err(refusal) = response.outcome.settled {
-            return Err(Declined::malformed(&format!("the ledger rejects this: {}", refusal.code())));
+            return Err(Rejected::malformed(&format!("the ledger rejects this: {}", refusal.code())));
         }
     }
     Ok(Json(rules))

@@ -9,7 +9,7 @@ use axum::response::IntoResponse;
 use prost::Message;
 use serde::Deserialize;
 
-use super::error_answer::ErrorAnswer;
+use super::error_response::ErrorResponse;
 use crate::node::pprof::{Profile, SECONDS_MAX};
 
 /// Samples per second. The number is not round, so that the samples do not coincide with timers.
@@ -31,8 +31,8 @@ fn ten() -> u64 {
 
 /// `GET /debug/profile?seconds=N`: returns the CPU profile of the next N seconds, at most 60, in pprof's format. There
 /// is one at a time.
-pub async fn profile(asked: Result<Query<ProfileQuery>, QueryRejection>) -> Result<impl IntoResponse, ErrorAnswer> {
-    let bad = |message: String| ErrorAnswer(StatusCode::BAD_REQUEST, message);
+pub async fn profile(asked: Result<Query<ProfileQuery>, QueryRejection>) -> Result<impl IntoResponse, ErrorResponse> {
+    let bad = |message: String| ErrorResponse(StatusCode::BAD_REQUEST, message);
     let Query(asked) = asked.map_err(|rejection| bad(rejection.body_text()))?;
     if !(1..=SECONDS_MAX).contains(&asked.seconds) {
         return Err(bad(format!("seconds: 1 to {SECONDS_MAX}")));
@@ -40,15 +40,15 @@ pub async fn profile(asked: Result<Query<ProfileQuery>, QueryRejection>) -> Resu
     let sampler = pprof::ProfilerGuardBuilder::default().frequency(SAMPLES_PER_S).blocklist(&NOT_WALKED);
     let guard = sampler.build().map_err(|error| match error {
         pprof::Error::Running => {
-            ErrorAnswer(StatusCode::CONFLICT, "a profile is taken here already: wait until it has ended".into())
+            ErrorResponse(StatusCode::CONFLICT, "a profile is taken here already: wait until it has ended".into())
         }
-        error => ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, format!("no profile can be taken here: {error}")),
+        error => ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, format!("no profile can be taken here: {error}")),
     })?;
     tokio::time::sleep(Duration::from_secs(asked.seconds)).await;
     // Symbols are resolved from the binary, which takes a while the first time.
     let shaped = tokio::task::spawn_blocking(move || guard.report().build().map(|report| Profile::of(&report)));
     let failed =
-        |error: &dyn std::fmt::Display| ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, format!("the profile: {error}"));
+        |error: &dyn std::fmt::Display| ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, format!("the profile: {error}"));
     let profile = shaped.await.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
     let headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),

@@ -10,7 +10,7 @@ use holdfast_services::key::service_name;
 use serde_json::{Value, json};
 
 use super::audit::AuditActor;
-use super::members::Declined;
+use super::members::Rejected;
 use super::views::NewServiceKey;
 use crate::hex::parse_bytes;
 
@@ -26,9 +26,9 @@ pub async fn register(
     State(node): State<Node>,
     by: AuditActor,
     body: Result<Json<NewServiceKey>, JsonRejection>,
-) -> Result<Json<Value>, Declined> {
+) -> Result<Json<Value>, Rejected> {
     let Json(key) = body?;
-    let bad = Declined::malformed;
+    let bad = Rejected::malformed;
     let service = service_named(&key.service).ok_or_else(|| bad("service: payments or notifications"))?;
     let public_key =
         parse_bytes(&key.public_key, PUBLIC_KEY_BYTES).ok_or_else(|| bad("public_key: not 64 hex digits"))?;

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use super::audit::AuditActor;
-use super::error_answer::ErrorAnswer;
+use super::error_response::ErrorResponse;
 
 /// How long a token is valid.
 const TTL: Duration = Duration::from_secs(60 * 60);
@@ -88,10 +88,10 @@ pub fn routes(tokens: Arc<JoinTokens>, node: Node) -> Router {
 async fn give(
     State((tokens, node)): State<(Arc<JoinTokens>, Node)>,
     by: AuditActor,
-) -> Result<Json<TokenView>, ErrorAnswer> {
+) -> Result<Json<TokenView>, ErrorResponse> {
     let too_many = || {
         let message = format!("{TOKENS_MAX} tokens are outstanding: wait until some of them expire");
-        ErrorAnswer(StatusCode::TOO_MANY_REQUESTS, message)
+        ErrorResponse(StatusCode::TOO_MANY_REQUESTS, message)
     };
     let token = tokens.give().ok_or_else(too_many)?;
     by.did(&node, Operation::GiveJoinToken, None).await?;

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::audit::AuditActor;
-use super::members::Declined;
+use super::members::Rejected;
 
 /// The version to raise the cluster to, or to check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,7 +27,7 @@ pub struct Raise {
 }
 
 /// `GET /cluster/version`: returns the cluster's version and those that the members know.
-pub async fn look(State(node): State<Node>) -> Result<Json<RaisePlan>, Declined> {
+pub async fn show(State(node): State<Node>) -> Result<Json<RaisePlan>, Rejected> {
     Ok(Json(node.plan_raise(None).await?))
 }
 
@@ -38,7 +38,7 @@ pub async fn raise(
     State(node): State<Node>,
     by: AuditActor,
     body: Result<Json<Raise>, JsonRejection>,
-) -> Result<Json<RaisePlan>, Declined> {
+) -> Result<Json<RaisePlan>, Rejected> {
     let Json(asked) = body?;
     match asked.dry_run {
         true => Ok(Json(node.plan_raise(asked.to).await?)),
@@ -54,7 +54,7 @@ pub fn next_routes() -> Router<Node> {
     Router::new().route("/next/{ticket}", post(next))
 }
 
-async fn next(State(node): State<Node>, Path(ticket): Path<String>) -> Result<Json<Value>, Declined> {
+async fn next(State(node): State<Node>, Path(ticket): Path<String>) -> Result<Json<Value>, Rejected> {
     let (Some(next), Ok(ticket)) = (NEXT, ticket.parse::<TicketId>()) else {
         return Ok(Json(json!({ "settled": "no such ticket" })));
     };

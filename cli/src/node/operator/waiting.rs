@@ -19,7 +19,7 @@ use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 
 use super::authorize::require_operator;
-use super::error_answer::{ErrorAnswer, retry_after};
+use super::error_response::{ErrorResponse, retry_after};
 use crate::failure::Failure;
 use crate::node::public_listener::{PublicListener, shared};
 use crate::node::settings::{JOIN_ADDRESSES_MAX, host_and_port};
@@ -101,16 +101,17 @@ fn public_routes() -> Router {
 async fn order(
     State(waiting): State<Waiting>,
     body: Result<Json<Order>, JsonRejection>,
-) -> Result<Json<Value>, ErrorAnswer> {
+) -> Result<Json<Value>, ErrorResponse> {
     let Json(order) = body?;
     if let Order::Welcome { join, .. } = &order {
-        let bad = |failure: Failure| ErrorAnswer(StatusCode::BAD_REQUEST, failure.to_string());
+        let bad = |failure: Failure| ErrorResponse(StatusCode::BAD_REQUEST, failure.to_string());
         if join.is_empty() || join.len() > JOIN_ADDRESSES_MAX {
-            return Err(ErrorAnswer(StatusCode::BAD_REQUEST, format!("join: 1 to {JOIN_ADDRESSES_MAX} addresses")));
+            return Err(ErrorResponse(StatusCode::BAD_REQUEST, format!("join: 1 to {JOIN_ADDRESSES_MAX} addresses")));
         }
         join.iter().try_for_each(|address| host_and_port("join", address)).map_err(bad)?;
     }
-    let told_already = |_| ErrorAnswer(StatusCode::CONFLICT, "this node has already been assigned to a cluster".into());
+    let told_already =
+        |_| ErrorResponse(StatusCode::CONFLICT, "this node has already been assigned to a cluster".into());
     waiting.orders.try_send(order).map_err(told_already)?;
     Ok(Json(json!({ "accepted": true })))
 }

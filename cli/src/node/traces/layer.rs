@@ -15,13 +15,13 @@ pub const TARGET: &str = "holdfast::spans";
 
 /// Work that has just ended.
 #[derive(Debug, Clone)]
-pub struct Happened {
+pub struct FinishedWork {
     pub at: SystemTime,
     pub numbers: BTreeMap<&'static str, u64>,
     pub texts: BTreeMap<&'static str, String>,
 }
 
-impl Happened {
+impl FinishedWork {
     pub fn number(&self, name: &str) -> u64 {
         self.numbers.get(name).copied().unwrap_or_default()
     }
@@ -33,18 +33,18 @@ impl Happened {
 
 /// Passes events to the exporter.
 pub struct SpanLayer {
-    queue: mpsc::Sender<Happened>,
+    queue: mpsc::Sender<FinishedWork>,
 }
 
 impl SpanLayer {
-    pub(super) fn new(queue: mpsc::Sender<Happened>) -> SpanLayer {
+    pub(super) fn new(queue: mpsc::Sender<FinishedWork>) -> SpanLayer {
         SpanLayer { queue }
     }
 }
 
 impl<S: Subscriber> Layer<S> for SpanLayer {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
-        let mut happened = Happened { at: SystemTime::now(), numbers: BTreeMap::new(), texts: BTreeMap::new() };
+        let mut happened = FinishedWork { at: SystemTime::now(), numbers: BTreeMap::new(), texts: BTreeMap::new() };
         event.record(&mut happened);
         if self.queue.try_send(happened).is_err() {
             super::dropped(1);
@@ -52,7 +52,7 @@ impl<S: Subscriber> Layer<S> for SpanLayer {
     }
 }
 
-impl Visit for Happened {
+impl Visit for FinishedWork {
     fn record_u64(&mut self, field: &Field, value: u64) {
         self.numbers.insert(field.name(), value);
     }

@@ -27,7 +27,7 @@ use opentelemetry_sdk::trace::{SpanData, SpanExporter as _};
 use tokio::sync::mpsc;
 
 use crate::failure::Failure;
-use layer::Happened;
+use layer::FinishedWork;
 
 /// Maximum number of spans that wait for the collector.
 const QUEUED_MAX: usize = 8_192;
@@ -36,25 +36,25 @@ const BATCH_MAX: usize = 512;
 /// Time for which a span waits for others, so that they are sent together.
 const GATHER: Duration = Duration::from_millis(500);
 /// Timeout for the collector's response.
-const ANSWER_WAIT: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The identity of this node, and the lineage of its entries.
-struct Place {
+struct NodeIdentity {
     cluster: String,
     lineage: u16,
     node_id: u64,
 }
 
-static PLACE: OnceLock<Place> = OnceLock::new();
+static IDENTITY: OnceLock<NodeIdentity> = OnceLock::new();
 
 /// Records which node this process is. From then on entries have traces.
 pub fn is_node(cluster: &str, lineage: u16, node_id: u64) {
-    let _ = PLACE.set(Place { cluster: cluster.to_string(), lineage, node_id });
+    let _ = IDENTITY.set(NodeIdentity { cluster: cluster.to_string(), lineage, node_id });
 }
 
 /// Returns the root of an entry's trace, if this process is a node.
 fn entry(index: u64) -> Option<Context> {
-    PLACE.get().map(|place| Context::of_entry(&place.cluster, place.lineage, index))
+    IDENTITY.get().map(|place| Context::of_entry(&place.cluster, place.lineage, index))
 }
 
 /// Returns the URL for traces: that of `--otlp`, or else the one in OpenTelemetry's own variables.
@@ -76,23 +76,23 @@ pub fn endpoint(otlp: Option<&str>) -> Option<String> {
 }
 
 /// Returns the time limit for the collector's response.
-fn answer_wait() -> Duration {
+fn response_timeout() -> Duration {
     let names = ["OTEL_EXPORTER_OTLP_TRACES_TIMEOUT", "OTEL_EXPORTER_OTLP_TIMEOUT"];
     let told_ms = names.iter().find_map(|name| std::env::var(name).ok()?.parse().ok());
-    told_ms.map_or(ANSWER_WAIT, Duration::from_millis)
+    told_ms.map_or(RESPONSE_TIMEOUT, Duration::from_millis)
 }
 
 /// Sends spans to the collector.
 pub struct Exporter {
     collector: SpanExporter,
-    queue: mpsc::Receiver<Happened>,
+    queue: mpsc::Receiver<FinishedWork>,
 }
 
 /// Returns the layer that collects spans, and the exporter that sends them to the collector, whose route for traces is
 /// `url`.
 pub fn open(url: &str) -> Result<(SpanLayer, Exporter), Failure> {
     let parsed = reqwest::Url::parse(url).map_err(|error| Failure::usage(format!("--otlp {url}: {error}")))?;
-    let mut builder = reqwest::Client::builder().timeout(answer_wait()).no_proxy();
+    let mut builder = reqwest::Client::builder().timeout(response_timeout()).no_proxy();
     builder = match parsed.scheme() {
         // A machine without a certificate store can still talk to a local collector.
         "http" => builder.tls_certs_only([]),
@@ -108,7 +108,7 @@ pub fn open(url: &str) -> Result<(SpanLayer, Exporter), Failure> {
 /// Makes a client of the collector, with the few retries that the protocol recommends.
 fn collector(url: &str, http: reqwest::Client) -> Result<SpanExporter, ExporterBuildError> {
     let builder = SpanExporter::builder().with_http().with_endpoint(url).with_protocol(Protocol::HttpBinary);
-    let mut exporter = builder.with_timeout(answer_wait()).with_http_client(http).build()?;
+    let mut exporter = builder.with_timeout(response_timeout()).with_http_client(http).build()?;
     exporter.set_resource(&spans::resource(None));
     Ok(exporter)
 }
@@ -129,7 +129,7 @@ impl Exporter {
             }
             let batch: Vec<SpanData> = gathered.drain(..).flat_map(|happened| spans::spans(&happened, entry)).collect();
             let count = batch.len() as u64;
-            if let Some(Place { cluster, node_id, .. }) = PLACE.get().filter(|_| !is_named) {
+            if let Some(NodeIdentity { cluster, node_id, .. }) = IDENTITY.get().filter(|_| !is_named) {
                 self.collector.set_resource(&spans::resource(Some(format!("{cluster}/{node_id}"))));
                 is_named = true;
             }

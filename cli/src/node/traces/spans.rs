@@ -9,7 +9,7 @@ use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::resource::EnvResourceDetector;
 use opentelemetry_sdk::trace::{SpanData, SpanEvents, SpanLinks};
 
-use super::layer::Happened;
+use super::layer::FinishedWork;
 
 /// The stages of an entry, in their order.
 const STAGES: [(&str, &str); 5] = [
@@ -40,7 +40,7 @@ pub fn resource(instance: Option<String>) -> Resource {
 }
 
 /// Returns the spans of finished work, or none if its trace is unknown. `entry` returns the root of an entry's trace.
-pub fn spans(happened: &Happened, entry: impl Fn(u64) -> Option<Context>) -> Vec<SpanData> {
+pub fn spans(happened: &FinishedWork, entry: impl Fn(u64) -> Option<Context>) -> Vec<SpanData> {
     match happened.text("span") {
         "entry" => entry(happened.number("index")).map(|root| of_entry(happened, root)).unwrap_or_default(),
         "http" => vec![of_request(happened, entry)],
@@ -49,7 +49,7 @@ pub fn spans(happened: &Happened, entry: impl Fn(u64) -> Option<Context>) -> Vec
     }
 }
 
-fn of_entry(happened: &Happened, root: Context) -> Vec<SpanData> {
+fn of_entry(happened: &FinishedWork, root: Context) -> Vec<SpanData> {
     let total = micros(happened, "total_us");
     let begun = happened.at - total;
     let entry = Span { context: root, parent: None, kind: SpanKind::Internal, begun, took: total };
@@ -70,7 +70,7 @@ fn of_entry(happened: &Happened, root: Context) -> Vec<SpanData> {
 
 /// Returns the span of a request: in the trace of the entry that decided it, else in its caller's trace, else in a new
 /// one.
-fn of_request(happened: &Happened, entry: impl Fn(u64) -> Option<Context>) -> SpanData {
+fn of_request(happened: &FinishedWork, entry: impl Fn(u64) -> Option<Context>) -> SpanData {
     let caller = Context::parse(happened.text("traceparent"));
     let root = happened.numbers.get("index").and_then(|index| entry(*index));
     let parent = root.or(caller);
@@ -95,7 +95,7 @@ fn of_request(happened: &Happened, entry: impl Fn(u64) -> Option<Context>) -> Sp
     span
 }
 
-fn of_event(happened: &Happened) -> Option<SpanData> {
+fn of_event(happened: &FinishedWork) -> Option<SpanData> {
     let parent = Context::parse(happened.text("traceparent"))?;
     let took = micros(happened, "duration_us");
     let (consumer, event) = (happened.text("consumer"), happened.text("event"));
@@ -109,7 +109,7 @@ fn of_event(happened: &Happened) -> Option<SpanData> {
     Some(span.named(&format!("{consumer} {event}"), attributes))
 }
 
-fn micros(happened: &Happened, name: &str) -> Duration {
+fn micros(happened: &FinishedWork, name: &str) -> Duration {
     Duration::from_micros(happened.number(name))
 }
 

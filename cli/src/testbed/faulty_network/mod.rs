@@ -65,7 +65,7 @@ impl Net {
         let listener = std::net::TcpListener::bind("127.0.0.1:0")?;
         listener.set_nonblocking(true)?;
         let address = listener.local_addr()?;
-        let door = Door { address, node: End::Node(node), target, shared: self.shared.clone() };
+        let door = Proxy { address, node: End::Node(node), target, shared: self.shared.clone() };
         self.doors.push((node, tokio::spawn(door.serve(TcpListener::from_std(listener)?))));
         Ok(address)
     }
@@ -122,14 +122,14 @@ impl Shared {
 
 /// The proxy in front of one node.
 #[derive(Clone)]
-struct Door {
+struct Proxy {
     address: SocketAddr,
     node: End,
     target: SocketAddr,
     shared: Arc<Shared>,
 }
 
-impl Door {
+impl Proxy {
     async fn serve(self, listener: TcpListener) {
         let mut open = JoinSet::new();
         loop {

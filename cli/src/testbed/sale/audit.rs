@@ -7,7 +7,7 @@ use super::views::{OrderView, PaymentView};
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_services::payments::sandbox_server::ChargeView;
 
-use crate::client::{Ask, Client};
+use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 
 /// Maximum number of orders of one buyer that the audit reads. More would be left out, so they are an error.
@@ -91,7 +91,7 @@ impl Audit {
             self.findings.push(format!("order {} is complete without a payment", order.id));
             return Ok(());
         };
-        let reply = client.send(Ask::get(format!("/api/payments/{id}")).by(&buyer.account)).await?;
+        let reply = client.send(ApiRequest::get(format!("/api/payments/{id}")).by(&buyer.account)).await?;
         let payment = PaymentView::parse(&reply.expect(200, "payment")?)?;
         let locked_minor = order.total_minor();
         let told =

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::Tally;
 use super::views::{Offer, OrderView};
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::money;
 
@@ -63,7 +63,7 @@ impl Buyer {
     pub async fn lock(&mut self, offer: &Offer, tally: &Tally) -> Result<Result<OrderView, Attempt>, Failure> {
         let body = json!({ "ticketId": offer.ticket, "price": money::price(offer.price_minor, offer.currency) });
         let (key, node) = self.next();
-        let reply = self.client.send(Ask::post("/api/orders", body).key(key).by(&self.account).at(node)).await?;
+        let reply = self.client.send(ApiRequest::post("/api/orders", body).key(key).by(&self.account).at(node)).await?;
         if reply.resent > 0 {
             Tally::count(&tally.resent);
         }
@@ -86,7 +86,8 @@ impl Buyer {
     pub async fn pay(&mut self, offer: &Offer, order: &OrderView, tally: &Tally) -> Result<Attempt, Failure> {
         let body = json!({ "token": "tok_visa", "orderId": order.id });
         let (key, node) = self.next();
-        let mut reply = self.client.send(Ask::post("/api/payments", body).key(key).by(&self.account).at(node)).await?;
+        let mut reply =
+            self.client.send(ApiRequest::post("/api/payments", body).key(key).by(&self.account).at(node)).await?;
         if reply.resent > 0 {
             Tally::count(&tally.resent);
         }
@@ -118,7 +119,7 @@ impl Buyer {
         const LOOKS_MAX: usize = 600;
         let mut last = serde_json::Value::Null;
         for _ in 0..LOOKS_MAX {
-            let ask = Ask::new(Method::GET, format!("/api/payments/{payment}")).by(&self.account).at(node);
+            let ask = ApiRequest::new(Method::GET, format!("/api/payments/{payment}")).by(&self.account).at(node);
             let mut reply = self.client.send(ask).await?;
             // The order's status is the decision; the capture may come later.
             match OrderStatus::deserialize(&reply.body["orderStatus"]) {

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::Tally;
 use super::views::Offer;
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::money;
 
@@ -34,7 +34,7 @@ impl Seller {
     pub async fn create(&self, tickets: &[Value]) -> Result<Vec<String>, Failure> {
         let mut ids = Vec::with_capacity(tickets.len());
         for (number, page) in tickets.chunks(BULK_TICKETS).enumerate() {
-            let ask = Ask::post("/api/tickets/bulk", Value::Array(page.to_vec())).by(&self.account).at(number);
+            let ask = ApiRequest::post("/api/tickets/bulk", Value::Array(page.to_vec())).by(&self.account).at(number);
             let reply = self.client.send(ask).await?;
             for result in bulk_results(&reply)? {
                 ids.push(result.map_err(Failure::failed)?.0);
@@ -48,7 +48,7 @@ impl Seller {
         let body = json!({ "title": offer.title, "price": money::price(price_minor, offer.currency) });
         let reply = self
             .client
-            .send(Ask::put(format!("/api/tickets/{}", offer.ticket), body).by(&self.account).at(node))
+            .send(ApiRequest::put(format!("/api/tickets/{}", offer.ticket), body).by(&self.account).at(node))
             .await?;
         match (reply.status, reply.code()) {
             (200, _) => {

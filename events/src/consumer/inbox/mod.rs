@@ -21,7 +21,7 @@ pub struct InboxError(#[from] std::io::Error);
 
 /// The position of an event relative to those already handled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Place {
+pub enum Position {
     /// This event or a newer one of the entity was handled.
     Seen,
     Next,
@@ -61,9 +61,9 @@ impl Key {
 /// An inbox that the workers of one process share. Only one of them handles the events of an entity at a time. Clones
 /// are the same inbox.
 #[derive(Clone)]
-pub struct SharedInbox(Arc<Mutex<Desk>>);
+pub struct SharedInbox(Arc<Mutex<InboxState>>);
 
-struct Desk {
+struct InboxState {
     inbox: Box<dyn Inbox>,
     /// The keys that workers are handling.
     taken: BTreeSet<Key>,
@@ -71,7 +71,7 @@ struct Desk {
 
 /// Lets workers share an inbox.
 pub fn shared(inbox: impl Inbox + 'static) -> SharedInbox {
-    SharedInbox(Arc::new(Mutex::new(Desk { inbox: Box::new(inbox), taken: BTreeSet::new() })))
+    SharedInbox(Arc::new(Mutex::new(InboxState { inbox: Box::new(inbox), taken: BTreeSet::new() })))
 }
 
 /// Exclusive access to an entity's events, until it is dropped.
@@ -87,7 +87,7 @@ impl Drop for Claim {
 }
 
 impl SharedInbox {
-    fn lock(&self) -> MutexGuard<'_, Desk> {
+    fn lock(&self) -> MutexGuard<'_, InboxState> {
         self.0.lock().expect("no holder of the inbox panics")
     }
 
@@ -96,7 +96,7 @@ impl SharedInbox {
         self.lock().taken.insert(key).then(|| Claim { inbox: self.clone(), key })
     }
 
-    pub(super) fn place(&self, envelope: &Envelope) -> Place {
+    pub(super) fn place(&self, envelope: &Envelope) -> Position {
         place(&*self.lock().inbox, envelope)
     }
 
@@ -114,18 +114,18 @@ impl SharedInbox {
 }
 
 /// Returns the position of an event.
-fn place(inbox: &dyn Inbox, envelope: &Envelope) -> Place {
+fn place(inbox: &dyn Inbox, envelope: &Envelope) -> Position {
     if envelope.lineage < inbox.lineage() {
-        return Place::Over;
+        return Position::Over;
     }
     let key = Key::of(envelope);
     match inbox.seen(key) {
-        Some(seen) if envelope.version <= seen => Place::Seen,
-        Some(seen) if envelope.version == seen + 1 => Place::Next,
-        None if envelope.version == 0 => Place::Next,
+        Some(seen) if envelope.version <= seen => Position::Seen,
+        Some(seen) if envelope.version == seen + 1 => Position::Next,
+        None if envelope.version == 0 => Position::Next,
         // An event that is not a change of its own has no version sequence.
-        _ if !key.is_change => Place::Next,
-        seen => Place::Gap(seen),
+        _ if !key.is_change => Position::Next,
+        seen => Position::Gap(seen),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Email transports: a directory, or an SMTP server.
 
 #[cfg(not(madsim))]
-mod folder;
+mod directory;
 #[cfg(not(madsim))]
 mod smtp;
 
@@ -10,7 +10,7 @@ use futures_util::future::BoxFuture;
 use super::mime::Mail;
 
 #[cfg(not(madsim))]
-pub use folder::Folder;
+pub use directory::DirectoryTransport;
 #[cfg(not(madsim))]
 pub use smtp::{Smtp, SmtpUrlError};
 
@@ -29,6 +29,6 @@ pub enum DeliveryError {
 }
 
 /// Delivers emails.
-pub trait Post: Send + Sync + 'static {
+pub trait EmailTransport: Send + Sync + 'static {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>>;
 }

@@ -12,8 +12,8 @@ use holdfast_ledger::id::Id;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::answers::{Answers, GONE};
 use super::gone::GoneReceivers;
+use super::responses::{GONE, LastResponses};
 use super::retries::Retries;
 use super::{Endpoint, LIST_PAUSE, TELL_FOR, now_ms, sign, target};
 use crate::client::{Signed, innermost};
@@ -32,7 +32,7 @@ pub(super) struct Deliverer {
     pub(super) api: Signed,
     pub(super) broker: SharedBroker,
     pub(super) sent: SentLog,
-    pub(super) answers: Answers,
+    pub(super) responses: LastResponses,
     pub(super) gone: GoneReceivers,
     pub(super) http: reqwest::Client,
     pub(super) allow_private: bool,
@@ -43,7 +43,7 @@ pub(super) struct Deliverer {
 }
 
 /// A receiver's response.
-struct Answer {
+struct ReceiverResponse {
     status: u16,
     retry_after: Option<Duration>,
 }
@@ -82,7 +82,7 @@ impl Deliverer {
         }
         let sending = match self.sent.begin(&format!("webhook-{}:{}", endpoint.id, envelope.id)) {
             SendState::Sent => return Ok(()),
-            SendState::Busy => return Err(HandlerError::Away("it is being sent".into())),
+            SendState::Busy => return Err(HandlerError::Unavailable("it is being sent".into())),
             SendState::New(sending) => sending,
         };
         let answer = match target::refusal(&endpoint.url, self.allow_private) {
@@ -91,21 +91,21 @@ impl Deliverer {
         };
         let at_ms = now_ms();
         // Other instances see the response as soon as it is recorded, so disable the webhook first.
-        let has_disabled = matches!(answer, Ok(Answer { status: GONE, .. })) && self.disable(at_ms).await;
+        let has_disabled = matches!(answer, Ok(ReceiverResponse { status: GONE, .. })) && self.disable(at_ms).await;
         let noted = answer.as_ref().map(|answer| answer.status).map_err(|(_, why)| why.as_str());
-        self.answers.note(&endpoint.id, at_ms, noted);
+        self.responses.note(&endpoint.id, at_ms, noted);
         if has_disabled {
             count("later");
             self.tell_other_copies();
             return Err(is_disabled());
         }
         match answer {
-            Ok(Answer { status: 200..=299, .. }) => {
+            Ok(ReceiverResponse { status: 200..=299, .. }) => {
                 count("sent");
                 self.retries.taken(seq);
-                sending.done().map_err(|error| HandlerError::Away(error.to_string()))
+                sending.done().map_err(|error| HandlerError::Unavailable(error.to_string()))
             }
-            Ok(Answer { status, retry_after }) => {
+            Ok(ReceiverResponse { status, retry_after }) => {
                 count("later");
                 Err(self.later(message, retry_after, format!("status {status}")))
             }
@@ -117,7 +117,7 @@ impl Deliverer {
     }
 
     /// Posts the event, signed with the current time and each valid secret. The response body is not read.
-    async fn post(&self, message: &Message) -> Result<Answer, reqwest::Error> {
+    async fn post(&self, message: &Message) -> Result<ReceiverResponse, reqwest::Error> {
         let envelope = &message.envelope;
         let posted = Posted {
             event_type: envelope.event_type.name(),
@@ -142,7 +142,7 @@ impl Deliverer {
             .body(body);
         let response = request.send().await?;
         let asked = response.headers().get("retry-after").and_then(|value| value.to_str().ok());
-        Ok(Answer { status: response.status().as_u16(), retry_after: asked.and_then(retry_after) })
+        Ok(ReceiverResponse { status: response.status().as_u16(), retry_after: asked.and_then(retry_after) })
     }
 
     /// Disables the webhook, whose receiver returned 410 at `at_ms`, until an operator enables it again. Returns
@@ -169,9 +169,9 @@ impl Deliverer {
 
     /// Stores the receiver's response in a separate task now, rather than at the next poll of the list.
     fn tell_other_copies(&self) {
-        let (answers, broker) = (self.answers.clone(), self.broker.clone());
+        let (responses, broker) = (self.responses.clone(), self.broker.clone());
         tokio::spawn(async move {
-            if let Err(error) = answers.store(&broker).await {
+            if let Err(error) = responses.store(&broker).await {
                 tracing::debug!("other instances do not know yet that a receiver is gone: {error}");
             }
         });
@@ -266,7 +266,7 @@ mod tests {
             api: Signed::new(Arc::new(Nobody), key, "holdfast", crate::system_clock()),
             broker: Arc::new(Memory::new(1, 10)),
             sent: SentLog::memory(10),
-            answers: Answers::default(),
+            responses: LastResponses::default(),
             gone: GoneReceivers::default(),
             http: target::client(false),
             allow_private: false,

@@ -12,7 +12,7 @@ use std::time::Duration;
 use holdfast_events::broker::{BrokerError, PullSettings, SharedBroker, StartAt};
 use tokio::time::{Instant, sleep};
 
-use super::answers;
+use super::responses;
 
 /// How long a webhook is suspended while the request to disable it is in flight. After that, the list decides.
 const RECORD_MAX: Duration = Duration::from_secs(30);
@@ -95,7 +95,7 @@ impl GoneReceivers {
     /// Subscribes to the responses of all instances, until the returned future is dropped.
     pub(super) async fn follow(&self, broker: &SharedBroker) {
         loop {
-            if let Err(error) = self.read_answers(broker).await {
+            if let Err(error) = self.read_responses(broker).await {
                 tracing::debug!("cannot read the receivers' responses to other instances: {error}");
             }
             sleep(FOLLOW_AGAIN).await;
@@ -103,9 +103,9 @@ impl GoneReceivers {
     }
 
     /// Reads new responses until the broker fails.
-    async fn read_answers(&self, broker: &SharedBroker) -> Result<(), BrokerError> {
+    async fn read_responses(&self, broker: &SharedBroker) -> Result<(), BrokerError> {
         let connection = broker.connect().await?;
-        let stream = answers::stream();
+        let stream = responses::stream();
         connection.ensure(&stream).await?;
         let settings = PullSettings {
             durable: None,
@@ -117,7 +117,7 @@ impl GoneReceivers {
         let pull = connection.pull(&stream.name, settings).await?;
         loop {
             for delivery in pull.fetch(FETCH_MAX, FETCH_WAIT).await? {
-                for (webhook, at_ms) in answers::gone(&delivery.message.body) {
+                for (webhook, at_ms) in responses::gone(&delivery.message.body) {
                     self.hear(&webhook, at_ms);
                 }
                 delivery.ack().await?;
@@ -163,7 +163,7 @@ mod tests {
     #[tokio::test]
     async fn a_copy_learns_from_another_which_receivers_are_gone() {
         let broker: SharedBroker = Arc::new(Memory::new(1, 100));
-        let (other, gone) = (answers::Answers::default(), GoneReceivers::default());
+        let (other, gone) = (responses::LastResponses::default(), GoneReceivers::default());
         let tell = async {
             // The reader sees only responses stored after it has started, so keep storing them until then.
             for at_ms in 1_000.. {

@@ -11,9 +11,9 @@
 //!
 //! Deliveries are not ordered. Each body carries the version of its entity.
 
-mod answers;
 mod deliver;
 mod gone;
+mod responses;
 mod retries;
 mod sign;
 mod target;
@@ -35,9 +35,9 @@ use super::Unordered;
 use super::lookup::trouble;
 use super::sent_log::SentLog;
 use crate::client::Signed;
-use answers::Answers;
 use deliver::Deliverer;
 use gone::GoneReceivers;
+use responses::LastResponses;
 use retries::Retries;
 
 pub use sign::{Signature, sign};
@@ -91,7 +91,7 @@ pub(super) struct Webhooks {
     api: Signed,
     broker: SharedBroker,
     sent: SentLog,
-    answers: Answers,
+    responses: LastResponses,
     gone: GoneReceivers,
     http: reqwest::Client,
     allow_private: bool,
@@ -106,8 +106,9 @@ struct Running {
 
 impl Webhooks {
     pub(super) fn new(api: Signed, broker: SharedBroker, sent: SentLog, allow_private: bool) -> Webhooks {
-        let (answers, gone, http) = (Answers::default(), GoneReceivers::default(), target::client(allow_private));
-        Webhooks { api, broker, sent, answers, gone, http, allow_private }
+        let (responses, gone, http) =
+            (LastResponses::default(), GoneReceivers::default(), target::client(allow_private));
+        Webhooks { api, broker, sent, responses, gone, http, allow_private }
     }
 
     /// Posts events until `stop` becomes true, then stops the consumers of the webhooks.
@@ -135,7 +136,7 @@ impl Webhooks {
                 }
                 Err(error) => tracing::debug!("the list of webhooks: {}", trouble(error)),
             }
-            if let Err(error) = self.answers.store(&self.broker).await {
+            if let Err(error) = self.responses.store(&self.broker).await {
                 tracing::debug!("cannot store the receivers' last responses: {error}");
             }
             tokio::select! {
@@ -164,7 +165,7 @@ impl Webhooks {
                 tracing::warn!("webhook {id}: cannot delete its consumer from the broker: {error}");
             }
         }
-        self.answers.keep(|id| listed.contains_key(id));
+        self.responses.keep(|id| listed.contains_key(id));
         self.gone.keep(|id| listed.contains_key(id));
         for (id, endpoint) in listed {
             running.entry(id).or_insert_with(|| self.start(endpoint));
@@ -186,7 +187,7 @@ impl Webhooks {
             api: self.api.clone(),
             broker: self.broker.clone(),
             sent: self.sent.clone(),
-            answers: self.answers.clone(),
+            responses: self.responses.clone(),
             gone: self.gone.clone(),
             http: self.http.clone(),
             allow_private: self.allow_private,

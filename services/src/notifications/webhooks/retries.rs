@@ -17,9 +17,9 @@ const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 /// The jitter, as a fraction of the backoff, so that retries are not synchronised.
 const SPREAD: f64 = 0.25;
 /// The minimum interval between two redeliveries of a waiting event. It is short, so that a recovery is noticed soon.
-const LOOK_MIN: Duration = Duration::from_secs(5);
+const REDELIVERY_INTERVAL_MIN: Duration = Duration::from_secs(5);
 /// The maximum number of redeliveries per second, across all waiting events.
-const LOOKS_A_SECOND: u32 = 50;
+const REDELIVERIES_PER_SECOND: u32 = 50;
 
 /// The events that one receiver has not accepted.
 #[derive(Default)]
@@ -44,13 +44,13 @@ struct Waiting {
 
 impl State {
     /// Returns the delay until the broker redelivers the event for another check.
-    fn look_after(&self, waiting: &Waiting) -> Duration {
+    fn redelivery_delay(&self, waiting: &Waiting) -> Duration {
         let left = waiting.due.saturating_duration_since(Instant::now());
         if waiting.is_refused {
             return left;
         }
         let others = u32::try_from(self.waiting.len()).unwrap_or(u32::MAX);
-        left.min(LOOK_MIN.max(Duration::from_secs(1) * others / LOOKS_A_SECOND))
+        left.min(REDELIVERY_INTERVAL_MIN.max(Duration::from_secs(1) * others / REDELIVERIES_PER_SECOND))
     }
 }
 
@@ -73,7 +73,7 @@ impl Retries {
             return None;
         }
         let waiting = &state.waiting[&seq];
-        Some(state.look_after(waiting))
+        Some(state.redelivery_delay(waiting))
     }
 
     /// Records that the receiver has accepted the event.
@@ -95,9 +95,9 @@ impl Retries {
         let due = Instant::now() + spread.max(asked.unwrap_or_default().min(PAUSE_MAX));
         let waiting =
             Waiting { due, pause, returns: state.returns, is_refused: last.is_some_and(|last| last.is_refused) };
-        let look_after = state.look_after(&waiting);
+        let redelivery_delay = state.redelivery_delay(&waiting);
         state.waiting.insert(seq, waiting);
-        look_after
+        redelivery_delay
     }
 
     /// Returns whether the event has reached the maximum backoff.
@@ -136,12 +136,12 @@ mod tests {
         for _ in 0..10 {
             (1..=200).for_each(|seq| _ = retries.refused(seq, None));
         }
-        assert!(retries.wait(7).is_some_and(|left| left <= LOOK_MIN));
+        assert!(retries.wait(7).is_some_and(|left| left <= REDELIVERY_INTERVAL_MIN));
         retries.taken(201);
         assert!((1..=200).all(|seq| retries.wait(seq).is_none()));
         // An event that is still rejected keeps its backoff, even when the receiver recovers again.
         retries.refused(7, None);
         retries.taken(8);
-        assert!(retries.wait(7).is_some_and(|left| left > LOOK_MIN));
+        assert!(retries.wait(7).is_some_and(|left| left > REDELIVERY_INTERVAL_MIN));
     }
 }

@@ -8,7 +8,7 @@ use holdfast_ledger::id::{OrderId, PaymentId};
 use tokio::time::Instant;
 
 use crate::payments::provider::{
-    Authorization, Charge, Dispute, Intent, ProviderError, ProviderRefund, Refund, RefundTag, Standing,
+    Authorization, Charge, ChargeStatus, Dispute, Intent, ProviderError, ProviderRefund, Refund, RefundTag,
 };
 use crate::payments::tokens::Behaviour;
 
@@ -26,7 +26,7 @@ pub struct ChargeLine {
     /// Unknown (0) for an intent that an earlier process created.
     pub amount_minor: u64,
     pub currency: String,
-    pub standing: Standing,
+    pub standing: ChargeStatus,
     /// How often money was taken. More than once is a fault.
     pub captures: u32,
     /// The requested steps, including repeats.
@@ -56,7 +56,7 @@ impl ChargeLine {
             order: None,
             amount_minor: 0,
             currency: "USD".into(),
-            standing: Standing::Created,
+            standing: ChargeStatus::Created,
             captures: 0,
             requests: 0,
             failure: None,
@@ -90,7 +90,7 @@ impl ChargeLine {
             currency: self.currency.clone(),
             standing: self.standing,
             failure: self.failure.clone(),
-            action_url: action_url.filter(|_| self.standing == Standing::Waits),
+            action_url: action_url.filter(|_| self.standing == ChargeStatus::Waits),
         }
     }
 
@@ -111,9 +111,9 @@ impl ChargeLine {
 
     /// Lets the buyer's decision come true once its time has come.
     pub(super) fn settle(&mut self) {
-        let due = self.decision.filter(|(at, _)| self.standing == Standing::Waits && *at <= Instant::now());
+        let due = self.decision.filter(|(at, _)| self.standing == ChargeStatus::Waits && *at <= Instant::now());
         if let Some((_, pays)) = due {
-            self.standing = if pays { Standing::Held } else { Standing::Declined };
+            self.standing = if pays { ChargeStatus::Held } else { ChargeStatus::Declined };
             self.failure = (!pays).then(|| "payment_intent_authentication_failure".into());
         }
     }
@@ -121,58 +121,58 @@ impl ChargeLine {
     /// Confirms the charge with a means of payment that behaves so.
     pub(super) fn confirm(&mut self, behaviour: Behaviour) -> Result<Authorization, ProviderError> {
         match (self.standing, behaviour) {
-            (Standing::Voided, _) => refused(UNEXPECTED),
-            (Standing::Created, Behaviour::Declines(code)) => {
-                self.standing = Standing::Declined;
+            (ChargeStatus::Voided, _) => refused(UNEXPECTED),
+            (ChargeStatus::Created, Behaviour::Declines(code)) => {
+                self.standing = ChargeStatus::Declined;
                 self.failure = Some(code.to_string());
                 declined(code)
             }
-            (Standing::Declined, _) => declined(self.failure.as_deref().unwrap_or(UNEXPECTED)),
-            (Standing::Created, Behaviour::Asks { ms, pays }) => {
-                self.standing = Standing::Waits;
+            (ChargeStatus::Declined, _) => declined(self.failure.as_deref().unwrap_or(UNEXPECTED)),
+            (ChargeStatus::Created, Behaviour::Asks { ms, pays }) => {
+                self.standing = ChargeStatus::Waits;
                 self.decision = Some((Instant::now() + Duration::from_millis(ms), pays));
                 Ok(Authorization::Waits { action_url: None })
             }
-            (Standing::Created, Behaviour::AsksForEver) => {
-                self.standing = Standing::Waits;
+            (ChargeStatus::Created, Behaviour::AsksForEver) => {
+                self.standing = ChargeStatus::Waits;
                 Ok(Authorization::Waits { action_url: None })
             }
-            (Standing::Waits, _) => Ok(Authorization::Waits { action_url: None }),
-            (Standing::Created, other) => {
+            (ChargeStatus::Waits, _) => Ok(Authorization::Waits { action_url: None }),
+            (ChargeStatus::Created, other) => {
                 self.capture_fails = other == Behaviour::CaptureFails;
-                self.standing = Standing::Held;
+                self.standing = ChargeStatus::Held;
                 Ok(Authorization::Held)
             }
-            (Standing::Held | Standing::Captured | Standing::Refunded, _) => Ok(Authorization::Held),
+            (ChargeStatus::Held | ChargeStatus::Captured | ChargeStatus::Refunded, _) => Ok(Authorization::Held),
         }
     }
 
     /// Takes the money. `is_second_try`: the capture is retried after a failure.
     pub(super) fn capture(&mut self, is_second_try: bool) -> Result<(), ProviderError> {
         match self.standing {
-            Standing::Voided | Standing::Declined | Standing::Waits => refused(UNEXPECTED),
+            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Waits => refused(UNEXPECTED),
             // The authorisation stays, and the second attempt succeeds.
-            Standing::Held if self.capture_fails && !is_second_try => refused("capture_failed"),
-            Standing::Created | Standing::Held => {
-                self.standing = Standing::Captured;
+            ChargeStatus::Held if self.capture_fails && !is_second_try => refused("capture_failed"),
+            ChargeStatus::Created | ChargeStatus::Held => {
+                self.standing = ChargeStatus::Captured;
                 self.captures += 1;
                 Ok(())
             }
-            Standing::Captured | Standing::Refunded => Ok(()),
+            ChargeStatus::Captured | ChargeStatus::Refunded => Ok(()),
         }
     }
 
     pub(super) fn void(&mut self) -> Result<(), ProviderError> {
-        if matches!(self.standing, Standing::Captured | Standing::Refunded) {
+        if matches!(self.standing, ChargeStatus::Captured | ChargeStatus::Refunded) {
             return refused(UNEXPECTED);
         }
-        self.standing = Standing::Voided;
+        self.standing = ChargeStatus::Voided;
         Ok(())
     }
 
     /// Gives money back: all that is left, or a part of it. Returns the part.
     pub(super) fn give_back(&mut self, part_minor: Option<u64>, tag: Option<RefundTag>) -> Result<u64, ProviderError> {
-        if matches!(self.standing, Standing::Voided | Standing::Declined | Standing::Waits) {
+        if matches!(self.standing, ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Waits) {
             return refused(UNEXPECTED);
         }
         if self.dispute.is_some_and(|dispute| dispute.status != DisputeStatus::Won) {
@@ -189,7 +189,7 @@ impl ChargeLine {
             self.refunds.push(ProviderRefund { tag, amount_minor: part_minor, state: Refund::Arrived });
         }
         if self.refunded_minor == self.amount_minor {
-            self.standing = Standing::Refunded;
+            self.standing = ChargeStatus::Refunded;
         }
         self.money_back_at = Some(Instant::now());
         Ok(part_minor)
@@ -197,7 +197,7 @@ impl ChargeLine {
 
     /// Records a dispute, or the issuer's decision about it.
     pub(super) fn set_dispute(&mut self, dispute: Dispute) -> Result<(), ProviderError> {
-        if !matches!(self.standing, Standing::Captured | Standing::Refunded) {
+        if !matches!(self.standing, ChargeStatus::Captured | ChargeStatus::Refunded) {
             return refused(UNEXPECTED);
         }
         self.dispute = Some(dispute);

@@ -247,7 +247,7 @@ impl PaymentProvider for Sandbox {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::payments::provider::Standing;
+    use crate::payments::provider::ChargeStatus;
     use holdfast_ledger::id::{Id, OrderId, PaymentId};
     use holdfast_ledger::money::Currency;
 
@@ -276,7 +276,7 @@ mod tests {
         let id = id(&first);
         now(first.authorize("o1:1:authorize", &id, "tok_visa")).unwrap();
         now(second.capture("o1:1:capture", &id)).unwrap();
-        assert_eq!(second.charges()[0].standing, Standing::Captured);
+        assert_eq!(second.charges()[0].standing, ChargeStatus::Captured);
     }
 
     #[test]
@@ -286,10 +286,10 @@ mod tests {
         now(sandbox.authorize("o1:1:authorize:key", &id, "tok_captureFails")).unwrap();
         for _ in 0..2 {
             assert!(now(sandbox.capture("o1:1:capture:key", &id)).is_err());
-            assert_eq!(now(sandbox.inspect(&id)).unwrap().standing, Standing::Held);
+            assert_eq!(now(sandbox.inspect(&id)).unwrap().standing, ChargeStatus::Held);
         }
         now(sandbox.capture("o1:1:capture-1:key", &id)).unwrap();
-        assert_eq!(now(sandbox.inspect(&id)).unwrap().standing, Standing::Captured);
+        assert_eq!(now(sandbox.inspect(&id)).unwrap().standing, ChargeStatus::Captured);
     }
 
     #[test]
@@ -300,12 +300,12 @@ mod tests {
         now(sandbox.capture("o1:1:capture:key", &id)).unwrap();
         assert_eq!(sandbox.give_back(&id, Some(500)), Ok(500));
         let part = now(sandbox.inspect(&id)).unwrap();
-        assert_eq!((part.standing, part.refunded_minor), (Standing::Captured, 500));
+        assert_eq!((part.standing, part.refunded_minor), (ChargeStatus::Captured, 500));
         assert!(sandbox.give_back(&id, Some(1500)).is_err());
         assert_eq!(now(sandbox.refund("o1:1:refund:key", &id)), Ok(Refund::Arrived));
         assert_eq!(sandbox.give_back(&id, None), Ok(0), "nothing is left");
         let whole = now(sandbox.inspect(&id)).unwrap();
-        assert_eq!((whole.standing, whole.refunded_minor), (Standing::Refunded, 1999));
+        assert_eq!((whole.standing, whole.refunded_minor), (ChargeStatus::Refunded, 1999));
     }
 
     #[test]
@@ -318,7 +318,10 @@ mod tests {
         }
         let charges = sandbox.charges();
         assert_eq!(charges.len(), 1);
-        assert_eq!((charges[0].standing, charges[0].amount_minor, charges[0].captures), (Standing::Captured, 1999, 1));
+        assert_eq!(
+            (charges[0].standing, charges[0].amount_minor, charges[0].captures),
+            (ChargeStatus::Captured, 1999, 1)
+        );
     }
 
     #[test]

@@ -10,7 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
 use crate::payments::provider::{
-    Dispute, Intent, MoneyBack, ProviderError, ProviderRefund, Refund, RefundTag, Standing, UNKNOWN_TOKEN,
+    ChargeStatus, Dispute, Intent, MoneyBack, ProviderError, ProviderRefund, Refund, RefundTag, UNKNOWN_TOKEN,
 };
 
 /// The code of a card's token that was used before.
@@ -273,17 +273,17 @@ impl IntentBody {
         }
     }
 
-    fn standing(&self) -> Standing {
+    fn standing(&self) -> ChargeStatus {
         let is_refunded = self.charge().is_some_and(|charge| charge.refunded == Some(true));
         match self.status.as_str() {
-            "requires_payment_method" if self.last_payment_error.is_some() => Standing::Declined,
-            "requires_payment_method" | "requires_confirmation" => Standing::Created,
-            "requires_capture" => Standing::Held,
-            "succeeded" if is_refunded => Standing::Refunded,
-            "succeeded" => Standing::Captured,
-            "canceled" => Standing::Voided,
+            "requires_payment_method" if self.last_payment_error.is_some() => ChargeStatus::Declined,
+            "requires_payment_method" | "requires_confirmation" => ChargeStatus::Created,
+            "requires_capture" => ChargeStatus::Held,
+            "succeeded" if is_refunded => ChargeStatus::Refunded,
+            "succeeded" => ChargeStatus::Captured,
+            "canceled" => ChargeStatus::Voided,
             // `requires_action`, `processing`, and whatever else is not an end.
-            _ => Standing::Waits,
+            _ => ChargeStatus::Waits,
         }
     }
 
@@ -321,15 +321,18 @@ mod tests {
     #[test]
     fn standings_are_read_from_the_intent() {
         for (rest, wanted) in [
-            (r#""status":"requires_confirmation""#, Standing::Created),
-            (r#""status":"requires_payment_method""#, Standing::Created),
-            (r#""status":"requires_payment_method","last_payment_error":{"code":"card_declined"}"#, Standing::Declined),
-            (r#""status":"requires_action","metadata":null,"next_action":null"#, Standing::Waits),
-            (r#""status":"something_new""#, Standing::Waits),
-            (r#""status":"requires_capture","latest_charge":"ch_1""#, Standing::Held),
-            (r#""status":"succeeded","latest_charge":{"refunded":false}"#, Standing::Captured),
-            (r#""status":"succeeded","latest_charge":{"refunded":true}"#, Standing::Refunded),
-            (r#""status":"canceled","latest_charge":{"refunded":true}"#, Standing::Voided),
+            (r#""status":"requires_confirmation""#, ChargeStatus::Created),
+            (r#""status":"requires_payment_method""#, ChargeStatus::Created),
+            (
+                r#""status":"requires_payment_method","last_payment_error":{"code":"card_declined"}"#,
+                ChargeStatus::Declined,
+            ),
+            (r#""status":"requires_action","metadata":null,"next_action":null"#, ChargeStatus::Waits),
+            (r#""status":"something_new""#, ChargeStatus::Waits),
+            (r#""status":"requires_capture","latest_charge":"ch_1""#, ChargeStatus::Held),
+            (r#""status":"succeeded","latest_charge":{"refunded":false}"#, ChargeStatus::Captured),
+            (r#""status":"succeeded","latest_charge":{"refunded":true}"#, ChargeStatus::Refunded),
+            (r#""status":"canceled","latest_charge":{"refunded":true}"#, ChargeStatus::Voided),
         ] {
             assert_eq!(read(&format!(r#""amount":5,"currency":"usd",{rest}"#)).standing, wanted, "{rest}");
         }

@@ -29,8 +29,8 @@ use self::pace::{Endpoint, Pace};
 use self::response::Response;
 use super::account::MONEY_BACK_EVENTS;
 use super::provider::{
-    Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderKind,
-    ProviderRefund, Refund, Standing, Submission,
+    Authorization, Charge, ChargeStatus, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError,
+    ProviderKind, ProviderRefund, Refund, Submission,
 };
 use crate::client::innermost;
 
@@ -291,9 +291,11 @@ impl PaymentProvider for Stripe {
                 [back.as_ref().map_or(("error_on_requires_action", "true"), |back| ("return_url", back.as_str()))];
             let intent = self.step(Endpoint::Confirm, (intent_id, "confirm"), key, &form).await?.intent();
             match intent.standing {
-                Standing::Held | Standing::Captured => Ok(Authorization::Held),
-                Standing::Waits => Ok(Authorization::Waits { action_url: intent.action_url }),
-                Standing::Declined => Err(ProviderError::Declined(intent.failure.unwrap_or_else(|| "declined".into()))),
+                ChargeStatus::Held | ChargeStatus::Captured => Ok(Authorization::Held),
+                ChargeStatus::Waits => Ok(Authorization::Waits { action_url: intent.action_url }),
+                ChargeStatus::Declined => {
+                    Err(ProviderError::Declined(intent.failure.unwrap_or_else(|| "declined".into())))
+                }
                 other => Err(ProviderError::Refused(format!("a confirmed charge is {other:?}"))),
             }
         }
@@ -303,7 +305,7 @@ impl PaymentProvider for Stripe {
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         async move {
             match self.step(Endpoint::Capture, (intent_id, "capture"), key, &[]).await?.intent().standing {
-                Standing::Captured | Standing::Refunded => Ok(()),
+                ChargeStatus::Captured | ChargeStatus::Refunded => Ok(()),
                 other => Err(ProviderError::Unreachable(format!("a captured charge is {other:?}"))),
             }
         }
@@ -313,7 +315,7 @@ impl PaymentProvider for Stripe {
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         async move {
             match self.step(Endpoint::Cancel, (intent_id, "cancel"), key, &[]).await?.intent().standing {
-                Standing::Voided => Ok(()),
+                ChargeStatus::Voided => Ok(()),
                 other => Err(ProviderError::Unreachable(format!("a cancelled charge is {other:?}"))),
             }
         }

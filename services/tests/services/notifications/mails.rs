@@ -6,7 +6,7 @@ use std::sync::Arc;
 use holdfast_events::memory::Faults;
 use holdfast_ledger::event::EventType;
 use holdfast_services::notifications::SentLog;
-use holdfast_services::notifications::transport::Folder;
+use holdfast_services::notifications::transport::DirectoryTransport;
 use serde_json::json;
 
 use super::*;
@@ -23,7 +23,7 @@ async fn every_mail_reads_as_agreed() {
     let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
     routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
     let folder = tempfile::tempdir().expect("a folder");
-    let post = Arc::new(Folder::new(folder.path()).expect("a folder"));
+    let post = Arc::new(DirectoryTransport::new(folder.path()).expect("a folder"));
     let mut running = Running::start(&routes, post, SentLog::memory(100), false).await;
     let link_path = format!("POST /api/services/users/{}/link", buyer());
     let events = [
@@ -321,7 +321,7 @@ async fn banned_and_erased_users_get_no_mail() {
 /// Accepts all emails but those about expired locks, which it rejects temporarily.
 struct Choosy(SentMails);
 
-impl Post for Choosy {
+impl EmailTransport for Choosy {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         if mail.name().starts_with("expired.") {
             return std::future::ready(Err(DeliveryError::Refused("its policy".into()))).boxed();

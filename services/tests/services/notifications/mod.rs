@@ -28,7 +28,7 @@ use holdfast_ledger::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, 
 use holdfast_ledger::money::Currency;
 use holdfast_services::client::{Api, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
-use holdfast_services::notifications::transport::{DeliveryError, Post};
+use holdfast_services::notifications::transport::{DeliveryError, EmailTransport};
 use holdfast_services::notifications::{Mail, Notifications, SentLog, Settings};
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -125,7 +125,7 @@ impl SentMails {
     }
 }
 
-impl Post for SentMails {
+impl EmailTransport for SentMails {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         self.0.lock().unwrap().push(mail.clone());
         std::future::ready(Ok(())).boxed()
@@ -141,7 +141,7 @@ struct Running {
 }
 
 impl Running {
-    async fn start(routes: &Routes, post: Arc<dyn Post>, sent: SentLog, allow_private: bool) -> Running {
+    async fn start(routes: &Routes, post: Arc<dyn EmailTransport>, sent: SentLog, allow_private: bool) -> Running {
         let broker = Memory::new(1, 10_000);
         let connection = broker.connect().await.expect("a broker in memory");
         connection.ensure(&StreamSettings::ledger(0, 1)).await.expect("a stream");
@@ -149,7 +149,13 @@ impl Running {
     }
 
     /// Starts a service with a broker that has a ledger's stream.
-    fn beside(broker: Memory, routes: &Routes, post: Arc<dyn Post>, sent: SentLog, allow_private: bool) -> Running {
+    fn beside(
+        broker: Memory,
+        routes: &Routes,
+        post: Arc<dyn EmailTransport>,
+        sent: SentLog,
+        allow_private: bool,
+    ) -> Running {
         let key = ServiceKey::from_seed(Service::Notifications, &[1; 32]);
         let api = Signed::new(Arc::new(routes.clone()), key, "holdfast", Arc::new(|| TIME_MS));
         let settings = Settings {

@@ -116,7 +116,7 @@ async fn messages_use_up_no_allowance_of_other_emails() {
 /// A mail server that never finishes accepting a notice.
 struct StuckOnNotices(SentMails);
 
-impl Post for StuckOnNotices {
+impl EmailTransport for StuckOnNotices {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         if mail.name().starts_with("show-") { std::future::pending().boxed() } else { self.0.deliver(mail) }
     }

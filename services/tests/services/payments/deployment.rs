@@ -23,7 +23,7 @@ async fn below_version_6_the_sandbox_takes_no_payment_after_a_charge_at_stripe()
     api.post::<Value>(&path, &json!({ "intentId": "pi_3Nx" })).await.expect("recorded");
     let (sandbox, (_, _, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
     let saga = world.saga(sandbox.clone());
-    assert_eq!(saga.take_up(payment.parse().unwrap()).await, PaymentProgress::Waits);
+    assert_eq!(saga.drive(payment.parse().unwrap()).await, PaymentProgress::Waits);
     assert!(saga.has_wrong_provider() && sandbox.charges().is_empty());
 }
 
@@ -32,10 +32,10 @@ async fn the_sandbox_takes_no_payment_from_the_moment_the_cluster_has_stripe() {
     let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
     let saga = world.saga(sandbox.clone());
     let ((_, _, first), (_, _, second)) = (world.paid_with("tok_visa").await, world.paid_with("tok_visa").await);
-    assert_eq!(saga.take_up(first.parse().unwrap()).await, PaymentProgress::Done);
+    assert_eq!(saga.drive(first.parse().unwrap()).await, PaymentProgress::Done);
     let provider = Some(holdfast_ledger::entities::Provider::StripeTest);
     world.as_system(Command::SetDeployment { provider, relays_events: None }).await;
-    assert_eq!(saga.take_up(second.parse().unwrap()).await, PaymentProgress::Waits);
+    assert_eq!(saga.drive(second.parse().unwrap()).await, PaymentProgress::Waits);
     assert!(saga.has_wrong_provider() && sandbox.charges().len() == 1);
 }
 

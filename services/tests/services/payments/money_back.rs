@@ -193,10 +193,10 @@ async fn in_a_cluster_at_version_1_a_failed_refund_stays_open() {
     let saga = world.saga_by(api, bank.clone());
     let (_, order, payment) = world.paid_with("tok_visa").await;
     let id = payment.parse().unwrap();
-    assert_eq!(saga.take_up(id).await, PaymentProgress::Done);
+    assert_eq!(saga.drive(id).await, PaymentProgress::Done);
     world.as_system(Command::RequestRefund { order: order.parse().unwrap() }).await;
     bank.refunds(Ok(Refund::Failed("expired_card".into())));
-    assert_eq!(saga.take_up(id).await, PaymentProgress::Fault("a refund failed: expired_card".into()));
+    assert_eq!(saga.drive(id).await, PaymentProgress::Fault("a refund failed: expired_card".into()));
     assert_eq!(bank.refund_keys().len(), 1, "it is asked for again after a pause, not in a loop");
     assert_eq!(world.payment(&payment).await["next"], "refund");
 }

@@ -63,7 +63,7 @@ async fn a_new_payment_does_not_overtake_those_that_wait_for_a_slot() {
     saga.hint(payments[0], NEW);
     saga.hint(payments[1], NEW);
     // The slot is free again when the first payment can be taken up.
-    while saga.take_up(payments[0]).await != PaymentProgress::Done {
+    while saga.drive(payments[0]).await != PaymentProgress::Done {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     saga.hint(payments[3], NEW);
@@ -86,7 +86,7 @@ async fn the_events_of_its_own_steps_cost_the_service_no_request() {
     let payments = requested(&world, 3).await;
     let (saga, recorder) = recorded_saga(&world, Settings::default());
     for payment in &payments {
-        assert_eq!(saga.take_up(*payment).await, PaymentProgress::Done);
+        assert_eq!(saga.drive(*payment).await, PaymentProgress::Done);
     }
     let last = captured(&world, payments[0]).await;
     recorder.payments.lock().unwrap().clear();

@@ -30,7 +30,7 @@ impl Paid {
     async fn new() -> Paid {
         let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
         let (buyer, order, payment) = world.paid_with("tok_visa").await;
-        assert_eq!(world.saga(bank.clone()).take_up(payment.parse().unwrap()).await, PaymentProgress::Done);
+        assert_eq!(world.saga(bank.clone()).drive(payment.parse().unwrap()).await, PaymentProgress::Done);
         let intent = bank.charges()[0].intent_id.clone();
         Paid { world, bank, buyer, order, payment, intent }
     }
@@ -41,7 +41,7 @@ impl Paid {
     }
 
     async fn work(&self, provider: Arc<dyn PaymentProvider>) -> PaymentProgress {
-        self.world.saga(provider).take_up(self.payment.parse().unwrap()).await
+        self.world.saga(provider).drive(self.payment.parse().unwrap()).await
     }
 
     /// Returns the amounts of the provider's refunds, oldest first.
@@ -83,7 +83,7 @@ async fn a_lost_response_and_a_forgotten_key_pay_once() {
     paid.refund("5").await;
     let forgetful = Arc::new(Forgetful::new(paid.bank.clone()));
     for _ in 0..2 {
-        assert!(matches!(paid.work(forgetful.clone()).await, PaymentProgress::Away(_)));
+        assert!(matches!(paid.work(forgetful.clone()).await, PaymentProgress::Unavailable(_)));
     }
     assert_eq!(paid.work(forgetful).await, PaymentProgress::Done);
     assert_eq!(paid.paid_back(), [500, 500]);

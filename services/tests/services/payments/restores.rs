@@ -7,7 +7,7 @@ use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::{Id, OrderId, PaymentId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::Feature;
-use holdfast_services::payments::provider::{Charge, PaymentProvider, Standing};
+use holdfast_services::payments::provider::{Charge, ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
 
 use super::world::{World, key, usual};
@@ -36,8 +36,8 @@ async fn below_version_6_a_lost_charge_is_refunded_before_its_order_is_charged_a
     let payment = buyer.pay(&order, "tok_visa").await;
     world.start(sandbox.clone());
     buyer.settled(&payment, "captured").await;
-    assert_eq!(sandbox.known(&lost).unwrap().standing, Standing::Refunded);
-    assert_eq!(sandbox.known(&without_order).unwrap().standing, Standing::Captured, "an operator decides");
+    assert_eq!(sandbox.known(&lost).unwrap().standing, ChargeStatus::Refunded);
+    assert_eq!(sandbox.known(&without_order).unwrap().standing, ChargeStatus::Captured, "an operator decides");
 }
 
 #[tokio::test(flavor = "multi_thread")]

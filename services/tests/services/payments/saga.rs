@@ -6,7 +6,7 @@ use std::time::Duration;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
 use holdfast_services::payments::PaymentProgress;
-use holdfast_services::payments::provider::{PaymentProvider, Standing};
+use holdfast_services::payments::provider::{ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::{ChargeLine, Sandbox};
 use tokio::sync::oneshot;
 
@@ -30,7 +30,7 @@ async fn a_paid_order_is_complete_and_charged_once() {
     buyer.settled(&payment, "captured").await;
     assert_eq!(buyer.order_status(&order).await, "complete");
     let charge = charge(&bank, &order);
-    assert_eq!((charge.standing, charge.captures, charge.amount_minor), (Standing::Captured, 1, 2000));
+    assert_eq!((charge.standing, charge.captures, charge.amount_minor), (ChargeStatus::Captured, 1, 2000));
 }
 
 #[tokio::test]
@@ -41,7 +41,7 @@ async fn the_last_decline_frees_the_ticket_and_holds_no_money() {
     let (mut buyer, order, payment) = world.paid_with("tok_chargeDeclinedLostCard").await;
     assert_eq!(buyer.settled(&payment, "declined").await["failure"], "lost_card");
     assert_eq!(buyer.order_status(&order).await, "cancelled");
-    assert_eq!(charge(&bank, &order).standing, Standing::Declined);
+    assert_eq!(charge(&bank, &order).standing, ChargeStatus::Declined);
 }
 
 #[tokio::test]
@@ -63,7 +63,7 @@ async fn a_buyer_is_declined_after_failing_at_the_bank() {
     let (mut buyer, order, payment) = world.paid_with("tok_3dsFails_200").await;
     let declined = buyer.settled(&payment, "declined").await;
     assert_eq!(declined["failure"], "payment_intent_authentication_failure");
-    assert_eq!(charge(&bank, &order).standing, Standing::Declined);
+    assert_eq!(charge(&bank, &order).standing, ChargeStatus::Declined);
 }
 
 /// An employee cancels the charge in the provider's dashboard, or it expires.
@@ -73,7 +73,7 @@ async fn a_charge_that_ends_at_the_bank_leaves_the_ticket_for_another_card() {
     let bank = Arc::new(Sandbox::default());
     world.start(bank.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_3dsNever").await;
-    while bank.charges().first().is_none_or(|charge| charge.standing != Standing::Waits) {
+    while bank.charges().first().is_none_or(|charge| charge.standing != ChargeStatus::Waits) {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     bank.void("", &bank.charges()[0].intent_id).await.unwrap();
@@ -90,7 +90,7 @@ async fn a_buyer_is_charged_nothing_without_an_answer_at_the_bank() {
     buyer.settled(&payment, "voided").await;
     assert_eq!(buyer.order_status(&order).await, "cancelled");
     let charge = charge(&bank, &order);
-    assert_eq!((charge.standing, charge.captures), (Standing::Voided, 0));
+    assert_eq!((charge.standing, charge.captures), (ChargeStatus::Voided, 0));
 }
 
 #[tokio::test]
@@ -102,7 +102,7 @@ async fn an_operators_refund_gives_the_money_back() {
     buyer.settled(&payment, "captured").await;
     world.as_system(Command::RequestRefund { order: order.parse().unwrap() }).await;
     buyer.settled(&payment, "refunded").await;
-    assert_eq!(charge(&bank, &order).standing, Standing::Refunded);
+    assert_eq!(charge(&bank, &order).standing, ChargeStatus::Refunded);
     assert_eq!(buyer.order_status(&order).await, "refunded");
 }
 
@@ -119,7 +119,7 @@ async fn a_refund_unknown_to_the_ledger_ends_the_payment() {
     world.start(bank.clone());
     buyer.settled(&payment, "voided").await;
     assert_eq!(buyer.order_status(&order).await, "cancelled");
-    assert_eq!((charge(&bank, &order).standing, charge(&bank, &order).captures), (Standing::Refunded, 1));
+    assert_eq!((charge(&bank, &order).standing, charge(&bank, &order).captures), (ChargeStatus::Refunded, 1));
 }
 
 #[tokio::test]
@@ -131,15 +131,15 @@ async fn answers_that_are_lost_and_keys_that_are_forgotten_charge_once() {
     paying.settled(&payment, "captured").await;
     world.as_system(Command::RequestRefund { order: order.parse().unwrap() }).await;
     paying.settled(&payment, "refunded").await;
-    assert_eq!((charge(&bank, &order).standing, charge(&bank, &order).captures), (Standing::Refunded, 1));
+    assert_eq!((charge(&bank, &order).standing, charge(&bank, &order).captures), (ChargeStatus::Refunded, 1));
 
     let (mut declined, order, payment) = world.paid_with("tok_chargeDeclined").await;
     declined.settled(&payment, "declined").await;
-    assert_eq!(charge(&bank, &order).standing, Standing::Declined);
+    assert_eq!(charge(&bank, &order).standing, ChargeStatus::Declined);
 
     let (mut late, order, payment) = world.paid_with("tok_3dsNever").await;
     late.settled(&payment, "voided").await;
-    assert_eq!(charge(&bank, &order).standing, Standing::Voided);
+    assert_eq!(charge(&bank, &order).standing, ChargeStatus::Voided);
 }
 
 #[tokio::test]
@@ -163,7 +163,7 @@ async fn a_late_answer_after_a_void_holds_no_money() {
     let first = world.saga(bank.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_slow_8000").await;
     let payment_id = payment.parse().unwrap();
-    let asking = tokio::spawn(async move { first.take_up(payment_id).await });
+    let asking = tokio::spawn(async move { first.drive(payment_id).await });
     while buyer.order_status(&order).await != "cancelled" {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
@@ -171,7 +171,7 @@ async fn a_late_answer_after_a_void_holds_no_money() {
     buyer.settled(&payment, "voided").await;
     assert_eq!(asking.await.unwrap(), PaymentProgress::Done);
     let charge = charge(&bank, &order);
-    assert_eq!((charge.standing, charge.captures), (Standing::Voided, 0));
+    assert_eq!((charge.standing, charge.captures), (ChargeStatus::Voided, 0));
 }
 
 #[tokio::test]
@@ -181,9 +181,9 @@ async fn a_payment_that_is_pointed_at_twice_is_carried_through_once() {
     let saga = world.saga(bank.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     let payment_id = payment.parse().unwrap();
-    assert_eq!(saga.take_up(payment_id).await, PaymentProgress::Done);
-    assert_eq!(saga.take_up(payment_id).await, PaymentProgress::Done);
-    assert_eq!(saga.take_up("0000000000000fff00000000".parse().unwrap()).await, PaymentProgress::Unknown);
+    assert_eq!(saga.drive(payment_id).await, PaymentProgress::Done);
+    assert_eq!(saga.drive(payment_id).await, PaymentProgress::Done);
+    assert_eq!(saga.drive("0000000000000fff00000000".parse().unwrap()).await, PaymentProgress::Unknown);
     buyer.settled(&payment, "captured").await;
     assert_eq!(charge(&bank, &order).captures, 1);
 }
@@ -208,7 +208,7 @@ async fn a_stopped_service_finishes_its_step_and_begins_none() {
     // The authorisation in flight was recorded, so the ledger has decided. The next service makes the capture.
     assert_eq!(slow.order_status(&slow_order).await, "complete");
     assert_eq!(charge(&bank, &slow_order).captures, 0);
-    assert_eq!(saga.take_up(slow_payment.parse().unwrap()).await, PaymentProgress::Busy);
+    assert_eq!(saga.drive(slow_payment.parse().unwrap()).await, PaymentProgress::Busy);
     world.start(bank.clone());
     slow.settled(&slow_payment, "captured").await;
     assert_eq!(charge(&bank, &slow_order).captures, 1);

@@ -15,7 +15,7 @@ use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::Id;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::Feature;
-use holdfast_services::client::{OverHttp, Patience, Signed};
+use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{Charge, Dispute, PaymentProvider};
 use holdfast_services::payments::reconcile::{Kind, reconcile};
@@ -275,13 +275,13 @@ async fn a_provider_that_is_away_declines_nobody() {
     let gone = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
     let away = world.saga(Arc::new(Stripe::new(&format!("http://{gone}"), "sk_test_1").unwrap()));
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
-    let taken = away.take_up(payment.parse().unwrap()).await;
-    assert!(matches!(taken, holdfast_services::payments::PaymentProgress::Away(_)), "{taken:?}");
+    let taken = away.drive(payment.parse().unwrap()).await;
+    assert!(matches!(taken, holdfast_services::payments::PaymentProgress::Unavailable(_)), "{taken:?}");
     // A response that does not come from Stripe is not a decision either.
     let stranger = serve(axum::Router::new()).await;
     let stranger = world.saga(Arc::new(Stripe::new(&stranger, "sk_test_1").unwrap()));
-    let taken = stranger.take_up(payment.parse().unwrap()).await;
-    assert!(matches!(taken, holdfast_services::payments::PaymentProgress::Away(_)), "{taken:?}");
+    let taken = stranger.drive(payment.parse().unwrap()).await;
+    assert!(matches!(taken, holdfast_services::payments::PaymentProgress::Unavailable(_)), "{taken:?}");
     assert_eq!(buyer.order_status(&order).await, "awaiting:payment");
     let back = serve(sandbox_server::routes(Arc::new(Sandbox::default()))).await;
     world.start(Arc::new(Stripe::new(&back, "sk_test_1").unwrap()));
@@ -293,7 +293,7 @@ async fn a_node_that_is_gone_is_passed_over() {
     let world = World::new(usual()).await;
     let gone = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
     let urls = [format!("http://{gone}"), serve(world.router.clone()).await];
-    let api = Arc::new(OverHttp::new(&urls, Patience::default()).unwrap());
+    let api = Arc::new(OverHttp::new(&urls, Timeouts::default()).unwrap());
     let api = Signed::new(api, key(Service::Payments), "holdfast", system_clock());
     let open: Vec<serde_json::Value> = api.get("/api/services/payments?state=open").await.unwrap();
     assert!(open.is_empty());

@@ -7,7 +7,7 @@ use axum::Router;
 use holdfast_ledger::command::Service;
 use holdfast_services::client::{Api, InProcess};
 use holdfast_services::payments::account::AccountWatch;
-use holdfast_services::payments::provider::{PaymentProvider, Standing};
+use holdfast_services::payments::provider::{ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::webhook::{TOLERANCE_S, Webhooks, sign};
 use holdfast_services::system_clock;
@@ -61,7 +61,7 @@ async fn a_repeated_webhook_has_no_effect() {
         assert_eq!(endpoint.tell(id, late, &payment).await, (200, "taken".into()));
     }
     assert_eq!(bank.charges()[0].requests, steps, "nothing more is asked of the bank");
-    assert_eq!((bank.charges()[0].standing, bank.charges()[0].captures), (Standing::Captured, 1));
+    assert_eq!((bank.charges()[0].standing, bank.charges()[0].captures), (ChargeStatus::Captured, 1));
 }
 
 #[tokio::test]
@@ -74,7 +74,7 @@ async fn a_webhook_that_says_more_than_is_true_changes_nothing() {
     assert_eq!(endpoint.tell("evt_1", "payment_intent.succeeded", &payment).await, (200, "taken".into()));
     // The webhook is acknowledged before the charge is fetched.
     let is_asked = async {
-        while bank.charges().first().is_none_or(|charge| charge.standing != Standing::Waits) {
+        while bank.charges().first().is_none_or(|charge| charge.standing != ChargeStatus::Waits) {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };

@@ -20,7 +20,7 @@ use holdfast_raft::transport::grpc::Grpc;
 use holdfast_services::client::{Api, InProcess, Signed};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::payments::provider::PaymentProvider;
-use holdfast_services::payments::{self, Pauses, Saga};
+use holdfast_services::payments::{self, BackoffSettings, Saga};
 use holdfast_services::system_clock;
 use http::{Request, StatusCode};
 use serde_json::{Value, json};
@@ -134,7 +134,7 @@ impl World {
     pub fn saga_by(&self, api: Signed, provider: Arc<dyn PaymentProvider>) -> Saga {
         let settings = payments::Settings {
             sweep_interval: Some(Duration::from_millis(50)),
-            pauses: Pauses {
+            pauses: BackoffSettings {
                 first: REST,
                 longest: REST,
                 waiting: REST,

@@ -14,7 +14,7 @@ mod model;
 
 use std::collections::BTreeMap;
 
-use model::{Made, Opinion, Step, Steps, opinion};
+use model::{Made, SearchResult, Step, Steps, opinion};
 
 use super::evidence::Evidence;
 use super::time;
@@ -188,11 +188,11 @@ fn search(evidence: &Evidence) -> Survey {
     let mut survey = Survey { tickets: tickets.len(), ..Survey::default() };
     for (ticket, steps) in &tickets {
         match opinion(steps, STEPS_MAX) {
-            Opinion::Fits => {}
-            Opinion::FitsNowhere => {
+            SearchResult::Fits => {}
+            SearchResult::FitsNowhere => {
                 survey.wrong.push(format!("ticket {ticket}: its {} calls fit into no order", steps.len()));
             }
-            Opinion::Undecided => survey.undecided += 1,
+            SearchResult::Undecided => survey.undecided += 1,
         }
     }
     survey

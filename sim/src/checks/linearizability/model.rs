@@ -160,7 +160,7 @@ fn locked(price: u64, made: Option<Made>, over_ms: u64) -> Ticket {
 
 /// The result of the search for one ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Opinion {
+pub(super) enum SearchResult {
     Fits,
     FitsNowhere,
     /// The budget was used up.
@@ -171,7 +171,7 @@ pub(super) enum Opinion {
 pub(super) type Steps = Vec<((u64, u64), Step)>;
 
 /// Searches for an order of the steps that the model allows, with at most `steps_max` steps of the search.
-pub(super) fn opinion(steps: &Steps, steps_max: u32) -> Opinion {
+pub(super) fn opinion(steps: &Steps, steps_max: u32) -> SearchResult {
     let mut moments = Vec::new();
     for (process, ((begun, ended), step)) in steps.iter().enumerate() {
         // A call that ends as another begins overlaps it.
@@ -179,16 +179,16 @@ pub(super) fn opinion(steps: &Steps, steps_max: u32) -> Opinion {
         moments.push(((*ended, true), process, Action::Response(step.clone())));
     }
     if moments.is_empty() {
-        return Opinion::Fits;
+        return SearchResult::Fits;
     }
     moments.sort_by_key(|(moment, process, _)| (*moment, *process));
     let actions = moments.into_iter().map(|(_, process, action)| (process, action)).collect();
     STEPS_LEFT.set(steps_max);
     let fits = WGLChecker::<OneTicket>::is_linearizable(History::from_actions(actions));
     match (fits, STEPS_LEFT.get()) {
-        (true, _) => Opinion::Fits,
-        (false, 0) => Opinion::Undecided,
-        (false, _) => Opinion::FitsNowhere,
+        (true, _) => SearchResult::Fits,
+        (false, 0) => SearchResult::Undecided,
+        (false, _) => SearchResult::FitsNowhere,
     }
 }
 
@@ -215,17 +215,17 @@ mod tests {
         create.chain(steps.iter().cloned()).zip(0..).map(|(step, at)| ((at * 10, at * 10 + 5), step)).collect()
     }
 
-    fn of(steps: &[Step]) -> Opinion {
+    fn of(steps: &[Step]) -> SearchResult {
         opinion(&in_turn(steps), STEPS_MAX)
     }
 
     #[test]
     fn a_sale_fits() {
         let extend = Step::Extend { order: 1, expires_ms: Some(5_000) };
-        assert_eq!(of(&[place(1, 100), extend.clone(), pay(1), Step::RefusedAsSold]), Opinion::Fits);
-        assert_eq!(of(&[place(1, 100), place(2, 1_100), pay(2)]), Opinion::Fits, "the first lock expired");
-        assert_eq!(of(&[place(1, 100), Step::GiveUp { order: 1 }, place(2, 200)]), Opinion::Fits);
-        assert_eq!(of(&[]), Opinion::Fits);
+        assert_eq!(of(&[place(1, 100), extend.clone(), pay(1), Step::RefusedAsSold]), SearchResult::Fits);
+        assert_eq!(of(&[place(1, 100), place(2, 1_100), pay(2)]), SearchResult::Fits, "the first lock expired");
+        assert_eq!(of(&[place(1, 100), Step::GiveUp { order: 1 }, place(2, 200)]), SearchResult::Fits);
+        assert_eq!(of(&[]), SearchResult::Fits);
     }
 
     #[test]
@@ -242,7 +242,7 @@ mod tests {
                 "before the extended lock was over",
             ),
         ] {
-            assert_eq!(of(&steps), Opinion::FitsNowhere, "{why}");
+            assert_eq!(of(&steps), SearchResult::FitsNowhere, "{why}");
         }
     }
 
@@ -250,12 +250,12 @@ mod tests {
     fn a_payment_begun_in_time_may_follow_other_locks() {
         let late = |begun_ns, before_ms| Step::Pay { order: 1, begun_ns, before_ms };
         let steps = |pay: Step| of(&[place(1, 100), place(2, 1_100), pay]);
-        assert_eq!(steps(late(20, 2_100)), Opinion::Fits, "the second lock expired too");
-        assert_eq!(steps(late(20, 2_099)), Opinion::FitsNowhere, "it cannot have expired");
-        assert_eq!(steps(late(25, 2_100)), Opinion::FitsNowhere, "begun when another had it already");
+        assert_eq!(steps(late(20, 2_100)), SearchResult::Fits, "the second lock expired too");
+        assert_eq!(steps(late(20, 2_099)), SearchResult::FitsNowhere, "it cannot have expired");
+        assert_eq!(steps(late(25, 2_100)), SearchResult::FitsNowhere, "begun when another had it already");
         let given_up = |pay: Step| of(&[place(1, 100), place(2, 1_100), Step::GiveUp { order: 2 }, pay]);
-        assert_eq!(given_up(late(20, 0)), Opinion::Fits);
-        assert_eq!(given_up(late(25, 0)), Opinion::FitsNowhere);
+        assert_eq!(given_up(late(20, 0)), SearchResult::Fits);
+        assert_eq!(given_up(late(25, 0)), SearchResult::FitsNowhere);
     }
 
     #[test]
@@ -266,16 +266,16 @@ mod tests {
             steps[2].0.1 = u64::MAX;
             opinion(&steps, STEPS_MAX)
         };
-        assert_eq!(with(1_100), Opinion::Fits);
-        assert_eq!(with(1_099), Opinion::FitsNowhere);
+        assert_eq!(with(1_100), SearchResult::Fits);
+        assert_eq!(with(1_099), SearchResult::FitsNowhere);
     }
 
     #[test]
     fn calls_that_overlap_may_have_come_in_either_order() {
         let mut steps = in_turn(&[place(1, 100), Step::RefusedAsSold, pay(1)]);
-        assert_eq!(opinion(&steps, STEPS_MAX), Opinion::FitsNowhere);
+        assert_eq!(opinion(&steps, STEPS_MAX), SearchResult::FitsNowhere);
         steps[2].0.1 = 35;
-        assert_eq!(opinion(&steps, STEPS_MAX), Opinion::Fits, "the payment came while the other asked");
+        assert_eq!(opinion(&steps, STEPS_MAX), SearchResult::Fits, "the payment came while the other asked");
     }
 
     #[test]
@@ -286,11 +286,11 @@ mod tests {
             steps[2].0.1 = u64::MAX;
             opinion(&steps, STEPS_MAX)
         };
-        assert_eq!(unanswered(pay(1)), Opinion::Fits);
-        assert_eq!(unanswered(Step::GiveUp { order: 1 }), Opinion::FitsNowhere);
+        assert_eq!(unanswered(pay(1)), SearchResult::Fits);
+        assert_eq!(unanswered(Step::GiveUp { order: 1 }), SearchResult::FitsNowhere);
         let mut never = in_turn(&[perhaps(Step::ChangePrice { price: 700 }), place(1, 100)]);
         never[1].0.1 = u64::MAX;
-        assert_eq!(opinion(&never, STEPS_MAX), Opinion::Fits);
+        assert_eq!(opinion(&never, STEPS_MAX), SearchResult::Fits);
     }
 
     #[test]
@@ -299,6 +299,6 @@ mod tests {
         let mut steps = in_turn(&many);
         steps.iter_mut().skip(1).for_each(|(span, _)| *span = (10, 500));
         steps.push(((600, 610), place(1, 100)));
-        assert_eq!(opinion(&steps, 1_000), Opinion::Undecided);
+        assert_eq!(opinion(&steps, 1_000), SearchResult::Undecided);
     }
 }

@@ -10,14 +10,14 @@ use std::collections::BTreeSet;
 use model::{Model, State};
 
 use super::evidence::{Evidence, Stage, Subject};
-use crate::clients::history::{Answer, Call};
+use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
 
 /// The rejections that mean that the stock cannot seat a party.
 const SHORTAGES: [&str; 3] = ["all_held", "sold_out", "no_adjacent_seats"];
 
 /// Returns the responses that were decided at their log index, each with that index.
-fn decided(evidence: &Evidence) -> impl Iterator<Item = (&Call, &Answer, u64)> {
+fn decided(evidence: &Evidence) -> impl Iterator<Item = (&Call, &CallResult, u64)> {
     evidence
         .answered()
         .filter_map(|(call, answer)| Some((call, answer, answer.log_index.filter(|_| !answer.replayed)?)))

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::checks::CHECKS;
 use crate::checks::evidence::{Evidence, ListingEnd, Row, ShowTicket, Stage, Subject};
-use crate::clients::history::{Answer, Stock};
+use crate::clients::history::{CallResult, Stock};
 use crate::clients::request::{Listing, Place, Request, Segment};
 use crate::clients::tests::{answer, call};
 
@@ -51,7 +51,7 @@ impl Run {
         self.0.events.rows.len() as u64 + 1
     }
 
-    fn respond(&mut self, request: Request, status: u16, id: &str) -> &mut Answer {
+    fn respond(&mut self, request: Request, status: u16, id: &str) -> &mut CallResult {
         self.0.calls.push(call(1, request, (0, 1), answer(status, self.index(), id)));
         self.0.calls.last_mut().and_then(|call| call.answer.as_mut()).expect("it was just added")
     }

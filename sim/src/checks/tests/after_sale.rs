@@ -2,12 +2,12 @@ use std::collections::BTreeSet;
 
 use super::example::{answer, call, objections, only};
 use crate::checks::evidence::{Evidence, RequestEnd, Row, Stage, Subject};
-use crate::clients::history::{Answer, Call};
+use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
-use crate::world::bank::Standing;
+use crate::world::bank::ChargeStatus;
 
 /// Returns a completed attempt to admit the sold ticket.
-fn admit(span_ns: (u64, u64), answer: Answer) -> Call {
+fn admit(span_ns: (u64, u64), answer: CallResult) -> Call {
     call(9, Request::AdmitTicket { ticket: "t1".into(), order: "o1".into() }, span_ns, answer)
 }
 
@@ -22,7 +22,7 @@ fn admitted(run: &mut Evidence) {
 }
 
 fn refused_as_used() -> Call {
-    admit((100, 110), Answer { code: Some("already_admitted".into()), ..answer(409, 16, "") })
+    admit((100, 110), CallResult { code: Some("already_admitted".into()), ..answer(409, 16, "") })
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn a_refused_refund_that_does_not_stay_refused_is_seen() {
     let refunded_after_all = |run: &mut Evidence| {
         refused(run, RequestEnd::Granted);
         run.calls.push(call(9, Request::Refund { order: "o1".into() }, (120, 130), answer(202, 17, "o1")));
-        run.charges.get_mut("pi_1").unwrap().standing = Standing::Refunded;
+        run.charges.get_mut("pi_1").unwrap().standing = ChargeStatus::Refunded;
     };
     assert_eq!(objections(refunded_after_all), BTreeSet::new());
 }

@@ -6,10 +6,10 @@ use holdfast_ledger::id::{Id, PaymentId};
 
 use crate::checks::evidence::{End, Evidence, OrderEnd, TicketEnd};
 use crate::checks::judge;
-use crate::clients::history::Answer;
+use crate::clients::history::CallResult;
 use crate::clients::request::Request;
 pub use crate::clients::tests::{answer, call};
-use crate::world::bank::{Line, Standing};
+use crate::world::bank::{ChargeStatus, Line};
 
 pub fn create(seat: u64) -> Request {
     Request::CreateTicket { price_minor: 500, seat }
@@ -44,7 +44,7 @@ fn payment_of(order: &str) -> PaymentId {
     PaymentId(Id::mint(1, 1, u32::from(order.as_bytes()[1])))
 }
 
-pub fn line(order: &str, standing: Standing) -> Line {
+pub fn line(order: &str, standing: ChargeStatus) -> Line {
     Line {
         order: order.into(),
         ledger: "key".into(),
@@ -52,7 +52,7 @@ pub fn line(order: &str, standing: Standing) -> Line {
         amount_minor: 500,
         currency: "USD".into(),
         standing,
-        captures: u32::from(standing == Standing::Captured),
+        captures: u32::from(standing == ChargeStatus::Captured),
         created_ns: 42,
         asked_ns: 45,
         captured_ns: None,
@@ -64,7 +64,7 @@ pub fn line(order: &str, standing: Standing) -> Line {
 /// Returns valid evidence: two buyers and two tickets, of which one was bought, and one was locked and abandoned.
 pub fn good() -> Evidence {
     let sign_up = |email: &str| Request::SignUp { email: email.into() };
-    let refused = Answer { code: Some("ticket_sold".into()), ..answer(400, 14, "") };
+    let refused = CallResult { code: Some("ticket_sold".into()), ..answer(400, 14, "") };
     Evidence {
         calls: vec![
             call(1, sign_up("a"), (0, 10), answer(201, 5, "ua")),
@@ -82,7 +82,7 @@ pub fn good() -> Evidence {
             ("t2".into(), free(2)),
         ]),
         orders: BTreeMap::from([("o1".into(), order("ua", true, "t1")), ("o2".into(), order("ub", false, "t2"))]),
-        charges: BTreeMap::from([("pi_1".into(), line("o1", Standing::Captured))]),
+        charges: BTreeMap::from([("pi_1".into(), line("o1", ChargeStatus::Captured))]),
         ..Evidence::default()
     }
 }

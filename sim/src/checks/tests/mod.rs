@@ -7,9 +7,9 @@ use self::example::{answer, both, call, create, free, good, line, objections, on
 use super::evidence::{Evidence, OrderEnd};
 use super::judge;
 use super::lineages::{self, EndedLineage};
-use crate::clients::history::{Answer, Call};
+use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
-use crate::world::bank::{Line, Standing};
+use crate::world::bank::{ChargeStatus, Line};
 use crate::world::clocks::EPOCH_MS;
 
 #[test]
@@ -52,9 +52,9 @@ fn a_restore_excuses_no_money() {
             run.charges.get_mut("pi_1").unwrap().standing = standing;
         })
     };
-    assert_eq!(expired(Standing::Captured), only("charges"), "the money was kept");
-    assert_eq!(expired(Standing::Authorized), only("charges"));
-    assert_eq!(expired(Standing::Refunded), BTreeSet::new());
+    assert_eq!(expired(ChargeStatus::Captured), only("charges"), "the money was kept");
+    assert_eq!(expired(ChargeStatus::Authorized), only("charges"));
+    assert_eq!(expired(ChargeStatus::Refunded), BTreeSet::new());
     let paid_again = |first, second| {
         objections(move |run| {
             restored(run);
@@ -63,16 +63,16 @@ fn a_restore_excuses_no_money() {
             run.charges.insert("pi_2".into(), Line { created_ns: 110, asked_ns: 115, ..line("o1", second) });
         })
     };
-    assert_eq!(paid_again(Standing::Captured, Standing::Captured), only("charges"));
-    assert_eq!(paid_again(Standing::Refunded, Standing::Captured), BTreeSet::new());
-    assert_eq!(paid_again(Standing::Refunded, Standing::Voided), only("charges"), "nothing has paid for it");
+    assert_eq!(paid_again(ChargeStatus::Captured, ChargeStatus::Captured), only("charges"));
+    assert_eq!(paid_again(ChargeStatus::Refunded, ChargeStatus::Captured), BTreeSet::new());
+    assert_eq!(paid_again(ChargeStatus::Refunded, ChargeStatus::Voided), only("charges"), "nothing has paid for it");
 }
 
 #[test]
 fn money_of_a_lost_order_must_be_reported() {
     let lost = |run: &mut Evidence| {
         restored(run);
-        run.charges.insert("pi_2".into(), line(&format!("0000{:012x}00000001", 13), Standing::Captured));
+        run.charges.insert("pi_2".into(), line(&format!("0000{:012x}00000001", 13), ChargeStatus::Captured));
     };
     assert_eq!(objections(lost), only("charges"));
     let reported = |run: &mut Evidence| {
@@ -155,7 +155,7 @@ fn a_valid_run_passes() {
 fn one_after_the_other(run: &mut Evidence, expires_ms: u64, created_ms: u64) {
     run.calls.push(call(0, create(3), (5, 6), answer(201, 7, "t3")));
     run.tickets.insert("t3".into(), free(3));
-    let lock = |index, id: &str, created_ms, expires_ms| Answer {
+    let lock = |index, id: &str, created_ms, expires_ms| CallResult {
         created_ms: Some(created_ms),
         expires_ms: Some(expires_ms),
         ..answer(201, index, id)
@@ -186,8 +186,8 @@ fn a_lock_may_end_at_its_promised_time() {
 
 #[test]
 fn an_extended_lock_lasts_until_its_promised_end() {
-    let extended = |answer: Answer| call(1, Request::ExtendLock { order: "o3".into() }, (92, 95), answer);
-    let promise = Answer { expires_ms: Some(9_000), ..answer(200, 16, "o3") };
+    let extended = |answer: CallResult| call(1, Request::ExtendLock { order: "o3".into() }, (92, 95), answer);
+    let promise = CallResult { expires_ms: Some(9_000), ..answer(200, 16, "o3") };
     assert_eq!(
         objections(|run| {
             one_after_the_other(run, 5_000, 6_000);
@@ -270,11 +270,11 @@ fn wrong_charges_are_seen() {
     assert_eq!(change(|book| book.clear()), only("charges"));
     assert_eq!(change(|book| book.get_mut("pi_1").unwrap().amount_minor = 499), only("charges"));
     assert_eq!(change(|book| book.get_mut("pi_1").unwrap().captures = 2), only("charges"));
-    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o1", Standing::Captured))), only("charges"));
-    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o2", Standing::Captured))), only("charges"));
-    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o2", Standing::Authorized))), only("charges"));
-    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o9", Standing::Captured))), only("charges"));
-    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o2", Standing::Voided))), BTreeSet::new());
+    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o1", ChargeStatus::Captured))), only("charges"));
+    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o2", ChargeStatus::Captured))), only("charges"));
+    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o2", ChargeStatus::Authorized))), only("charges"));
+    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o9", ChargeStatus::Captured))), only("charges"));
+    assert_eq!(change(|book| _ = book.insert("pi_2".into(), line("o2", ChargeStatus::Voided))), BTreeSet::new());
 }
 
 #[test]
@@ -289,7 +289,7 @@ fn a_call_that_happened_twice_is_seen() {
 fn an_earlier_attempt_of_a_refused_order_may_have_happened() {
     let refused_after = |attempts| {
         objections(move |run| {
-            let answer = Answer { code: Some("ticket_reserved".into()), ..answer(400, 15, "") };
+            let answer = CallResult { code: Some("ticket_reserved".into()), ..answer(400, 15, "") };
             run.calls.push(Call { attempts, ..call(2, place("t2"), (80, 90), answer) });
             run.orders.insert("o3".into(), order("ub", false, "t2"));
         })
@@ -339,7 +339,7 @@ fn a_released_order_that_continues_is_seen() {
 #[test]
 fn a_refund_that_was_not_paid_or_not_asked_for_is_seen() {
     let refund = |status| call(9, Request::Refund { order: "o1".into() }, (80, 90), answer(status, 18, "o1"));
-    let paid_back = |run: &mut Evidence| run.charges.get_mut("pi_1").unwrap().standing = Standing::Refunded;
+    let paid_back = |run: &mut Evidence| run.charges.get_mut("pi_1").unwrap().standing = ChargeStatus::Refunded;
     assert_eq!(objections(|run| run.calls.push(refund(202))), only("charges"));
     assert_eq!(objections(paid_back), only("charges"));
     let both = |run: &mut Evidence| {
@@ -352,19 +352,19 @@ fn a_refund_that_was_not_paid_or_not_asked_for_is_seen() {
 
 #[test]
 fn a_payment_with_two_charges_is_noticed() {
-    let twice = |run: &mut Evidence| _ = run.charges.insert("pi_2".into(), line("o1", Standing::Created));
+    let twice = |run: &mut Evidence| _ = run.charges.insert("pi_2".into(), line("o1", ChargeStatus::Created));
     assert_eq!(objections(twice), only("charges"));
 }
 
 #[test]
 fn an_offer_that_another_takes_is_seen() {
-    let offered = Answer { offered_until_ms: Some(5_000), ..answer(200, 15, "") };
+    let offered = CallResult { offered_until_ms: Some(5_000), ..answer(200, 15, "") };
     let look = || call(2, Request::ReadPlace { ticket: "t3".into() }, (100, 110), offered.clone());
     let locked = |run: &mut Evidence, created_ms| {
         run.calls.push(call(0, create(3), (5, 6), answer(201, 7, "t3")));
         run.tickets.insert("t3".into(), free(3));
         run.orders.insert("o3".into(), order("ua", false, "t3"));
-        let lock = Answer { created_ms: Some(created_ms), expires_ms: Some(9_000), ..answer(201, 17, "o3") };
+        let lock = CallResult { created_ms: Some(created_ms), expires_ms: Some(9_000), ..answer(201, 17, "o3") };
         run.calls.push(look());
         run.calls.push(call(1, place("t3"), (120, 130), lock));
     };

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use super::model::{Model, Sale};
 use crate::checks::evidence::Evidence;
-use crate::clients::history::{Answer, Call};
+use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
 use crate::clients::trade::{Code, Trade};
 
@@ -27,18 +27,18 @@ const VOID: [&str; 12] = [
 /// Those that say that it was used.
 const USED: [&str; 2] = ["admitted", "already_admitted"];
 
-fn is_admitted(answer: &Answer) -> bool {
+fn is_admitted(answer: &CallResult) -> bool {
     answer.status < 300 && answer.code.is_none()
 }
 
-fn is_rejected_as(answer: &Answer, reasons: &[&str]) -> bool {
+fn is_rejected_as(answer: &CallResult, reasons: &[&str]) -> bool {
     answer.code.as_deref().is_some_and(|code| reasons.contains(&code))
 }
 
 /// Returns the completed calls, each with the entries that may have decided it: from the newest that any response
 /// showed before it began, to that of its own response.
-pub(super) fn windows(evidence: &Evidence) -> impl Iterator<Item = (&Call, &Answer, RangeInclusive<u64>)> {
-    let shown = |(call, answer): (&Call, &Answer)| call.returned_ns.zip(answer.log_index);
+pub(super) fn windows(evidence: &Evidence) -> impl Iterator<Item = (&Call, &CallResult, RangeInclusive<u64>)> {
+    let shown = |(call, answer): (&Call, &CallResult)| call.returned_ns.zip(answer.log_index);
     let mut newest: Vec<(u64, u64)> = evidence.answered().filter_map(shown).collect();
     newest.sort_unstable();
     (1..newest.len()).for_each(|at| newest[at].1 = newest[at].1.max(newest[at - 1].1));

@@ -9,10 +9,10 @@ use crate::checks::evidence::{
     Cause, Evidence, Probe, Refund, Resale, ResaleStage, Row, ShowTicket, Stage, Subject, TicketEnd,
 };
 use crate::checks::tests::example::{answer, call, free, line, order};
-use crate::clients::history::Answer;
+use crate::clients::history::CallResult;
 use crate::clients::request::Request;
 use crate::clients::trade::{Code, Gate, Trade};
-use crate::world::bank::{BankRefund, Line, Standing};
+use crate::world::bank::{BankRefund, ChargeStatus, Line};
 
 const OF_TRADING: [&str; 5] = ["admissions", "codes", "refunds", "resales", "cancellations"];
 const NONE: [&str; 0] = [];
@@ -47,7 +47,7 @@ impl Run {
     }
 
     /// Adds a call that begins after another has seen all events so far.
-    fn respond(mut self, request: Request, change: impl FnOnce(&mut Answer)) -> Run {
+    fn respond(mut self, request: Request, change: impl FnOnce(&mut CallResult)) -> Run {
         let (seen, at_ns) = (self.index + 1, 10 * self.index);
         self.index += 2;
         let mut response = answer(200, self.index, "");
@@ -68,7 +68,7 @@ impl Run {
         }
         self.evidence.orders.insert(id.into(), order("ann", true, ""));
         let amount_minor = PRICE * tickets.len() as u64;
-        self.evidence.charges.insert(id.into(), Line { amount_minor, ..line(id, Standing::Captured) });
+        self.evidence.charges.insert(id.into(), Line { amount_minor, ..line(id, ChargeStatus::Captured) });
         let (tickets, prices_minor) = tickets.iter().map(|ticket| (ticket.to_string(), PRICE)).unzip();
         self.event(id, Subject::Order { tickets, prices_minor, stage: Stage::Sold })
     }

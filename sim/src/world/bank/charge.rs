@@ -7,7 +7,7 @@ use crate::world::clocks::EPOCH_MS;
 
 /// The status of a charge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
+pub enum ChargeStatus {
     Created,
     Authorized,
     Declined,
@@ -26,7 +26,7 @@ pub struct Line {
     pub payment: PaymentId,
     pub amount_minor: u64,
     pub currency: String,
-    pub standing: Standing,
+    pub standing: ChargeStatus,
     /// The number of captures. More than one is an error of the caller.
     pub captures: u32,
     /// The times of the requests for its first and its last step, since the run began.
@@ -65,7 +65,7 @@ impl Line {
             payment: charge.payment,
             amount_minor: charge.amount_minor,
             currency: charge.currency.to_string(),
-            standing: Standing::Created,
+            standing: ChargeStatus::Created,
             captures: 0,
             created_ns: asked_ns,
             asked_ns,
@@ -82,7 +82,7 @@ impl Line {
     /// Pays a refund, or returns the code of its rejection. As at Stripe, a charge takes any number of refunds until
     /// nothing is left (<https://docs.stripe.com/api/refunds/create>).
     pub(super) fn refund(&mut self, refund: BankRefund, asked_ns: u64) -> Result<(), &'static str> {
-        if !matches!(self.standing, Standing::Captured | Standing::Refunded) {
+        if !matches!(self.standing, ChargeStatus::Captured | ChargeStatus::Refunded) {
             return Err("payment_intent_unexpected_state");
         }
         if self.refunded_minor() + refund.amount_minor > self.amount_minor {
@@ -91,7 +91,7 @@ impl Line {
         }
         self.refunds.push(refund);
         if self.refunded_minor() == self.amount_minor {
-            (self.standing, self.asked_ns) = (Standing::Refunded, asked_ns);
+            (self.standing, self.asked_ns) = (ChargeStatus::Refunded, asked_ns);
         }
         Ok(())
     }
@@ -108,12 +108,12 @@ impl Line {
 
     pub(super) fn intent(&self, id: &str) -> Intent {
         let standing = match self.standing {
-            Standing::Created => provider::Standing::Created,
-            Standing::Authorized => provider::Standing::Held,
-            Standing::Declined => provider::Standing::Declined,
-            Standing::Captured => provider::Standing::Captured,
-            Standing::Voided => provider::Standing::Voided,
-            Standing::Refunded => provider::Standing::Refunded,
+            ChargeStatus::Created => provider::ChargeStatus::Created,
+            ChargeStatus::Authorized => provider::ChargeStatus::Held,
+            ChargeStatus::Declined => provider::ChargeStatus::Declined,
+            ChargeStatus::Captured => provider::ChargeStatus::Captured,
+            ChargeStatus::Voided => provider::ChargeStatus::Voided,
+            ChargeStatus::Refunded => provider::ChargeStatus::Refunded,
         };
         Intent {
             id: id.to_string(),

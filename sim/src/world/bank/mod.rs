@@ -23,7 +23,7 @@ use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
 use charge::epoch_s;
-pub use charge::{BankRefund, Line, Standing};
+pub use charge::{BankRefund, ChargeStatus, Line};
 
 use super::clocks::elapsed;
 use crate::random::stream;
@@ -180,14 +180,14 @@ fn unexpected<T>() -> Result<T, String> {
 fn advance(
     lines: &mut Lines,
     (intent_id, asked_ns): (&str, u64),
-    allowed: &[Standing],
-    to: Standing,
+    allowed: &[ChargeStatus],
+    to: ChargeStatus,
 ) -> Result<String, String> {
     match lines.get_mut(intent_id) {
         Some(line) if allowed.contains(&line.standing) => {
             line.standing = to;
-            line.captures += u32::from(to == Standing::Captured);
-            line.captured_ns = line.captured_ns.or_else(|| (to == Standing::Captured).then(now_ns));
+            line.captures += u32::from(to == ChargeStatus::Captured);
+            line.captured_ns = line.captured_ns.or_else(|| (to == ChargeStatus::Captured).then(now_ns));
             line.asked_ns = asked_ns;
             Ok(String::new())
         }
@@ -219,10 +219,10 @@ impl PaymentProvider for Bank {
         let held = |result: Result<(), ProviderError>| result.map(|()| Authorization::Held);
         let step = done(self.step(key, move |lines, asked_ns| {
             if token != GOOD_TOKEN {
-                advance(lines, (intent_id, asked_ns), &[Standing::Created], Standing::Declined)?;
+                advance(lines, (intent_id, asked_ns), &[ChargeStatus::Created], ChargeStatus::Declined)?;
                 return Err("generic_decline".into());
             }
-            advance(lines, (intent_id, asked_ns), &[Standing::Created], Standing::Authorized)
+            advance(lines, (intent_id, asked_ns), &[ChargeStatus::Created], ChargeStatus::Authorized)
         }));
         let delay = self.accounts().authorisation_delay;
         async move {
@@ -234,13 +234,13 @@ impl PaymentProvider for Bank {
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         done(self.step(key, move |lines, asked_ns| {
-            advance(lines, (intent_id, asked_ns), &[Standing::Authorized], Standing::Captured)
+            advance(lines, (intent_id, asked_ns), &[ChargeStatus::Authorized], ChargeStatus::Captured)
         }))
     }
 
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
-        let open = &[Standing::Created, Standing::Authorized, Standing::Declined];
-        done(self.step(key, move |lines, asked_ns| advance(lines, (intent_id, asked_ns), open, Standing::Voided)))
+        let open = &[ChargeStatus::Created, ChargeStatus::Authorized, ChargeStatus::Declined];
+        done(self.step(key, move |lines, asked_ns| advance(lines, (intent_id, asked_ns), open, ChargeStatus::Voided)))
     }
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::support::s3::S3;
 use crate::support::{Load, WAIT, assert_verified, cluster, holdfast_with, http, plan, text};
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::node::operator::StatusView;
 use holdfast_cli::testbed::cluster::Cluster;
 
@@ -49,7 +49,7 @@ pub async fn sell(cluster: &Cluster, seller: &str) -> String {
     let email = format!("{}@test.example", seller.replace(' ', "."));
     let seller = client.account(&email, "password", 0).await.expect("an account");
     let ticket = serde_json::json!({ "title": "A seat", "price": "20.00" });
-    let created = client.send(Ask::post("/api/tickets", ticket).by(&seller)).await.expect("a response");
+    let created = client.send(ApiRequest::post("/api/tickets", ticket).by(&seller)).await.expect("a response");
     created.body["id"].as_str().unwrap_or_else(|| panic!("no ticket: {}", created.body)).to_string()
 }
 
@@ -106,7 +106,7 @@ async fn a_backup_under_load_is_restored_with_the_same_hash() {
     let client = Client::new(&to.urls(), WAIT).expect("a client");
     let seller = client.account("new@restored.example", "password", 0).await.expect("an account");
     let ticket = serde_json::json!({ "title": "After", "price": "20.00" });
-    let created = client.send(Ask::post("/api/tickets", ticket).by(&seller)).await.expect("an answer");
+    let created = client.send(ApiRequest::post("/api/tickets", ticket).by(&seller)).await.expect("an answer");
     assert_eq!(created.status, 201, "{}", created.body);
     assert!(created.body["id"].as_str().is_some_and(|id| id.starts_with("0001")), "{}", created.body);
     let last = second["manifest"]["event_seq"].as_u64().expect("a number");

@@ -1,7 +1,7 @@
 //! Tests that every page is accessible to visitors with low vision, with a screen reader, or without a mouse. Neither
 //! in light nor in dark does axe-core find anything.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::{OPERATOR, Shop, pay, sign_in};
@@ -36,7 +36,7 @@ async fn every_page(device: Device) {
         stranger.go(&path).await;
         check(&stranger, &mut found).await;
     }
-    let seats = shop.ask(Ask::get("/api/tickets?event=Closing%20night"), 200).await;
+    let seats = shop.ask(ApiRequest::get("/api/tickets?event=Closing%20night"), 200).await;
     for seat in seats.as_array().expect("a list") {
         shop.lock(seat["id"].as_str().expect("an id"), &other).await;
     }
@@ -47,7 +47,7 @@ async fn every_page(device: Device) {
 
     let (browser, email) = shop.buyer(device).await;
     let own = json!({ "title": "Own seat", "price": "20.00", "eventName": "Own", "startsAt": "2031-02-14T19:30:00Z" });
-    shop.ask(Ask::post("/api/tickets", own).by(&shop.account(&email).await), 201).await;
+    shop.ask(ApiRequest::post("/api/tickets", own).by(&shop.account(&email).await), 201).await;
     for path in ["/", "/orders", "/account", "/sell", "/sell/sales", "/sell/import", "/tickets/new"] {
         browser.go(path).await;
         check(&browser, &mut found).await;
@@ -55,7 +55,7 @@ async fn every_page(device: Device) {
     let draft = json!({
         "name": "Draft", "venue": "Hall", "timeZone": "UTC", "startsAt": "2031-02-14T19:30:00Z", "currency": "USD",
     });
-    let draft = shop.ask(Ask::post("/api/shows", draft).by(&shop.account(&email).await), 201).await;
+    let draft = shop.ask(ApiRequest::post("/api/shows", draft).by(&shop.account(&email).await), 201).await;
     for page in ["", "/edit", "/categories/new"] {
         browser.go(&format!("/sell/shows/{}{page}", draft["id"].as_str().expect("an id"))).await;
         check(&browser, &mut found).await;

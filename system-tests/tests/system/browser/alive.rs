@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use reqwest::Method;
 use serde_json::json;
 
@@ -92,7 +92,7 @@ async fn a_tab_in_the_background_is_up_to_date() {
     browser.second_tab(DESK).await;
     browser.go("/verify").await;
     let raised = json!({ "title": "Row H, seat 1", "price": "25.00" });
-    shop.ask(Ask::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
+    shop.ask(ApiRequest::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
     browser.first_tab().await;
     browser.wait_for("$25.00").await;
     browser.close().await;
@@ -106,7 +106,7 @@ async fn a_price_that_changed_on_the_open_page_is_asked_about() {
     browser.go(&format!("/tickets/{ticket}")).await;
     browser.wait_for("$20.00").await;
     let raised = json!({ "title": "Row N, seat 1", "price": "25.00" });
-    shop.ask(Ask::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
+    shop.ask(ApiRequest::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
     browser.wait_for("$25.00").await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.wait_for("The price has changed").await;
@@ -129,7 +129,7 @@ async fn focus_choice_and_opened_details_outlive_a_change() {
     browser.run(&format!("window.before = {left}")).await;
     // The same order in another tab.
     let account = shop.account(&email).await;
-    shop.ask(Ask::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 200).await;
+    shop.ask(ApiRequest::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 200).await;
     until(&browser, &format!("{left} > window.before")).await;
     for kept in [
         "document.activeElement.value === 'tok_3ds'",
@@ -227,7 +227,7 @@ async fn a_page_gets_the_files_of_its_own_build() {
     until(&browser, "!getComputedStyle(document.documentElement).getPropertyValue('--other-build')").await;
     // The script is there, too.
     let raised = json!({ "title": "Row L, seat 1", "price": "25.00" });
-    shop.ask(Ask::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
+    shop.ask(ApiRequest::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
     browser.wait_for("$25.00").await;
     browser.close().await;
 }
@@ -242,7 +242,7 @@ async fn a_list_is_up_to_date_after_back_and_after_sleep() {
         let order = shop.lock(&ticket, &account).await;
         browser.go("/orders").await;
         browser.wait_for("Waiting for payment").await;
-        shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&account), 204).await;
+        shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&account), 204).await;
         browser.run(returns).await;
         browser.wait_until("the order is over", |said| !said.contains("Waiting for payment")).await;
     }
@@ -261,7 +261,7 @@ async fn the_answer_to_a_form_outlives_a_change() {
     browser.press("Preview").await;
     browser.wait_for("1 of 1 lines can go on sale").await;
     browser.wait_for("You hold").await;
-    shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&account), 204).await;
+    shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&account), 204).await;
     browser.run(RESTORE).await;
     browser.wait_until("the page is asked for again", |said| !said.contains("You hold")).await;
     assert!(browser.has("#import-confirm").await, "{}", browser.words().await);
@@ -275,7 +275,7 @@ async fn a_changed_list_holds_the_seat_that_it_names() {
     let (browser, _) = shop.buyer(DESK).await;
     browser.go(&format!("{event}?tickets=1")).await;
     browser.wait_for("seat 11").await;
-    let seats = shop.ask(Ask::get("/api/tickets?event=Closing%20night"), 200).await;
+    let seats = shop.ask(ApiRequest::get("/api/tickets?event=Closing%20night"), 200).await;
     let taken = seats.as_array().expect("a list").iter().find(|seat| seat["seat"] == "11").expect("the seat");
     shop.lock(taken["id"].as_str().expect("an id"), &shop.account("faster@shop.example").await).await;
     browser.run(RESTORE).await;

@@ -1,6 +1,6 @@
 //! A purchase, from the first look to the ticket, and the other ways in which it can end.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use reqwest::Method;
 use serde_json::json;
 
@@ -62,11 +62,11 @@ async fn a_held_ticket_is_given_back_after_a_second_press() {
     buy(&browser, &ticket).await;
     browser.press("Release this ticket").await;
     browser.wait_for("It goes to the next in line, or back on sale.").await;
-    let held = shop.ask(Ask::get(format!("/api/tickets/{ticket}")), 200).await;
+    let held = shop.ask(ApiRequest::get(format!("/api/tickets/{ticket}")), 200).await;
     assert_eq!(held["status"], "locked", "{held}");
     browser.css("#cancel").await.click().await.expect("a click");
     browser.wait_for("Cancelled by you").await;
-    let free = shop.ask(Ask::get(format!("/api/tickets/{ticket}")), 200).await;
+    let free = shop.ask(ApiRequest::get(format!("/api/tickets/{ticket}")), 200).await;
     assert_eq!(free["status"], "available", "{free}");
     browser.close().await;
 }
@@ -79,7 +79,7 @@ async fn a_price_that_changes_on_the_open_page_is_confirmed() {
     browser.go(&format!("/tickets/{ticket}")).await;
     browser.wait_for("$20.00").await;
     let raised = json!({ "title": "Row C, seat 3", "price": "25.00" });
-    shop.ask(Ask::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
+    shop.ask(ApiRequest::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
     browser.wait_for("Buy this ticket for $25.00").await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.css("dialog[open]").await;
@@ -88,7 +88,7 @@ async fn a_price_that_changes_on_the_open_page_is_confirmed() {
         browser.wait_for(words).await;
     }
     let account = shop.account(&email).await;
-    let orders = shop.ask(Ask::get("/api/orders").by(&account), 200).await;
+    let orders = shop.ask(ApiRequest::get("/api/orders").by(&account), 200).await;
     assert_eq!(orders, json!([]));
     // A buyer who does not confirm is asked again.
     browser.press("No, thanks").await;
@@ -110,8 +110,8 @@ async fn a_price_changed_during_another_lock_is_confirmed() {
     browser.go(&format!("/tickets/{ticket}")).await;
     browser.wait_for("Held by another buyer").await;
     let raised = json!({ "price": "30.00" });
-    shop.ask(Ask::put(format!("/api/tickets/{ticket}/next-price"), raised).by(&shop.seller), 200).await;
-    shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&other), 204).await;
+    shop.ask(ApiRequest::put(format!("/api/tickets/{ticket}/next-price"), raised).by(&shop.seller), 200).await;
+    shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&other), 204).await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.wait_for("The price has changed").await;
     for words in ["$20.00", "$30.00", "Nothing is held"] {
@@ -155,8 +155,9 @@ async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
     let after = left().await;
     assert!(before <= 12 && after > before, "{before} s, then {after} s");
     let account = shop.account(&email).await;
-    let order = shop.ask(Ask::get("/api/orders").by(&account), 200).await[0]["id"].as_str().expect("an id").to_string();
-    let refused = shop.ask(Ask::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 409).await;
+    let order =
+        shop.ask(ApiRequest::get("/api/orders").by(&account), 200).await[0]["id"].as_str().expect("an id").to_string();
+    let refused = shop.ask(ApiRequest::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 409).await;
     assert_eq!(refused["errors"][0]["code"], "extensions_used_up", "{refused}");
     // The page shows the end of the lock without a reload.
     browser.wait_for("Order expired").await;
@@ -224,9 +225,9 @@ async fn back_and_reload_after_a_declined_card_send_nothing_again() {
         browser.reload().await;
         browser.wait_for("The payment was declined").await;
         let account = shop.account(&email).await;
-        let shown = shop.ask(Ask::get(format!("/api{order}")).by(&account), 200).await;
+        let shown = shop.ask(ApiRequest::get(format!("/api{order}")).by(&account), 200).await;
         let payment = shown["paymentId"].as_str().expect("a payment");
-        let payment = shop.ask(Ask::get(format!("/api/payments/{payment}")).by(&account), 200).await;
+        let payment = shop.ask(ApiRequest::get(format!("/api/payments/{payment}")).by(&account), 200).await;
         assert_eq!(payment["attempt"], 1, "{payment}");
         pay(&browser, "tok_visa").await;
         browser.wait_for("The ticket is yours").await;
@@ -247,7 +248,7 @@ async fn money_is_asked_back_at_the_order() {
     browser.fill("Your reason", "I fell ill").await;
     browser.css("#ask-refund").await.click().await.expect("a click");
     browser.wait_for("You asked for your money back").await;
-    let shown = shop.ask(Ask::get(format!("/api{order}")).by(&shop.account(&email).await), 200).await;
+    let shown = shop.ask(ApiRequest::get(format!("/api{order}")).by(&shop.account(&email).await), 200).await;
     assert_eq!(shown["refundRequest"]["reason"], "I fell ill", "{shown}");
     browser.close().await;
 }

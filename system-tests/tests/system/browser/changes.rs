@@ -1,6 +1,6 @@
 //! An organiser moves and cancels an event.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::Shop;
@@ -24,9 +24,12 @@ async fn an_event_is_moved_and_cancelled_with_one_form_each() {
         // Bob has two orders, and is told once.
         for buyer in [&buyers[0], &buyers[0], &buyers[1]] {
             let order =
-                shop.ask(Ask::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(buyer), 201).await;
-            shop.ask(Ask::post("/api/payments", json!({ "orderId": order["id"], "token": "tok_visa" })).by(buyer), 201)
-                .await;
+                shop.ask(ApiRequest::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(buyer), 201).await;
+            shop.ask(
+                ApiRequest::post("/api/payments", json!({ "orderId": order["id"], "token": "tok_visa" })).by(buyer),
+                201,
+            )
+            .await;
         }
 
         let mut taps = Taps::from_page(&browser, &format!("/sell{page}")).await;
@@ -49,7 +52,7 @@ async fn an_event_is_moved_and_cancelled_with_one_form_each() {
         taps.tap("#cancel-show", "The event is cancelled").await;
         taps.assert_at_most(3);
         assert_finished(&browser, "£348.00").await;
-        let progress = shop.ask(Ask::get(format!("/api{page}/jobs")).by(&shop.seller), 200).await;
+        let progress = shop.ask(ApiRequest::get(format!("/api{page}/jobs")).by(&shop.seller), 200).await;
         assert_eq!(
             (&progress["jobs"][0]["notices"], &progress["refunds"][0]["done"]["amount"]),
             (&json!(2), &json!(348))

@@ -1,6 +1,6 @@
 //! The same purchase without scripts, on a phone, and without a mouse.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::{PASSWORD, Shop, buy, pay};
@@ -106,7 +106,7 @@ async fn long_words_and_large_text_are_not_cut_off() {
         "title": "Parkett", "price": "1234.50", "eventName": "Donaudampfschifffahrtsgesellschaftskapitänsgala",
         "startsAt": "2031-02-14T19:30:00Z",
     });
-    let ticket = shop.ask(Ask::post("/api/tickets", body).by(&shop.seller), 201).await;
+    let ticket = shop.ask(ApiRequest::post("/api/tickets", body).by(&shop.seller), 201).await;
     let (browser, _) = shop.buyer(LARGE_TEXT).await;
     browser.go("/").await;
     browser.wait_for("Donaudampf").await;
@@ -202,7 +202,7 @@ async fn a_camera_reads_tickets_at_the_door() {
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;
     let account = shop.account(&email).await;
-    let bought = shop.ask(Ask::get(format!("/api{order}/tickets")).by(&account), 200).await;
+    let bought = shop.ask(ApiRequest::get(format!("/api{order}/tickets")).by(&account), 200).await;
     let token = bought[0]["token"].as_str().expect("a token");
     browser.go("/verify").await;
     // Desktop browsers have no barcode reader. This fake one detects the ticket immediately.

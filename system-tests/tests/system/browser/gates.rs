@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_cli::client::{Account, Ask};
+use holdfast_cli::client::{Account, ApiRequest};
 use holdfast_events::wire::time::rfc3339;
 use serde_json::{Value, json};
 
@@ -31,7 +31,7 @@ impl Shop {
     /// Publishes a show that starts in an hour, and lets a fan take free seats. Returns its id and their tickets.
     pub(super) async fn show_tonight(&self, seats: u32) -> (String, Vec<Value>) {
         let post = async |path: String, body: Value, by: &Account| {
-            let reply = self.client.send(Ask::post(path, body).by(by)).await.expect("a response");
+            let reply = self.client.send(ApiRequest::post(path, body).by(by)).await.expect("a response");
             assert!((200..300).contains(&reply.status), "{}", reply.body);
             reply.body
         };
@@ -49,13 +49,13 @@ impl Shop {
         post(route("publish"), json!({}), &self.seller).await;
         let fan = self.account(FAN).await;
         post(route("orders"), json!({ "quantity": seats }), &fan).await;
-        let tickets = self.ask(Ask::get("/api/users/me/tickets").by(&fan), 200).await;
+        let tickets = self.ask(ApiRequest::get("/api/users/me/tickets").by(&fan), 200).await;
         (id, tickets.as_array().expect("a list").clone())
     }
 
     /// Creates a gate, and returns the path of its link.
     pub(super) async fn gate(&self, show: &str, name: &str) -> String {
-        let create = Ask::post(format!("/api/shows/{show}/gates"), json!({ "name": name }));
+        let create = ApiRequest::post(format!("/api/shows/{show}/gates"), json!({ "name": name }));
         format!("/gates/{show}/{}", self.ask(create.by(&self.seller), 201).await["token"].as_str().expect("a token"))
     }
 }
@@ -173,10 +173,11 @@ async fn gates_scan_without_a_network_and_report_a_double_entry_afterwards() {
     let mut shop = Shop::open(1).await;
     let (show, tickets) = shop.show_tonight(3).await;
     let (fan, friend) = (shop.account(FAN).await, shop.account("friend@shop.example").await);
-    let offer =
-        shop.ask(Ask::post("/api/transfers", json!({ "ticketIds": [tickets[1]["ticketId"]] })).by(&fan), 201).await;
-    shop.ask(Ask::post("/api/transfers/accept", json!({ "token": offer["token"] })).by(&friend), 200).await;
-    let received = shop.ask(Ask::get("/api/users/me/tickets").by(&friend), 200).await;
+    let offer = shop
+        .ask(ApiRequest::post("/api/transfers", json!({ "ticketIds": [tickets[1]["ticketId"]] })).by(&fan), 201)
+        .await;
+    shop.ask(ApiRequest::post("/api/transfers/accept", json!({ "token": offer["token"] })).by(&friend), 200).await;
+    let received = shop.ask(ApiRequest::get("/api/users/me/tickets").by(&friend), 200).await;
     let (north, south) = (shop.gate(&show, "North").await, shop.gate(&show, "South").await);
     let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     for gate in [&north, &south] {

@@ -21,7 +21,7 @@ mod transfers;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use holdfast_cli::client::{Account, Ask, Client};
+use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -89,14 +89,14 @@ impl Shop {
     /// Makes an account the first operator.
     async fn make_operator(&self, account: &Account) {
         let token = self.cluster.operator_token().await.expect("a token");
-        self.ask(Ask::post("/api/users/claim-operator", json!({ "token": token })).by(account), 200).await;
+        self.ask(ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(account), 200).await;
     }
 
     /// Puts a ticket on sale. Returns its id.
     async fn ticket(&self, title: &str, price: &str) -> String {
         let body =
             json!({ "title": title, "price": price, "eventName": "Opening night", "venue": "City Hall", "seat": "7" });
-        let created = self.ask(Ask::post("/api/tickets", body).by(&self.seller), 201).await;
+        let created = self.ask(ApiRequest::post("/api/tickets", body).by(&self.seller), 201).await;
         created["id"].as_str().expect("an id").to_string()
     }
 
@@ -108,7 +108,7 @@ impl Shop {
                 "title": "Stalls, row C", "price": "62.00", "eventName": "Closing night", "venue": "City Hall", "section": "Stalls",
                 "row": "C", "seat": seat, "startsAt": "2031-02-14T19:30:00Z",
             });
-            ticket = self.ask(Ask::post("/api/tickets", body).by(&self.seller), 201).await;
+            ticket = self.ask(ApiRequest::post("/api/tickets", body).by(&self.seller), 201).await;
         }
         format!("/shows/{}", ticket["showId"].as_str().expect("a show"))
     }
@@ -116,7 +116,7 @@ impl Shop {
     /// Publishes a play with stalls in rows A to F, a balcony and standing tickets. Returns its page.
     async fn theatre(&self, name: &str, starts: &str) -> String {
         let post = async |path: &str, body: Value| {
-            let reply = self.client.send(Ask::post(path, body).by(&self.seller)).await.expect("a response");
+            let reply = self.client.send(ApiRequest::post(path, body).by(&self.seller)).await.expect("a response");
             assert!((200..300).contains(&reply.status), "{path}: {}", reply.body);
             reply.body
         };
@@ -145,11 +145,11 @@ impl Shop {
 
     /// Locks a ticket for an account. Returns the order's id.
     async fn lock(&self, ticket: &str, by: &Account) -> String {
-        let order = self.ask(Ask::post("/api/orders", json!({ "ticketId": ticket })).by(by), 201).await;
+        let order = self.ask(ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).by(by), 201).await;
         order["id"].as_str().expect("an id").to_string()
     }
 
-    async fn ask(&self, ask: Ask<'_>, status: u16) -> Value {
+    async fn ask(&self, ask: ApiRequest<'_>, status: u16) -> Value {
         let reply = self.client.send(ask).await.expect("an answer");
         assert_eq!(reply.status, status, "{}", reply.body);
         reply.body

@@ -1,6 +1,6 @@
 //! The jobs of sellers, organisers and operators, with their taps on both screens. Jobs share a node and a browser.
 
-use holdfast_cli::client::{Account, Ask};
+use holdfast_cli::client::{Account, ApiRequest};
 use serde_json::{Value, json};
 
 use super::Shop;
@@ -38,13 +38,14 @@ async fn describe(taps: &mut Taps<'_>, name: &str) {
 
 /// Returns the published shows of this name.
 async fn shows(shop: &Shop, name: &str) -> Vec<Value> {
-    shop.ask(Ask::get(format!("/api/shows?name={name}")), 200).await.as_array().expect("a list").clone()
+    shop.ask(ApiRequest::get(format!("/api/shows?name={name}")), 200).await.as_array().expect("a list").clone()
 }
 
 /// Buys two tickets of a show. Returns the order's id.
 async fn buy_two(shop: &Shop, page: &str, buyer: &Account) -> String {
-    let order = shop.ask(Ask::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(buyer), 201).await;
-    shop.ask(Ask::post("/api/payments", json!({ "orderId": order["id"], "token": "tok_visa" })).by(buyer), 201).await;
+    let order = shop.ask(ApiRequest::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(buyer), 201).await;
+    shop.ask(ApiRequest::post("/api/payments", json!({ "orderId": order["id"], "token": "tok_visa" })).by(buyer), 201)
+        .await;
     order["id"].as_str().expect("an id").to_string()
 }
 
@@ -90,8 +91,9 @@ async fn an_organiser_sees_the_earnings_and_changes_all_prices() {
     let shop = Shop::open(1).await;
     let page = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let order = buy_two(&shop, &page, &shop.account("ada@shop.example").await).await;
-    let total =
-        shop.ask(Ask::get(format!("/api/orders/{order}")).by(&shop.account("ada@shop.example").await), 200).await;
+    let total = shop
+        .ask(ApiRequest::get(format!("/api/orders/{order}")).by(&shop.account("ada@shop.example").await), 200)
+        .await;
     let earned = format!("£{:.2}", total["total"].as_f64().expect("an amount"));
     let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     for (device, (change, stalls)) in SCREENS.into_iter().zip([("+50 %", "£87.00"), ("-10 %", "£78.30")]) {
@@ -148,7 +150,7 @@ async fn a_seller_lists_two_seats_and_a_spreadsheet() {
         taps.press("Put 40 on sale", "Tickets put on sale: 40").await;
         taps.assert_at_most(5);
     }
-    assert_eq!(shop.ask(Ask::get(format!("/api{page}")), 200).await["free"], 6);
+    assert_eq!(shop.ask(ApiRequest::get(format!("/api{page}")), 200).await["free"], 6);
     assert_eq!(shows(&shop, "Cubs%20at%20Dodgers").await[0]["free"], 80);
     browser.close().await;
 }
@@ -160,7 +162,7 @@ async fn an_operator_sees_that_all_is_well_and_refunds_an_order_by_part_of_an_ad
     shop.make_operator(&shop.account("operator@shop.example").await).await;
     let operator = shop.account("operator@shop.example").await;
     let brand = json!({ "name": "Playhouse", "colour": "#ffd400" });
-    shop.ask(Ask::put("/api/operator/branding", brand).by(&operator), 200).await;
+    shop.ask(ApiRequest::put("/api/operator/branding", brand).by(&operator), 200).await;
     let browser = shop.signed_in(SCREENS[0], "operator@shop.example").await;
     for (device, name) in SCREENS.into_iter().zip(["lovelace", "hopper"]) {
         let device = Device { dark: !device.phone, ..device };
@@ -182,7 +184,7 @@ async fn an_operator_sees_that_all_is_well_and_refunds_an_order_by_part_of_an_ad
         taps.press("Refund", "The buyer gets").await;
         taps.tap("#refund button", "The refund is").await;
         taps.assert_at_most(5);
-        let refunded = shop.ask(Ask::get(format!("/api/orders/{order}")).by(&buyer), 200).await;
+        let refunded = shop.ask(ApiRequest::get(format!("/api/orders/{order}")).by(&buyer), 200).await;
         assert_eq!(refunded["refunds"][0]["tickets"].as_array().map(Vec::len), Some(2), "{refunded}");
     }
     browser.close().await;

@@ -1,6 +1,6 @@
 //! Several at once: for one ticket, in two tabs, against an operator, and over the death of a leader.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -20,10 +20,10 @@ async fn the_loser_of_a_race_joins_the_line_and_gets_the_released_ticket() {
     browser.wait_for("Held by another buyer").await;
     browser.css("#join-line").await.click().await.expect("a click");
     browser.wait_for("number 1").await;
-    shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&faster), 204).await;
+    shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&faster), 204).await;
     browser.wait_for("It is your turn").await;
     // Nobody else can buy it during that time.
-    let refused = shop.ask(Ask::post("/api/orders", json!({ "ticketId": ticket })).by(&faster), 400).await;
+    let refused = shop.ask(ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).by(&faster), 400).await;
     assert_eq!(refused["errors"][0]["code"], "ticket_reserved");
     browser.css("#buy").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
@@ -69,7 +69,7 @@ async fn two_tabs_of_one_buyer_make_one_order() {
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;
     let account = shop.account(&email).await;
-    let orders = shop.ask(Ask::get("/api/orders").by(&account), 200).await;
+    let orders = shop.ask(ApiRequest::get("/api/orders").by(&account), 200).await;
     assert_eq!(orders.as_array().map(Vec::len), Some(1), "{orders}");
     browser.close().await;
 }
@@ -85,11 +85,11 @@ async fn a_banned_buyer_leaves_the_page_and_loses_the_lock() {
     browser.go(&format!("/tickets/{ticket}")).await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
-    shop.ask(Ask::post(format!("/api/operator/users/{}/ban", banned.id), json!({})).by(&operator), 200).await;
+    shop.ask(ApiRequest::post(format!("/api/operator/users/{}/ban", banned.id), json!({})).by(&operator), 200).await;
     // The page ends by itself, and nobody is signed in on it any more.
     browser.wait_for("Sign in").await;
     assert!(!browser.has("#pay").await);
-    let free = shop.ask(Ask::get(format!("/api/tickets/{ticket}")), 200).await;
+    let free = shop.ask(ApiRequest::get(format!("/api/tickets/{ticket}")), 200).await;
     assert_eq!(free["status"], "available", "{free}");
     browser.close().await;
 }
@@ -133,7 +133,7 @@ async fn the_leader_is_killed_between_lock_and_pay() {
     }
     browser.wait_for("The ticket is yours").await;
     let account = shop.account("steady@shop.example").await;
-    let orders = shop.ask(Ask::get("/api/orders").by(&account), 200).await;
+    let orders = shop.ask(ApiRequest::get("/api/orders").by(&account), 200).await;
     let complete = |order: &&Value| order["status"] == "complete";
     assert_eq!(orders.as_array().map(|orders| orders.iter().filter(complete).count()), Some(1), "{orders}");
     browser.close().await;
@@ -146,10 +146,11 @@ async fn the_turn_appears_on_any_open_page() {
     let faster = shop.account("faster@shop.example").await;
     let order = shop.lock(&ticket, &faster).await;
     let (browser, email) = shop.buyer(DESK).await;
-    shop.ask(Ask::post(format!("/api/tickets/{ticket}/line"), json!({})).by(&shop.account(&email).await), 201).await;
+    shop.ask(ApiRequest::post(format!("/api/tickets/{ticket}/line"), json!({})).by(&shop.account(&email).await), 201)
+        .await;
     browser.go("/account").await;
     browser.wait_for("Number 1 in line for").await;
-    shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&faster), 204).await;
+    shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&faster), 204).await;
     browser.wait_for("Your turn:").await;
     browser.close().await;
 }

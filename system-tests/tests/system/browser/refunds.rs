@@ -1,6 +1,6 @@
 //! The job "ask for money back", and the organiser's decision.
 
-use holdfast_cli::client::{Account, Ask};
+use holdfast_cli::client::{Account, ApiRequest};
 use serde_json::json;
 
 use super::Shop;
@@ -11,9 +11,10 @@ const BUYER: &str = "ada@shop.example";
 impl Shop {
     /// Buys two adjacent seats of a show, and returns the order's page.
     async fn two_seats(&self, show: &str, buyer: &Account) -> String {
-        let order = self.ask(Ask::post(format!("/api{show}/orders"), json!({ "quantity": 2 })).by(buyer), 201).await;
+        let order =
+            self.ask(ApiRequest::post(format!("/api{show}/orders"), json!({ "quantity": 2 })).by(buyer), 201).await;
         let payment = json!({ "orderId": order["id"], "token": "tok_visa" });
-        self.ask(Ask::post("/api/payments", payment).by(buyer), 201).await;
+        self.ask(ApiRequest::post("/api/payments", payment).by(buyer), 201).await;
         format!("/orders/{}", order["id"].as_str().expect("an id"))
     }
 }

@@ -1,6 +1,6 @@
 //! The waiting room: a buyer's page follows the draw by itself, and its pages are accessible.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::shows::STANDING;
 use serde_json::{Value, json};
 
@@ -37,11 +37,14 @@ async fn a_buyer_waits_through_the_draw_and_is_let_in_without_a_tap() {
     organiser.close().await;
 
     // Without stock the room pauses, so the buyer stays in line for as long as the test needs.
-    let category = &shop.ask(Ask::get(show.as_str()), 200).await["categories"][0]["id"];
+    let category = &shop.ask(ApiRequest::get(show.as_str()), 200).await["categories"][0]["id"];
     let set_capacity = async |capacity: u32| -> Value {
         let path = format!("{show}/categories/{}", category.as_str().expect("an id"));
-        shop.ask(Ask::put(path, json!({ "name": "Standing", "price": 35, "capacity": capacity })).by(&seller), 200)
-            .await
+        shop.ask(
+            ApiRequest::put(path, json!({ "name": "Standing", "price": 35, "capacity": capacity })).by(&seller),
+            200,
+        )
+        .await
     };
     let buyer = shop.visitor(SCREENS[0]).await;
     buyer.go(&page).await;

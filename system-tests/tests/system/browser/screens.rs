@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use holdfast_cli::client::{Account, Ask};
+use holdfast_cli::client::{Account, ApiRequest};
 use holdfast_cli::testbed::showcase::PRODUCTIONS;
 use serde_json::json;
 
@@ -53,7 +53,7 @@ async fn seat(shop: &Shop, by: &Account, (section, row, seat): (&str, &str, &str
         "title": format!("{section}, row {row}, seat {seat}"), "price": price, "eventName": "The Winter’s Tale",
         "venue": "City Hall", "section": section, "row": row, "seat": seat, "startsAt": "2031-03-07T19:30:00Z",
     });
-    let created = shop.ask(Ask::post("/api/tickets", body).by(by), 201).await;
+    let created = shop.ask(ApiRequest::post("/api/tickets", body).by(by), 201).await;
     created["id"].as_str().expect("an id").to_string()
 }
 
@@ -208,7 +208,7 @@ async fn take_pictures_of_the_door() {
         take(&browser, "gate-used", shape).await;
         let mut scan = json!({ "scanId": shape, "scannedAt": "2025-02-14T19:52:00Z" });
         (scan["ticketId"], scan["orderId"]) = (ticket["ticketId"].clone(), ticket["orderId"].clone());
-        let upload = Ask::post(format!("/api/shows/{show}/scans/offline"), json!({ "scans": [scan] }));
+        let upload = ApiRequest::post(format!("/api/shows/{show}/scans/offline"), json!({ "scans": [scan] }));
         shop.ask(upload.by(&shop.seller), 200).await;
         for (name, path) in [
             ("gate", format!("{}?q=schmidt", gates[1])),
@@ -230,9 +230,10 @@ async fn take_pictures_of_changes() {
     let (buyer, organiser) = (shop.account(&email).await, shop.signed_in(DESK, "seller@shop.example").await);
     for (day, (shape, device)) in (10..).zip([("light", DESK), ("dark", DARK), ("phone", SCREENS[0])]) {
         let page = shop.theatre("The Winter’s Tale", &format!("2091-04-{day}T19:30")).await;
-        let order = shop.ask(Ask::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(&buyer), 201).await;
+        let order =
+            shop.ask(ApiRequest::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(&buyer), 201).await;
         let payment = json!({ "orderId": order["id"], "token": "tok_visa" });
-        shop.ask(Ask::post("/api/payments", payment).by(&buyer), 201).await;
+        shop.ask(ApiRequest::post("/api/payments", payment).by(&buyer), 201).await;
         let order = format!("/orders/{}", order["id"].as_str().expect("an id"));
         browser.pretend(device).await;
         organiser.pretend(device).await;
@@ -249,7 +250,7 @@ async fn take_pictures_of_changes() {
         organiser.wait_for("Changes and messages").await;
         browser.go(&order).await;
         take(&browser, "order-moved", shape).await;
-        shop.ask(Ask::post(format!("/api{page}/cancel"), json!({})).by(&shop.seller), 202).await;
+        shop.ask(ApiRequest::post(format!("/api{page}/cancel"), json!({})).by(&shop.seller), 202).await;
         organiser.reload().await;
         organiser.wait_for("Refunded (1)").await;
         take(&organiser, "change-progress", shape).await;

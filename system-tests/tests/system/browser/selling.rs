@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::Shop;
@@ -37,7 +37,7 @@ async fn a_seller_creates_edits_and_withdraws() {
     browser.press("Take it off sale").await;
     browser.press("Take off sale").await;
     browser.wait_for("The ticket is off sale").await;
-    let gone = shop.ask(Ask::get(format!("/api/tickets/{ticket}")), 200).await;
+    let gone = shop.ask(ApiRequest::get(format!("/api/tickets/{ticket}")), 200).await;
     assert_eq!(gone["status"], "withdrawn", "{gone}");
     browser.close().await;
 }
@@ -69,7 +69,7 @@ async fn a_locked_ticket_takes_its_next_price_at_release() {
     let (browser, email) = shop.buyer(DESK).await;
     let owner = shop.account(&email).await;
     let body = json!({ "title": "Next price", "price": "20.00" });
-    let ticket = shop.ask(Ask::post("/api/tickets", body).by(&owner), 201).await;
+    let ticket = shop.ask(ApiRequest::post("/api/tickets", body).by(&owner), 201).await;
     let ticket = ticket["id"].as_str().expect("an id");
     let buyer = shop.account("other@shop.example").await;
     let order = shop.lock(ticket, &buyer).await;
@@ -82,8 +82,8 @@ async fn a_locked_ticket_takes_its_next_price_at_release() {
     // The change itself lets the page load again, which must not take the report away.
     tokio::time::sleep(Duration::from_secs(1)).await;
     browser.wait_for("The new price is set").await;
-    shop.ask(Ask::new(reqwest::Method::DELETE, format!("/api/orders/{order}")).by(&buyer), 204).await;
-    let now = shop.ask(Ask::get(format!("/api/tickets/{ticket}")), 200).await;
+    shop.ask(ApiRequest::new(reqwest::Method::DELETE, format!("/api/orders/{order}")).by(&buyer), 204).await;
+    let now = shop.ask(ApiRequest::get(format!("/api/tickets/{ticket}")), 200).await;
     assert_eq!(now["price"].as_f64(), Some(30.0), "{now}");
     browser.close().await;
 }
@@ -97,7 +97,7 @@ async fn a_seller_changes_all_prices_of_an_event_in_five_taps() {
         let body = json!({
             "title": "Stalls", "price": "20.00", "eventName": "Priced", "seat": seat, "startsAt": "2031-02-14T19:30:00Z",
         });
-        shop.ask(Ask::post("/api/tickets", body).by(&owner), 201).await;
+        shop.ask(ApiRequest::post("/api/tickets", body).by(&owner), 201).await;
     }
     let mut taps = Taps::from_front_page(&browser).await;
     taps.press("My listings", "0 of 2 sold").await;

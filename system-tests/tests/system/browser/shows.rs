@@ -1,7 +1,7 @@
 //! Organised shows: the jobs of buyers, with their taps counted from the front page.
 
 use futures_util::future::join_all;
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::showcase::{CONCERT, GAME, Production};
 use serde_json::json;
 
@@ -114,12 +114,12 @@ async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
         browser.wait_for("Hold 2 tickets for £65.00").await;
         let others = (0..9).map(|_| async {
             let guest = shop.client.guest("other@shop.example", 0).await.expect("a guest");
-            shop.ask(Ask::post(format!("/api{concert}/orders"), json!({ "quantity": 2 })).by(&guest), 201).await
+            shop.ask(ApiRequest::post(format!("/api{concert}/orders"), json!({ "quantity": 2 })).by(&guest), 201).await
         });
         tokio::join!(join_all(others), taps.tap("#hold", "Pay £65.00"));
         taps.assert_at_most(1);
     }
-    assert_eq!(shop.ask(Ask::get(format!("/api{concert}")), 200).await["locked"], 40);
+    assert_eq!(shop.ask(ApiRequest::get(format!("/api{concert}")), 200).await["locked"], 40);
     Taps::from_page(&browser, &concert).await.pick("select[name$='-0']", "3").await;
     browser.wait_for("Hold 5 tickets for £125.00").await;
     browser.close().await;

@@ -2,7 +2,7 @@
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::shows::{id_of, post};
 use holdfast_intake::moment::rfc3339;
 use reqwest::Method;
@@ -64,7 +64,7 @@ async fn the_ticket_is_shown_at_the_door_in_one_tap_without_a_network() {
 
     shop.cluster.restart(0).expect("the node starts");
     shop.cluster.wait_for_leader().await.expect("a leader");
-    shop.ask(Ask::get("/api/users/me/tickets").by(&buyer), 200).await;
+    shop.ask(ApiRequest::get("/api/users/me/tickets").by(&buyer), 200).await;
     browser.go("/account").await;
     browser.press("Sign out").await;
     browser.wait_for("Sign in").await;
@@ -107,7 +107,7 @@ async fn the_turn_on_a_waiting_list_appears_on_any_open_page() {
         browser.go("/verify").await;
         browser.wait_for(&format!("Waiting for tickets to {name}")).await;
         browser.run("window.isSamePage = true").await;
-        shop.ask(Ask::new(Method::DELETE, format!("/api/orders/{order}")).by(&holder), 204).await;
+        shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&holder), 204).await;
         browser.wait_for(&format!("Your turn: {name}")).await;
         assert_eq!(browser.run("return window.isSamePage").await, true, "the page was not reloaded");
         assert_eq!(browser.violations().await, [""; 0]);

@@ -1,6 +1,6 @@
 //! Giving a ticket to a friend and reselling it, with the taps counted from the front page.
 
-use holdfast_cli::client::{Account, Ask};
+use holdfast_cli::client::{Account, ApiRequest};
 use serde_json::{Value, json};
 
 use super::taps::{SCREENS, Taps};
@@ -15,8 +15,9 @@ impl Shop {
     /// Buys the best seats of a show for an account, and waits for the capture. Returns the tickets with their codes.
     pub(super) async fn hold_paid(&self, show: &str, by: &Account, quantity: u32) -> Vec<Value> {
         let order =
-            self.ask(Ask::post(format!("/api{show}/orders"), json!({ "quantity": quantity })).by(by), 201).await;
-        self.ask(Ask::post("/api/payments", json!({ "orderId": order["id"], "token": "tok_visa" })).by(by), 201).await;
+            self.ask(ApiRequest::post(format!("/api{show}/orders"), json!({ "quantity": quantity })).by(by), 201).await;
+        self.ask(ApiRequest::post("/api/payments", json!({ "orderId": order["id"], "token": "tok_visa" })).by(by), 201)
+            .await;
         let path = format!("/api/orders/{}/tickets", order["id"].as_str().expect("an id"));
         let is_captured = |held: &Value| held[0].get("resalePriceMax").is_some();
         self.read_until(&path, by, is_captured).await.as_array().expect("tickets").clone()
@@ -25,7 +26,7 @@ impl Shop {
     async fn read_until(&self, path: &str, by: &Account, holds: impl Fn(&Value) -> bool) -> Value {
         let started = std::time::Instant::now();
         loop {
-            let read = self.ask(Ask::get(path).by(by), 200).await;
+            let read = self.ask(ApiRequest::get(path).by(by), 200).await;
             if holds(&read) {
                 return read;
             }
@@ -36,7 +37,7 @@ impl Shop {
 
     /// Returns `valid`, or why the door rejects a ticket's code.
     async fn verdict(&self, ticket: &Value) -> String {
-        let checked = self.ask(Ask::post("/api/tickets/verify", json!({ "token": ticket["code"] })), 200).await;
+        let checked = self.ask(ApiRequest::post("/api/tickets/verify", json!({ "token": ticket["code"] })), 200).await;
         checked["reason"].as_str().unwrap_or("valid").into()
     }
 }

@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use futures_util::{StreamExt, stream};
-use holdfast_cli::client::{Account, Ask, Client};
+use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan};
 use holdfast_cli::testbed::tools;
 use serde_json::{Value, json};
@@ -72,13 +72,13 @@ impl Sale {
 
     /// Sends a request that must succeed. Its key lets the client retry it.
     async fn post(&self, by: &Account, path: &str, body: Value) -> Value {
-        let reply = self.client.send(Ask::post(path, body).key(path).by(by)).await.expect("a response");
+        let reply = self.client.send(ApiRequest::post(path, body).key(path).by(by)).await.expect("a response");
         assert!((200..300).contains(&reply.status), "{path}: {}", reply.complaint());
         reply.body
     }
 
     async fn get(&self, by: &Account, path: &str) -> Value {
-        self.client.send(Ask::get(path).by(by)).await.expect("a response").expect(200, path).expect("a body")
+        self.client.send(ApiRequest::get(path).by(by)).await.expect("a response").expect(200, path).expect("a body")
     }
 
     async fn guest(&self, name: String) -> Account {
@@ -105,7 +105,7 @@ impl Sale {
 
     async fn count_valid(&self, codes: &[String]) -> usize {
         let check = async |code: &String| {
-            let reply = self.client.send(Ask::post("/api/tickets/verify", json!({ "token": code }))).await;
+            let reply = self.client.send(ApiRequest::post("/api/tickets/verify", json!({ "token": code }))).await;
             reply.expect("a response").expect(200, "the check").expect("a verdict")["valid"] == true
         };
         let verdicts: Vec<bool> = stream::iter(codes).map(check).buffered(CONCURRENCY).collect().await;

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::tools;
 use serde_json::json;
 
@@ -28,7 +28,12 @@ async fn generated_requests_get_the_described_responses() {
     for (path, body, status) in
         [("/api/users/claim-operator", claim, 200), ("/api/shows", show, 201), ("/api/tickets", ticket, 201)]
     {
-        client.send(Ask::post(path, body).by(&operator)).await.expect("a response").expect(status, path).expect(path);
+        client
+            .send(ApiRequest::post(path, body).by(&operator))
+            .await
+            .expect("a response")
+            .expect(status, path)
+            .expect(path);
     }
 
     let schemathesis = tools::find("schemathesis/bin/schemathesis", &program()).expect("the test tools");
@@ -43,6 +48,6 @@ async fn generated_requests_get_the_described_responses() {
         .output()
         .expect("schemathesis starts");
     assert!(output.status.success(), "{}{}", text(&output.stdout), text(&output.stderr));
-    let current = client.send(Ask::get("/api/operator/users").by(&operator)).await.expect("a response");
+    let current = client.send(ApiRequest::get("/api/operator/users").by(&operator)).await.expect("a response");
     current.expect(200, "the session lasted through the run").expect("still an operator");
 }

@@ -1,6 +1,6 @@
 //! A node that is removed from its cluster gets no more entries, so it ends whatever waits for one.
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use serde_json::{Value, json};
 
 use crate::members::{done, id};
@@ -15,10 +15,11 @@ async fn streams_and_waiting_payments_end_when_their_node_is_removed() {
     let (url, client) = (cluster.urls().remove(leaving), Client::new(&cluster.urls(), WAIT).expect("a client"));
     let seller = client.account("seller@test.example", "password", leader).await.expect("an account");
     let buyer = client.account("buyer@test.example", "password", leader).await.expect("an account");
-    let create =
-        async |ask: Ask<'_>| client.send(ask).await.expect("a response").expect(201, "creation").expect("created");
-    let ticket = create(Ask::post("/api/tickets", json!({"title": "Seat", "price": 20})).by(&seller)).await;
-    let order = create(Ask::post("/api/orders", json!({ "ticketId": ticket["id"] })).by(&buyer)).await;
+    let create = async |ask: ApiRequest<'_>| {
+        client.send(ask).await.expect("a response").expect(201, "creation").expect("created")
+    };
+    let ticket = create(ApiRequest::post("/api/tickets", json!({"title": "Seat", "price": 20})).by(&seller)).await;
+    let order = create(ApiRequest::post("/api/orders", json!({ "ticketId": ticket["id"] })).by(&buyer)).await;
 
     let http = http(WAIT);
     let stream = http.get(format!("{url}/api/tickets/events")).send().await.expect("a stream");

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use holdfast_cli::client::{Ask, Client};
+use holdfast_cli::client::{ApiRequest, Client};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
@@ -105,7 +105,7 @@ async fn the_first_operators_token_is_given_until_it_was_used() {
     let client = Client::new(&cluster.urls(), WAIT).expect("a client");
     let account = client.account("first@operator.example", "password", 0).await.expect("an account");
     let claim = async |token: &str| {
-        let ask = Ask::post("/api/users/claim-operator", json!({ "token": token })).by(&account);
+        let ask = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&account);
         client.send(ask).await.expect("an answer").status
     };
     assert_eq!(claim(&printed).await, 400, "the one before it counts no more");

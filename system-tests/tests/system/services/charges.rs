@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::{Shop, agree, intent_of, until};
@@ -66,7 +66,11 @@ async fn a_refused_capture_is_tried_again_under_a_new_key() {
         locked.settled("capture_failed").await;
         if is_asked_by_operator {
             let path = format!("/api/operator/payments/{}/capture", reply.body["id"].as_str().expect("an id"));
-            shop.people.as_operator(Ask::post(path, json!({}))).await.expect(202, "the capture").expect("asked for");
+            shop.people
+                .as_operator(ApiRequest::post(path, json!({})))
+                .await
+                .expect(202, "the capture")
+                .expect("asked for");
         }
         locked.settled("captured").await;
         let is_of_order = |key: &str| key.starts_with(&locked.order);

@@ -1,6 +1,6 @@
 //! The confirmation email of a real node and service.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::shows::{id_of, post};
 use holdfast_cli::testbed::stream_audit;
 use serde_json::json;
@@ -37,7 +37,7 @@ async fn the_confirmation_has_the_codes_and_no_event_has_one() {
     let parts = ["image/png", "application/pdf", "text/calendar"];
     assert_eq!(parts.map(|kind| email.matches(&format!("Content-Type: {kind}")).count()), [2, 1, 1], "{email}");
 
-    let held = client.send(Ask::get("/api/users/me/tickets").by(&buyer)).await.expect("a response").body;
+    let held = client.send(ApiRequest::get("/api/users/me/tickets").by(&buyer)).await.expect("a response").body;
     let events = format!("{:?}", stream_audit::read(&nats).await.expect("the stream"));
     for ticket in [&held[0], &held[1]] {
         let member = |name: &str| ticket[name].as_str().expect("text");

@@ -1,6 +1,6 @@
 //! Emails to a strict and slow mail server.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::{Shop, metric, until};
@@ -19,7 +19,7 @@ async fn shop(smtp: &StandIn, from: &str) -> Shop {
 
 /// Requests a link to choose a new password.
 async fn ask_for_link(shop: &Shop, email: &str) {
-    let reply = shop.people.client.send(Ask::post("/api/users/reset", json!({ "email": email }))).await;
+    let reply = shop.people.client.send(ApiRequest::post("/api/users/reset", json!({ "email": email }))).await;
     assert!(reply.expect("an answer").status < 300);
 }
 
@@ -54,7 +54,7 @@ async fn domains_beyond_ascii_get_their_mails() {
     let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &folder]).await;
     let shop = shop(&smtp, "tickets@shop.example").await;
     let account = json!({ "email": "info@müller.de", "password": "correct horse" });
-    shop.people.client.send(Ask::post("/api/users/signup", account)).await.expect("an answer");
+    shop.people.client.send(ApiRequest::post("/api/users/signup", account)).await.expect("an answer");
     ask_for_link(&shop, "info@müller.de").await;
     wait_for(&mut smtp, "to info@xn--mller-kva.de").await;
 }

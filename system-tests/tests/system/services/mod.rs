@@ -15,7 +15,7 @@ mod restores;
 
 use std::time::Instant;
 
-use holdfast_cli::client::{Ask, Reply};
+use holdfast_cli::client::{ApiRequest, Reply};
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan, Worker};
 use holdfast_cli::testbed::tools;
 use serde_json::{Value, json};
@@ -154,7 +154,7 @@ impl Shop {
         let path = format!("/api/operator/payments/{}", begun["id"].as_str().expect("an id"));
         let mut seen = Value::Null;
         until(what, async || {
-            let reply = self.people.as_operator(Ask::get(&path)).await;
+            let reply = self.people.as_operator(ApiRequest::get(&path)).await;
             seen = reply.expect(200, "the payment").expect("shown");
             wanted(&seen)
         })
@@ -164,7 +164,7 @@ impl Shop {
 
     /// Returns the orders whose payments need an operator.
     async fn troubled(&self) -> Vec<String> {
-        let reply = self.people.as_operator(Ask::get("/api/operator/payments?state=troubled")).await;
+        let reply = self.people.as_operator(ApiRequest::get("/api/operator/payments?state=troubled")).await;
         let payments = reply.expect(200, "the payments").expect("shown");
         let order = |payment: &Value| payment["orderId"].as_str().expect("an order").to_string();
         payments.as_array().expect("rows").iter().map(order).collect()

@@ -1,13 +1,13 @@
 //! The payment provider is one decision for the whole cluster.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::{Shop, metric, until};
 use crate::support::stand_in::StandIn;
 
 async fn provider(shop: &Shop) -> serde_json::Value {
-    shop.people.as_operator(Ask::get("/api/operator/deployment")).await.body["provider"].clone()
+    shop.people.as_operator(ApiRequest::get("/api/operator/deployment")).await.body["provider"].clone()
 }
 
 /// The leader has the sandbox in its process, as a node without `--nats` has. So has a service without `--provider`.
@@ -34,7 +34,7 @@ async fn the_sandbox_completes_no_order_of_a_cluster_with_stripe() {
     assert_eq!(shop.charges(&locked.order).await, [("succeeded".to_string(), "20.00 USD".to_string())]);
 
     shop.deployment.payments[0].stop();
-    let back = Ask::put("/api/operator/deployment", json!({ "provider": "sandbox" }));
+    let back = ApiRequest::put("/api/operator/deployment", json!({ "provider": "sandbox" }));
     let deployment = shop.people.as_operator(back).await.expect(200, "the change").expect("changed");
     assert_eq!((&deployment["provider"], &deployment["relaysEvents"]), (&json!("sandbox"), &json!(true)));
     let play = shop.sold("pm_card_visa").await;

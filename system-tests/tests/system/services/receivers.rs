@@ -1,6 +1,6 @@
 //! Webhooks to receivers that are down, slow or gone, reject some events, or change their secret.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::{Shop, metric, until};
@@ -15,7 +15,7 @@ async fn shop(receiver: &str) -> (Shop, Value) {
     let (nats, flags) = (shop.deployment.broker.url(), ["--allow-private", "--outbox", &outbox].map(str::to_string));
     shop.deployment.add_service("notifications", 1, &nats, &flags).await.expect("the service starts");
     let webhook = json!({ "url": receiver, "eventTypes": [] });
-    let webhook = shop.people.as_operator(Ask::post("/api/operator/webhooks", webhook)).await;
+    let webhook = shop.people.as_operator(ApiRequest::post("/api/operator/webhooks", webhook)).await;
     let webhook = webhook.expect(201, "a webhook").expect("registered");
     (shop, webhook)
 }
@@ -34,7 +34,7 @@ async fn refused_events_do_not_delay_others() {
     }
     until("all are refused", async || count(&mut receiver, " 500 ").await >= 140).await;
     let account = json!({ "email": "new@test.example", "password": "correct horse" });
-    shop.people.client.send(Ask::post("/api/users/signup", account)).await.expect("an answer");
+    shop.people.client.send(ApiRequest::post("/api/users/signup", account)).await.expect("an answer");
     until("the sign-up is posted", async || count(&mut receiver, "user:created").await > 0).await;
 }
 
@@ -58,7 +58,7 @@ async fn a_receiver_that_is_back_gets_all_waiting_events() {
 
 /// Returns the webhook as operators see it.
 async fn listed(shop: &Shop) -> Value {
-    shop.people.as_operator(Ask::get("/api/operator/webhooks")).await.body[0].clone()
+    shop.people.as_operator(ApiRequest::get("/api/operator/webhooks")).await.body[0].clone()
 }
 
 /// The first of the responses is wrong, as during a deployment.
@@ -76,7 +76,7 @@ async fn a_410_disables_the_webhook_until_an_operator_enables_it() {
     let path = format!("/api/operator/webhooks/{}/enable", webhook["id"].as_str().expect("an id"));
     until("the event is taken", async || {
         // Further wrong responses disable it again.
-        shop.people.as_operator(Ask::post(path.as_str(), json!({}))).await;
+        shop.people.as_operator(ApiRequest::post(path.as_str(), json!({}))).await;
         count(&mut receiver, " 200 ").await > 0
     })
     .await;
@@ -108,7 +108,7 @@ async fn a_replaced_secret_still_signs() {
     until("it is signed", async || count(&mut receiver, " 200 ").await > 0).await;
     let change = json!({ "url": receiver.url, "eventTypes": [], "newSecret": true });
     let path = format!("/api/operator/webhooks/{}", webhook["id"].as_str().expect("an id"));
-    shop.people.as_operator(Ask::put(path, change)).await.expect(200, "a new secret").expect("made");
+    shop.people.as_operator(ApiRequest::put(path, change)).await.expect(200, "a new secret").expect("made");
     until("both secrets sign", async || {
         shop.people.ticket("Another seat").await;
         count(&mut receiver, "200 signatures=2").await > 0

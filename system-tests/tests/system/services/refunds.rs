@@ -1,6 +1,6 @@
 //! Tests of returned money: refunds by an operator, refunds made at the provider, and chargebacks.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::{Shop, intent_of, until};
@@ -8,13 +8,13 @@ use crate::support::people::Locked;
 
 /// Checks a signed ticket as the door does.
 async fn at_the_door(shop: &Shop, token: &str) -> Value {
-    let ask = Ask::post("/api/tickets/verify", json!({ "token": token }));
+    let ask = ApiRequest::post("/api/tickets/verify", json!({ "token": token }));
     shop.people.client.send(ask).await.expect("an answer").expect(200, "the check").expect("checked")
 }
 
 /// Returns the first signed ticket of an order.
 async fn token_of(shop: &Shop, bought: &Locked) -> String {
-    let ask = Ask::get(format!("/api/orders/{}/tickets", bought.order)).by(&bought.buyer);
+    let ask = ApiRequest::get(format!("/api/orders/{}/tickets", bought.order)).by(&bought.buyer);
     let tickets = shop.people.client.send(ask).await.expect("an answer").expect(200, "the tickets").expect("shown");
     tickets[0]["token"].as_str().expect("a signed ticket").to_string()
 }
@@ -107,7 +107,7 @@ async fn an_authorisation_that_ends_before_the_capture_cancels_the_order() {
 
 impl Shop {
     async fn refund_amount(&self, sold: &Locked, amount: &str) {
-        let ask = Ask::post(format!("/api/operator/orders/{}/refund", sold.order), json!({ "amount": amount }));
+        let ask = ApiRequest::post(format!("/api/operator/orders/{}/refund", sold.order), json!({ "amount": amount }));
         self.people.as_operator(ask).await.expect(202, "the refund").expect("owed");
     }
 }

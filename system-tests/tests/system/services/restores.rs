@@ -1,6 +1,6 @@
 //! Tests of charges that were made after a backup, when that backup is restored.
 
-use holdfast_cli::client::Ask;
+use holdfast_cli::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::{Shop, intent_of, metric, until};
@@ -48,7 +48,11 @@ impl Shop {
     }
 
     async fn lost_charges(&self) -> Value {
-        self.people.as_operator(Ask::get("/api/operator/lost-charges")).await.expect(200, "the list").expect("shown")
+        self.people
+            .as_operator(ApiRequest::get("/api/operator/lost-charges"))
+            .await
+            .expect(200, "the list")
+            .expect("shown")
     }
 
     async fn refunds(&self) -> usize {
@@ -123,7 +127,7 @@ async fn charges_of_lost_orders_wait_for_an_operator() {
     refunded_later.until("refunded").await;
 
     for (intent, decision) in intents.iter().zip(["refund", "keep"]) {
-        let request = Ask::post(format!("/api/operator/lost-charges/{intent}/{decision}"), json!({}));
+        let request = ApiRequest::post(format!("/api/operator/lost-charges/{intent}/{decision}"), json!({}));
         shop.people.as_operator(request).await.expect(200, decision).expect("decided");
     }
     until("none is left", async || lost().await == 0.0).await;

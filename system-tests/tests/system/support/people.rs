@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use holdfast_cli::client::{Account, Ask, Client, Reply};
+use holdfast_cli::client::{Account, ApiRequest, Client, Reply};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
@@ -41,7 +41,7 @@ impl People {
         let seller = client.account("stall@test.example", PASSWORD, 0).await.expect("a seller");
         let operator = client.account("office@test.example", PASSWORD, 0).await.expect("an operator");
         let token = cluster.operator_token().await.expect("the first operator's token");
-        let claim = Ask::post("/api/users/claim-operator", json!({ "token": token })).by(&operator);
+        let claim = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&operator);
         client.send(claim).await.expect("an answer").expect(200, "the claim").expect("claimed");
         let office = format!("http://{}", cluster.members[0].operator);
         People { client, seller, operator, office, buyers: AtomicUsize::new(0) }
@@ -62,7 +62,7 @@ impl People {
 
     /// Sends the seller's request to put a ticket on sale.
     pub async fn sell(&self, ticket: Value) -> Reply {
-        self.client.send(Ask::post("/api/tickets", ticket).by(&self.seller)).await.expect("an answer")
+        self.client.send(ApiRequest::post("/api/tickets", ticket).by(&self.seller)).await.expect("an answer")
     }
 
     /// Lets a new buyer lock the ticket. They try until nobody else has it.
@@ -72,7 +72,7 @@ impl People {
         let buyer = Arc::new(buyer.expect("a buyer"));
         let started = Instant::now();
         loop {
-            let ask = Ask::post("/api/orders", json!({ "ticketId": ticket })).by(&buyer).at(number);
+            let ask = ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).by(&buyer).at(number);
             let reply = self.client.send(ask).await.expect("an answer");
             if let (201, Some(order)) = (reply.status, reply.body["id"].as_str()) {
                 let (order, ticket) = (order.to_string(), ticket.to_string());
@@ -90,7 +90,7 @@ impl People {
     }
 
     /// Sends a request as the operator.
-    pub async fn as_operator(&self, ask: Ask<'_>) -> Reply {
+    pub async fn as_operator(&self, ask: ApiRequest<'_>) -> Reply {
         self.client.send(ask.by(&self.operator)).await.expect("an answer")
     }
 
@@ -105,7 +105,7 @@ impl People {
     }
 
     async fn office(&self, order: &str, what: &str, status: u16) {
-        let ask = Ask::post(format!("/api/operator/orders/{order}/{what}"), json!({})).by(&self.operator);
+        let ask = ApiRequest::post(format!("/api/operator/orders/{order}/{what}"), json!({})).by(&self.operator);
         self.client.send(ask).await.expect("an answer").expect(status, what).expect("done");
     }
 }
@@ -116,7 +116,7 @@ impl Locked {
         let body = json!({ "token": token, "orderId": self.order });
         let (client, buyer, key) = (self.client.clone(), self.buyer.clone(), format!("pay-{}-{token}", self.order));
         tokio::spawn(async move {
-            client.send(Ask::post("/api/payments", body).key(key).by(&buyer)).await.expect("an answer")
+            client.send(ApiRequest::post("/api/payments", body).key(key).by(&buyer)).await.expect("an answer")
         })
     }
 
@@ -161,7 +161,7 @@ impl Locked {
     }
 
     async fn get(&self, path: &str) -> Value {
-        let reply = self.client.send(Ask::get(path).by(&self.buyer)).await.expect("an answer");
+        let reply = self.client.send(ApiRequest::get(path).by(&self.buyer)).await.expect("an answer");
         reply.expect(200, path).expect("shown")
     }
 }

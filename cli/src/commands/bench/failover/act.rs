@@ -26,7 +26,7 @@ pub async fn act(cluster: &mut Cluster, kind: Kind, leader: usize, heir: usize) 
             let to = to.ok_or_else(|| Failure::unreachable("the heir does not answer"))?;
             let operators = Operators::started_here(&[cluster.members[leader].operator.to_string()], ANSWER_WAIT)?;
             let asked = Asked { change: Some(Change::Transfer { to }), basis: None };
-            operators.ask::<Option<Plan>>("/cluster/change", &asked).await?;
+            operators.request::<Option<Plan>>("/cluster/change", &asked).await?;
         }
     }
     Ok(())

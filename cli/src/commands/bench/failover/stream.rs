@@ -11,7 +11,7 @@ use serde_json::json;
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
 
-use crate::client::{Account, Ask, Client};
+use crate::client::{Account, ApiRequest, Client};
 use crate::commands::bench::prepare::{PATIENCE, create_tickets};
 use crate::failure::Failure;
 
@@ -144,12 +144,13 @@ impl Stream {
     async fn write(self, ticket: String, seen: Answers) -> Result<(), Failure> {
         let key = format!("{}-{:016x}", self.run, rand::random::<u64>());
         let sent = Instant::now();
-        let lock = Ask::post("/api/orders", json!({ "ticketId": ticket })).key(&key).by(&self.buyer.account);
+        let lock = ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).key(&key).by(&self.buyer.account);
         let order = self.client.send(lock).await?.expect(201, "lock")?;
         seen.add(RequestKind::Write, sent);
         let order = order["id"].as_str().unwrap_or_default();
-        let cancel =
-            Ask::new(Method::DELETE, format!("/api/orders/{order}")).key(format!("{key}-x")).by(&self.buyer.account);
+        let cancel = ApiRequest::new(Method::DELETE, format!("/api/orders/{order}"))
+            .key(format!("{key}-x"))
+            .by(&self.buyer.account);
         self.client.send(cancel).await?.expect(204, "cancellation")?;
         self.free().push_back(ticket);
         Ok(())
@@ -157,7 +158,7 @@ impl Stream {
 
     async fn read(self, ticket: String, seen: Answers) -> Result<(), Failure> {
         let sent = Instant::now();
-        self.client.send(Ask::get(format!("/api/tickets/{ticket}"))).await?.expect(200, "ticket")?;
+        self.client.send(ApiRequest::get(format!("/api/tickets/{ticket}"))).await?.expect(200, "ticket")?;
         seen.add(RequestKind::Read, sent);
         Ok(())
     }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::site::Site;
-use crate::client::Ask;
+use crate::client::ApiRequest;
 use crate::failure::Failure;
 use crate::testbed::sale::Seller;
 use crate::testbed::shows::{id_of, post};
@@ -35,7 +35,8 @@ pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> 
     }
     send(format!("/api/shows/{id}/publish"), None).await?;
     if has_room {
-        let room = Ask::put(format!("/api/shows/{id}/room"), json!({ "mode": "anonymous" })).by(&organiser.account);
+        let room =
+            ApiRequest::put(format!("/api/shows/{id}/room"), json!({ "mode": "anonymous" })).by(&organiser.account);
         site.client.send(room).await?.expect(200, "the waiting room")?;
     }
     Ok(id)

@@ -19,7 +19,7 @@ use lettre::address::Envelope;
 use tokio::sync::{Semaphore, oneshot};
 
 use self::conversation::Server;
-use super::{DeliveryError, Post};
+use super::{DeliveryError, EmailTransport};
 use crate::notifications::mime::Mail;
 
 /// The longest timeout that the RFC gives any step: the reply to the final dot.
@@ -91,7 +91,7 @@ impl Smtp {
     }
 
     /// Sends an email on a separate thread, which the process does not join at exit.
-    async fn hand_over(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
+    async fn send_on_thread(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
         let (server, (answer, answered)) = (self.server.clone(), oneshot::channel());
         let conversation = move || {
@@ -103,11 +103,11 @@ impl Smtp {
     }
 }
 
-impl Post for Smtp {
+impl EmailTransport for Smtp {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let _place = self.places.acquire().await.expect("the places are never closed");
-            let handed_over = self.hand_over(mail.envelope().clone(), mail.bytes().to_vec()).await;
+            let handed_over = self.send_on_thread(mail.envelope().clone(), mail.bytes().to_vec()).await;
             self.note(&handed_over);
             handed_over
         }

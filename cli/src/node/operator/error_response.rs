@@ -20,28 +20,28 @@ pub fn retry_after(status: StatusCode) -> Option<[(HeaderName, &'static str); 1]
 }
 
 /// The response to a request that failed: status and one line.
-pub struct ErrorAnswer(pub StatusCode, pub String);
+pub struct ErrorResponse(pub StatusCode, pub String);
 
-impl IntoResponse for ErrorAnswer {
+impl IntoResponse for ErrorResponse {
     fn into_response(self) -> Response {
         (self.0, retry_after(self.0), Json(json!({ "error": self.1 }))).into_response()
     }
 }
 
-impl From<JsonRejection> for ErrorAnswer {
-    fn from(rejection: JsonRejection) -> ErrorAnswer {
-        ErrorAnswer(rejection.status(), rejection.body_text())
+impl From<JsonRejection> for ErrorResponse {
+    fn from(rejection: JsonRejection) -> ErrorResponse {
+        ErrorResponse(rejection.status(), rejection.body_text())
     }
 }
 
-impl From<Unavailable> for ErrorAnswer {
-    fn from(error: Unavailable) -> ErrorAnswer {
-        ErrorAnswer(StatusCode::SERVICE_UNAVAILABLE, error.to_string())
+impl From<Unavailable> for ErrorResponse {
+    fn from(error: Unavailable) -> ErrorResponse {
+        ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, error.to_string())
     }
 }
 
-impl From<ManageError> for ErrorAnswer {
-    fn from(error: ManageError) -> ErrorAnswer {
+impl From<ManageError> for ErrorResponse {
+    fn from(error: ManageError) -> ErrorResponse {
         let status = match &error {
             // Permanent: the joining node's build is too old. No other rejection of a join has this status, so that
             // node stops retrying.
@@ -49,24 +49,24 @@ impl From<ManageError> for ErrorAnswer {
             // Temporary: a joining node retries.
             _ => StatusCode::SERVICE_UNAVAILABLE,
         };
-        ErrorAnswer(status, error.to_string())
+        ErrorResponse(status, error.to_string())
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::members::Declined;
+    use super::super::members::Rejected;
     use super::*;
 
     #[test]
     fn answers_that_mean_later_name_the_time() {
         let after = |answer: Response| answer.headers().get(header::RETRY_AFTER).cloned();
         let named = |answer: Response| after(answer).is_some_and(|seconds| seconds != "0");
-        assert!(named(ErrorAnswer::from(Unavailable::Overloaded).into_response()));
-        assert!(named(ErrorAnswer(StatusCode::TOO_MANY_REQUESTS, String::new()).into_response()));
-        assert!(named(Declined::from(Unavailable::NoLeader).into_response()));
-        assert_eq!(after(ErrorAnswer(StatusCode::CONFLICT, String::new()).into_response()), None);
+        assert!(named(ErrorResponse::from(Unavailable::Overloaded).into_response()));
+        assert!(named(ErrorResponse(StatusCode::TOO_MANY_REQUESTS, String::new()).into_response()));
+        assert!(named(Rejected::from(Unavailable::NoLeader).into_response()));
+        assert_eq!(after(ErrorResponse(StatusCode::CONFLICT, String::new()).into_response()), None);
         // This change may have been made, so the response must not suggest a retry.
-        assert_eq!(after(Declined::from(Unavailable::Unknown).into_response()), None);
+        assert_eq!(after(Rejected::from(Unavailable::Unknown).into_response()), None);
     }
 }

@@ -12,26 +12,26 @@ use crate::operator_client::Operators;
 const PAGE_BYTES_MAX: usize = 4 << 20;
 
 /// All nodes at one moment.
-pub struct Picture {
-    pub nodes: Vec<NodePicture>,
+pub struct ClusterSample {
+    pub nodes: Vec<NodeSample>,
 }
 
 /// One node at one moment.
-pub struct NodePicture {
+pub struct NodeSample {
     pub operator: String,
     /// `None` if the node did not respond.
-    pub figures: Option<Figures>,
+    pub figures: Option<MetricValues>,
     /// The seconds since the previous scrape, and its samples, if there was one.
-    before: Option<(f64, Figures)>,
+    before: Option<(f64, MetricValues)>,
 }
 
 /// Samples by name. Those with labels are added up.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Figures(BTreeMap<String, f64>);
+pub struct MetricValues(BTreeMap<String, f64>);
 
-impl Figures {
+impl MetricValues {
     /// Reads Prometheus text.
-    pub fn parse(text: &str) -> Figures {
+    pub fn parse(text: &str) -> MetricValues {
         let mut samples = BTreeMap::new();
         for line in text.lines().filter(|line| line.starts_with("holdfast_")) {
             let Some((name, value)) = line.rsplit_once(' ') else { continue };
@@ -43,7 +43,7 @@ impl Figures {
                 samples.insert(name.to_string(), value);
             }
         }
-        Figures(samples)
+        MetricValues(samples)
     }
 
     /// Returns a sample; 0 if there is none.
@@ -56,7 +56,7 @@ impl Figures {
     }
 }
 
-impl NodePicture {
+impl NodeSample {
     /// Returns a counter's rate per second; `None` without a previous scrape, or if the node was restarted.
     pub fn rate(&self, name: &str) -> Option<f64> {
         let (seconds, before) = self.before.as_ref()?;
@@ -71,9 +71,9 @@ impl NodePicture {
     }
 }
 
-impl Picture {
+impl ClusterSample {
     /// Returns the node whose metrics represent the cluster: the leader, or else the one that has applied most.
-    pub fn best(&self) -> Option<&NodePicture> {
+    pub fn best(&self) -> Option<&NodeSample> {
         let answering = self.nodes.iter().filter(|node| node.figures.is_some());
         answering.max_by_key(|node| {
             let figures = node.figures.as_ref().expect("it answers");
@@ -88,14 +88,14 @@ impl Picture {
 }
 
 /// Reads the metrics of nodes.
-pub struct Looker {
+pub struct Scraper {
     operators: Operators,
     looked: Option<Instant>,
 }
 
-impl Looker {
-    pub fn new(operators: &[String], wait: Duration) -> Result<Looker, Failure> {
-        Ok(Looker { operators: Operators::at(operators, wait)?, looked: None })
+impl Scraper {
+    pub fn new(operators: &[String], wait: Duration) -> Result<Scraper, Failure> {
+        Ok(Scraper { operators: Operators::at(operators, wait)?, looked: None })
     }
 
     /// Fails for nodes of different clusters, whose metrics must not be added up.
@@ -104,22 +104,22 @@ impl Looker {
     }
 
     /// Reads the metrics of all nodes at once. `before` has the previous ones.
-    pub async fn look(&mut self, before: Option<&Picture>) -> Picture {
+    pub async fn scrape(&mut self, before: Option<&ClusterSample>) -> ClusterSample {
         let now = Instant::now();
         let seconds = self.looked.replace(now).map(|looked| (now - looked).as_secs_f64());
         let this = &*self;
         let asked = this.operators.addresses.iter().enumerate().map(|(index, operator)| async move {
-            let figures = this.ask(operator).await;
+            let figures = this.scrape_node(operator).await;
             let before = before.and_then(|picture| picture.nodes[index].figures.clone());
-            NodePicture { operator: operator.clone(), figures, before: seconds.zip(before) }
+            NodeSample { operator: operator.clone(), figures, before: seconds.zip(before) }
         });
-        Picture { nodes: join_all(asked).await }
+        ClusterSample { nodes: join_all(asked).await }
     }
 
-    async fn ask(&self, operator: &str) -> Option<Figures> {
+    async fn scrape_node(&self, operator: &str) -> Option<MetricValues> {
         let page = self.operators.bytes_at(operator, "/metrics").await.ok()?;
         let page = Some(page).filter(|page| page.len() <= PAGE_BYTES_MAX)?;
-        Some(Figures::parse(&String::from_utf8_lossy(&page)))
+        Some(MetricValues::parse(&String::from_utf8_lossy(&page)))
     }
 }
 
@@ -147,14 +147,14 @@ pub mod tests {
     }
 
     /// Returns three nodes, of which one does not respond.
-    pub fn picture() -> Picture {
-        let node = |operator: &str, leads, now, before| NodePicture {
+    pub fn picture() -> ClusterSample {
+        let node = |operator: &str, leads, now, before| NodeSample {
             operator: operator.into(),
-            figures: Some(Figures::parse(&page(leads, now))),
-            before: Some((1.0, Figures::parse(&page(leads, before)))),
+            figures: Some(MetricValues::parse(&page(leads, now))),
+            before: Some((1.0, MetricValues::parse(&page(leads, before)))),
         };
-        let away = NodePicture { operator: "127.0.0.1:5003".into(), figures: None, before: None };
-        Picture {
+        let away = NodeSample { operator: "127.0.0.1:5003".into(), figures: None, before: None };
+        ClusterSample {
             nodes: vec![node("127.0.0.1:5001", true, 5_000, 4_500), node("127.0.0.1:5002", false, 4_990, 4_490), away],
         }
     }
@@ -170,8 +170,10 @@ pub mod tests {
         assert!((leader.mean_ms("holdfast_proposal_seconds").expect("entries") - 4.0).abs() < 0.001);
         assert_eq!(picture.nodes[2].rate("holdfast_commands_total"), None);
         // A restarted node begins to count from zero.
-        let anew =
-            NodePicture { before: Some((1.0, Figures::parse(&page(true, 9_000)))), ..self::picture().nodes.remove(0) };
+        let anew = NodeSample {
+            before: Some((1.0, MetricValues::parse(&page(true, 9_000)))),
+            ..self::picture().nodes.remove(0)
+        };
         assert_eq!(anew.rate("holdfast_commands_total"), None);
     }
 }

@@ -16,7 +16,7 @@ use crate::failure::Exit;
 const DISK: &str = "disk";
 const SPACE: &str = "disk space";
 /// The name of the check in `doctor --json`, on which scripts rely.
-const FOLDER: &str = "data folder";
+const DATA_DIR: &str = "data folder";
 const KEY: &str = "signing key";
 const IDENTITY: &str = "identity";
 /// With less free space, in bytes, a node soon cannot write.
@@ -39,7 +39,7 @@ pub fn is_used(data: &Path) -> bool {
     data_dir::is_used(data).unwrap_or(false)
 }
 
-pub fn look(data: &Path, runs: bool) -> Vec<Finding> {
+pub fn check(data: &Path, runs: bool) -> Vec<Finding> {
     // A missing directory will inherit its parent's file system and permissions.
     let Some(there) = data
         .ancestors()
@@ -47,7 +47,7 @@ pub fn look(data: &Path, runs: bool) -> Vec<Finding> {
         .find(|path| path.exists())
     else {
         return vec![Finding::bad(
-            FOLDER,
+            DATA_DIR,
             Exit::CannotStart,
             format!("{}: no such path", data.display()),
             "choose another --data",
@@ -63,21 +63,21 @@ pub fn look(data: &Path, runs: bool) -> Vec<Finding> {
 fn writable(data: &Path, there: &Path, runs: bool) -> Finding {
     let name = data.display();
     if runs {
-        return Finding::good(FOLDER, format!("{name}: a node is running on it"));
+        return Finding::good(DATA_DIR, format!("{name}: a node is running on it"));
     }
     if !there.is_dir() {
         return Finding::bad(
-            FOLDER,
+            DATA_DIR,
             Exit::CannotStart,
             format!("{} is not a directory", there.display()),
             "choose another --data",
         );
     }
     match access(there, Access::WRITE_OK | Access::EXEC_OK) {
-        Ok(()) if there == data => Finding::good(FOLDER, name.to_string()),
-        Ok(()) => Finding::good(FOLDER, format!("{name}: it will be created")),
+        Ok(()) if there == data => Finding::good(DATA_DIR, name.to_string()),
+        Ok(()) => Finding::good(DATA_DIR, format!("{name}: it will be created")),
         Err(error) => Finding::bad(
-            FOLDER,
+            DATA_DIR,
             Exit::CannotStart,
             format!("{}: {error}", there.display()),
             "give it to the user that runs the node: chown -R USER",

@@ -73,7 +73,7 @@ impl<'a> RefundRequestView<'a> {
 
 /// The tickets, admissions, refund requests and chargebacks of a set of orders.
 #[derive(Default)]
-pub struct Beside {
+pub struct OrderDetails {
     tickets: BTreeMap<TicketId, Ticket>,
     /// Locked tickets as their buyers last saw them, if they have changed since.
     unseen: BTreeMap<(OrderId, TicketId), Listing>,
@@ -86,63 +86,64 @@ pub struct Beside {
     pub from_waiting_list: BTreeSet<OrderId>,
 }
 
-impl Beside {
+impl OrderDetails {
     /// Reads the related data of `orders` from this node's state. If that fails, the response is sent without it.
-    pub async fn of(app: &App, orders: &[(OrderId, &Order)]) -> Beside {
-        let mut beside = Beside::default();
+    pub async fn of(app: &App, orders: &[(OrderId, &Order)]) -> OrderDetails {
+        let mut details = OrderDetails::default();
         // One read per page, so that a long read does not delay applying entries.
         for page in orders.chunks(PAGE_ROWS_MAX) {
-            let read = app.node.read(Consistency::Stale, |state| Beside::read(state, page)).await.unwrap_or_default();
-            beside.tickets.extend(read.tickets);
-            beside.unseen.extend(read.unseen);
-            beside.changes.extend(read.changes);
-            beside.admissions.extend(read.admissions);
-            beside.requests.extend(read.requests);
-            beside.money_back.extend(read.money_back);
-            beside.charged_back.extend(read.charged_back);
-            beside.from_waiting_list.extend(read.from_waiting_list);
+            let read =
+                app.node.read(Consistency::Stale, |state| OrderDetails::read(state, page)).await.unwrap_or_default();
+            details.tickets.extend(read.tickets);
+            details.unseen.extend(read.unseen);
+            details.changes.extend(read.changes);
+            details.admissions.extend(read.admissions);
+            details.requests.extend(read.requests);
+            details.money_back.extend(read.money_back);
+            details.charged_back.extend(read.charged_back);
+            details.from_waiting_list.extend(read.from_waiting_list);
         }
-        beside
+        details
     }
 
-    pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<Beside, StoreError> {
-        let mut beside = Beside::default();
+    pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<OrderDetails, StoreError> {
+        let mut details = OrderDetails::default();
         let mut changes = LineChanges::default();
         for (id, order) in orders {
             for line in &order.lines {
                 if let Some(ticket) = query::ticket(state, line.ticket)? {
-                    beside.tickets.insert(line.ticket, ticket);
+                    details.tickets.insert(line.ticket, ticket);
                 }
             }
             // An order that still holds its tickets by a lock is not paid, so it has no request.
             if order.status.holds_tickets() {
                 if !order.shows.is_empty() && query::is_from_waiting_list(state, *id)? {
-                    beside.from_waiting_list.insert(*id);
+                    details.from_waiting_list.insert(*id);
                 }
                 let changes = query::unseen_changes(state, *id, order)?.into_iter();
-                beside.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
+                details.unseen.extend(changes.map(|change| ((*id, change.ticket), change.before)));
                 continue;
             }
-            for (ticket, row) in order.lines.iter().filter_map(|line| beside.tickets.get_key_value(&line.ticket)) {
+            for (ticket, row) in order.lines.iter().filter_map(|line| details.tickets.get_key_value(&line.ticket)) {
                 let change = changes.of(state, (*id, order), (*ticket, row))?;
-                beside.changes.extend(change.map(|change| ((*id, *ticket), change)));
+                details.changes.extend(change.map(|change| ((*id, *ticket), change)));
             }
             // A refund removes the admissions.
             let paid = if order.status == OrderStatus::Complete { order.lines.as_slice() } else { &[] };
             for line in paid {
                 if let Some(admission) = query::admission(state, line.ticket)? {
-                    beside.admissions.insert(line.ticket, admission);
+                    details.admissions.insert(line.ticket, admission);
                 }
             }
             if let Some(request) = query::refund_request(state, *id)? {
-                beside.requests.insert(*id, request);
+                details.requests.insert(*id, request);
             }
-            beside.money_back.extend(MoneyBack::read(state, *id, order)?.map(|back| (*id, back)));
+            details.money_back.extend(MoneyBack::read(state, *id, order)?.map(|back| (*id, back)));
             if is_charged_back(state, order)? {
-                beside.charged_back.insert(*id);
+                details.charged_back.insert(*id);
             }
         }
-        Ok(beside)
+        Ok(details)
     }
 
     /// Returns the seat of a ticket; an empty one if the ticket is not known here.

@@ -11,36 +11,36 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
-use super::{DeliveryError, Post};
+use super::{DeliveryError, EmailTransport};
 use crate::notifications::mime::Mail;
 
 /// A directory for emails.
-pub struct Folder {
-    place: Arc<Place>,
+pub struct DirectoryTransport {
+    place: Arc<Target>,
 }
 
-struct Place {
-    folder: PathBuf,
+struct Target {
+    directory: PathBuf,
     /// A counter, so that two writers in one process never share a temporary file.
     writes: AtomicU64,
 }
 
-impl Folder {
-    /// Opens the directory `folder`, and creates it if it does not exist.
-    pub fn new(folder: impl Into<PathBuf>) -> io::Result<Folder> {
-        let folder = folder.into();
-        fs::create_dir_all(&folder)?;
-        Ok(Folder { place: Arc::new(Place { folder, writes: AtomicU64::new(0) }) })
+impl DirectoryTransport {
+    /// Opens the directory `directory`, and creates it if it does not exist.
+    pub fn new(directory: impl Into<PathBuf>) -> io::Result<DirectoryTransport> {
+        let directory = directory.into();
+        fs::create_dir_all(&directory)?;
+        Ok(DirectoryTransport { place: Arc::new(Target { directory, writes: AtomicU64::new(0) }) })
     }
 }
 
-impl Place {
+impl Target {
     fn put(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
         let number = self.writes.fetch_add(1, Ordering::Relaxed);
-        let unfinished = self.folder.join(format!(".{name}.{}.{number}", std::process::id()));
+        let unfinished = self.directory.join(format!(".{name}.{}.{number}", std::process::id()));
         let written = write_synced(&unfinished, bytes)
-            .and_then(|()| fs::rename(&unfinished, self.folder.join(format!("{name}.eml"))))
-            .and_then(|()| File::open(&self.folder)?.sync_all());
+            .and_then(|()| fs::rename(&unfinished, self.directory.join(format!("{name}.eml"))))
+            .and_then(|()| File::open(&self.directory)?.sync_all());
         if written.is_err() {
             // A leftover temporary file is harmless, because its name shows that it is not an email.
             let _ = fs::remove_file(&unfinished);
@@ -55,7 +55,7 @@ fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
     file.sync_all()
 }
 
-impl Post for Folder {
+impl EmailTransport for DirectoryTransport {
     fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
         let (place, name, bytes) = (self.place.clone(), mail.name().to_string(), mail.bytes().to_vec());
         async move {

@@ -25,7 +25,7 @@ const STORE_WAIT: Duration = Duration::from_secs(5);
 
 /// The last responses that this instance received. Clones share them.
 #[derive(Clone, Default)]
-pub(super) struct Answers(Arc<Shared>);
+pub(super) struct LastResponses(Arc<Shared>);
 
 #[derive(Default)]
 struct Shared {
@@ -37,7 +37,7 @@ struct Shared {
 #[derive(Default)]
 struct State {
     /// By the webhook's id.
-    last: BTreeMap<String, Answer>,
+    last: BTreeMap<String, LastResponse>,
     /// The broker does not have the current responses yet.
     is_new: bool,
     /// The sequence number of this instance's message in the stream.
@@ -45,7 +45,7 @@ struct State {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Answer {
+struct LastResponse {
     at: Time,
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<u16>,
@@ -54,7 +54,7 @@ struct Answer {
     error: Option<String>,
 }
 
-impl Answer {
+impl LastResponse {
     fn is_good(&self) -> bool {
         self.status.is_some_and(|status| (200..300).contains(&status))
     }
@@ -65,7 +65,7 @@ impl Answer {
     }
 }
 
-impl Answers {
+impl LastResponses {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.0.state.lock().expect("no panic while answers are noted")
     }
@@ -74,7 +74,7 @@ impl Answers {
     /// recovers.
     pub(super) fn note(&self, webhook: &str, at_ms: u64, answer: Result<u16, &str>) {
         let (status, error) = (answer.ok(), answer.err().map(str::to_string));
-        let answer = Answer { at: Time { ms: at_ms }, status, error };
+        let answer = LastResponse { at: Time { ms: at_ms }, status, error };
         let (is_good, words) = (answer.is_good(), answer.words());
         let before = {
             let mut state = self.lock();
@@ -128,7 +128,7 @@ pub(super) fn stream() -> StreamSettings {
 /// Returns the webhooks whose receivers have returned 410 according to an instance's message, with the times of these
 /// responses in milliseconds since the Unix epoch.
 pub(super) fn gone(body: &[u8]) -> Vec<(String, u64)> {
-    let of_copy: BTreeMap<String, Answer> = serde_json::from_slice(body).unwrap_or_default();
+    let of_copy: BTreeMap<String, LastResponse> = serde_json::from_slice(body).unwrap_or_default();
     let gone = of_copy.into_iter().filter(|(_, answer)| answer.status == Some(GONE));
     gone.map(|(webhook, answer)| (webhook, answer.at.ms)).collect()
 }
@@ -139,7 +139,7 @@ async fn replace(broker: &SharedBroker, body: Vec<u8>, former: Option<u64>) -> R
     connection.ensure(&stream()).await?;
     let message = Message { subject: SUBJECT.into(), headers: Vec::new(), body: body.into() };
     let stored = connection.publish(STREAM, message, None).await?;
-    let late = |_| Err(BrokerError::Away("the broker did not acknowledge the receivers' responses".into()));
+    let late = |_| Err(BrokerError::Unavailable("the broker did not acknowledge the receivers' responses".into()));
     let stored = timeout(STORE_WAIT, stored).await.unwrap_or_else(late)?;
     if let Some(former) = former {
         connection.delete(STREAM, former).await?;
@@ -157,13 +157,13 @@ mod tests {
 
     #[tokio::test]
     async fn a_copy_keeps_one_message_with_its_last_answers() {
-        let (memory, answers) = (Memory::new(1, 100), Answers::default());
+        let (memory, responses) = (Memory::new(1, 100), LastResponses::default());
         let broker: SharedBroker = Arc::new(memory.clone());
         for status in [503, 200] {
-            answers.note("w1", 1_700_000_000_000, Ok(status));
-            answers.note("w2", 1_700_000_000_000, Err("connection refused"));
-            answers.store(&broker).await.expect("stored");
-            answers.store(&broker).await.expect("nothing to do");
+            responses.note("w1", 1_700_000_000_000, Ok(status));
+            responses.note("w2", 1_700_000_000_000, Err("connection refused"));
+            responses.store(&broker).await.expect("stored");
+            responses.store(&broker).await.expect("nothing to do");
         }
         let stored = memory.messages(STREAM);
         assert_eq!((stored.len(), stored[0].seq), (1, 2), "the former message is deleted");
@@ -172,11 +172,11 @@ mod tests {
         assert_eq!(body["w2"]["error"], "connection refused");
 
         memory.stop();
-        answers.keep(|webhook| webhook == "w1");
-        answers.note("w1", 1_700_000_000_001, Ok(410));
-        assert!(answers.store(&broker).await.is_err());
+        responses.keep(|webhook| webhook == "w1");
+        responses.note("w1", 1_700_000_000_001, Ok(410));
+        assert!(responses.store(&broker).await.is_err());
         memory.start();
-        answers.store(&broker).await.expect("it is tried again");
+        responses.store(&broker).await.expect("it is tried again");
         assert!(memory.connect().await.is_ok() && memory.messages(STREAM).len() == 1);
     }
 }

@@ -134,7 +134,7 @@ async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Resul
         let rows = rows.into_iter().map(|row| OpenRequest::read(state, seller, row)).collect::<Result<_, _>>()?;
         Ok(Page { rows, next })
     };
-    Ok(listing.answer(&listing.read(&app, read).await?, OpenRequest::view))
+    Ok(listing.respond(&listing.read(&app, read).await?, OpenRequest::view))
 }
 
 /// `POST /api/refund-requests/:orderId/grant`: refunds the caller's tickets in the order's refund request. An operator
