@@ -174,16 +174,16 @@ impl Client {
     }
 
     /// Retries a request until a node returns anything but 429 and 503.
-    pub async fn send(&self, ask: ApiRequest<'_>) -> Result<Reply, NoResponse> {
+    pub async fn send(&self, api_request: ApiRequest<'_>) -> Result<Reply, NoResponse> {
         let started = Instant::now();
         let mut backoff = BACKOFF_MIN;
         for resent in 0.. {
-            let node = self.awake(ask.first_node + resent as usize);
-            let tried = self.try_once(&ask, node).await;
+            let node = self.awake(api_request.first_node + resent as usize);
+            let tried = self.try_once(&api_request, node).await;
             self.note(node, tried.as_ref().is_err_and(reqwest::Error::is_timeout));
             let (wait, last) = match tried {
                 Ok((reply, _)) if !matches!(reply.status, 429 | 502 | 503 | 504) => {
-                    if let (Some(account), Some(cookie)) = (ask.account, &reply.cookie) {
+                    if let (Some(account), Some(cookie)) = (api_request.account, &reply.cookie) {
                         account.renew(cookie);
                     }
                     return Ok(Reply { resent, ..reply });
@@ -195,7 +195,7 @@ impl Client {
                 Err(error) => (backoff, innermost(&error)),
             };
             if started.elapsed() + wait > self.patience {
-                let request = format!("{} {}{}", ask.method, self.urls[node], ask.path);
+                let request = format!("{} {}{}", api_request.method, self.urls[node], api_request.path);
                 return Err(NoResponse { request, last });
             }
             tokio::time::sleep(wait).await;
@@ -217,15 +217,20 @@ impl Client {
         self.resting.lock().unwrap_or_else(PoisonError::into_inner)[node] = until;
     }
 
-    async fn try_once(&self, ask: &ApiRequest<'_>, node: usize) -> Result<(Reply, Option<Duration>), reqwest::Error> {
-        let mut request = self.http.request(ask.method.clone(), format!("{}{}", self.urls[node], ask.path));
-        if let Some(body) = &ask.body {
+    async fn try_once(
+        &self,
+        api_request: &ApiRequest<'_>,
+        node: usize,
+    ) -> Result<(Reply, Option<Duration>), reqwest::Error> {
+        let mut request =
+            self.http.request(api_request.method.clone(), format!("{}{}", self.urls[node], api_request.path));
+        if let Some(body) = &api_request.body {
             request = request.json(body);
         }
-        if let Some(key) = &ask.key {
+        if let Some(key) = &api_request.key {
             request = request.header("idempotency-key", format!("\"{key}\""));
         }
-        if let Some(account) = ask.account {
+        if let Some(account) = api_request.account {
             request = request.header(header::COOKIE, account.cookie());
         }
         let response = request.send().await?;

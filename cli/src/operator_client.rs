@@ -168,12 +168,12 @@ impl Operators {
         changes: bool,
     ) -> Result<T, Failure> {
         let method = if body.is_some() { Method::POST } else { Method::GET };
-        let (status, answer) = self.send(method, address, path, body, changes).await?;
+        let (status, response) = self.send(method, address, path, body, changes).await?;
         if status.is_success() {
             let strange = |error| Failure::unreachable(format!("--operator {address}: {error}"));
-            return serde_json::from_value(answer).map_err(strange);
+            return serde_json::from_value(response).map_err(strange);
         }
-        Err(declined(address, status, &answer))
+        Err(declined(address, status, &response))
     }
 
     /// Sends one request to one address and returns the response, whatever its status.
@@ -203,9 +203,9 @@ impl Operators {
         };
         let response = request.send().await.map_err(|error| no_response(address, &error, changes))?;
         let status = response.status();
-        let answer = response.bytes().await.map_err(|error| no_response(address, &error, changes))?;
+        let reply = response.bytes().await.map_err(|error| no_response(address, &error, changes))?;
         let strange = |_| Failure::unreachable(format!("--operator {address}: {NOT_AN_OPERATOR}"));
-        Ok((status, serde_json::from_slice(&answer).map_err(strange)?))
+        Ok((status, serde_json::from_slice(&reply).map_err(strange)?))
     }
 
     /// Tries each address once, until one responds. Returns that address and its response.
@@ -218,7 +218,7 @@ impl Operators {
         let mut last = Failure::usage("--operator: an address is needed");
         for address in &self.addresses {
             match self.request_at(address, path, body).await {
-                Ok(answer) => return Ok((address, answer)),
+                Ok(response) => return Ok((address, response)),
                 Err(error) if error.code == ErrorCode::Unreachable => last = error,
                 Err(error) => return Err(error),
             }
@@ -265,7 +265,7 @@ impl Operators {
                     Err(error) if is_retryable(&error) => {
                         last = last.filter(|last| last.code != ErrorCode::Unreachable).or(Some(error));
                     }
-                    answer => return answer,
+                    response => return response,
                 }
             }
             let error = last.unwrap_or_else(|| Failure::usage("--operator: an address is needed"));
@@ -335,14 +335,14 @@ fn reason(error: &reqwest::Error) -> String {
 }
 
 /// Converts an error response into a failure.
-fn declined(address: &str, status: StatusCode, answer: &Value) -> Failure {
-    let message = match answer["error"].as_str() {
+fn declined(address: &str, status: StatusCode, response: &Value) -> Failure {
+    let message = match response["error"].as_str() {
         Some(message) => message.to_string(),
         // The public API's format of errors.
-        None if answer["errors"].is_array() => format!("{address}: {NOT_AN_OPERATOR}, but the address for clients"),
+        None if response["errors"].is_array() => format!("{address}: {NOT_AN_OPERATOR}, but the address for clients"),
         None => "refused".to_string(),
     };
-    let code = ErrorCode::from(answer["code"].as_str().unwrap_or(if status.is_client_error() {
+    let code = ErrorCode::from(response["code"].as_str().unwrap_or(if status.is_client_error() {
         "refused"
     } else {
         "unavailable"
@@ -370,15 +370,16 @@ mod tests {
     use super::*;
 
     /// Starts a listener that gives this response to every request. Returns its address.
-    async fn answers(status: StatusCode, answer: Value) -> String {
+    async fn answers(status: StatusCode, response: Value) -> String {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap().to_string();
-        let body = answer.to_string();
-        let answer = format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}", body.len());
+        let body = response.to_string();
+        let response =
+            format!("HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}", body.len());
         tokio::spawn(async move {
             while let Ok((mut asked, _)) = listener.accept().await {
                 let _ = asked.read(&mut [0; 4_096]).await;
-                let _ = asked.write_all(answer.as_bytes()).await;
+                let _ = asked.write_all(response.as_bytes()).await;
             }
         });
         address

@@ -133,8 +133,8 @@ impl Outbox for NodeOutbox {
         reach(Point::BeforeOutboxAcknowledgement);
         let command = Command::AckOutbox { upto, losses };
         // The outcome can be ignored: a rejected acknowledgement is superseded by the next one.
-        let answer = self.0.propose(Submitted { actor: Actor::System, idempotency: None, command }).await;
+        let response = self.0.propose(Submitted { actor: Actor::System, idempotency: None, command }).await;
         reach(Point::AfterOutboxAcknowledgement);
-        answer.map(|_| ())
+        response.map(|_| ())
     }
 }

@@ -127,9 +127,9 @@ impl Operation {
             serde_json::to_string_pretty(&example).expect("an example is JSON")
         });
         let answers = operation["responses"].as_object().into_iter().flatten();
-        let answers = answers.map(|(status, answer)| {
-            let answer = referred(document, answer).unwrap_or(answer);
-            DocumentedResponse { status: status.clone(), description: text(&answer["description"]) }
+        let answers = answers.map(|(status, response)| {
+            let response = referred(document, response).unwrap_or(response);
+            DocumentedResponse { status: status.clone(), description: text(&response["description"]) }
         });
         Operation {
             id: text(&operation["operationId"]),

@@ -42,13 +42,13 @@ pub async fn run(args: ProfileArgs) -> Result<(), Failure> {
     let wait = Duration::from_secs(args.seconds) + RESPONSE_TIMEOUT;
     let operators = Operators::with_timeout(&reach, wait)?;
     let path = format!("/debug/profile?seconds={}", args.seconds);
-    let answer = operators.bytes_at(&operators.addresses[0], &path).await?;
-    let profile = Profile::decode(answer.clone())
+    let response = operators.bytes_at(&operators.addresses[0], &path).await?;
+    let profile = Profile::decode(response.clone())
         .map_err(|error| Failure::unreachable(format!("--operator: not a profile: {error}")))?;
     say!("{}", table(&profile));
     if let Some(out) = &args.out {
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--out {}: {error}", out.display()));
-        std::fs::write(out, &answer).map_err(complain)?;
+        std::fs::write(out, &response).map_err(complain)?;
         say!("The whole profile is in {}.", out.display());
     }
     Ok(())

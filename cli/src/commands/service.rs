@@ -105,14 +105,14 @@ pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
         if connection.is_none() {
             connection = broker.connect().await.ok();
         }
-        let answers = match &connection {
+        let is_reachable = match &connection {
             Some(connection) => connection.streams().await.is_ok(),
             None => false,
         };
-        if !answers {
+        if !is_reachable {
             connection = None;
         }
-        readiness.set(NATS, answers);
+        readiness.set(NATS, is_reachable);
         tokio::time::sleep(NATS_INTERVAL).await;
     }
 }
@@ -126,8 +126,8 @@ pub async fn publish(node: &Node, key: &ServiceKey) {
         }
         let register = Submitted { actor: Actor::System, idempotency: None, command: key.register() };
         match node.propose(register).await {
-            Ok(answer) => {
-                if let Err(refusal) = answer.outcome.settled {
+            Ok(response) => {
+                if let Err(refusal) = response.outcome.settled {
                     let name = service_name(key.service());
                     tracing::warn!(code = refusal.code(), "the {name} service in this node's process is not accepted");
                     std::future::pending::<()>().await;

@@ -20,21 +20,21 @@ pub struct Leftovers {
 
 /// Returns the names of all files in a directory. A partial listing is an error, because the missing files would look
 /// new.
-fn names(folder: &Path) -> io::Result<BTreeSet<OsString>> {
-    fs::read_dir(folder)?.map(|entry| Ok(entry?.file_name())).collect()
+fn names(dir: &Path) -> io::Result<BTreeSet<OsString>> {
+    fs::read_dir(dir)?.map(|entry| Ok(entry?.file_name())).collect()
 }
 
 impl Leftovers {
     /// Takes a data directory for this process, as [`DataDir::take`] does, and records its content.
     pub fn take(data: &Path) -> Result<(DataDir, Leftovers), Failure> {
         let is_new = !data.exists();
-        let folder = DataDir::take(data)?;
+        let dir = DataDir::take(data)?;
         let complain = |error: io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
         let mut before = names(data).map_err(complain)?;
         if is_new {
             before.remove(OsStr::new(LOCK));
         }
-        Ok((folder, Leftovers { data: data.to_path_buf(), before, is_new, keeps: false }))
+        Ok((dir, Leftovers { data: data.to_path_buf(), before, is_new, keeps: false }))
     }
 
     /// Keeps all files, because the command has done its work.
@@ -70,13 +70,13 @@ mod tests {
         let (old, new) = (dir.path().join("old"), dir.path().join("new"));
         fs::create_dir(&old).unwrap();
         fs::write(old.join("own"), "1").unwrap();
-        for (folder, stays) in [(&old, true), (&new, false)] {
-            let (_held, fails) = Leftovers::take(folder).unwrap();
-            assert!(Leftovers::take(folder).is_err(), "it is in use, and a refused command removes nothing");
-            fs::create_dir_all(folder.join("state-0")).unwrap();
-            fs::write(folder.join("identity"), "2").unwrap();
+        for (directory, stays) in [(&old, true), (&new, false)] {
+            let (_held, fails) = Leftovers::take(directory).unwrap();
+            assert!(Leftovers::take(directory).is_err(), "it is in use, and a refused command removes nothing");
+            fs::create_dir_all(directory.join("state-0")).unwrap();
+            fs::write(directory.join("identity"), "2").unwrap();
             drop(fails);
-            assert_eq!((folder.exists(), folder.join("identity").exists()), (stays, false));
+            assert_eq!((directory.exists(), directory.join("identity").exists()), (stays, false));
         }
         assert!(old.join("own").exists());
         Leftovers::take(&new).unwrap().1.keep();

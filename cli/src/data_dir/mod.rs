@@ -236,8 +236,8 @@ pub fn write_once(path: &Path, content: &[u8]) -> std::io::Result<()> {
     }
     file.sync_all()?;
     fs::rename(&fresh, path)?;
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    File::open(folder)?.sync_all()
+    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    File::open(dir)?.sync_all()
 }
 
 #[cfg(test)]
@@ -250,34 +250,34 @@ mod tests {
     fn a_folder_is_held_once_and_keeps_its_key() {
         let root = tempfile::tempdir().unwrap();
         let path = root.path().join("node");
-        let folder = DataDir::take(&path).unwrap();
+        let dir = DataDir::take(&path).unwrap();
         assert!(DataDir::take(&path).unwrap_err().message.contains("another process"));
-        let seed = folder.signing_seed().unwrap();
+        let seed = dir.signing_seed().unwrap();
         let mode = fs::metadata(path.join("signing-key")).unwrap().permissions().mode();
         assert_eq!(mode & 0o777, 0o600, "the key is for the owner alone");
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o700, "and so is the ledger");
-        drop(folder);
+        drop(dir);
         assert_eq!(DataDir::take_existing(&path).unwrap().signing_seed().unwrap(), seed);
     }
 
     #[test]
     fn the_next_key_replaces_the_signing_key() {
         let root = tempfile::tempdir().unwrap();
-        let folder = DataDir::take(root.path()).unwrap();
-        let first = folder.signing_seed().unwrap();
-        assert_eq!(folder.next_seed().unwrap(), None);
-        let next = folder.next_seed_or_new().unwrap();
-        assert_eq!((folder.next_seed_or_new().unwrap(), folder.signing_seed().unwrap()), (next, first));
+        let dir = DataDir::take(root.path()).unwrap();
+        let first = dir.signing_seed().unwrap();
+        assert_eq!(dir.next_seed().unwrap(), None);
+        let next = dir.next_seed_or_new().unwrap();
+        assert_eq!((dir.next_seed_or_new().unwrap(), dir.signing_seed().unwrap()), (next, first));
         let mode = fs::metadata(root.path().join("signing-key.next")).unwrap().permissions().mode();
         assert_eq!(mode & 0o777, 0o600, "the key is for the owner alone");
-        folder.take_next_seed().unwrap();
-        assert_eq!((folder.signing_seed().unwrap(), folder.next_seed().unwrap()), (next, None));
+        dir.take_next_seed().unwrap();
+        assert_eq!((dir.signing_seed().unwrap(), dir.next_seed().unwrap()), (next, None));
 
         let replaced = vec![Replaced { key_id: "k1".into(), replaced_ms: 7 }];
-        folder.put_replaced(&replaced).unwrap();
-        assert_eq!(folder.replaced().unwrap(), replaced);
+        dir.put_replaced(&replaced).unwrap();
+        assert_eq!(dir.replaced().unwrap(), replaced);
         fs::write(root.path().join("signing-key.old"), "k1\n").unwrap();
-        assert_eq!(folder.replaced().unwrap_err().exit, Exit::Damaged);
+        assert_eq!(dir.replaced().unwrap_err().exit, Exit::Damaged);
     }
 
     #[test]
@@ -305,10 +305,10 @@ mod tests {
     #[test]
     fn a_key_of_another_length_is_damage() {
         let root = tempfile::tempdir().unwrap();
-        let folder = DataDir::take(root.path()).unwrap();
+        let dir = DataDir::take(root.path()).unwrap();
         for content in [&b"short"[..], &[7; SEED_BYTES + 1]] {
             fs::write(root.path().join("signing-key"), content).unwrap();
-            assert_eq!(folder.signing_seed().unwrap_err().exit, Exit::Damaged);
+            assert_eq!(dir.signing_seed().unwrap_err().exit, Exit::Damaged);
         }
     }
 }

@@ -18,13 +18,13 @@ use crate::failure::{Exit, Failure};
 /// Holds the directory as long as the result is held, and opens its data read-only. Rejects a directory that a node is
 /// using, and one without a node's data.
 pub async fn open(data: &Path) -> Result<(DataDir, Inspection), Failure> {
-    let folder = DataDir::take_for_reading(data)?;
+    let dir = DataDir::take_for_reading(data)?;
     let disk = disk::FsDisk::open(data).map_err(|error| unreadable(data, &error))?;
     if !has_data(&disk).map_err(|error| unreadable(data, &error))? {
         return Err(Failure::cannot_start(format!("--data {}: it has no node's data", data.display())));
     }
     let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| failure(data, &fault))?;
-    Ok((folder, inspection))
+    Ok((dir, inspection))
 }
 
 /// Returns whether a log was begun there. Fails if the directory belongs to a cluster and has lost its log.

@@ -29,18 +29,18 @@ struct Shared {
 static SHARED: Mutex<Vec<Shared>> = Mutex::new(Vec::new());
 
 /// Records root's files in a directory, before this process writes to it.
-pub fn note(folder: &Path) {
+pub fn note(dir: &Path) {
     let mut all = SHARED.lock().unwrap_or_else(PoisonError::into_inner);
-    if !geteuid().is_root() || owner(folder).is_none() || all.iter().any(|shared| shared.path == folder) {
+    if !geteuid().is_root() || owner(dir).is_none() || all.iter().any(|shared| shared.path == dir) {
         return;
     }
     let mut before = BTreeSet::new();
-    let listed = search(folder, &mut |_, _, path| {
+    let listed = search(dir, &mut |_, _, path| {
         before.insert(path);
     });
     // Without the whole list, root's own files would look new.
     if listed.is_ok() {
-        all.push(Shared { path: folder.to_path_buf(), before });
+        all.push(Shared { path: dir.to_path_buf(), before });
     }
 }
 
@@ -50,9 +50,9 @@ pub fn hand_over() {
     for Shared { path, before } in shared {
         let Some((user, group)) = owner(&path) else { continue };
         let mut failed = None;
-        let searched = search(&path, &mut |folder, name, path| {
+        let searched = search(&path, &mut |dir, name, path| {
             if !before.contains(&path) {
-                let given = chownat(folder, name, Some(user), Some(group), AtFlags::SYMLINK_NOFOLLOW);
+                let given = chownat(dir, name, Some(user), Some(group), AtFlags::SYMLINK_NOFOLLOW);
                 failed = failed.or(given.err());
             }
         });
@@ -63,43 +63,43 @@ pub fn hand_over() {
 }
 
 /// Returns the owner of a directory, unless that is root.
-fn owner(folder: &Path) -> Option<(Uid, Gid)> {
-    let found = std::fs::metadata(folder).ok().filter(|found| found.uid() != 0)?;
+fn owner(dir: &Path) -> Option<(Uid, Gid)> {
+    let found = std::fs::metadata(dir).ok().filter(|found| found.uid() != 0)?;
     Some((Uid::from_raw(found.uid()), Gid::from_raw(found.gid())))
 }
 
 /// Calls `each` for all files and directories of root's below a directory, with the directory around it, its name and
 /// its path.
-fn search(folder: &Path, each: &mut impl FnMut(&OwnedFd, &CStr, PathBuf)) -> io::Result<()> {
-    let opened = openat(CWD, folder, OFlags::DIRECTORY | OFlags::CLOEXEC, Mode::empty())?;
+fn search(dir: &Path, each: &mut impl FnMut(&OwnedFd, &CStr, PathBuf)) -> io::Result<()> {
+    let opened = openat(CWD, dir, OFlags::DIRECTORY | OFlags::CLOEXEC, Mode::empty())?;
     search_in(&opened, Path::new(""), DEPTH_MAX, each)
 }
 
 /// Searches an open directory. It follows no symlinks, with which the directory's owner could redirect root to other
 /// files.
 fn search_in(
-    folder: &OwnedFd,
+    dir: &OwnedFd,
     path: &Path,
     depth: usize,
     each: &mut impl FnMut(&OwnedFd, &CStr, PathBuf),
 ) -> io::Result<()> {
-    for entry in Dir::read_from(folder)? {
+    for entry in Dir::read_from(dir)? {
         let entry = entry?;
         let name = entry.file_name();
         if name == c"." || name == c".." {
             continue;
         }
         // A running node may have removed the file meanwhile.
-        let Ok(found) = statat(folder, name, AtFlags::SYMLINK_NOFOLLOW) else { continue };
+        let Ok(found) = statat(dir, name, AtFlags::SYMLINK_NOFOLLOW) else { continue };
         let path = path.join(OsStr::from_bytes(name.to_bytes()));
         if FileType::from_raw_mode(found.st_mode) == FileType::Directory && depth > 0 {
             let flags = OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
-            if let Ok(inner) = openat(folder, name, flags, Mode::empty()) {
+            if let Ok(inner) = openat(dir, name, flags, Mode::empty()) {
                 search_in(&inner, &path, depth - 1, each)?;
             }
         }
         if found.st_uid == 0 {
-            each(folder, name, path);
+            each(dir, name, path);
         }
     }
     Ok(())

@@ -37,8 +37,8 @@ pub async fn token(node: &Node) -> Option<String> {
 pub async fn offer(node: &Node) -> Result<Option<String>, Unavailable> {
     let (token, token_hash) = new_operator_token();
     let command = Command::SetBootstrapToken { token_hash };
-    let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-    Ok(match answer.outcome.settled {
+    let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+    Ok(match response.outcome.settled {
         Ok(_) => Some(token),
         Err(Refusal::BootstrapClaimed) => None,
         Err(refusal) => {

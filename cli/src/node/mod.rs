@@ -62,17 +62,17 @@ pub struct Addresses {
 pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnce(&Addresses)) -> Result<(), Failure> {
     let files = OpenFiles::claim();
     let broker = settings.bus.broker()?;
-    let (folder, leftovers) = Leftovers::take(&settings.data)?;
+    let (dir, leftovers) = Leftovers::take(&settings.data)?;
     // Loading the certificates already reports their expiry time.
     let recorder = observe::install();
     let Listeners { public, operator, metrics, http_addr, addresses } = Listeners::bind(&settings, files).await?;
     let tls = settings.tls.clone().map(tls::load).transpose()?;
     if let Some(tls) = &tls {
-        tls::check(tls, folder.path())?;
+        tls::check(tls, dir.path())?;
     }
     // Until here, a node that cannot start leaves no new directory behind.
     leftovers.keep();
-    let (secrets, folder) = (Secrets::of(&folder)?, Arc::new(folder));
+    let (secrets, dir) = (Secrets::of(&dir)?, Arc::new(dir));
     let mut stopped = std::pin::pin!(stop_requested(stop_with_stdin));
     let renewing = tls.clone().map(|tls| tokio::spawn(tls.watch()));
     let renewing_http = public.certificate.clone().map(|certificate| tokio::spawn(certificate.watch()));
@@ -80,18 +80,18 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
     let settings = tokio::select! {
         biased;
         () = &mut stopped => return Ok(()),
-        told = start::told(settings, &folder, &http_addr, tls.clone(), (&public, &operator)) => told?,
+        told = start::told(settings, &dir, &http_addr, tls.clone(), (&public, &operator)) => told?,
     };
     let node = tokio::select! {
         biased;
         () = &mut stopped => return Ok(()),
-        started = start::start(&settings, &folder, http_addr, tls.clone(), files) => started?,
+        started = start::start(&settings, &dir, http_addr, tls.clone(), files) => started?,
     };
     name_in_traces(&node).await;
     let watching = tokio::spawn(leader::watch(node.clone()));
 
     let relay_task = RelayTask::new(node.clone(), broker.clone());
-    let running = Running::new(node, folder, secrets.signing.key_id(), broker, settings, addresses, files);
+    let running = Running::new(node, dir, secrets.signing.key_id(), broker, settings, addresses, files);
     let operators = running.serve_operators(operator, tls, &relay_task, recorder.clone());
     let collectors = metrics.map(|listener| running.serve_metrics(listener, &relay_task, recorder));
     let serves = |addresses: &Addresses| {

@@ -61,9 +61,9 @@ pub struct Secrets {
 
 impl Secrets {
     /// Reads the keys, and makes those that are missing.
-    pub fn of(folder: &DataDir) -> Result<Secrets, Failure> {
-        let signing = SigningKey::from_seed(&folder.signing_seed()?);
-        Ok(Secrets { signing, payments: folder.payments_seed()?, notifications: folder.notifications_seed()? })
+    pub fn of(dir: &DataDir) -> Result<Secrets, Failure> {
+        let signing = SigningKey::from_seed(&dir.signing_seed()?);
+        Ok(Secrets { signing, payments: dir.payments_seed()?, notifications: dir.notifications_seed()? })
     }
 }
 
@@ -87,14 +87,14 @@ impl Running {
     /// Puts the parts together. `signing`: the id of the key that signs.
     pub fn new(
         node: Node,
-        folder: Arc<DataDir>,
+        dir: Arc<DataDir>,
         signing: &str,
         broker: Option<SharedBroker>,
         settings: Resolved,
         addresses: Addresses,
         files: OpenFiles,
     ) -> Running {
-        let rotation = Arc::new(Rotation::new(node.clone(), folder, signing, PUBLISHED_WAIT));
+        let rotation = Arc::new(Rotation::new(node.clone(), dir, signing, PUBLISHED_WAIT));
         let sandbox = (settings.payments == Payments::OrderDetails).then(|| Arc::new(Sandbox::at(&addresses.url)));
         let (serving, stop) = (Serving::default(), watch::Sender::new(false));
         Running { node, settings, addresses, files, broker, rotation, sandbox, serving, stop }

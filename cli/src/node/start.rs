@@ -25,12 +25,12 @@ use crate::versions;
 /// the node waits for `holdfast cluster init` or `add`. `listeners`: the public one and the operators'.
 pub async fn told(
     mut settings: Resolved,
-    folder: &DataDir,
+    dir: &DataDir,
     http_addr: &str,
     tls: Option<Tls>,
     listeners: (&PublicListener, &TcpListener),
 ) -> Result<Resolved, Failure> {
-    let identity = identity(folder)?;
+    let identity = identity(dir)?;
     if identity.place.is_some() || settings.bootstrap || !settings.join.is_empty() {
         return Ok(settings);
     }
@@ -50,23 +50,22 @@ pub async fn told(
     Ok(settings)
 }
 
-fn identity(folder: &DataDir) -> Result<Identity, Failure> {
-    let complain = |error: std::io::Error| offline::unreadable(folder.path(), &error);
-    Identity::open(&disk::FsDisk::open(folder.path()).map_err(complain)?).map_err(complain)
+fn identity(dir: &DataDir) -> Result<Identity, Failure> {
+    let complain = |error: std::io::Error| offline::unreadable(dir.path(), &error);
+    Identity::open(&disk::FsDisk::open(dir.path()).map_err(complain)?).map_err(complain)
 }
 
 /// Starts replication: continues, bootstraps, or joins first.
 pub async fn start(
     settings: &Resolved,
-    folder: &DataDir,
+    dir: &DataDir,
     http_addr: String,
     tls: Option<Tls>,
     files: OpenFiles,
 ) -> Result<Node, Failure> {
-    let complain =
-        |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", folder.path().display()));
-    let disk = disk::FsDisk::open(folder.path()).map_err(complain)?.with_files_max(files.storage);
-    let identity = identity(folder)?;
+    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", dir.path().display()));
+    let disk = disk::FsDisk::open(dir.path()).map_err(complain)?.with_files_max(files.storage);
+    let identity = identity(dir)?;
     let peer_addr = settings.peer_advertise.clone().unwrap_or(settings.peer.to_string());
     let start = match identity.place {
         Some(_) => Start::Continue,

@@ -201,8 +201,8 @@ impl Cluster {
         for member in self.members.iter().filter(|member| member.is_running()) {
             let url = format!("{}://{}/sandbox/charges", self.operators.scheme, member.operator);
             let complain = |error: reqwest::Error| Failure::unreachable(format!("{url}: {error}"));
-            let answer = self.operators.http.get(&url).timeout(BOOK_TIMEOUT).send().await.map_err(complain)?;
-            all.extend(answer.json::<Vec<ChargeView>>().await.map_err(complain)?);
+            let response = self.operators.http.get(&url).timeout(BOOK_TIMEOUT).send().await.map_err(complain)?;
+            all.extend(response.json::<Vec<ChargeView>>().await.map_err(complain)?);
         }
         Ok(all)
     }

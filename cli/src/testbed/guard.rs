@@ -135,7 +135,7 @@ impl Guarded {
     }
 
     /// Waits until the program writes a line that contains `words`, and returns that line.
-    pub async fn wait_for_line(&mut self, words: &str, patience: Duration) -> Result<String, Failure> {
+    pub async fn wait_for_line(&mut self, words: &str, time_limit: Duration) -> Result<String, Failure> {
         let started = Instant::now();
         loop {
             let said = std::fs::read(&self.log).unwrap_or_default();
@@ -150,8 +150,10 @@ impl Guarded {
                 let last = complete.lines().last().unwrap_or_default();
                 return Err(Failure::cannot_start(format!("it ended before it wrote {words:?}: {last} ({log})")));
             }
-            if started.elapsed() > patience {
-                return Err(Failure::cannot_start(format!("{words:?} was not written within {patience:?}: see {log}")));
+            if started.elapsed() > time_limit {
+                return Err(Failure::cannot_start(format!(
+                    "{words:?} was not written within {time_limit:?}: see {log}"
+                )));
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }

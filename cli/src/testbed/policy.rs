@@ -49,8 +49,8 @@ impl PolicyChange {
 
 async fn exchange(operators: &Operators, method: Method, body: Option<&Value>) -> Result<Value, Failure> {
     let address = &operators.addresses[0];
-    let answer = operators.exchange(method, address, "/cluster/policy", body).await;
-    let (status, body) = answer?;
+    let response = operators.exchange(method, address, "/cluster/policy", body).await;
+    let (status, body) = response?;
     match status.is_success() {
         true => Ok(body),
         false => Err(Failure::failed(format!("--operator {address}: {}", body["error"].as_str().unwrap_or("refused")))),

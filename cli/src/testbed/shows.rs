@@ -96,9 +96,9 @@ pub async fn sold(client: &Client, show: &str) -> Result<u64, Failure> {
 
 /// Sends a request under a new idempotency key, and returns the body of its successful response.
 pub async fn post(client: &Client, by: &Account, path: &str, body: Option<Value>) -> Result<Value, Failure> {
-    let ask = body.map_or_else(|| ApiRequest::new(Method::POST, path), |body| ApiRequest::post(path, body));
-    let ask = ask.by(by).key(rand::random::<u128>().to_string()).at(rand::random_range(0..client.nodes()));
-    let reply = client.send(ask).await?;
+    let request = body.map_or_else(|| ApiRequest::new(Method::POST, path), |body| ApiRequest::post(path, body));
+    let request = request.by(by).key(rand::random::<u128>().to_string()).at(rand::random_range(0..client.nodes()));
+    let reply = client.send(request).await?;
     match reply.status {
         200..300 => Ok(reply.body),
         _ => Err(Failure::failed(format!("{path}: {}", reply.complaint()))),

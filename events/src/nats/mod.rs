@@ -231,16 +231,16 @@ impl NatsConnection {
         let body = body.map(|body| serde_json::to_vec(body).expect("requests are JSON")).unwrap_or_default();
         let client = self.context.client();
         let asked = client.request(format!("$JS.API.{subject}"), body.into());
-        let answer = match timeout(REQUEST_TIMEOUT, asked).await {
-            Ok(Ok(answer)) => answer,
+        let response = match timeout(REQUEST_TIMEOUT, asked).await {
+            Ok(Ok(response)) => response,
             Ok(Err(error)) if matches!(error.kind(), RequestErrorKind::NoResponders) => {
                 return Err(BrokerError::Unavailable("JetStream is not enabled there, or has no leader".into()));
             }
             Ok(Err(error)) => return Err(BrokerError::Unavailable(format!("{subject}: {error}"))),
             Err(_) => return Err(BrokerError::Unavailable(format!("{subject}: timed out"))),
         };
-        match serde_json::from_slice::<Response<T>>(&answer.payload) {
-            Ok(Response::Ok(answer)) => Ok(ApiResponse::Good(answer)),
+        match serde_json::from_slice::<Response<T>>(&response.payload) {
+            Ok(Response::Ok(response)) => Ok(ApiResponse::Good(response)),
             Ok(Response::Err { error }) => {
                 Ok(ApiResponse::Code(error.error_code(), BrokerError::Refused(format!("{subject}: {error}"))))
             }

@@ -108,11 +108,11 @@ impl OverHttp {
             let advice = if cause.contains("UnknownIssuer") { "; set SSL_CERT_FILE to the file of its CA" } else { "" };
             Unreachable(format!("{url}: {cause}{advice}"))
         };
-        let mut answer = sent.await.map_err(unreachable)?;
+        let mut reply = sent.await.map_err(unreachable)?;
         let mut response = http::Response::new(Bytes::new());
-        *response.status_mut() = answer.status();
-        *response.headers_mut() = std::mem::take(answer.headers_mut());
-        *response.body_mut() = answer.bytes().await.map_err(unreachable)?;
+        *response.status_mut() = reply.status();
+        *response.headers_mut() = std::mem::take(reply.headers_mut());
+        *response.body_mut() = reply.bytes().await.map_err(unreachable)?;
         Ok(response)
     }
 }

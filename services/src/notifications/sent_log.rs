@@ -169,8 +169,8 @@ mod tests {
 
     #[test]
     fn names_outlive_a_restart_and_the_oldest_are_forgotten() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("sent");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("sent");
         let log = SentLog::open(&path, 3).expect("a new file");
         assert!(["a", "b", "c", "d"].iter().all(|name| send(&log, name)));
         drop(log);
@@ -182,8 +182,8 @@ mod tests {
 
     #[test]
     fn a_damaged_record_counts_as_never_written() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("sent");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("sent");
         let log = SentLog::open(&path, 10).expect("a new file");
         assert!(send(&log, "a") && send(&log, "b"));
         drop(log);

@@ -432,9 +432,9 @@ fn commit() -> String {
     if changed { format!("{commit} with changes") } else { commit }
 }
 
-fn list(folder: &Path) -> Result<Class, String> {
-    let mut files: Vec<PathBuf> = fs::read_dir(folder)
-        .map_err(|error| format!("{}: {error}", folder.display()))?
+fn list(dir: &Path) -> Result<Class, String> {
+    let mut files: Vec<PathBuf> = fs::read_dir(dir)
+        .map_err(|error| format!("{}: {error}", dir.display()))?
         .filter_map(|entry| Some(entry.ok()?.path()))
         .filter(|path| path.extension().is_some_and(|extension| extension == "toml"))
         .collect();

@@ -54,8 +54,8 @@ struct Tally {
 /// current seeds, the second one at once.
 pub fn swarm(plan: &Plan, mut log: SwarmLog) -> Result<Class, String> {
     let stop = stop_on_signals().map_err(|error| format!("signals: {error}"))?;
-    if let Some(folder) = &plan.failures {
-        fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    if let Some(dir) = &plan.failures {
+        fs::create_dir_all(dir).map_err(|error| format!("{}: {error}", dir.display()))?;
     }
     let (began, cpu_before_s) = (Instant::now(), cpu_s());
     let mut tally = Tally::default();
@@ -71,7 +71,7 @@ pub fn swarm(plan: &Plan, mut log: SwarmLog) -> Result<Class, String> {
             tally.count(seed, &ran);
             let noted = log.add(seed, class).map_err(|error| format!("the log of swarms: {error}"));
             let kept = match &plan.failures {
-                Some(folder) if class != Class::Passed => keep(folder, &ran.schedule, &ran.report),
+                Some(dir) if class != Class::Passed => keep(dir, &ran.schedule, &ran.report),
                 _ => Ok(()),
             };
             troubles.extend(noted.and(kept).err());
@@ -120,10 +120,10 @@ fn one(plan: &Plan, seed: u64) -> Ran {
 }
 
 /// Writes the schedule of a failing run, with its first finding as the story.
-fn keep(folder: &Path, schedule: &Schedule, report: &Report) -> Result<(), String> {
+fn keep(dir: &Path, schedule: &Schedule, report: &Report) -> Result<(), String> {
     let story = report.findings.first().map_or("two runs differ".into(), kind);
     let name = format!("seed-{}-{}-nodes-{}-s.toml", schedule.seed, schedule.nodes, schedule.duration_ms / 1_000);
-    write(&folder.join(name), &Schedule { story, ..schedule.clone() }.to_text())
+    write(&dir.join(name), &Schedule { story, ..schedule.clone() }.to_text())
 }
 
 impl Tally {

@@ -74,8 +74,8 @@ impl Observed {
 
     /// Records that node `node_id` is the data directory `instance`. No other directory may ever have this id.
     pub fn member(&mut self, node_id: NodeId, instance: u128) {
-        let folder = *self.folders.entry(node_id).or_insert(instance);
-        if folder != instance {
+        let dir = *self.folders.entry(node_id).or_insert(instance);
+        if dir != instance {
             self.violate(format!("node id {node_id} was given to two data folders"));
         }
     }

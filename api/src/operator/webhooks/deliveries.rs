@@ -103,9 +103,9 @@ async fn answers(events: &Overview) -> Result<BTreeMap<String, LastAnswer>, Brok
     let mut newest: BTreeMap<String, LastAnswer> = BTreeMap::new();
     for delivery in pull.fetch(COPIES_MAX, RESPONSES_TIMEOUT).await? {
         let of_copy: BTreeMap<String, LastAnswer> = serde_json::from_slice(&delivery.message.body).unwrap_or_default();
-        for (webhook, answer) in of_copy {
-            if newest.get(&webhook).is_none_or(|known| known.at <= answer.at) {
-                newest.insert(webhook, answer);
+        for (webhook, response) in of_copy {
+            if newest.get(&webhook).is_none_or(|known| known.at <= response.at) {
+                newest.insert(webhook, response);
             }
         }
     }

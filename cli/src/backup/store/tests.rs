@@ -92,14 +92,14 @@ async fn slow_store(content: Vec<u8>) -> String {
             let range = head.lines().find_map(|line| line.strip_prefix("range: bytes=")?.strip_suffix('-'));
             let from: usize = range.map_or(0, |from| from.trim().parse().unwrap());
             let (status, rest) = (if range.is_some() { "206 Partial Content" } else { "200 OK" }, &content[from..]);
-            let answer = format!(
+            let response = format!(
                 "HTTP/1.1 {status}\r\ncontent-length: {}\r\nconnection: close\r\ncontent-range: bytes {from}-{}/{}\r\n\
                  last-modified: Thu, 01 Jan 2026 00:00:00 GMT\r\n\r\n",
                 rest.len(),
                 content.len() - 1,
                 content.len()
             );
-            let _ = asked.write_all(answer.as_bytes()).await;
+            let _ = asked.write_all(response.as_bytes()).await;
             for piece in rest.chunks(1_000).take(5) {
                 let _ = asked.write_all(piece).await;
                 tokio::time::sleep(Duration::from_millis(100)).await;

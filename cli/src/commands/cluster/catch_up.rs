@@ -48,7 +48,7 @@ pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan
     let (started, mut plan, mut bar) = (Instant::now(), plan, Bar::new("catching up"));
     let wait = Duration::from_secs(wait_s);
     loop {
-        let patience = match &plan.refusal {
+        let time_limit = match &plan.refusal {
             Some(ChangeRefusal::Lags { lag_entries, .. }) => {
                 bar.behind(*lag_entries);
                 wait
@@ -57,7 +57,7 @@ pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan
             Some(ChangeRefusal::InProgress) => wait.max(IN_PROGRESS_WAIT),
             _ => break,
         };
-        if started.elapsed() > patience {
+        if started.elapsed() > time_limit {
             break;
         }
         tokio::time::sleep(POLL_INTERVAL).await;

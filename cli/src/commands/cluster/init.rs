@@ -156,7 +156,7 @@ async fn started(operators: &Operators, address: &str, deadline: Instant) -> Res
                 }
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
-            answer => return answer,
+            response => return response,
         }
     }
 }

@@ -25,8 +25,8 @@ pub async fn diagnose(operators: &Operators, problem: Failure) -> Failure {
     let answering = answering(operators).await;
     let Some((_, known)) = answering.iter().max_by_key(|(_, status)| status.applied_index) else { return problem };
     let voters: BTreeSet<u64> = known.members.iter().filter(|it| it.voter).map(|it| it.node_id).collect();
-    let answer: BTreeSet<u64> = answering.iter().map(|(_, status)| status.node_id).collect();
-    let live: BTreeSet<u64> = voters.intersection(&answer).copied().collect();
+    let responding: BTreeSet<u64> = answering.iter().map(|(_, status)| status.node_id).collect();
+    let live: BTreeSet<u64> = voters.intersection(&responding).copied().collect();
     let quorum = voters.len() / 2 + 1;
     let counted =
         format!("no leader: {} of {} voters are reachable from here, {quorum} are a quorum", live.len(), voters.len());

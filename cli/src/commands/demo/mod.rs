@@ -165,8 +165,8 @@ async fn demonstrate(args: &DemoArgs, plan: Plan) -> Result<(Report, Demo), Fail
 async fn open_office(client: &Client, demo: &Demo) -> Result<(), Failure> {
     let operator = client.account(OPERATOR, PASSWORD, 0).await?;
     let token = demo.deployment.cluster.operator_token().await?;
-    let ask = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&operator);
-    client.send(ask).await?.expect(200, "the operator's token").map(|_| ())
+    let request = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&operator);
+    client.send(request).await?.expect(200, "the operator's token").map(|_| ())
 }
 
 async fn open_sale(client: &Client, tickets: u32) -> Result<Seller, Failure> {

@@ -74,8 +74,8 @@ impl Demo {
     }
 
     /// Waits until every authorisation is captured or voided, the stream has every event, and the emails are sent.
-    /// After `patience` it returns the state so far.
-    pub async fn wait_until_idle(&self, patience: Duration) -> Result<Settled, Failure> {
+    /// After `time_limit` it returns the state so far.
+    pub async fn wait_until_idle(&self, time_limit: Duration) -> Result<Settled, Failure> {
         let started = Instant::now();
         let mut last = None;
         loop {
@@ -85,7 +85,7 @@ impl Demo {
             // Two equal checks mean that nothing is in flight any more.
             let now = (settled.scan.events, captured, settled.mails);
             let still = last == Some(now) && held == 0 && settled.mails_missing == 0;
-            if still || started.elapsed() > patience {
+            if still || started.elapsed() > time_limit {
                 return Ok(settled);
             }
             last = Some(now);
@@ -124,8 +124,8 @@ impl Demo {
 }
 
 /// Returns the names of the emails in a directory.
-fn mail_names(folder: &Path) -> BTreeSet<String> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+fn mail_names(dir: &Path) -> BTreeSet<String> {
+    let entries = std::fs::read_dir(dir).into_iter().flatten().flatten();
     let names = entries.map(|entry| entry.file_name().to_string_lossy().into_owned());
     names.filter(|name| name.ends_with(".eml")).collect()
 }

@@ -22,22 +22,22 @@ pub async fn check(settings: &Resolved) -> Vec<Finding> {
         return vec![Finding::bad(CLOCK, Exit::CannotStart, "it is years behind", SET_CLOCK)];
     }
     let mut findings = Vec::new();
-    let (mut answers, mut apart) = (None, None);
+    let (mut responder, mut apart) = (None, None);
     // The node's own certificate, which may be named in its configuration file.
     let tls = settings.tls.clone().map(tls::load).transpose();
     if let Ok(client) = tls.and_then(|tls| tls::client(tls.as_ref(), RESPONSE_TIMEOUT)) {
         for address in &settings.join {
             let url = format!("{}://{address}/livez", client.scheme);
-            let Ok(answer) = client.http.get(url).send().await else { continue };
-            answers = answers.or(Some(address));
-            let date = answer.headers().get("date").and_then(|date| date.to_str().ok());
+            let Ok(response) = client.http.get(url).send().await else { continue };
+            responder = responder.or(Some(address));
+            let date = response.headers().get("date").and_then(|date| date.to_str().ok());
             let theirs = date.and_then(|date| httpdate::parse_http_date(date).ok());
             let theirs_s = theirs.and_then(|date| date.duration_since(UNIX_EPOCH).ok()).map(|since| since.as_secs());
             apart = apart.max(theirs_s.map(|theirs_s| theirs_s.abs_diff(self::now_s())));
         }
     }
     if !settings.join.is_empty() {
-        findings.push(match answers {
+        findings.push(match responder {
             Some(address) => Finding::good(JOIN, format!("{address} responds")),
             None => Finding::bad(
                 JOIN,

@@ -109,14 +109,14 @@ async fn send(client: &Client, account: &Account, listing: &Listing, query: &str
         if lines.is_empty() {
             break;
         }
-        let ask = ApiRequest::post(format!("/api/tickets/bulk{query}"), Value::Array(bodies)).by(account);
-        let Value::Array(answers) = client.send(ask).await?.expect(200, "bulk")? else {
+        let request = ApiRequest::post(format!("/api/tickets/bulk{query}"), Value::Array(bodies)).by(account);
+        let Value::Array(responses) = client.send(request).await?.expect(200, "bulk")? else {
             return Err(Failure::failed("bulk: the response is not a list"));
         };
-        if answers.len() != lines.len() {
-            return Err(Failure::failed(format!("bulk: {} results for {} lines", answers.len(), lines.len())));
+        if responses.len() != lines.len() {
+            return Err(Failure::failed(format!("bulk: {} results for {} lines", responses.len(), lines.len())));
         }
-        lines.iter().zip(&answers).for_each(|(line, answer)| report.add(*line, answer));
+        lines.iter().zip(&responses).for_each(|(line, response)| report.add(*line, response));
         bar.inc(lines.len() as u64);
     }
     bar.finish_and_clear();

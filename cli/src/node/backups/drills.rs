@@ -27,8 +27,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Removes what a drill left behind when its node was killed.
 pub fn remove_scratch(data: &Path) {
     let entries = std::fs::read_dir(data).into_iter().flatten().flatten();
-    for folder in entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(SCRATCH)) {
-        let _ = std::fs::remove_dir_all(folder.path());
+    for dir in entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(SCRATCH)) {
+        let _ = std::fs::remove_dir_all(dir.path());
     }
 }
 
@@ -155,8 +155,8 @@ mod tests {
     #[test]
     fn folders_of_interrupted_drills_are_removed() {
         let data = tempfile::tempdir().unwrap();
-        for folder in ["drill-0001/state", "log"] {
-            std::fs::create_dir_all(data.path().join(folder)).unwrap();
+        for dir in ["drill-0001/state", "log"] {
+            std::fs::create_dir_all(data.path().join(dir)).unwrap();
         }
         remove_scratch(data.path());
         assert!(!data.path().join("drill-0001").exists() && data.path().join("log").exists());

@@ -226,8 +226,8 @@ impl Rotation {
     }
 
     async fn propose(&self, command: Command) -> Result<(), RotationError> {
-        let answer = self.node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-        answer.outcome.settled.map(|_| ()).map_err(|refusal| RotationError::Refused(refusal.code()))
+        let response = self.node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+        response.outcome.settled.map(|_| ()).map_err(|refusal| RotationError::Refused(refusal.code()))
     }
 
     fn due_ms(&self, published_ms: u64) -> u64 {
@@ -286,10 +286,10 @@ mod tests {
         World { node, folder, rotation, root }
     }
 
-    /// Returns the files below `folder` that contain these bytes.
-    fn files_with(folder: &Path, bytes: &[u8]) -> Vec<PathBuf> {
+    /// Returns the files below `dir` that contain these bytes.
+    fn files_with(dir: &Path, bytes: &[u8]) -> Vec<PathBuf> {
         let mut found = Vec::new();
-        for entry in std::fs::read_dir(folder).unwrap() {
+        for entry in std::fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             if path.is_dir() {
                 found.extend(files_with(&path, bytes));

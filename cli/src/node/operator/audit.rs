@@ -57,8 +57,8 @@ impl AuditActor {
 
     async fn note(self, node: &Node, operation: Operation, step: Step, of: Option<u64>) -> Result<(), Unavailable> {
         let command = Command::NoteOperation { operation, step, node: of, certificate: self.0 };
-        let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-        assert!(answer.outcome.settled.is_ok(), "the ledger records every note of the cluster");
+        let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+        assert!(response.outcome.settled.is_ok(), "the ledger records every note of the cluster");
         Ok(())
     }
 }

@@ -60,8 +60,8 @@ mod tests {
 
     #[test]
     fn answers_that_mean_later_name_the_time() {
-        let after = |answer: Response| answer.headers().get(header::RETRY_AFTER).cloned();
-        let named = |answer: Response| after(answer).is_some_and(|seconds| seconds != "0");
+        let after = |response: Response| response.headers().get(header::RETRY_AFTER).cloned();
+        let named = |response: Response| after(response).is_some_and(|seconds| seconds != "0");
         assert!(named(ErrorResponse::from(Unavailable::Overloaded).into_response()));
         assert!(named(ErrorResponse(StatusCode::TOO_MANY_REQUESTS, String::new()).into_response()));
         assert!(named(Rejected::from(Unavailable::NoLeader).into_response()));

@@ -34,9 +34,9 @@ pub async fn register(
         parse_bytes(&key.public_key, PUBLIC_KEY_BYTES).ok_or_else(|| bad("public_key: not 64 hex digits"))?;
     by.asks(&node, Operation::RegisterServiceKey, None).await?;
     let command = Command::RegisterServiceKey { service, key_id: key.key_id, public_key };
-    let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-    match answer.outcome.settled {
-        Ok(_) => Ok(Json(json!({ "log_index": answer.outcome.decided_at }))),
+    let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+    match response.outcome.settled {
+        Ok(_) => Ok(Json(json!({ "log_index": response.outcome.decided_at }))),
         Err(refusal) => Err(bad(&format!("the ledger rejects this: {}", refusal.code()))),
     }
 }

@@ -59,6 +59,6 @@ async fn next(State(node): State<Node>, Path(ticket): Path<String>) -> Result<Js
         return Ok(Json(json!({ "settled": "no such ticket" })));
     };
     let command = (next.command)(ticket);
-    let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
-    Ok(Json(json!({ "settled": format!("{:?}", answer.outcome.settled) })))
+    let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+    Ok(Json(json!({ "settled": format!("{:?}", response.outcome.settled) })))
 }

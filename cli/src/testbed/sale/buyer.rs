@@ -119,8 +119,8 @@ impl Buyer {
         const LOOKS_MAX: usize = 600;
         let mut last = serde_json::Value::Null;
         for _ in 0..LOOKS_MAX {
-            let ask = ApiRequest::new(Method::GET, format!("/api/payments/{payment}")).by(&self.account).at(node);
-            let mut reply = self.client.send(ask).await?;
+            let request = ApiRequest::new(Method::GET, format!("/api/payments/{payment}")).by(&self.account).at(node);
+            let mut reply = self.client.send(request).await?;
             // The order's status is the decision; the capture may come later.
             match OrderStatus::deserialize(&reply.body["orderStatus"]) {
                 Ok(OrderStatus::Complete) => return Ok(reply),

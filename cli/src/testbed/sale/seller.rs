@@ -34,8 +34,9 @@ impl Seller {
     pub async fn create(&self, tickets: &[Value]) -> Result<Vec<String>, Failure> {
         let mut ids = Vec::with_capacity(tickets.len());
         for (number, page) in tickets.chunks(BULK_TICKETS).enumerate() {
-            let ask = ApiRequest::post("/api/tickets/bulk", Value::Array(page.to_vec())).by(&self.account).at(number);
-            let reply = self.client.send(ask).await?;
+            let request =
+                ApiRequest::post("/api/tickets/bulk", Value::Array(page.to_vec())).by(&self.account).at(number);
+            let reply = self.client.send(request).await?;
             for result in bulk_results(&reply)? {
                 ids.push(result.map_err(Failure::failed)?.0);
             }

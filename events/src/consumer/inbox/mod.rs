@@ -211,8 +211,8 @@ mod tests {
     #[cfg(not(madsim))]
     #[test]
     fn a_file_survives_a_torn_end() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("inbox");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("inbox");
         let mut inbox = FileInbox::open(&path, 100).expect("a new file");
         inbox.raise(3).expect("written");
         inbox.record(key(1), 4).expect("written");
@@ -230,8 +230,8 @@ mod tests {
     #[cfg(not(madsim))]
     #[test]
     fn a_file_is_rewritten_when_most_records_are_outdated() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("inbox");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("inbox");
         let mut inbox = FileInbox::open(&path, 10).expect("a new file");
         for version in 0..20_000 {
             inbox.record(key(version as u32 % 20), version / 20).expect("written");

@@ -85,21 +85,21 @@ impl Deliverer {
             SendState::Busy => return Err(HandlerError::Unavailable("it is being sent".into())),
             SendState::New(sending) => sending,
         };
-        let answer = match target::refusal(&endpoint.url, self.allow_private) {
+        let response = match target::refusal(&endpoint.url, self.allow_private) {
             Some(why) => Err(("refused", why.to_string())),
             None => self.post(message).await.map_err(|error| ("later", innermost(&error))),
         };
         let at_ms = now_ms();
         // Other instances see the response as soon as it is recorded, so disable the webhook first.
-        let has_disabled = matches!(answer, Ok(ReceiverResponse { status: GONE, .. })) && self.disable(at_ms).await;
-        let noted = answer.as_ref().map(|answer| answer.status).map_err(|(_, why)| why.as_str());
+        let has_disabled = matches!(response, Ok(ReceiverResponse { status: GONE, .. })) && self.disable(at_ms).await;
+        let noted = response.as_ref().map(|response| response.status).map_err(|(_, why)| why.as_str());
         self.responses.note(&endpoint.id, at_ms, noted);
         if has_disabled {
             count("later");
             self.tell_other_copies();
             return Err(is_disabled());
         }
-        match answer {
+        match response {
             Ok(ReceiverResponse { status: 200..=299, .. }) => {
                 count("sent");
                 self.retries.taken(seq);

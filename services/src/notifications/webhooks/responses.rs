@@ -72,14 +72,14 @@ impl LastResponses {
 
     /// Records a status, or the reason why there was none. Logs when a receiver starts to reject events, and when it
     /// recovers.
-    pub(super) fn note(&self, webhook: &str, at_ms: u64, answer: Result<u16, &str>) {
-        let (status, error) = (answer.ok(), answer.err().map(str::to_string));
-        let answer = LastResponse { at: Time { ms: at_ms }, status, error };
-        let (is_good, words) = (answer.is_good(), answer.words());
+    pub(super) fn note(&self, webhook: &str, at_ms: u64, response: Result<u16, &str>) {
+        let (status, error) = (response.ok(), response.err().map(str::to_string));
+        let response = LastResponse { at: Time { ms: at_ms }, status, error };
+        let (is_good, words) = (response.is_good(), response.words());
         let before = {
             let mut state = self.lock();
             state.is_new = true;
-            state.last.insert(webhook.to_string(), answer)
+            state.last.insert(webhook.to_string(), response)
         };
         match (before.is_none_or(|before| before.is_good()), is_good) {
             (true, false) => tracing::warn!("webhook {webhook}: its receiver does not accept events: {words}"),
@@ -129,8 +129,8 @@ pub(super) fn stream() -> StreamSettings {
 /// responses in milliseconds since the Unix epoch.
 pub(super) fn gone(body: &[u8]) -> Vec<(String, u64)> {
     let of_copy: BTreeMap<String, LastResponse> = serde_json::from_slice(body).unwrap_or_default();
-    let gone = of_copy.into_iter().filter(|(_, answer)| answer.status == Some(GONE));
-    gone.map(|(webhook, answer)| (webhook, answer.at.ms)).collect()
+    let gone = of_copy.into_iter().filter(|(_, response)| response.status == Some(GONE));
+    gone.map(|(webhook, response)| (webhook, response.at.ms)).collect()
 }
 
 /// Stores a message and deletes the previous one. Returns the number of the new one.

@@ -93,13 +93,13 @@ impl Smtp {
     /// Sends an email on a separate thread, which the process does not join at exit.
     async fn send_on_thread(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
-        let (server, (answer, answered)) = (self.server.clone(), oneshot::channel());
+        let (server, (result_tx, result_rx)) = (self.server.clone(), oneshot::channel());
         let conversation = move || {
             // The receiver is gone if the service has stopped.
-            let _ = answer.send(server.send(&envelope, &bytes));
+            let _ = result_tx.send(server.send(&envelope, &bytes));
         };
         std::thread::Builder::new().name("smtp".into()).spawn(conversation).map_err(|_| broken())?;
-        answered.await.map_err(|_| broken())?
+        result_rx.await.map_err(|_| broken())?
     }
 }
 

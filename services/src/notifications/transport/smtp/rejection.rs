@@ -65,12 +65,12 @@ fn is_about_the_reader(code: u16, reply: &str) -> bool {
 }
 
 /// Returns the enhanced code (`5.7.1`) at the beginning of a reply.
-fn enhanced_code(answer: &str) -> Option<String> {
+fn enhanced_code(response: &str) -> Option<String> {
     let is_code = |word: &&str| {
         let parts: Vec<&str> = word.split('.').collect();
         parts.len() == 3 && parts.iter().all(|part| part.len() <= 3 && part.parse::<u16>().is_ok())
     };
-    answer.split_whitespace().find(is_code).map(str::to_string)
+    response.split_whitespace().find(is_code).map(str::to_string)
 }
 
 /// Returns whether an error is a timeout. A socket read timeout surfaces as `WouldBlock`.
@@ -91,7 +91,7 @@ mod tests {
 
     #[test]
     fn refusals_are_told_apart_by_their_codes() {
-        for (code, answer, expected) in [
+        for (code, response, expected) in [
             (550, "5.1.1 no such mailbox", true),
             (553, "5.6.7 non-ASCII addresses are not permitted", true),
             (550, "no such mailbox", true),
@@ -107,7 +107,7 @@ mod tests {
             (550, "<relay@example.org> is unknown", true),
             (552, "5.2.2 mailbox full", true),
         ] {
-            assert_eq!(is_about_the_reader(code, answer), expected, "{code} {answer}");
+            assert_eq!(is_about_the_reader(code, response), expected, "{code} {response}");
         }
         assert_eq!(enhanced_code("at 127.0.0.1 or 1.2"), None);
     }
