@@ -33,7 +33,7 @@ pub struct Client {
     urls: Arc<[String]>,
     /// The time until which each node is skipped, because a request to it timed out.
     resting: Arc<Mutex<Vec<Option<Instant>>>>,
-    patience: Duration,
+    retry_timeout: Duration,
 }
 
 /// A signed-in user. Every response with a new cookie renews the session.
@@ -143,8 +143,8 @@ impl<'a> ApiRequest<'a> {
 }
 
 impl Client {
-    /// Makes a client of the nodes at `urls` that gives up on a request after `patience`.
-    pub fn new(urls: &[String], patience: Duration) -> Result<Client, Failure> {
+    /// Makes a client of the nodes at `urls` that gives up on a request after `retry_timeout`.
+    pub fn new(urls: &[String], retry_timeout: Duration) -> Result<Client, Failure> {
         if urls.is_empty() {
             return Err(Failure::usage("--url: no node is named"));
         }
@@ -166,7 +166,7 @@ impl Client {
         let http = builder.build().map_err(|error| Failure::cannot_start(format!("HTTP client: {error}")))?;
         let resting = Arc::new(Mutex::new(vec![None; urls.len()]));
         let urls = urls.iter().map(|url| url.trim_end_matches('/').to_string()).collect();
-        Ok(Client { http, urls, resting, patience })
+        Ok(Client { http, urls, resting, retry_timeout })
     }
 
     pub fn nodes(&self) -> usize {
@@ -194,7 +194,7 @@ impl Client {
                 Ok((reply, _)) => (backoff, reply.complaint()),
                 Err(error) => (backoff, innermost(&error)),
             };
-            if started.elapsed() + wait > self.patience {
+            if started.elapsed() + wait > self.retry_timeout {
                 let request = format!("{} {}{}", api_request.method, self.urls[node], api_request.path);
                 return Err(NoResponse { request, last });
             }

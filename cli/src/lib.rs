@@ -149,7 +149,7 @@ pub fn run() -> ExitCode {
     match (log.drain(LOG_DRAIN_TIMEOUT), result) {
         (_, Ok(())) => ExitCode::SUCCESS,
         (true, Err(failure)) => report(failure, log_format),
-        // Nobody reads standard error, so the message would keep the process from exiting.
+        // If nobody reads standard error, writing the message would block the exit.
         (false, Err(failure)) => failure.exit.into(),
     }
 }

@@ -92,12 +92,12 @@ pub fn check(tls: &Tls, data: &Path) -> Result<(), Failure> {
     let complain = |error: std::io::Error| offline::unreadable(data, &error);
     let identity = Identity::open(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
     let (principal, instance) = (tls.principal(), identity.instance);
-    let found = match identity.place {
-        Some(place) if place.cluster_id != principal.cluster_id => {
-            format!("belongs to cluster {:032x}", place.cluster_id)
+    let found = match identity.member_id {
+        Some(member_id) if member_id.cluster_id != principal.cluster_id => {
+            format!("belongs to cluster {:032x}", member_id.cluster_id)
         }
-        Some(place) if !principal.may_be(place.node_id, instance) => {
-            format!("is node {} with instance {instance:032x}", place.node_id)
+        Some(member_id) if !principal.may_be(member_id.node_id, instance) => {
+            format!("is node {} with instance {instance:032x}", member_id.node_id)
         }
         _ => return Ok(()),
     };

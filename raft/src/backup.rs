@@ -124,7 +124,7 @@ async fn take(core: &Core) -> Result<Backup, BackupError> {
     let files = snapshot.ok_or(BackupError::Nothing)?.snapshot;
     let read = files.clone();
     let holding = runtime::blocking(move || summarise(&read)).await?;
-    Ok(Backup { cluster_id: core.links.place.cluster_id, holding, files })
+    Ok(Backup { cluster_id: core.links.member_id.cluster_id, holding, files })
 }
 
 /// Opens a snapshot read-only and summarises its content. Blocks.

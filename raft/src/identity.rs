@@ -29,7 +29,7 @@ pub struct Identity {
     /// The directory's random id.
     pub instance: u128,
     /// `None` until it has bootstrapped or joined a cluster.
-    pub place: Option<MemberId>,
+    pub member_id: Option<MemberId>,
 }
 
 impl Identity {
@@ -41,7 +41,7 @@ impl Identity {
         if LogStore::was_opened(disk)? {
             return Err(Damage::IdentityMissing.into());
         }
-        let identity = Identity { instance: rand::random(), place: None };
+        let identity = Identity { instance: rand::random(), member_id: None };
         identity.write(disk)?;
         Ok(identity)
     }
@@ -52,14 +52,14 @@ impl Identity {
     }
 
     /// Stores the cluster and node id that a member has assigned, in a directory that has none yet. Blocks on the disk.
-    pub fn join(self, disk: &dyn Disk, place: MemberId) -> io::Result<()> {
-        self.settle(disk, place).map(|_| ())
+    pub fn join(self, disk: &dyn Disk, member_id: MemberId) -> io::Result<()> {
+        self.settle(disk, member_id).map(|_| ())
     }
 
     /// Stores the cluster and node id permanently. Blocks on the disk.
-    pub(crate) fn settle(self, disk: &dyn Disk, place: MemberId) -> io::Result<Identity> {
-        assert!(self.place.is_none_or(|old| old == place), "a folder never changes its place");
-        let identity = Identity { place: Some(place), ..self };
+    pub(crate) fn settle(self, disk: &dyn Disk, member_id: MemberId) -> io::Result<Identity> {
+        assert!(self.member_id.is_none_or(|old| old == member_id), "a folder never changes its place");
+        let identity = Identity { member_id: Some(member_id), ..self };
         if identity == self {
             return Ok(self);
         }
@@ -81,7 +81,7 @@ impl Identity {
 
     /// Stores the identity, and replaces an earlier one. Blocks on the disk.
     pub(crate) fn write(&self, disk: &dyn Disk) -> io::Result<()> {
-        if self.place.is_some() {
+        if self.member_id.is_some() {
             // The order matters: a directory that has a node id and no log has lost the log.
             LogStore::begin(disk)?;
         }
@@ -100,8 +100,8 @@ mod tests {
     fn a_folder_keeps_its_identity_and_damage_is_seen() {
         let disk = SimDisk::new(1);
         let identity = Identity::open(&disk).expect("made");
-        let place = MemberId { cluster_id: 7, node_id: 3 };
-        let settled = identity.settle(&disk, place).expect("settled");
+        let member_id = MemberId { cluster_id: 7, node_id: 3 };
+        let settled = identity.settle(&disk, member_id).expect("settled");
         assert_eq!(Identity::open(&disk).expect("read"), settled);
         assert!(LogStore::was_opened(&disk).expect("reads"), "the log is begun before the place is written");
         for byte in 0..disk.file_bytes(FILE).expect("is there") as usize {

@@ -43,7 +43,7 @@ const MEMORY_BYTES_MAX: usize = 16 << 20;
 /// A node that now forms its own cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewCluster {
-    pub place: MemberId,
+    pub member_id: MemberId,
     /// Its address. It announces a new one when it starts elsewhere.
     pub record: NodeRecord,
     /// The content of the state at the start.
@@ -130,22 +130,22 @@ pub async fn from_state(
     log.save_vote(&Vote::new(held.term, node_id)).await.map_err(disk_fault)?;
     close_log(log).await?;
     database::point(&disk, STATE_DIRECTORY)?;
-    let place = MemberId { cluster_id: rand::random(), node_id };
-    Identity { instance, place: Some(place) }.write(&*disk).map_err(disk_fault)?;
-    Ok(NewCluster { place, record, held })
+    let member_id = MemberId { cluster_id: rand::random(), node_id };
+    Identity { instance, member_id: Some(member_id) }.write(&*disk).map_err(disk_fault)?;
+    Ok(NewCluster { member_id, record, held })
 }
 
 /// Makes a node whose cluster has lost its quorum the only voter of a new one. All entries in its log count as
 /// committed.
 pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
     let identity = Identity::read(&*disk).map_err(disk_fault)?;
-    let place = identity.and_then(|identity| identity.place);
-    let (Some(identity), Some(place)) = (identity, place) else {
+    let member_id = identity.and_then(|identity| identity.member_id);
+    let (Some(identity), Some(member_id)) = (identity, member_id) else {
         return Err(damaged(&"the folder belongs to no cluster"));
     };
     let mut log = open_log(&disk).await?;
     let (state, mark) = database::read(&disk, MEMORY_BYTES_MAX, readable())?;
-    let known = mark.membership.membership().get_node(&place.node_id).cloned().unwrap_or_default();
+    let known = mark.membership.membership().get_node(&member_id.node_id).cloned().unwrap_or_default();
     let record = NodeRecord { instance: identity.instance, intent: Intent::Voter, ..known };
     let last = log.get_log_state().await.map_err(disk_fault)?.last_log_id.max(mark.last_applied);
     let last = last.ok_or_else(|| damaged(&"it holds nothing"))?;
@@ -153,16 +153,16 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
     drop(state);
 
     let log_id = LogId::new_term_index(**last.committed_leader_id(), last.index() + 1);
-    let membership = EntryPayload::Membership(alone(place.node_id, record.clone())?);
+    let membership = EntryPayload::Membership(alone(member_id.node_id, record.clone())?);
     let (done, written) = TypeConfig::oneshot();
     let entry = Entry { log_id, payload: membership };
     log.append([entry], IOFlushed::signal(done)).await.map_err(disk_fault)?;
     let lost = || disk_fault(std::io::Error::other("the log's writer has ended"));
     written.await.map_err(|_| lost())?.map_err(disk_fault)?;
     close_log(log).await?;
-    let place = MemberId { cluster_id: rand::random(), ..place };
-    Identity { place: Some(place), ..identity }.write(&*disk).map_err(disk_fault)?;
-    Ok(NewCluster { place, record, held })
+    let member_id = MemberId { cluster_id: rand::random(), ..member_id };
+    Identity { member_id: Some(member_id), ..identity }.write(&*disk).map_err(disk_fault)?;
+    Ok(NewCluster { member_id, record, held })
 }
 
 /// Runs the new cluster's only node briefly, without clients, and raises the ledger's lineage to `lineage`.

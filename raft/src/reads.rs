@@ -60,12 +60,12 @@ impl Reads {
 
     /// Returns an index that includes everything that any node acknowledged before this call.
     pub async fn index(&self, forwarded: bool) -> Result<u64, Unavailable> {
-        let (response, answered) = oneshot::channel();
+        let (response, receiver) = oneshot::channel();
         self.queue.try_send(Waiting { forwarded, response }).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => Unavailable::Overloaded,
             mpsc::error::TrySendError::Closed(_) => Unavailable::Stopping,
         })?;
-        answered.await.unwrap_or(Err(Unavailable::Stopping))
+        receiver.await.unwrap_or(Err(Unavailable::Stopping))
     }
 }
 
@@ -132,8 +132,8 @@ async fn request_index<S: IndexSource>(source: &S, to: NodeId, record: &NodeReco
 
 /// Completes the requests for which `whom` returns true, and returns the others.
 fn respond(waiting: Vec<Waiting>, result: Result<u64, Unavailable>, whom: impl Fn(&Waiting) -> bool) -> Vec<Waiting> {
-    let (answered, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(whom);
-    for one in answered {
+    let (completed, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(whom);
+    for one in completed {
         // The caller may have given up.
         let _ = one.response.send(result.clone());
     }

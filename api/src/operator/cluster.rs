@@ -101,7 +101,7 @@ impl LedgerView {
 }
 
 /// Returns whether a majority of the voters responds to the leader.
-fn answers(progress: &Progress, members: &[(u64, NodeRecord, bool)]) -> bool {
+fn has_quorum(progress: &Progress, members: &[(u64, NodeRecord, bool)]) -> bool {
     let voters = members.iter().filter(|(_, _, votes)| *votes);
     let live = voters.clone().filter(|(node_id, _, _)| progress.live.contains(node_id)).count();
     live * 2 > voters.count()
@@ -128,7 +128,7 @@ impl ClusterView {
             committed_index: status.committed_index,
             applied_index: status.applied_index,
             ready: status.ready,
-            has_quorum: progress.is_some_and(|progress| answers(progress, &status.members)),
+            has_quorum: progress.is_some_and(|progress| has_quorum(progress, &status.members)),
             members: status.members.into_iter().map(member).collect(),
             ledger: LedgerView::new(meta),
         }

@@ -31,7 +31,7 @@ pub const RECONCILE: &str = "Before you let visitors in, start the payments serv
 pub fn check_empty(data: &Path) -> Result<(), Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?);
-    let has_waited = identity.is_ok_and(|identity| identity.is_none_or(|identity| identity.place.is_none()));
+    let has_waited = identity.is_ok_and(|identity| identity.is_none_or(|identity| identity.member_id.is_none()));
     for entry in std::fs::read_dir(data).map_err(complain)? {
         let name = entry.map_err(complain)?.file_name();
         let found = name.to_string_lossy();

@@ -229,7 +229,7 @@ fn cluster_of(data: &Path) -> Result<Option<u128>, Failure> {
         return Err(Failure::cannot_start(format!("--data {}: no such directory", data.display())));
     }
     let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
-    Ok(identity.and_then(|identity| identity.place).map(|place| place.cluster_id))
+    Ok(identity.and_then(|identity| identity.member_id).map(|member_id| member_id.cluster_id))
 }
 
 /// Returns the random id of a directory, which is made with the directory.

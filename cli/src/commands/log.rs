@@ -47,7 +47,7 @@ pub async fn run(command: LogCommand) -> Result<(), Failure> {
 }
 
 async fn show(args: LogArgs) -> Result<(), Failure> {
-    let (_folder, mut inspection) = offline::open(&args.data).await?;
+    let (_data_dir, mut inspection) = offline::open(&args.data).await?;
     if let Some(index) = args.at {
         print_entry(&entry(&mut inspection, index, &args).await?, true);
         return Ok(());
@@ -75,7 +75,7 @@ async fn entry(inspection: &mut Inspection, index: u64, args: &LogArgs) -> Resul
 }
 
 async fn replay(args: LogArgs) -> Result<(), Failure> {
-    let (_folder, inspection) = offline::open(&args.data).await?;
+    let (_data_dir, inspection) = offline::open(&args.data).await?;
     let Some(index) = args.at.or(inspection.bounds().last) else {
         say!("The log is empty.");
         return Ok(());

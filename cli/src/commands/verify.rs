@@ -98,7 +98,7 @@ fn verdict(clusters: &BTreeMap<String, Vec<&str>>, findings: usize, missing: &[F
 }
 
 async fn verify_stopped(data: &Path) -> Result<(), Failure> {
-    let (_folder, mut inspection) = offline::open(data).await?;
+    let (_data_dir, mut inspection) = offline::open(data).await?;
     offline::check_identity(data)?;
     inspection.verify_snapshot().await.map_err(|fault| offline::failure(data, &fault))?;
     // A killed node has its last changes in its log alone.

@@ -32,7 +32,7 @@ fn has_data(disk: &disk::FsDisk) -> io::Result<bool> {
     if LogStore::was_opened(disk)? || !disk.list("log")?.is_empty() {
         return Ok(true);
     }
-    match Identity::read(disk)?.and_then(|identity| identity.place) {
+    match Identity::read(disk)?.and_then(|identity| identity.member_id) {
         Some(_) => Err(Damage::LogMissing.into()),
         None => Ok(false),
     }

@@ -31,7 +31,7 @@ pub async fn told(
     listeners: (&PublicListener, &TcpListener),
 ) -> Result<Resolved, Failure> {
     let identity = identity(dir)?;
-    if identity.place.is_some() || settings.bootstrap || !settings.join.is_empty() {
+    if identity.member_id.is_some() || settings.bootstrap || !settings.join.is_empty() {
         return Ok(settings);
     }
     let view = WaitingView {
@@ -67,7 +67,7 @@ pub async fn start(
     let disk = disk::FsDisk::open(dir.path()).map_err(complain)?.with_files_max(files.storage);
     let identity = identity(dir)?;
     let peer_addr = settings.peer_advertise.clone().unwrap_or(settings.peer.to_string());
-    let start = match identity.place {
+    let start = match identity.member_id {
         Some(_) => Start::Continue,
         None if settings.bootstrap => {
             tls.as_ref().map_or(Start::Bootstrap, |tls| Start::BootstrapAs(tls.principal().cluster_id))
@@ -78,7 +78,7 @@ pub async fn start(
             let token = settings.join_token.clone();
             let join =
                 Join { instance, peer_addr, http_addr, intent: settings.intent, token, versions: versions::known() };
-            Start::Joined(operator::place(operator::request_join(&settings.join, &join, tls.as_ref()).await?)?)
+            Start::Joined(operator::member_id(operator::request_join(&settings.join, &join, tls.as_ref()).await?)?)
         }
         None => return Err(start_failure(settings, StartError::NoCluster)),
     };

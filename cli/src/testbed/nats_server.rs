@@ -115,23 +115,23 @@ impl NatsServer {
     /// Copies the data that a stopped broker has stored.
     pub fn save_to(&self, copy: &Path) -> io::Result<()> {
         assert!(self.running.is_none(), "only a stopped broker's store is whole");
-        copy_folder(&self.store, copy)
+        copy_dir(&self.store, copy)
     }
 
     /// Replaces the data of a stopped broker by a copy.
     pub fn restore_from(&self, copy: &Path) -> io::Result<()> {
         self.wipe()?;
-        copy_folder(copy, &self.store)
+        copy_dir(copy, &self.store)
     }
 }
 
-fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
+fn copy_dir(from: &Path, to: &Path) -> io::Result<()> {
     std::fs::create_dir_all(to)?;
     for entry in std::fs::read_dir(from)? {
         let entry = entry?;
         let target = to.join(entry.file_name());
         if entry.file_type()?.is_dir() {
-            copy_folder(&entry.path(), &target)?;
+            copy_dir(&entry.path(), &target)?;
         } else {
             std::fs::copy(entry.path(), target)?;
         }

@@ -115,7 +115,7 @@ pub async fn scan(url: &str) -> Result<Scan, Failure> {
 /// body. Returns the number of compared messages, and one line for each difference.
 pub async fn differences(url: &str, data: &Path) -> Result<(u64, Vec<String>), Failure> {
     let mut messages = read(url).await?;
-    let (_folder, inspection) = offline::open(data).await?;
+    let (_data_dir, inspection) = offline::open(data).await?;
     let complain =
         |error: &dyn std::fmt::Display| Failure::failed(format!("the outbox of {}: {error}", data.display()));
     let state = inspection.state();

@@ -8,9 +8,9 @@
 //! that the inbox covers.
 //!
 //! An event that cannot be decoded or handled does not block others. It goes to the dead-letter stream with its reason,
-//! and an operator can replay it. The handler decides whether a dependency is merely unavailable (`HandlerError::Unavailable`)
-//! or the message itself is bad; only the latter counts as a failure. We count failures ourselves, because the broker's
-//! delivery count includes waiting for a gap to close.
+//! and an operator can replay it. The handler decides whether a dependency is merely unavailable
+//! (`HandlerError::Unavailable`) or the message itself is bad; only the latter counts as a failure. We count failures
+//! ourselves, because the broker's delivery count includes waiting for a gap to close.
 //!
 //! When the lineage increases, the known versions are discarded, because a restore may have rolled the ledger back.
 //! Entities are then read again.

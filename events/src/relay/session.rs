@@ -317,7 +317,8 @@ impl<O: Outbox> Relay<O> {
             }
             result = checkpointed, if checkpointing => Step::Checkpointed(result),
             () = sleep_until(window.ack_deadline), if waiting => {
-                return Err(RelayError::Broker(BrokerError::Unavailable("timed out waiting for an acknowledgement".into())));
+                let error = BrokerError::Unavailable("timed out waiting for an acknowledgement".into());
+                return Err(RelayError::Broker(error));
             }
             () = self.outbox.applied_beyond(index), if idle => Step::Applied,
             () = sleep_until(next_tick) => Step::Tick,

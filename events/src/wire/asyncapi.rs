@@ -1,6 +1,6 @@
 //! The AsyncAPI 3 document: the subjects, and the messages on them.
 //!
-//! A channel is one type of event in all partitions, and its operation is that Holdfast sends on it. The document names
+//! A channel is one type of event in all partitions, with one `send` operation for Holdfast. The document names
 //! no broker and no credentials, because those belong to the operator.
 
 use serde_json::{Map, Value, json};

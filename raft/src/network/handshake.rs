@@ -15,8 +15,8 @@ use crate::types::{NodeId, NodeRecord, TypeConfig};
 impl Links {
     async fn hello(&self, to: NodeId, record: &NodeRecord, lane: Lane) -> Result<Hello, OpenError> {
         Ok(Hello {
-            cluster_id: self.place.cluster_id,
-            node_id: self.place.node_id,
+            cluster_id: self.member_id.cluster_id,
+            node_id: self.member_id.node_id,
             instance: self.record.instance,
             reach: self.reach().await.map_err(OpenError::Refused)?,
             expected_node_id: to,
@@ -83,7 +83,7 @@ impl Links {
     where
         F: Future<Output = Result<DurableExtent, SessionRefusal>>,
     {
-        let own = self.place.node_id;
+        let own = self.member_id.node_id;
         let (floor, known_at) = match refused {
             SessionRefusal::WentBack { node_id, floor, .. } if *node_id == own => (floor, None),
             SessionRefusal::WentBackAt { node_id, floor, addr, .. } if *node_id == own => (floor, Some(addr)),
@@ -125,7 +125,7 @@ impl Links {
     /// Stops this process, because the cluster has its node at the address `other`.
     pub fn started_twice(&self, other: &str) {
         let (other, own) = (other.to_string(), self.record.peer_addr.clone());
-        self.fatal.latch(StorageFault::StartedTwice { node_id: self.place.node_id, other, own });
+        self.fatal.latch(StorageFault::StartedTwice { node_id: self.member_id.node_id, other, own });
     }
 }
 
@@ -222,11 +222,11 @@ mod tests {
     }
 
     fn links(network: &MemoryNetwork) -> Arc<Links> {
-        let place = MemberId { cluster_id: 1, node_id: 1 };
+        let member_id = MemberId { cluster_id: 1, node_id: 1 };
         let version = (Versions::SHIPPED, ClusterVersion::new(FIRST.into()));
         Arc::new(Links::new(
             Arc::new(network.clone()),
-            (place, NodeRecord::default()),
+            (member_id, NodeRecord::default()),
             Settings::default(),
             Fatal::default(),
             version,

@@ -65,7 +65,7 @@ type Slot = Arc<tokio::sync::Mutex<Option<Session>>>;
 /// A node's links to its peers.
 pub struct Links {
     pub(super) transport: Arc<dyn Transport>,
-    pub place: MemberId,
+    pub member_id: MemberId,
     /// This node's record, as it should be in the membership.
     pub(super) record: NodeRecord,
     pub settings: Settings,
@@ -88,18 +88,18 @@ pub struct Links {
 }
 
 impl Links {
-    /// Makes the links. `place` and `record` identify this node, `versions` are the ones that it knows, and `version`
+    /// Makes the links. `member_id` and `record` identify this node, `versions` are the ones that it knows, and `version`
     /// is the cluster's.
     pub fn new(
         transport: Arc<dyn Transport>,
-        (place, record): (MemberId, NodeRecord),
+        (member_id, record): (MemberId, NodeRecord),
         settings: Settings,
         fatal: Fatal,
         (versions, version): (Versions, ClusterVersion),
     ) -> Links {
         Links {
             transport,
-            place,
+            member_id,
             record,
             settings,
             fatal,
@@ -133,7 +133,7 @@ impl Links {
     /// Returns the known builds of the peers, with `own` for this node.
     pub fn builds(&self, own: Build) -> BTreeMap<NodeId, Build> {
         let mut builds = self.builds.lock().expect("nothing panics while it holds the builds").clone();
-        builds.insert(self.place.node_id, own);
+        builds.insert(self.member_id.node_id, own);
         builds
     }
 

@@ -68,8 +68,8 @@ impl ResponsesWithRows {
             let shown = Shown::read(state, reply).ok()??;
             Some(ShownRecord::new(&shown, state.meta().version))
         };
-        let answered = || responses.iter().flatten().flatten();
-        let shown = state.map_or_else(Vec::new, |state| answered().map(|response| record(state, response)).collect());
+        let decided = || responses.iter().flatten().flatten();
+        let shown = state.map_or_else(Vec::new, |state| decided().map(|response| record(state, response)).collect());
         ResponsesWithRows { responses, shown }
     }
 

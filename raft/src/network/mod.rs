@@ -100,7 +100,7 @@ impl Peer {
     }
 
     fn timed_out(&self, action: RPCTypes, timeout: Duration) -> Timeout<TypeConfig> {
-        Timeout { action, id: self.links.place.node_id, target: self.target, timeout }
+        Timeout { action, id: self.links.member_id.node_id, target: self.target, timeout }
     }
 
     /// Reports a malformed response: this peer's build is incompatible.

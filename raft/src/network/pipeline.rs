@@ -170,7 +170,7 @@ where
     }
 
     fn counts_a_removed_node(&self) -> bool {
-        planted::counts_a_removed_node(self.peer.links.place.node_id)
+        planted::counts_a_removed_node(self.peer.links.member_id.node_id)
     }
 
     /// Converts a response for openraft; `None` if it belongs to a part of a request with more parts.

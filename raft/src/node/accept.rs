@@ -30,18 +30,18 @@ impl PeerAcceptor {
     /// Checks that the peer is the node that the membership records, and expects this node.
     fn check(&self, hello: &Hello) -> Result<(), SessionRefusal> {
         let core = &self.core;
-        let place = core.links.place;
+        let member_id = core.links.member_id;
         if hello.expected_instance != core.instance {
             core.note_misdirected(hello);
         }
-        if hello.cluster_id != place.cluster_id {
-            return Err(SessionRefusal::OtherCluster { found: place.cluster_id });
+        if hello.cluster_id != member_id.cluster_id {
+            return Err(SessionRefusal::OtherCluster { found: member_id.cluster_id });
         }
-        if hello.expected_node_id != place.node_id {
-            return Err(SessionRefusal::OtherNode { found: place.node_id });
+        if hello.expected_node_id != member_id.node_id {
+            return Err(SessionRefusal::OtherNode { found: member_id.node_id });
         }
         if hello.expected_instance != core.instance {
-            return Err(SessionRefusal::OtherInstance { node_id: place.node_id });
+            return Err(SessionRefusal::OtherInstance { node_id: member_id.node_id });
         }
         let known = core.record_of(hello.node_id);
         if known.as_ref().is_some_and(|record| record.instance != hello.instance) {
@@ -64,7 +64,8 @@ impl PeerAcceptor {
         let links = &self.core.links;
         let (version, own) = (links.version(), links.build());
         if !own.versions.contains(hello.version) {
-            let refused = SessionRefusal::Version { node_id: links.place.node_id, build: own, version: hello.version };
+            let refused =
+                SessionRefusal::Version { node_id: links.member_id.node_id, build: own, version: hello.version };
             // The peer is a member, or the first node that reaches this joining node. This node cannot work in a
             // cluster whose version it does not know.
             if self.core.record_of(hello.node_id).is_some() || self.core.has_no_membership() {

@@ -108,7 +108,7 @@ impl Core {
     }
 
     pub fn node_id(&self) -> NodeId {
-        self.links.place.node_id
+        self.links.member_id.node_id
     }
 
     pub fn proposer(&self) -> &Proposer {
@@ -335,12 +335,12 @@ impl Replicator for Core {
     ) -> Attempt<Vec<GroupResult>> {
         let body = encode_groups(groups.iter());
         let shown = self.links.call(to, record, Lane::Proposals, method::PROPOSE_SHOWN, &body, timeout).await;
-        let answered = match shown {
+        let result = match shown {
             Ok(response) => Ok(format::decode::<ResponsesWithRows>(&response).and_then(ResponsesWithRows::read)),
             Err(error) if error.unknown_method() => self.forward_without_rows(to, record, &body, timeout).await,
             Err(error) => Err(error),
         };
-        match answered {
+        match result {
             Ok(responses) => match responses {
                 Ok(responses) => Attempt::Completed(responses),
                 Err(error) => {

@@ -30,9 +30,9 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 type Members = ChangeMembers<NodeId, NodeRecord>;
 
 impl Core {
-    /// Makes a change here if this node leads, and otherwise asks the leader. Tries for a while to find one.
+    /// Makes a change here if this node leads, and otherwise forwards it. Retries until a deadline to find a leader.
     pub async fn manage(&self, change: ManageMessage) -> ManageResponse {
-        // Long enough to hand leadership over first.
+        // Long enough for a leadership transfer first.
         let retry_until = TypeConfig::now() + self.settings.leader_wait() + self.settings.election_max() * 2;
         loop {
             self.check_running()?;
@@ -66,7 +66,7 @@ impl Core {
         }
     }
 
-    /// Returns the progress of the members, as the leader knows it. Asks the leader, if that is another node.
+    /// Returns the progress of the members, as the leader knows it. A follower forwards the request.
     pub async fn progress(&self) -> Result<Progress, Unavailable> {
         self.check_running()?;
         match self.leader() {
@@ -91,7 +91,7 @@ impl Core {
         Ok(Progress { leader, live, lag_entries })
     }
 
-    /// Plans a change with the leader's knowledge. Asks the leader, if that is another node.
+    /// Plans a change with the leader's knowledge. A follower forwards the request.
     pub async fn plan(&self, change: Option<Change>) -> Result<Plan, Unavailable> {
         self.check_running()?;
         match self.leader() {
@@ -121,7 +121,7 @@ impl Core {
         Ok(plan)
     }
 
-    /// Raises the cluster's version, or plans that. Asks the leader, if that is another node.
+    /// Raises the cluster's version, or plans the raise. A follower forwards the request.
     pub async fn raise(&self, message: RaiseMessage) -> Result<RaisePlan, ManageError> {
         self.check_running()?;
         match self.leader() {
@@ -139,7 +139,7 @@ impl Core {
         }
     }
 
-    /// Raises the cluster's version, or plans that, if this node leads. No node joins meanwhile.
+    /// Raises the cluster's version, or plans the raise, if this node leads. No node joins meanwhile.
     pub async fn raise_here(&self, message: RaiseMessage) -> Result<RaisePlan, ManageError> {
         if !self.leads() {
             return Err(Unavailable::NoLeader.into());
@@ -224,7 +224,7 @@ impl Core {
     }
 
     /// Makes a change that its plan allows. If leadership has to move first, this node transfers it. It then returns
-    /// that it does not lead, so that the caller asks the next leader.
+    /// that it does not lead, so that the caller retries at the next leader.
     async fn change_here(&self, change: Change, basis: Option<u64>) -> Result<(), ManageError> {
         let (view, at) = self.view_at().await?;
         if basis.is_some_and(|basis| basis != view.basis) {
@@ -291,7 +291,7 @@ impl Core {
         }
     }
 
-    /// Makes the changes that are due, as the leader.
+    /// Makes the pending automatic changes, such as promoting a learner. Runs on the leader.
     pub async fn settle_members(&self) {
         while let Some(change) = self.due().await {
             let _one_at_a_time = self.members.lock().await;
@@ -347,8 +347,8 @@ impl Core {
             let response = self.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await;
             response.ok().map(|_| *id)
         });
-        let answered = futures_util::future::join_all(asked).await;
-        view.live = answered.into_iter().flatten().chain([self.node_id()]).collect();
+        let responders = futures_util::future::join_all(asked).await;
+        view.live = responders.into_iter().flatten().chain([self.node_id()]).collect();
         self.without_hung_disks(view).await
     }
 
@@ -364,7 +364,7 @@ impl Core {
             let effective = state.membership_state.effective();
             (*effective.log_id(), effective.membership().clone())
         });
-        // Raft's task stands still while it waits for a disk that hangs.
+        // Raft's task is blocked while it waits for a hung disk.
         let effective = TypeConfig::timeout(self.settings.leader_wait(), effective).await;
         let (at, membership) = effective.map_err(|_| Unavailable::NoLeader)?.map_err(|_| Unavailable::Stopping)?;
         let metrics = self.metrics();

@@ -269,7 +269,7 @@ impl Node {
         members.sort_by_key(|(id, _, votes)| (!votes, *id));
         Status {
             node_id: core.node_id(),
-            cluster_id: core.links.place.cluster_id,
+            cluster_id: core.links.member_id.cluster_id,
             leader,
             term: metrics.current_term,
             last_log_index: metrics.last_log_index.unwrap_or(0),
@@ -300,7 +300,7 @@ impl Node {
         let core = &self.running.core;
         core.check_serving()?;
         let node_id = core.manage(ManageMessage::Admit(request)).await?;
-        Ok(MemberId { cluster_id: core.links.place.cluster_id, node_id })
+        Ok(MemberId { cluster_id: core.links.member_id.cluster_id, node_id })
     }
 
     /// Plans a membership change, or describes them if there is none. On any member: asks the leader, once.

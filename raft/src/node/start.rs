@@ -50,9 +50,9 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
     } = options;
     let config = settings.raft_config().map_err(|error| StartError::Settings(error.to_string()))?;
     let versions = storage_settings.state.versions;
-    let (identity, place) = open_identity(disk.clone(), versions, start).await?;
+    let (identity, member_id) = open_identity(disk.clone(), versions, start).await?;
     if matches!(start, Start::Joined(_)) {
-        settle(disk.clone(), identity, place).await?;
+        settle(disk.clone(), identity, member_id).await?;
     }
     let listener =
         transport.listen(&peer_listen).await.map_err(|error| StartError::Listen { addr: peer_listen, error })?;
@@ -69,22 +69,22 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
     let Storage { log, machine, state, fatal, stages } = storage;
     let links = Arc::new(Links::new(
         transport,
-        (place, record.clone()),
+        (member_id, record.clone()),
         settings.clone(),
         fatal.clone(),
         (versions, state.version()),
     ));
-    let raft = Raft::new(place.node_id, Arc::new(config), Network::new(links.clone()), log, machine)
+    let raft = Raft::new(member_id.node_id, Arc::new(config), Network::new(links.clone()), log, machine)
         .await
         .map_err(|error| StartError::Replication(error.to_string()))?;
     links.attach(raft.clone());
-    let founds = identity.place.is_none() && matches!(start, Start::Bootstrap | Start::BootstrapAs(_));
+    let founds = identity.member_id.is_none() && matches!(start, Start::Bootstrap | Start::BootstrapAs(_));
     // A second process of a running node starts with its fault latched, so its owner closes the storage as after any.
     match running_elsewhere(&raft, &links, &record).await {
         Some(addr) => links.started_twice(&addr),
         None => begin(&raft, start, &identity, &record).await?,
     }
-    settle(disk, identity, place).await?;
+    settle(disk, identity, member_id).await?;
 
     let core = Arc::new(Core {
         links,
@@ -128,7 +128,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
 
 /// Returns the address at which another process runs as this node, if there is one.
 async fn running_elsewhere(raft: &Raft, links: &Links, own: &NodeRecord) -> Option<String> {
-    let id = links.place.node_id;
+    let id = links.member_id.node_id;
     let known = raft.with_raft_state(move |state| state.membership_state.effective().get_node(&id).cloned());
     let known = known.await.ok()??;
     links.runs_elsewhere(id, &known, &own.peer_addr).await.then_some(known.peer_addr)
@@ -153,20 +153,20 @@ async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Re
         let identity = Identity::open(&*disk)?;
         // The log is created before the node id is written. So a directory that has a node id and no log has lost the
         // log, with its votes.
-        match identity.place {
+        match identity.member_id {
             Some(_) if !LogStore::was_opened(&*disk)? => Err(Damage::LogMissing.into()),
             _ => Ok(identity),
         }
     });
     let identity = opened.await.map_err(disk_error)?;
-    let place = match (identity.place, start) {
-        (Some(place), _) => place,
-        (None, Start::Joined(place)) => place,
+    let member_id = match (identity.member_id, start) {
+        (Some(member_id), _) => member_id,
+        (None, Start::Joined(member_id)) => member_id,
         (None, Start::Bootstrap) => MemberId { cluster_id: rand::random(), node_id: FIRST_NODE_ID },
         (None, Start::BootstrapAs(cluster_id)) => MemberId { cluster_id, node_id: FIRST_NODE_ID },
         (None, Start::Continue) => return Err(StartError::NoCluster),
     };
-    Ok((identity, place))
+    Ok((identity, member_id))
 }
 
 /// Returns the fault that the error contains, if it is about a version, and otherwise an error of the disk.
@@ -179,8 +179,8 @@ fn disk_error(error: std::io::Error) -> StartError {
 
 /// Persists the node's place. A joining node does so before it stores cluster data, and a node that begins a cluster
 /// does so afterwards. So a directory that has begun a cluster and has no log has lost it, and must not begin another.
-async fn settle(disk: SharedDisk, identity: Identity, place: MemberId) -> Result<(), StartError> {
-    let settled = runtime::blocking(move || identity.settle(&*disk, place)).await;
+async fn settle(disk: SharedDisk, identity: Identity, member_id: MemberId) -> Result<(), StartError> {
+    let settled = runtime::blocking(move || identity.settle(&*disk, member_id)).await;
     settled.map(|_| ()).map_err(StartError::Disk)
 }
 
@@ -189,7 +189,7 @@ async fn settle(disk: SharedDisk, identity: Identity, place: MemberId) -> Result
 async fn begin(raft: &Raft, start: Start, identity: &Identity, record: &NodeRecord) -> Result<(), StartError> {
     let refused = |error: &dyn std::fmt::Display| StartError::Replication(error.to_string());
     let initialized = raft.is_initialized().await.map_err(|error| refused(&error))?;
-    if !initialized && identity.place.is_none() && matches!(start, Start::Bootstrap | Start::BootstrapAs(_)) {
+    if !initialized && identity.member_id.is_none() && matches!(start, Start::Bootstrap | Start::BootstrapAs(_)) {
         let members = BTreeMap::from([(FIRST_NODE_ID, record.clone())]);
         return raft.initialize(members).await.map_err(|error| refused(&error));
     }

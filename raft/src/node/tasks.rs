@@ -72,7 +72,7 @@ async fn watch_raft(core: Arc<Core>) {
 
 async fn accept(core: Arc<Core>, mut listener: Box<dyn Listener>) {
     let acceptor = Arc::new(PeerAcceptor::new(core.clone()));
-    let room = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+    let permits = Arc::new(Semaphore::new(CONNECTIONS_MAX));
     loop {
         let accepted = tokio::select! {
             biased;
@@ -89,7 +89,7 @@ async fn accept(core: Arc<Core>, mut listener: Box<dyn Listener>) {
                 continue;
             }
         };
-        let Ok(place) = room.clone().try_acquire_owned() else {
+        let Ok(permit) = permits.clone().try_acquire_owned() else {
             tracing::warn!(peer = connection.peer, "more than {CONNECTIONS_MAX} connections of peers; refused");
             continue;
         };
@@ -100,7 +100,7 @@ async fn accept(core: Arc<Core>, mut listener: Box<dyn Listener>) {
                 _ = stop.wait() => {}
                 _ = session::serve(connection, &*acceptor) => {}
             }
-            drop(place);
+            drop(permit);
         });
     }
 }

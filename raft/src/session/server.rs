@@ -76,8 +76,8 @@ async fn serve_requests(
     loop {
         let frame = tokio::select! {
             biased;
-            Some(answered) = in_flight.next(), if !in_flight.is_empty() => {
-                let (id, response): (u64, PeerResponse) = answered;
+            Some(result) = in_flight.next(), if !in_flight.is_empty() => {
+                let (id, response): (u64, PeerResponse) = result;
                 let frame = match response {
                     Ok(body) => wire::response(id, &body),
                     Err(failure) => wire::failure(id, &failure),

@@ -150,7 +150,7 @@ fn incoming(
 }
 
 async fn accept(listener: TcpListener, tls: Option<Tls>, ready: mpsc::Sender<io::Result<Stream>>) {
-    let room = Arc::new(Semaphore::new(HANDSHAKES_MAX));
+    let permits = Arc::new(Semaphore::new(HANDSHAKES_MAX));
     loop {
         let accepted = tokio::select! {
             biased;
@@ -165,7 +165,7 @@ async fn accept(listener: TcpListener, tls: Option<Tls>, ready: mpsc::Sender<io:
                 continue;
             }
         };
-        let Ok(place) = room.clone().acquire_owned().await else { return };
+        let Ok(permit) = permits.clone().acquire_owned().await else { return };
         let (tls, ready) = (tls.clone(), ready.clone());
         tokio::spawn(async move {
             let shaken = async {
@@ -180,7 +180,7 @@ async fn accept(listener: TcpListener, tls: Option<Tls>, ready: mpsc::Sender<io:
                 Ok(Err(error)) => tracing::warn!(%peer, %error, "peer refused"),
                 Err(_) => tracing::warn!(%peer, "peer refused: no handshake in time"),
             }
-            drop(place);
+            drop(permit);
         });
     }
 }

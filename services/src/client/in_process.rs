@@ -33,8 +33,8 @@ where
     fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
         let router = self.router.clone();
         async move {
-            let answered = router.oneshot(request.map(B::from)).await.unwrap_or_else(|never| match never {});
-            let (head, body) = answered.into_parts();
+            let response = router.oneshot(request.map(B::from)).await.unwrap_or_else(|never| match never {});
+            let (head, body) = response.into_parts();
             let body = body.collect().await.map_err(|_| Unreachable("the response was truncated".into()))?;
             Ok(http::Response::from_parts(head, body.to_bytes()))
         }

@@ -59,7 +59,7 @@ pub struct OverHttp {
     http: reqwest::Client,
     urls: Vec<String>,
     /// The index of the node that responded last.
-    answered: AtomicUsize,
+    last_responder: AtomicUsize,
     timeouts: Timeouts,
 }
 
@@ -87,7 +87,7 @@ impl OverHttp {
         }
         let http = builder.build().map_err(|why| error(&urls[0], &format!("HTTP client: {why}")))?;
         let urls = urls.iter().map(|url| url.trim_end_matches('/').to_string()).collect();
-        Ok(OverHttp { http, urls, answered: AtomicUsize::new(0), timeouts })
+        Ok(OverHttp { http, urls, last_responder: AtomicUsize::new(0), timeouts })
     }
 
     async fn try_node(
@@ -121,13 +121,13 @@ impl Api for OverHttp {
     fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
         async move {
             let give_up = Instant::now() + self.timeouts.whole;
-            let first = self.answered.load(Ordering::Relaxed);
+            let first = self.last_responder.load(Ordering::Relaxed);
             let backoff = Backoff::new(self.timeouts.back_off_min, self.timeouts.back_off_max);
             for tried in 0.. {
                 let index = (first + tried) % self.urls.len();
                 let why = match self.try_node(index, &request).await {
                     Ok(response) if !is_passing(response.status()) => {
-                        self.answered.store(index, Ordering::Relaxed);
+                        self.last_responder.store(index, Ordering::Relaxed);
                         return Ok(response);
                     }
                     Ok(response) if Instant::now() >= give_up => return Ok(response),

@@ -1,5 +1,5 @@
 //! The seller of loose tickets with seats. The seller lists and moves tickets among few seats, so that many requests
-//! name a seat that is taken, and many edits meet a ticket that a buyer holds.
+//! name a seat that is taken, and many edits hit a ticket that a buyer has locked.
 
 use rand::RngExt;
 

@@ -62,7 +62,7 @@ async fn start(env: &Arc<Environment>, number: u32) -> Result<Node, String> {
     restore::restore(env, number).await?;
     let disk = env.machines[&number].disk();
     let identity = Identity::open(&disk).map_err(|error| format!("the identity: {error}"))?;
-    let start = match identity.place {
+    let start = match identity.member_id {
         Some(_) => Start::Continue,
         None if number == 1 && !env.founded.load(Ordering::Relaxed) => Start::Bootstrap,
         None => Start::Joined(admission(env, number, identity.instance).await),

@@ -61,15 +61,15 @@ pub struct Delivery {
 #[derive(Default)]
 pub struct Deliveries {
     following: Following,
-    answers: BTreeMap<String, LastAnswer>,
+    responses: BTreeMap<String, LastAnswer>,
 }
 
 impl Deliveries {
     pub async fn read(app: &App) -> Deliveries {
         let Some(events) = &app.settings.events else { return Deliveries::default() };
-        let (following, answers) = join(events.snapshot(), timeout(QUERY_TIMEOUT, answers(events))).await;
-        let answers = answers.map(Result::unwrap_or_default);
-        Deliveries { following: following.unwrap_or_default(), answers: answers.unwrap_or_default() }
+        let (following, responses) = join(events.snapshot(), timeout(QUERY_TIMEOUT, responses(events))).await;
+        let responses = responses.map(Result::unwrap_or_default);
+        Deliveries { following: following.unwrap_or_default(), responses: responses.unwrap_or_default() }
     }
 
     pub fn of(&self, webhook: WebhookId) -> Delivery {
@@ -77,7 +77,7 @@ impl Deliveries {
         let state = self.following.consumers.iter().find(|state| state.name == consumer);
         let missed = self.following.dead_letters.get(&consumer).copied().unwrap_or_default();
         Delivery {
-            last_answer: self.answers.get(&webhook.to_string()).cloned(),
+            last_answer: self.responses.get(&webhook.to_string()).cloned(),
             waiting: state.map(|state| state.pending + state.ack_pending),
             missed: state.map(|_| missed),
         }
@@ -90,7 +90,7 @@ fn consumer(webhook: WebhookId) -> String {
 }
 
 /// Reads the latest response of each receiver.
-async fn answers(events: &Overview) -> Result<BTreeMap<String, LastAnswer>, BrokerError> {
+async fn responses(events: &Overview) -> Result<BTreeMap<String, LastAnswer>, BrokerError> {
     let connection = events.connect().await?;
     let settings = PullSettings {
         durable: None,

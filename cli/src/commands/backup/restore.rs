@@ -29,7 +29,7 @@ pub struct RestoreArgs {
 pub async fn run(args: &RestoreArgs) -> Result<(), Failure> {
     let store = args.from.open().await?;
     let (name, manifest) = args.from.select(&store).await?;
-    let (_folder, leftovers) = Leftovers::take(&args.data)?;
+    let (_data_dir, leftovers) = Leftovers::take(&args.data)?;
     check_empty(&args.data)?;
     let catalog = Catalog::read(&store).await?;
     let parent = catalog.parent(catalog.owner(&name).unwrap_or(&manifest.cluster_id), manifest.lineage);
@@ -49,7 +49,7 @@ pub async fn run(args: &RestoreArgs) -> Result<(), Failure> {
         }
     };
     leftovers.keep();
-    let (cluster, node_id) = (format!("{:032x}", founded.place.cluster_id), founded.place.node_id);
+    let (cluster, node_id) = (format!("{:032x}", founded.member_id.cluster_id), founded.member_id.node_id);
     claim.complete(&cluster).await;
     let time = time(manifest.ledger_ms);
     if args.from.store.json {

@@ -11,7 +11,7 @@ use crate::node::operator::StatusView;
 use crate::operator_client::Operators;
 
 /// Returns the status of each reachable node, with its address.
-pub async fn answering(operators: &Operators) -> Vec<(String, StatusView)> {
+pub async fn responding_nodes(operators: &Operators) -> Vec<(String, StatusView)> {
     let asked = operators.addresses.iter().map(|address| async move {
         let status = operators.request_at::<StatusView>(address, "/cluster/status", None::<&Value>).await;
         status.ok().map(|status| (address.clone(), status))
@@ -22,10 +22,12 @@ pub async fn answering(operators: &Operators) -> Vec<(String, StatusView)> {
 /// Returns why there is no leader, as far as the nodes at the operator addresses know. Falls back to `problem`, the
 /// error that a node returned.
 pub async fn diagnose(operators: &Operators, problem: Failure) -> Failure {
-    let answering = answering(operators).await;
-    let Some((_, known)) = answering.iter().max_by_key(|(_, status)| status.applied_index) else { return problem };
+    let responding_nodes = responding_nodes(operators).await;
+    let Some((_, known)) = responding_nodes.iter().max_by_key(|(_, status)| status.applied_index) else {
+        return problem;
+    };
     let voters: BTreeSet<u64> = known.members.iter().filter(|it| it.voter).map(|it| it.node_id).collect();
-    let responding: BTreeSet<u64> = answering.iter().map(|(_, status)| status.node_id).collect();
+    let responding: BTreeSet<u64> = responding_nodes.iter().map(|(_, status)| status.node_id).collect();
     let live: BTreeSet<u64> = voters.intersection(&responding).copied().collect();
     let quorum = voters.len() / 2 + 1;
     let counted =

@@ -30,21 +30,21 @@ pub struct MeetArgs {
 
 pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
-    let answering = started(&operators).await;
-    let Some((_, first)) = answering.first() else {
+    let responding_nodes = started(&operators).await;
+    let Some((_, first)) = responding_nodes.first() else {
         let message = "no node responds: give their operator addresses with --operator";
         return Err(Failure::coded(Exit::Unreachable, ErrorCode::Unreachable, message));
     };
     let cluster_id = first.cluster_id.clone();
-    if let Some((address, _)) = answering.iter().find(|(_, status)| status.cluster_id != cluster_id) {
+    if let Some((address, _)) = responding_nodes.iter().find(|(_, status)| status.cluster_id != cluster_id) {
         let message = format!("--operator {address}: this node belongs to another cluster than the first one");
         return Err(Failure::refused(ErrorCode::OtherCluster, message));
     }
-    let nodes = answering
+    let nodes = responding_nodes
         .iter()
         .filter_map(|(_, status)| Some(PeerAddress { node_id: status.node_id, peer_addr: status.peer_addr.clone()? }));
     let all = PeerAddresses { cluster_id, nodes: nodes.collect() };
-    for (address, _) in &answering {
+    for (address, _) in &responding_nodes {
         operators.request_at::<Value>(address, "/cluster/addresses", Some(&all)).await?;
     }
     if !args.reach.json {
@@ -77,12 +77,12 @@ async fn started(operators: &Operators) -> Vec<(String, StatusView)> {
     let started = Instant::now();
     let mut is_told = false;
     loop {
-        let answering = leaderless::answering(operators).await;
-        if answering.len() == operators.addresses.len() || started.elapsed() > START_WAIT {
-            return answering;
+        let responding_nodes = leaderless::responding_nodes(operators).await;
+        if responding_nodes.len() == operators.addresses.len() || started.elapsed() > START_WAIT {
+            return responding_nodes;
         }
         if !is_told {
-            let (there, all) = (answering.len(), operators.addresses.len());
+            let (there, all) = (responding_nodes.len(), operators.addresses.len());
             say_aside!("{there} of {all} nodes respond; the others have {} seconds to start", START_WAIT.as_secs());
             is_told = true;
         }

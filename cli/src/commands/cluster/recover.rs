@@ -54,7 +54,7 @@ struct End {
 
 impl End {
     async fn of(data: &Path) -> Result<End, Failure> {
-        let (_folder, mut inspection) = offline::open(data).await?;
+        let (_data_dir, mut inspection) = offline::open(data).await?;
         let last = inspection.end().unwrap_or(LogIdRecord { term: 0, index: 0 });
         let committed = inspection.bounds().committed.unwrap_or(0).max(inspection.applied());
         // After a crash, the entry that raised the lineage may be in the log alone. An entry that cannot be applied
@@ -107,11 +107,11 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
         return Err(Failure::refused(ErrorCode::NotConfirmed, message));
     }
     let (founded, lineage) = found(args, lineage).await?;
-    let cluster = format!("{:032x}", founded.place.cluster_id);
+    let cluster = format!("{:032x}", founded.member_id.cluster_id);
     if args.json {
         say!(
             "{}",
-            json!({ "cluster_id": cluster, "node_id": founded.place.node_id, "lineage": lineage, "last_index": last.index, "last_term": last.term })
+            json!({ "cluster_id": cluster, "node_id": founded.member_id.node_id, "lineage": lineage, "last_index": last.index, "last_term": last.term })
         );
     } else {
         say!(
@@ -131,17 +131,17 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
 
 /// Makes the directory a new cluster, and returns it with its lineage, which is above the `current` one.
 async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Failure> {
-    let _folder = crate::data_dir::DataDir::take_existing(&args.data)?;
+    let _data_dir = crate::data_dir::DataDir::take_existing(&args.data)?;
     let complain = |error: std::io::Error| offline::unreadable(&args.data, &error);
     let disk = disk::FsDisk::open(&args.data).map_err(complain)?;
-    let place = Identity::read(&disk).map_err(complain)?.and_then(|identity| identity.place);
+    let member_id = Identity::read(&disk).map_err(complain)?.and_then(|identity| identity.member_id);
     let store = match &args.backup_to {
-        Some(place) => Some(Store::open(place, false).await?),
+        Some(location) => Some(Store::open(location, false).await?),
         None => None,
     };
     let mut claim = None;
-    if let (Some(store), Some(place)) = (&store, place) {
-        let parent = Catalog::read(store).await?.parent(&format!("{:032x}", place.cluster_id), current);
+    if let (Some(store), Some(member_id)) = (&store, member_id) {
+        let parent = Catalog::read(store).await?.parent(&format!("{:032x}", member_id.cluster_id), current);
         claim = Some(lineages::claim(store, parent, args.lineage).await?);
     }
     let lineage = lineages::choose(current, current, claim.as_ref().map(|claim| claim.lineage).or(args.lineage))?;
@@ -149,7 +149,7 @@ async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Fa
         new_cluster::from_member(Arc::new(disk)).await.map_err(|fault| offline::failure(&args.data, &fault))?;
     raise_lineage(&args.data, &founded, lineage).await?;
     if let Some(claim) = claim {
-        claim.complete(&format!("{:032x}", founded.place.cluster_id)).await;
+        claim.complete(&format!("{:032x}", founded.member_id.cluster_id)).await;
     }
     Ok((founded, lineage))
 }

@@ -44,8 +44,8 @@ pub struct RejoinArgs {
 
 pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
     let operators = Operators::new(&args.reach)?;
-    let (_folder, leftovers) = Leftovers::take(&args.data)?;
-    let known = place(&args.data)?;
+    let (_data_dir, leftovers) = Leftovers::take(&args.data)?;
+    let known = member_id(&args.data)?;
     let Some(old) = args.in_place_of.or(known) else {
         let data = args.data.display();
         return Err(Failure::usage(format!(
@@ -58,7 +58,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
         return said(args, old, None, None);
     }
     let newcomer = args.data.join(NEWCOMER);
-    let (identity, place) = match request_admission(&operators, &newcomer, join).await {
+    let (identity, member_id) = match request_admission(&operators, &newcomer, join).await {
         Ok(admitted) => admitted,
         Err(problem) => {
             // The node may have been admitted. It keeps its identity, so that another attempt adds no second
@@ -74,16 +74,16 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
     let aside = move_aside(&args.data)?;
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", args.data.display()));
     let disk = disk::FsDisk::open(&args.data).map_err(complain)?;
-    identity.join(&disk, place).map_err(complain)?;
+    identity.join(&disk, member_id).map_err(complain)?;
     std::fs::remove_dir_all(&newcomer).map_err(complain)?;
-    said(args, old, Some(place.node_id), aside)
+    said(args, old, Some(member_id.node_id), aside)
 }
 
 /// Returns the member that the directory belongs to; `None` if it has no readable identity.
-fn place(data: &Path) -> Result<Option<u64>, Failure> {
+fn member_id(data: &Path) -> Result<Option<u64>, Failure> {
     let disk = disk::FsDisk::open(data)
         .map_err(|error| Failure::cannot_start(format!("--data {}: {error}", data.display())))?;
-    Ok(Identity::read(&disk).ok().flatten().and_then(|identity| identity.place).map(|place| place.node_id))
+    Ok(Identity::read(&disk).ok().flatten().and_then(|identity| identity.member_id).map(|member_id| member_id.node_id))
 }
 
 /// Checks that the old id is a member and is down, and that the others form a quorum. Returns the request to join.
@@ -145,8 +145,8 @@ async fn request_admission(
     let (address, token) = token::fetch(operators).await?;
     let join = Join { instance: format!("{:032x}", identity.instance), token: Some(token.token), ..join };
     let tls = tls::own()?;
-    let place = operator::place(operator::request_join(&[address], &join, tls.as_ref()).await?)?;
-    Ok((identity, place))
+    let member_id = operator::member_id(operator::request_join(&[address], &join, tls.as_ref()).await?)?;
+    Ok((identity, member_id))
 }
 
 fn said(args: &RejoinArgs, old: u64, new: Option<u64>, aside: Option<PathBuf>) -> Result<(), Failure> {

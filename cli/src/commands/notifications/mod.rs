@@ -165,8 +165,8 @@ async fn watch_mail(smtp: Arc<Smtp>, readiness: Readiness) {
 
 async fn watch_api(api: Signed, readiness: Readiness) {
     loop {
-        let answered = api.get::<serde_json::Value>("/api/services/webhooks").await;
-        readiness.set("api", answered.is_ok());
+        let response = api.get::<serde_json::Value>("/api/services/webhooks").await;
+        readiness.set("api", response.is_ok());
         tokio::time::sleep(READY_INTERVAL).await;
     }
 }

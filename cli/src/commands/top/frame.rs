@@ -30,11 +30,11 @@ pub fn draw(frame: &mut Frame<'_>, picture: &ClusterSample) {
 }
 
 fn headline(picture: &ClusterSample) -> Line<'static> {
-    let answering: Vec<&MetricValues> = picture.nodes.iter().filter_map(|node| node.figures.as_ref()).collect();
-    let ready = answering.iter().filter(|figures| figures.holds("holdfast_ready")).count();
-    let leads = answering.iter().any(|figures| figures.holds("holdfast_is_leader"));
-    let faults = answering.iter().filter(|figures| figures.holds("holdfast_fault")).count();
-    let violated: f64 = answering.iter().map(|figures| figures.get("holdfast_invariants_violated")).sum();
+    let responding: Vec<&MetricValues> = picture.nodes.iter().filter_map(|node| node.figures.as_ref()).collect();
+    let ready = responding.iter().filter(|figures| figures.holds("holdfast_ready")).count();
+    let leads = responding.iter().any(|figures| figures.holds("holdfast_is_leader"));
+    let faults = responding.iter().filter(|figures| figures.holds("holdfast_fault")).count();
+    let violated: f64 = responding.iter().map(|figures| figures.get("holdfast_invariants_violated")).sum();
     let verdict = match (leads, faults, violated > 0.0) {
         (_, _, true) => {
             Span::styled("AN INVARIANT IS BROKEN", Style::new().fg(Color::Red).add_modifier(Modifier::BOLD))

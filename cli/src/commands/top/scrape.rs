@@ -74,8 +74,8 @@ impl NodeSample {
 impl ClusterSample {
     /// Returns the node whose metrics represent the cluster: the leader, or else the one that has applied most.
     pub fn best(&self) -> Option<&NodeSample> {
-        let answering = self.nodes.iter().filter(|node| node.figures.is_some());
-        answering.max_by_key(|node| {
+        let responding = self.nodes.iter().filter(|node| node.figures.is_some());
+        responding.max_by_key(|node| {
             let figures = node.figures.as_ref().expect("it answers");
             (figures.holds("holdfast_is_leader"), figures.get("holdfast_applied_index") as u64)
         })

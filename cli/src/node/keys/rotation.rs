@@ -60,7 +60,7 @@ impl From<Failure> for RotationError {
 /// The rotation of this node's key.
 pub struct Rotation {
     node: Node,
-    folder: Arc<DataDir>,
+    data_dir: Arc<DataDir>,
     published_wait: Duration,
     /// The id of the key that signs.
     signing: watch::Sender<String>,
@@ -73,10 +73,10 @@ pub struct Rotation {
 
 impl Rotation {
     /// Makes the rotation of a node. `signing` is the id of the key that signs now.
-    pub fn new(node: Node, folder: Arc<DataDir>, signing: &str, published_wait: Duration) -> Rotation {
+    pub fn new(node: Node, data_dir: Arc<DataDir>, signing: &str, published_wait: Duration) -> Rotation {
         Rotation {
             node,
-            folder,
+            data_dir,
             published_wait,
             signing: watch::Sender::new(signing.to_string()),
             at_once: AtomicBool::new(false),
@@ -90,7 +90,7 @@ impl Rotation {
     pub async fn begin(&self, at_once: bool) -> Result<(), RotationError> {
         let next = {
             let _changing = self.changing.lock().await;
-            let next = SigningKey::from_seed(&self.folder.next_seed_or_new()?);
+            let next = SigningKey::from_seed(&self.data_dir.next_seed_or_new()?);
             self.publish(&next).await?;
             next.key_id().to_string()
         };
@@ -132,12 +132,12 @@ impl Rotation {
             |state: &holdfast_api::app::Ledger| Ok((query::node_keys(state)?, state.meta().policy.session_ttl_ms));
         let (keys, session_ttl_ms) = self.node.read(consistency, read).await?;
         let now_ms = now_ms();
-        let next = self.folder.next_seed()?.map(|seed| {
+        let next = self.data_dir.next_seed()?.map(|seed| {
             let key_id = SigningKey::from_seed(&seed).key_id().to_string();
             let published_ms = registered_ms(&keys, &key_id).unwrap_or(now_ms);
             NextView { key_id, signs_in_s: self.due_ms(published_ms).saturating_sub(now_ms).div_ceil(1_000) }
         });
-        let replaced = self.folder.replaced()?.into_iter().map(|old| ReplacedView {
+        let replaced = self.data_dir.replaced()?.into_iter().map(|old| ReplacedView {
             retires_in_s: (old.replaced_ms.saturating_add(session_ttl_ms)).saturating_sub(now_ms).div_ceil(1_000),
             key_id: old.key_id,
         });
@@ -166,7 +166,7 @@ impl Rotation {
     async fn step(&self, sign_with: &(impl Fn(SigningKey) + Send + Sync)) -> Result<(), RotationError> {
         let _changing = self.changing.lock().await;
         let at_once = self.at_once.load(Ordering::SeqCst);
-        if let Some(seed) = self.folder.next_seed()? {
+        if let Some(seed) = self.data_dir.next_seed()? {
             let next = SigningKey::from_seed(&seed);
             let published_ms = self.publish(&next).await?;
             if at_once || now_ms() >= self.due_ms(published_ms) {
@@ -181,12 +181,12 @@ impl Rotation {
     /// Signs with `next` from now on. After a crash in between, the next seed is still there, and this is repeated.
     fn replace(&self, sign_with: &impl Fn(SigningKey), next: SigningKey) -> Result<(), RotationError> {
         let before = self.signing.borrow().clone();
-        let mut replaced = self.folder.replaced()?;
+        let mut replaced = self.data_dir.replaced()?;
         if replaced.iter().all(|old| old.key_id != before) {
             replaced.push(Replaced { key_id: before, replaced_ms: now_ms() });
-            self.folder.put_replaced(&replaced)?;
+            self.data_dir.put_replaced(&replaced)?;
         }
-        self.folder.take_next_seed()?;
+        self.data_dir.take_next_seed()?;
         let key_id = next.key_id().to_string();
         sign_with(next);
         tracing::info!(key_id, "another key signs from now on");
@@ -195,7 +195,7 @@ impl Rotation {
     }
 
     async fn retire_replaced(&self, at_once: bool) -> Result<(), RotationError> {
-        let mut replaced = self.folder.replaced()?;
+        let mut replaced = self.data_dir.replaced()?;
         if replaced.is_empty() {
             return Ok(());
         }
@@ -210,7 +210,7 @@ impl Rotation {
             }
             self.propose(Command::RetireNodeKey { key_id: oldest.key_id.clone() }).await?;
             replaced.remove(0);
-            self.folder.put_replaced(&replaced)?;
+            self.data_dir.put_replaced(&replaced)?;
         }
         Ok(())
     }
@@ -260,14 +260,14 @@ mod tests {
     /// A single node, its directory, and the rotation of its key.
     struct World {
         node: Node,
-        folder: Arc<DataDir>,
+        data_dir: Arc<DataDir>,
         rotation: Arc<Rotation>,
         root: tempfile::TempDir,
     }
 
     async fn world(published_wait: Duration) -> World {
         let root = tempfile::tempdir().unwrap();
-        let folder = Arc::new(DataDir::take(root.path()).unwrap());
+        let data_dir = Arc::new(DataDir::take(root.path()).unwrap());
         let options = Options {
             disk: Arc::new(disk::FsDisk::open(root.path()).unwrap()),
             transport: Arc::new(Grpc::default()),
@@ -280,10 +280,10 @@ mod tests {
             start: Start::Bootstrap,
         };
         let node = Node::start(options).await.expect("a new folder starts");
-        let key = SigningKey::from_seed(&folder.signing_seed().unwrap());
-        let rotation = Arc::new(Rotation::new(node.clone(), folder.clone(), key.key_id(), published_wait));
+        let key = SigningKey::from_seed(&data_dir.signing_seed().unwrap());
+        let rotation = Arc::new(Rotation::new(node.clone(), data_dir.clone(), key.key_id(), published_wait));
         rotation.publish(&key).await.unwrap();
-        World { node, folder, rotation, root }
+        World { node, data_dir, rotation, root }
     }
 
     /// Returns the files below `dir` that contain these bytes.
@@ -320,18 +320,18 @@ mod tests {
         assert_eq!(world.rotation.view().await.unwrap().signing, before);
 
         // A node that is restarted later continues the rotation.
-        let later = Rotation::new(world.node.clone(), world.folder.clone(), &before, Duration::ZERO);
+        let later = Rotation::new(world.node.clone(), world.data_dir.clone(), &before, Duration::ZERO);
         let signs = std::sync::Mutex::new(None);
         later.step(&|key: SigningKey| *signs.lock().unwrap() = Some(key.key_id().to_string())).await.unwrap();
         assert_eq!(signs.into_inner().unwrap().as_ref(), Some(&next.key_id));
         let view = later.view().await.unwrap();
         assert_eq!((&view.signing, &view.next), (&next.key_id, &None));
-        assert_eq!(SigningKey::from_seed(&world.folder.signing_seed().unwrap()).key_id(), next.key_id);
+        assert_eq!(SigningKey::from_seed(&world.data_dir.signing_seed().unwrap()).key_id(), next.key_id);
         assert_eq!(view.replaced.iter().map(|old| &old.key_id).collect::<Vec<_>>(), [&before]);
         assert_eq!(state_of(&view, &before), Some(false), "its sessions may still be refreshed");
         assert!(!world.root.path().join("signing-key.next").exists());
         world.node.shutdown().await;
-        let seed = world.folder.signing_seed().unwrap();
+        let seed = world.data_dir.signing_seed().unwrap();
         assert_eq!(files_with(world.root.path(), &seed), [world.root.path().join("signing-key")]);
     }
 

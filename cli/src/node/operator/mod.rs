@@ -36,7 +36,7 @@ pub use members::{Asked, Drain, Draining};
 pub use service_keys::service_named;
 pub use tokens::{JoinTokens, TokenView};
 pub use version::Raise;
-pub use views::{Join, Joined, MemberView, NewServiceKey, StatusView, place};
+pub use views::{Join, Joined, MemberView, NewServiceKey, StatusView, member_id};
 pub use waiting::{Order, WaitingView, wait};
 
 use std::collections::BTreeSet;

@@ -110,7 +110,7 @@ pub struct NewServiceKey {
 }
 
 /// Reads the ids assigned to a joining node from the response.
-pub fn place(joined: Joined) -> Result<MemberId, Failure> {
+pub fn member_id(joined: Joined) -> Result<MemberId, Failure> {
     let cluster_id = parse_hex(&joined.cluster_id)
         .ok_or_else(|| Failure::unreachable("--join: the response's cluster_id is not 32 hex digits"))?;
     Ok(MemberId { cluster_id, node_id: joined.node_id })

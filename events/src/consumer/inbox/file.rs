@@ -66,7 +66,7 @@ impl FileInbox {
         file.write_all(&bytes)?;
         file.sync_all()?;
         fs::rename(&new, &self.path)?;
-        sync_folder(&self.path)?;
+        sync_dir(&self.path)?;
         self.file = OpenOptions::new().append(true).open(&self.path)?;
         self.records = bytes.len() / RECORD_BYTES;
         Ok(())
@@ -134,7 +134,7 @@ fn encoded(kind: u8, entity: Id, value: u64) -> [u8; RECORD_BYTES] {
     record
 }
 
-fn sync_folder(path: &Path) -> io::Result<()> {
+fn sync_dir(path: &Path) -> io::Result<()> {
     match path.parent().filter(|parent| !parent.as_os_str().is_empty()) {
         Some(parent) => File::open(parent)?.sync_all(),
         None => File::open(".")?.sync_all(),

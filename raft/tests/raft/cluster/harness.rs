@@ -213,14 +213,14 @@ impl Cluster {
             versions: Default::default(),
         };
         let asked = self.nodes.iter().rev().flatten().next().expect("some node runs").clone();
-        let place = loop {
+        let member_id = loop {
             match asked.admit(request.clone()).await {
                 // The leader changed meanwhile. A directory that retries gets the same id.
                 Err(ManageError::Unavailable(Unavailable::Unknown)) => {}
                 admitted => break admitted.unwrap(),
             }
         };
-        self.start(at, Start::Joined(place)).await.unwrap();
+        self.start(at, Start::Joined(member_id)).await.unwrap();
         at
     }
 

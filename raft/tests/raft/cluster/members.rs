@@ -30,12 +30,12 @@ async fn each_folder_gets_one_id_that_no_other_folder_gets() {
 async fn a_join_from_a_new_address_updates_the_record() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0);
-    let place = node.admit(request(7)).await.unwrap();
+    let member_id = node.admit(request(7)).await.unwrap();
     let moved = JoinRequest { peer_addr: "elsewhere:1".into(), ..request(7) };
-    assert_eq!(node.admit(moved).await, Ok(place));
+    assert_eq!(node.admit(moved).await, Ok(member_id));
     eventually("the new address is known", || async {
         let members = node.status().members;
-        members.iter().any(|(id, record, _)| *id == place.node_id && record.peer_addr == "elsewhere:1")
+        members.iter().any(|(id, record, _)| *id == member_id.node_id && record.peer_addr == "elsewhere:1")
     })
     .await;
 }
@@ -44,9 +44,9 @@ async fn a_join_from_a_new_address_updates_the_record() {
 async fn a_follower_passes_a_join_on_and_the_fourth_stays_a_learner() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let follower = cluster.follower().await;
-    let place = cluster.node(follower).admit(request(7)).await.unwrap();
-    assert_eq!(cluster.node(follower).admit(request(7)).await, Ok(place));
-    cluster.node(follower).remove(place.node_id).await.unwrap();
+    let member_id = cluster.node(follower).admit(request(7)).await.unwrap();
+    assert_eq!(cluster.node(follower).admit(request(7)).await, Ok(member_id));
+    cluster.node(follower).remove(member_id.node_id).await.unwrap();
     let fourth = cluster.join().await;
     put(cluster.node(fourth), "anna").await;
     cluster.eventually_voters(fourth, 3).await;

@@ -186,8 +186,8 @@ async fn another_folder_under_a_known_id_takes_no_part() {
     cluster.stop(follower).await;
     let Environment::Simulated(_, disks) = &mut cluster.environment else { unreachable!("as it was made") };
     disks[follower] = holdfast_raft::disk::SimDisk::new(99);
-    let place = MemberId { cluster_id: status.cluster_id, node_id: status.node_id };
-    cluster.start(follower, Start::Joined(place)).await.unwrap();
+    let member_id = MemberId { cluster_id: status.cluster_id, node_id: status.node_id };
+    cluster.start(follower, Start::Joined(member_id)).await.unwrap();
     let leader = cluster.leader_among_others(follower).await;
     for n in 0..10 {
         put(cluster.node(leader), &format!("later-{n}")).await;
