@@ -110,6 +110,8 @@ pub struct Failure {
     pub exit: Exit,
     pub code: ErrorCode,
     pub message: String,
+    /// Whether nothing responded at the address. `Unreachable` also covers a response from the wrong kind of server.
+    pub is_no_response: bool,
 }
 
 impl Failure {
@@ -121,7 +123,7 @@ impl Failure {
     pub fn coded(exit: Exit, code: ErrorCode, message: impl fmt::Display) -> Failure {
         // Errors of libraries may span several lines. Log lines and shells need one.
         let message = message.to_string().split_whitespace().collect::<Vec<_>>().join(" ");
-        Failure { exit, code, message }
+        Failure { exit, code, message, is_no_response: false }
     }
 
     pub fn usage(message: impl fmt::Display) -> Failure {
@@ -134,6 +136,11 @@ impl Failure {
 
     pub fn unreachable(message: impl fmt::Display) -> Failure {
         Failure::new(Exit::Unreachable, message)
+    }
+
+    /// Makes the failure of a request to which nothing responded.
+    pub fn no_response(message: impl fmt::Display) -> Failure {
+        Failure { is_no_response: true, ..Failure::unreachable(message) }
     }
 
     pub fn failed(message: impl fmt::Display) -> Failure {

@@ -300,7 +300,7 @@ fn no_response(address: &str, error: &reqwest::Error, changes: bool) -> Failure 
                 "--operator {address}: {why}; it may or may not have been done: check with `holdfast cluster status`"
             ),
         ),
-        None => Failure::unreachable(format!("--operator {address}: no response: {}", reason(error))),
+        None => Failure::no_response(format!("--operator {address}: no response: {}", reason(error))),
     }
 }
 

@@ -49,7 +49,7 @@ pub async fn run(args: HealthArgs) -> Result<(), Failure> {
         .tls_danger_accept_invalid_certs(true)
         .build()
         .map_err(|error| Failure::cannot_start(format!("HTTP client: {error}")))?;
-    let response = http.get(&url).send().await.map_err(|_| Failure::unreachable(format!("{url}: no response")))?;
+    let response = http.get(&url).send().await.map_err(|_| Failure::no_response(format!("{url}: no response")))?;
     let status = response.status();
     let text = response.text().await.unwrap_or_default();
     match status.is_success() {

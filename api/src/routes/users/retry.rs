@@ -17,7 +17,7 @@ type Proposed = Result<Result<Done, RefusedCommand>, ApiError>;
 pub(super) async fn start_session(app: &App, command: Command) -> Proposed {
     match app.propose(Actor::Anonymous, None, command.clone()).await {
         // If the retry fails too, the first attempt may still have been applied: its error is the true one.
-        Err(unknown) if unknown.first().code == "outcome_unknown" => retry(app, command).await.map_err(|_| unknown),
+        Err(unknown) if unknown.is_outcome_unknown() => retry(app, command).await.map_err(|_| unknown),
         proposed => proposed,
     }
 }

@@ -63,6 +63,8 @@ struct ErrorResponse {
     log_index: Option<u64>,
     clear_session: bool,
     replayed: bool,
+    /// Whether the command may have been applied.
+    outcome_unknown: bool,
 }
 
 /// The parts of the request that an error response depends on.
@@ -86,6 +88,7 @@ impl ApiError {
             log_index: None,
             clear_session: false,
             replayed: false,
+            outcome_unknown: false,
         }))
     }
 
@@ -244,6 +247,11 @@ impl ApiError {
         self.0.status
     }
 
+    /// Returns whether the command may or may not have been applied.
+    pub fn is_outcome_unknown(&self) -> bool {
+        self.0.outcome_unknown
+    }
+
     /// Returns the first complaint, which names the error.
     pub fn first(&self) -> &Complaint {
         &self.0.complaints[0]
@@ -324,10 +332,12 @@ impl From<Unavailable> for ApiError {
     fn from(unavailable: Unavailable) -> ApiError {
         match unavailable {
             Unavailable::NoLeader => ApiError::undone("no_leader", "No leader can be reached; nothing was done"),
-            Unavailable::Unknown => ApiError::busy(
-                "outcome_unknown",
-                "The outcome is unknown; only a retry with the same Idempotency-Key is safe",
-            ),
+            Unavailable::Unknown => {
+                let message = "The outcome is unknown; only a retry with the same Idempotency-Key is safe";
+                let mut error = ApiError::busy("outcome_unknown", message);
+                error.0.outcome_unknown = true;
+                error
+            }
             Unavailable::Overloaded => {
                 ApiError::undone("overloaded", "Too many requests are waiting; nothing was done")
             }
@@ -365,6 +375,8 @@ mod tests {
         assert_eq!(done(ApiError::undone("not_caught_up", "Not yet")), ("not_caught_up", Some(false)));
         assert_eq!(done(Unavailable::NoLeader.into()), ("no_leader", Some(false)));
         assert_eq!(done(Unavailable::Unknown.into()), ("outcome_unknown", None));
+        assert!(ApiError::from(Unavailable::Unknown).is_outcome_unknown());
+        assert!(!ApiError::from(Unavailable::NoLeader).is_outcome_unknown());
     }
 
     #[test]

@@ -165,7 +165,7 @@ async fn started(operators: &Operators, address: &str, deadline: Instant) -> Res
 /// `Unreachable`, and is retried.
 async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Failure> {
     match operators.request_at(address, "/cluster/waiting", NOTHING).await {
-        Err(failure) if failure.code == ErrorCode::Unreachable && !failure.message.contains("no response") => {
+        Err(failure) if failure.code == ErrorCode::Unreachable && !failure.is_no_response => {
             let reason = match operators.request_at::<StatusView>(address, "/cluster/status", NOTHING).await {
                 Ok(_) => "this node belongs to a cluster already: `holdfast cluster status`".to_string(),
                 Err(_) => format!("{NOT_AN_OPERATOR}: name the node's --operator address, not its --http"),
