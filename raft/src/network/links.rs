@@ -88,8 +88,8 @@ pub struct Links {
 }
 
 impl Links {
-    /// Makes the links. `member_id` and `record` identify this node, `versions` are the ones that it knows, and `version`
-    /// is the cluster's.
+    /// Makes the links. `member_id` and `record` identify this node, `versions` are the ones that it knows, and
+    /// `version` is the cluster's.
     pub fn new(
         transport: Arc<dyn Transport>,
         (member_id, record): (MemberId, NodeRecord),
