@@ -10,8 +10,8 @@ use std::time::Duration;
 use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 
-use crate::backups::{said, sell, str_of, until};
-use crate::support::{WAIT, assert_verified, cluster, holdfast, holdfast_beside, http, text};
+use crate::backups::{said, sell, str_of};
+use crate::support::{WAIT, assert_verified, cluster, holdfast, holdfast_beside, http, text, until};
 
 /// Returns all files below a directory with their content.
 fn files(directory: &Path) -> BTreeMap<PathBuf, Vec<u8>> {

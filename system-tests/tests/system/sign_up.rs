@@ -5,8 +5,8 @@ use rustix::process::Signal;
 use serde_json::{Value, json};
 
 use crate::observe::counter;
-use crate::signals::{send, until};
-use crate::support::{WAIT, cluster, http};
+use crate::signals::send;
+use crate::support::{WAIT, cluster, http, until};
 
 fn account() -> Value {
     json!({ "email": "anna@test.example", "password": "a long sentence" })

@@ -1,12 +1,11 @@
 //! How a node handles signals, and a log that nobody reads.
 
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
 
 use holdfast_cli::testbed::cluster::{Cluster, free_port};
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::support::{WAIT, cluster, http, plan, program};
+use crate::support::{WAIT, cluster, http, plan, program, until};
 
 pub fn send(pid: u32, signal: Signal) {
     kill_process(Pid::from_raw(pid as i32).expect("a process id"), signal).expect("the process exists");
@@ -14,14 +13,6 @@ pub fn send(pid: u32, signal: Signal) {
 
 async fn status(url: &str) -> Option<u16> {
     http(WAIT).get(url).send().await.ok().map(|response| response.status().as_u16())
-}
-
-pub async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
-    let started = Instant::now();
-    while !holds().await {
-        assert!(started.elapsed() < WAIT, "{what}");
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -7,12 +7,11 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
 use crate::support::s3::S3;
-use crate::support::{Load, WAIT, assert_verified, cluster, holdfast_with, http, plan, text};
+use crate::support::{Load, WAIT, assert_verified, cluster, holdfast_with, http, plan, text, until};
 use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::node::operator::StatusView;
 use holdfast_cli::testbed::cluster::Cluster;
@@ -32,15 +31,6 @@ fn said_with(args: &[&str], variables: &[(&str, &str)], code: i32) -> Value {
 
 pub fn str_of(path: &Path) -> &str {
     path.to_str().expect("a path of text")
-}
-
-/// Waits until a condition holds.
-pub async fn until(what: &str, holds: impl AsyncFn() -> bool) {
-    let started = Instant::now();
-    while !holds().await {
-        assert!(started.elapsed() < WAIT, "waited {WAIT:?} until {what}");
-        tokio::time::sleep(Duration::from_millis(200)).await;
-    }
 }
 
 /// Signs up a seller, and returns the id of a ticket that they put on sale.

@@ -31,15 +31,6 @@ async fn buyer_at(shop: &Shop, site: &str, email: &str) -> Browser {
     browser
 }
 
-/// Waits until a script in the page returns true.
-async fn until(browser: &Browser, script: &str) {
-    let started = Instant::now();
-    while browser.run(&format!("return Boolean({script})")).await != true {
-        assert!(started.elapsed() < WAIT, "{script} at {}:\n{}", browser.path().await, browser.words().await);
-        tokio::time::sleep(LOOK_INTERVAL).await;
-    }
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refused_stream_is_asked_for_again() {
     let shop = Shop::open(1).await;
@@ -130,7 +121,7 @@ async fn focus_choice_and_opened_details_outlive_a_change() {
     // The same order in another tab.
     let account = shop.account(&email).await;
     shop.ask(ApiRequest::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 200).await;
-    until(&browser, &format!("{left} > window.before")).await;
+    browser.wait_for_script(&format!("return {left} > window.before")).await;
     for kept in [
         "document.activeElement.value === 'tok_3ds'",
         "document.querySelector('input[value=tok_3ds]').checked",
@@ -224,7 +215,9 @@ async fn a_page_gets_the_files_of_its_own_build() {
     browser.at(&proxy.site);
     proxy.miss_files(4);
     browser.go(&format!("/tickets/{ticket}")).await;
-    until(&browser, "!getComputedStyle(document.documentElement).getPropertyValue('--other-build')").await;
+    browser
+        .wait_for_script("return !getComputedStyle(document.documentElement).getPropertyValue('--other-build')")
+        .await;
     // The script is there, too.
     let raised = json!({ "title": "Row L, seat 1", "price": "25.00" });
     shop.ask(ApiRequest::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
@@ -306,7 +299,7 @@ async fn a_stopped_form_can_be_sent_again() {
     let stop = "setTimeout(() => { stop(); window.isStopped = true; }, 2_000)";
     browser.run(&format!("{press}; {stop}")).await;
     tokio::time::sleep(Duration::from_secs(3)).await;
-    until(&browser, "window.isStopped && !document.querySelector('#sign[aria-busy]')").await;
+    browser.wait_for_script("return window.isStopped === true && !document.querySelector('#sign[aria-busy]')").await;
     proxy.lose_forms(false);
     browser.css("#sign .wide").await.click().await.expect("a click");
     browser.wait_for_path(|path| path == "/orders", "the next page").await;
@@ -325,7 +318,7 @@ async fn a_payment_without_an_answer_is_sent_again() {
     buy(&browser, &ticket).await;
     proxy.lose_forms(true);
     pay(&browser, "tok_visa").await;
-    until(&browser, "document.querySelector('[data-unsent]')").await;
+    browser.wait_for_script("return document.querySelector('[data-unsent]') !== null").await;
     proxy.lose_forms(false);
     browser.css("#pay").await.click().await.expect("a click");
     browser.wait_for("The ticket is yours").await;

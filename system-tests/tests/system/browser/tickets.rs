@@ -11,7 +11,6 @@ use serde_json::json;
 use super::Shop;
 use super::taps::{SCREENS, Taps};
 use crate::support::WAIT;
-use crate::support::browser::Browser;
 
 /// Returns whether the code of the ticket with this number is wholly on the screen.
 fn code_in_view(number: u32) -> String {
@@ -19,15 +18,6 @@ fn code_in_view(number: u32) -> String {
         "const box = document.querySelector('#ticket-{number} .qr svg').getBoundingClientRect(); \
          return box.width > 200 && box.top >= 0 && box.left >= 0 && box.bottom <= innerHeight && box.right <= innerWidth"
     )
-}
-
-/// Waits until a script returns true.
-async fn until(browser: &Browser, script: &str) {
-    let started = Instant::now();
-    while browser.run(script).await != true {
-        assert!(started.elapsed() < WAIT, "in vain: {script}\n{}", browser.words().await);
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -43,7 +33,7 @@ async fn the_ticket_is_shown_at_the_door_in_one_tap_without_a_network() {
 
     // The page that follows the payment saves the tickets, although the buyer has not opened them.
     browser.go(&format!("/orders/{order}")).await;
-    until(&browser, "return 'saved' in document.documentElement.dataset").await;
+    browser.wait_for_script("return 'saved' in document.documentElement.dataset").await;
     for page in ["/my/tickets".into(), format!("/orders/{order}/receipt"), "/account/emails".into()] {
         browser.go(&page).await;
         assert_eq!(browser.violations().await, [""; 0], "{page}");
@@ -55,11 +45,11 @@ async fn the_ticket_is_shown_at_the_door_in_one_tap_without_a_network() {
         browser.wait_for("You are offline").await;
         taps.press("Show 2 tickets", "1 of 2").await;
         taps.assert_at_most(1);
-        until(&browser, &code_in_view(1)).await;
+        browser.wait_for_script(&code_in_view(1)).await;
         assert_eq!(browser.violations().await, [""; 0]);
         assert_eq!(browser.run(&code_in_view(2)).await, !screen.phone, "a phone shows one code at a time");
         browser.press("Next ticket").await;
-        until(&browser, &code_in_view(2)).await;
+        browser.wait_for_script(&code_in_view(2)).await;
     }
 
     shop.cluster.restart(0).expect("the node starts");
@@ -68,7 +58,7 @@ async fn the_ticket_is_shown_at_the_door_in_one_tap_without_a_network() {
     browser.go("/account").await;
     browser.press("Sign out").await;
     browser.wait_for("Sign in").await;
-    until(&browser, "return caches.keys().then((names) => names.length === 0)").await;
+    browser.wait_for_script("return caches.keys().then((names) => names.length === 0)").await;
     browser.close().await;
 }
 

@@ -10,12 +10,10 @@ mod second_process;
 mod tokens;
 mod unfinished;
 
-use std::time::{Duration, Instant};
-
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::Value;
 
-use crate::support::{WAIT, holdfast, http, text};
+use crate::support::{WAIT, holdfast, http, text, until};
 
 /// Runs `holdfast cluster … --json` against the node at `index`. Returns the exit code and the output.
 pub fn ask(cluster: &Cluster, index: usize, args: &[&str]) -> (i32, Value) {
@@ -56,15 +54,6 @@ pub async fn wait_for_voters(cluster: &Cluster, index: usize, count: usize) {
         all[index].as_ref().is_some_and(|status| status.members.iter().filter(|member| member.voter).count() == count)
     };
     cluster.wait_for("so many vote", reached).await.expect("so many vote");
-}
-
-/// Polls until `condition` holds.
-async fn until(what: &str, condition: impl AsyncFn() -> bool) {
-    let started = Instant::now();
-    while !condition().await {
-        assert!(started.elapsed() < WAIT, "waited {WAIT:?} until {what}");
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
 }
 
 /// Returns the status of `/readyz` at the operator listener of the node at `index`.

@@ -13,8 +13,6 @@ mod receivers;
 mod refunds;
 mod restores;
 
-use std::time::Instant;
-
 use holdfast_cli::client::{ApiRequest, Reply};
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan, Worker};
 use holdfast_cli::testbed::tools;
@@ -23,7 +21,7 @@ use tempfile::TempDir;
 
 use crate::support::people::{Locked, People};
 use crate::support::stand_in::StandIn;
-use crate::support::{WAIT, holdfast_beside, http, plan, program, text};
+use crate::support::{WAIT, holdfast_beside, http, plan, program, text, until};
 
 const SECRET_KEY: &str = "sk_test_1";
 const WEBHOOK_SECRET: &str = "whsec_test";
@@ -191,13 +189,4 @@ async fn metric(service: &Worker, name: &str, labels: &[&str]) -> f64 {
     let text = response.text().await.expect("text");
     let series = text.lines().filter(|line| line.starts_with(name) && labels.iter().all(|label| line.contains(label)));
     series.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum()
-}
-
-/// Waits until `holds` returns true.
-async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
-    let started = Instant::now();
-    while !holds().await {
-        assert!(started.elapsed() < WAIT, "in vain: {what}");
-        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
-    }
 }

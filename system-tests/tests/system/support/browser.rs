@@ -324,6 +324,15 @@ impl Browser {
         self.client.execute(script, Vec::new()).await.expect("the script runs")
     }
 
+    /// Waits until a script in the page returns true.
+    pub async fn wait_for_script(&self, script: &str) {
+        let started = Instant::now();
+        while self.run(script).await != true {
+            assert!(started.elapsed() < WAIT, "{script} at {}:\n{}", self.path().await, self.words().await);
+            tokio::time::sleep(LOOK_INTERVAL).await;
+        }
+    }
+
     /// Returns a picture of the whole page, as PNG.
     pub async fn picture(&self) -> Result<Vec<u8>, CmdError> {
         let shot = self

@@ -223,3 +223,12 @@ pub async fn metric(cluster: &Cluster, nodes: &[usize], series: &str) -> f64 {
     }
     sum
 }
+
+/// Polls until the condition holds, and fails the test after [`WAIT`].
+pub async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
+    let started = Instant::now();
+    while !holds().await {
+        assert!(started.elapsed() < WAIT, "waited {WAIT:?} until {what}");
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
