@@ -22,15 +22,15 @@ pub enum Damage {
     VoteBelowWatermark { term: u64, watermark: u64 },
     #[error("the log has entries, but its watermark file is missing")]
     WatermarkMissing,
-    #[error("the folder belongs to a cluster, but its log is gone")]
+    #[error("the data directory belongs to a cluster, but its log is gone")]
     LogMissing,
     #[error("the state and its snapshot end at entry {held}, and the log begins after entry {purged}")]
     StateBehindLog { held: u64, purged: u64 },
     #[error("the state cannot be rebuilt, because the log does not have all of its entries: {causes}")]
     StateLost { causes: String },
-    #[error("the folder has a log, but no identity")]
+    #[error("the data directory has a log, but no identity")]
     IdentityMissing,
-    #[error("a peer has seen more of this folder than it holds: its {what} went back")]
+    #[error("a peer has seen more of this data directory than it holds: its {what} went back")]
     WentBack { what: String },
     #[error("entry {index} does not follow from the one before it: its checksum is {found:08x}, not {expected:08x}")]
     BrokenChain { index: u64, expected: u32, found: u32 },
@@ -45,7 +45,7 @@ pub enum Damage {
 pub enum StorageFault {
     #[error("storage failed while {doing}: {reason}")]
     Storage { doing: &'static str, reason: String },
-    #[error("stored data is damaged: {0}")]
+    #[error("stored data is corrupt: {0}")]
     Damage(#[from] Damage),
     #[error("entry {index} is in the log but cannot be decoded: {reason}")]
     Undecodable { index: u64, reason: String },

@@ -141,7 +141,7 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
     let identity = Identity::read(&*disk).map_err(disk_fault)?;
     let member_id = identity.and_then(|identity| identity.member_id);
     let (Some(identity), Some(member_id)) = (identity, member_id) else {
-        return Err(damaged(&"the folder belongs to no cluster"));
+        return Err(damaged(&"the data directory belongs to no cluster"));
     };
     let mut log = open_log(&disk).await?;
     let (state, mark) = database::read(&disk, MEMORY_BYTES_MAX, readable())?;

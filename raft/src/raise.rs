@@ -93,7 +93,7 @@ mod tests {
         };
         contains(refused(|_| {}, Some(1)), "at version 1 already");
         contains(refused(|_| {}, Some(3)), "node 1 runs 0.2");
-        contains(refused(|view| _ = view.live.remove(&3), None), "node 3 does not answer");
+        contains(refused(|view| _ = view.live.remove(&3), None), "node 3 does not respond");
         contains(refused(|view| _ = view.builds.remove(&3), None), "node 3");
         contains(refused(|view| _ = view.builds.insert(2, knows(1)), None), "node 2 runs 0.1");
         contains(refused(|view| view.version = 2, None), "at version 2 already");

@@ -48,7 +48,7 @@ pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageF
 
 /// Returns a fault if the directory may hold data of an unknown version. Reads one file. Blocks on the disk.
 pub fn check_directory(disk: &dyn Disk, known: Versions) -> io::Result<()> {
-    Ok(check("the data folder", marked(disk)?, known)?)
+    Ok(check("the data directory", marked(disk)?, known)?)
 }
 
 /// Returns the version that the directory has reached. Blocks on the disk.

@@ -181,7 +181,7 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     let healed = |world: &World| world.has_recovered() && world.leader().is_some();
     let Some(recovery) = world.wait_until(RECOVERY_MAX, healed).await else {
         return progress
-            .find(Class::Liveness, format!("no leader, or a machine is away, {RECOVERY_MAX:?} after healing"));
+            .find(Class::Liveness, format!("no leader, or a machine is down, {RECOVERY_MAX:?} after healing"));
     };
     *progress.recovery.lock().expect("nothing panics while it reports") = Some(recovery);
     world.set_clocks();

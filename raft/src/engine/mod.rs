@@ -42,7 +42,7 @@ pub enum EngineError {
     #[error("{doing}: {reason}")]
     Io { doing: &'static str, reason: String },
     /// The stored data differs from the written data.
-    #[error("damaged: {0}")]
+    #[error("corrupt: {0}")]
     Damaged(String),
 }
 

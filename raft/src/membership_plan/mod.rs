@@ -47,7 +47,7 @@ pub enum ChangeRefusal {
     VotesAlready { node_id: NodeId },
     #[error("node {node_id} is the only voter: promote another one first")]
     LastVoter { node_id: NodeId },
-    #[error("node {node_id} does not answer the leader: start it, or mend its network, and try again")]
+    #[error("node {node_id} does not respond to the leader: start it, or repair its network, and retry")]
     NotLive { node_id: NodeId },
     #[error(
         "node {node_id} is {lag_entries} entries behind, {lag_entries_max} are allowed: wait until it has caught up"

@@ -32,7 +32,7 @@ pub enum LinkError {
     Open(#[from] OpenError),
     #[error(transparent)]
     Call(#[from] RequestError),
-    #[error("no answer within {0:?}")]
+    #[error("no response within {0:?}")]
     TimedOut(Duration),
 }
 

@@ -105,7 +105,7 @@ impl Peer {
 
     /// Reports a malformed response: this peer's build is incompatible.
     fn malformed(&self, error: impl std::fmt::Display) -> Unreachable<TypeConfig> {
-        Unreachable::from_string(format!("the answer of node {} cannot be read: {error}", self.target))
+        Unreachable::from_string(format!("the response of node {} cannot be read: {error}", self.target))
     }
 
     async fn request_vote(

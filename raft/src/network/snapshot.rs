@@ -119,7 +119,7 @@ pub(super) async fn send(
         Err(error) => error,
     };
     if let TransferError::Corrupt(error) = &error {
-        tracing::error!(%error, path = transfer.files.path(), "a snapshot is damaged; another one is made");
+        tracing::error!(%error, path = transfer.files.path(), "a snapshot is corrupt; building another");
         transfer.files.mark_corrupt();
         links.make_snapshot().await;
     }

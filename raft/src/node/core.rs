@@ -304,7 +304,7 @@ impl Replicator for Core {
             Err(RaftError::APIError(ClientWriteError::LogEntryDiscarded(_))) => Attempt::Unknown,
             Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Attempt::NotProposed,
             Err(error) => {
-                tracing::warn!(%error, "a proposal has no answer");
+                tracing::warn!(%error, "a proposal got no response");
                 Attempt::Unknown
             }
         }
@@ -344,7 +344,7 @@ impl Replicator for Core {
             Ok(responses) => match responses {
                 Ok(responses) => Attempt::Completed(responses),
                 Err(error) => {
-                    tracing::warn!(%error, leader = to, "the leader's answer cannot be read");
+                    tracing::warn!(%error, leader = to, "the leader's response cannot be read");
                     Attempt::Unknown
                 }
             },
@@ -353,7 +353,7 @@ impl Replicator for Core {
             }
             Err(error) if error.not_sent() => Attempt::NotProposed,
             Err(error) => {
-                tracing::debug!(%error, leader = to, "forwarded proposals have no answer");
+                tracing::debug!(%error, leader = to, "forwarded proposals got no response");
                 Attempt::Unknown
             }
         }

@@ -90,9 +90,9 @@ pub enum Start {
 /// Why a node does not start.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    #[error("the data folder belongs to no cluster yet: bootstrap one or join one")]
+    #[error("the data directory belongs to no cluster yet: bootstrap one or join one")]
     NoCluster,
-    #[error("the data folder: {0}")]
+    #[error("the data directory: {0}")]
     Disk(std::io::Error),
     #[error(transparent)]
     Fault(#[from] StorageFault),

@@ -24,9 +24,9 @@ pub enum OpenError {
     Refused(SessionRefusal),
     #[error(transparent)]
     Wire(#[from] WireError),
-    #[error("the peer ended the connection before it answered")]
+    #[error("the peer closed the connection before it responded")]
     Ended,
-    #[error("no answer within {0:?}")]
+    #[error("no response within {0:?}")]
     TimedOut(Duration),
 }
 
@@ -37,7 +37,7 @@ pub enum RequestError {
     #[error("the session has ended")]
     NotSent,
     /// The request may have been carried out.
-    #[error("the session ended before the answer came")]
+    #[error("the session ended before the response arrived")]
     Lost,
     /// The peer reported a failure.
     #[error("{0}")]

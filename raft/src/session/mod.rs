@@ -118,7 +118,7 @@ pub enum SessionRefusal {
     OtherCluster { found: u128 },
     #[error("this is node {found}, not the one that was expected")]
     OtherNode { found: NodeId },
-    #[error("node {node_id} is known by another data folder")]
+    #[error("node {node_id} is known by another data directory")]
     OtherInstance { node_id: NodeId },
     #[error("node {node_id} reports that its {what} is behind its acknowledgements")]
     WentBack { node_id: NodeId, what: String, floor: Floor },

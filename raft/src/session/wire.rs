@@ -38,7 +38,7 @@ const FAILURE: u8 = 6;
 pub enum WireError {
     #[error("a frame of {bytes} bytes is too short")]
     Short { bytes: usize },
-    #[error("a frame was damaged on its way")]
+    #[error("a frame was corrupted in transit")]
     Checksum,
     #[error("a frame of an unknown kind {found}")]
     Kind { found: u8 },

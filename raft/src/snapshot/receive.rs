@@ -103,7 +103,7 @@ impl SnapshotReceiver {
         let record = record.ok_or_else(|| refused("more files than the snapshot has".to_string()))?.clone();
         if (self.bytes, self.crc) != (record.bytes, record.crc32c) {
             return Err(refused(format!(
-                "{:?} came with {} of {} bytes or damaged",
+                "{:?} came with {} of {} bytes, or corrupt",
                 record.name, self.bytes, record.bytes
             )));
         }

@@ -32,7 +32,7 @@ struct Directories {
 
 /// Removes an unusable snapshot. The next one is made from the state.
 fn abandon(disk: &SharedDisk, path: &str, reason: impl Display) -> io::Result<()> {
-    tracing::error!(path, %reason, "a damaged snapshot is removed");
+    tracing::error!(path, %reason, "removing a corrupt snapshot");
     reach(Point::SnapshotGivenUp);
     disk.remove_dir(path)
 }

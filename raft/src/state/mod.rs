@@ -123,7 +123,7 @@ impl Shared {
             return Ok(());
         }
         version::check("the cluster", version, self.settings.versions)?;
-        version::mark(&*self.disk, version).map_err(database::storage("marking the folder's version"))?;
+        version::mark(&*self.disk, version).map_err(database::storage("marking the data directory's version"))?;
         self.version.store(version, Ordering::Release);
         tracing::info!(version, "the cluster's version");
         Ok(())
@@ -251,7 +251,7 @@ pub async fn open(
     let find = move || database::find(&opened, cache_bytes_max, versions, span);
     let found = runtime::blocking(find).await?;
     let version = found.state.meta().version;
-    version::mark(&*disk, version).map_err(database::storage("marking the folder's version"))?;
+    version::mark(&*disk, version).map_err(database::storage("marking the data directory's version"))?;
     let snapshot_store = found.snapshot_store.clone();
     let (applied, applied_seen) = watch_channel(found.mark.last_applied.map_or(0, |id| id.index()));
     let (flusher, ops) = mpsc::channel(QUEUE_OPS_MAX);

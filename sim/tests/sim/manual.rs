@@ -59,7 +59,7 @@ fn the_reduced_schedule_still_fails() {
     let schedule = Schedule::parse(&document("shrunk/acknowledge-before-sync.toml")).expect("a good schedule");
     let fails = |seed| {
         let report = run(&Schedule { seed, ..schedule.clone() }, false);
-        report.findings.iter().any(|finding| finding.text.contains("stored data is damaged"))
+        report.findings.iter().any(|finding| finding.text.contains("stored data is corrupt"))
     };
     // Changed code changes all runs, and with them the moment at which the power fails.
     assert!((schedule.seed..).take(30).any(fails));
@@ -87,7 +87,7 @@ fn the_worked_example_ends_with_one_fault_and_its_picture() {
     assert!(matches!(left[..], [FaultKind::Crash { power: true, .. }]), "{left:?}");
     assert!(output.contains("transcript: as in example.shrunk.transcript.txt"), "{output}");
     for file in ["example.shrunk.transcript.txt", "example.shrunk.html"] {
-        assert!(read(file).contains("stopped by itself: stored data is damaged"), "{file} does not name the cause");
+        assert!(read(file).contains("stopped by itself: stored data is corrupt"), "{file} does not name the cause");
     }
     assert!(read("example.shrunk.edn").starts_with("{:index 0, :type :invoke"));
 }

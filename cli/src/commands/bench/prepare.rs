@@ -21,7 +21,7 @@ const PREPARING_MAX: usize = 4;
 
 /// Lets `measure` use a directory for nodes that are started for it. After a failure the directory stays: their logs
 /// are in it.
-pub async fn in_own_folder<T>(measure: impl AsyncFnOnce(&Path) -> Result<T, Failure>) -> Result<T, Failure> {
+pub async fn in_temp_dir<T>(measure: impl AsyncFnOnce(&Path) -> Result<T, Failure>) -> Result<T, Failure> {
     let dir = std::env::temp_dir().join(format!("holdfast-bench-{}", std::process::id()));
     let measured = tokio::select! {
         biased;

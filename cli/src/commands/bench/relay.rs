@@ -12,7 +12,7 @@ use comfy_table::{CellAlignment, Table, presets};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
 
-use super::prepare::{PATIENCE, create_tickets, in_own_folder};
+use super::prepare::{PATIENCE, create_tickets, in_temp_dir};
 use crate::client::Client;
 use crate::data_dir::offline;
 use crate::failure::Failure;
@@ -41,7 +41,7 @@ pub struct RelayArgs {
 }
 
 pub async fn run(args: RelayArgs) -> Result<(), Failure> {
-    let measured = in_own_folder(async |dir: &Path| measure(&args, dir).await).await?;
+    let measured = in_temp_dir(async |dir: &Path| measure(&args, dir).await).await?;
     print(&args, &measured);
     Ok(())
 }
@@ -75,7 +75,7 @@ async fn measure(args: &RelayArgs, dir: &Path) -> Result<Measured, Failure> {
     wait_for(&broker, before + args.tickets).await?;
     let relay = started.elapsed();
 
-    say_aside!("putting as many on sale while the broker is away …");
+    say_aside!("creating as many tickets while the broker is down …");
     broker.kill();
     create_tickets(&client, args.tickets, "away").await?;
     broker.restart().await?;
@@ -138,7 +138,7 @@ fn print(args: &RelayArgs, measured: &Measured) {
     for (name, value) in [
         ("nodes", NODES.to_string()),
         ("events in each part", args.tickets.to_string()),
-        ("ledger: events a second, in bulk, relay beside it", rate(measured.ledger)),
+        ("ledger: events per second, in bulk, with the relay running", rate(measured.ledger)),
         ("relay: events a second, from the first creation to the last message", rate(measured.relay)),
         ("relay: events a second, catching up after the broker was away", rate(measured.catch_up)),
         ("bytes an event in the outbox", format!("{:.0}", measured.outbox_bytes)),

@@ -10,7 +10,7 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_ledger::limits::LOCKS_PER_USER_MAX;
 use serde_json::{Value, json};
 
-use super::prepare::{PATIENCE, create_tickets, in_own_folder, sign_up_users};
+use super::prepare::{PATIENCE, create_tickets, in_temp_dir, sign_up_users};
 use super::usage;
 use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
@@ -37,7 +37,7 @@ pub struct ShowsArgs {
 }
 
 pub async fn run(args: ShowsArgs) -> Result<(), Failure> {
-    let rows = in_own_folder(async |dir: &Path| measure(&args, dir).await).await?;
+    let rows = in_temp_dir(async |dir: &Path| measure(&args, dir).await).await?;
     let mut table = Table::new();
     table.load_style(presets::ASCII_MARKDOWN).set_header(["request", "node's CPU time"]);
     table.add_rows(rows.into_iter().map(|(what, cpu_us)| [what, format!("{cpu_us} µs")]));

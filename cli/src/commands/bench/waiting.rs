@@ -16,9 +16,9 @@ use hyper::{Method, Request};
 use serde_json::json;
 
 use super::http::{Target, exchange};
-use super::prepare::{PATIENCE, in_own_folder};
+use super::prepare::{PATIENCE, in_temp_dir};
 use super::usage;
-use crate::client::{Ask, Client};
+use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
 use crate::testbed::shows::{id_of, post};
@@ -42,7 +42,7 @@ struct Served {
 }
 
 pub async fn run(args: WaitingArgs) -> Result<(), Failure> {
-    let rows = in_own_folder(async |dir: &Path| measure(&args, dir).await).await?;
+    let rows = in_temp_dir(async |dir: &Path| measure(&args, dir).await).await?;
     let mut table = Table::new();
     table.load_style(presets::ASCII_MARKDOWN).set_header(HEADER).add_rows(rows);
     table.column_iter_mut().for_each(|column| column.set_cell_alignment(CellAlignment::Right));
@@ -84,7 +84,7 @@ async fn open_room(client: &Client) -> Result<String, Failure> {
     post(client, &organiser, &format!("{show}/publish"), None).await?;
     let room = format!("{show}/room");
     client
-        .send(Ask::put(room.clone(), json!({ "mode": "anonymous" })).by(&organiser))
+        .send(ApiRequest::put(room.clone(), json!({ "mode": "anonymous" })).by(&organiser))
         .await?
         .expect(200, "the room")?;
     Ok(room)

@@ -23,7 +23,7 @@ pub async fn act(cluster: &mut Cluster, kind: Kind, leader: usize, heir: usize) 
         Kind::Partition => cluster.net().isolate(leader),
         Kind::Transfer => {
             let to = cluster.status().await[heir].as_ref().map(|status| status.node_id);
-            let to = to.ok_or_else(|| Failure::unreachable("the heir does not answer"))?;
+            let to = to.ok_or_else(|| Failure::unreachable("the next leader does not respond"))?;
             let operators = Operators::started_here(&[cluster.members[leader].operator.to_string()], ANSWER_WAIT)?;
             let asked = Asked { change: Some(Change::Transfer { to }), basis: None };
             operators.request::<Option<Plan>>("/cluster/change", &asked).await?;
@@ -39,10 +39,7 @@ pub fn heal(cluster: &mut Cluster, kind: Kind, leader: usize) -> Result<(), Fail
         Kind::Drain => {
             let ended = cluster.stop(leader);
             if !matches!(ended, Ok(Some(0))) {
-                return Err(Failure::failed(format!(
-                    "node {}: it did not stop as it was asked: {ended:?}",
-                    leader + 1
-                )));
+                return Err(Failure::failed(format!("node {}: it did not stop on SIGTERM: {ended:?}", leader + 1)));
             }
             cluster.restart(leader)?;
         }

@@ -33,7 +33,7 @@ use clap::{Args, ValueEnum};
 use serde::Serialize;
 
 use super::page::Page;
-use super::prepare::{PATIENCE, in_own_folder};
+use super::prepare::{PATIENCE, in_temp_dir};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -105,7 +105,7 @@ pub struct Round {
 
 pub async fn run(args: FailoverArgs) -> Result<(), Failure> {
     let page = args.write.as_deref().map(|path| Page::open(path, "holdfast bench failover")).transpose()?;
-    let (reports, ended) = in_own_folder(async |dir: &Path| measure(&args, dir).await).await?;
+    let (reports, ended) = in_temp_dir(async |dir: &Path| measure(&args, dir).await).await?;
     match args.json {
         true => say!("{}", report::json(&reports)),
         false => report::print(&reports),

@@ -28,7 +28,7 @@ pub use args::SaleArgs;
 use std::path::Path;
 
 use super::page::Page;
-use super::prepare::in_own_folder;
+use super::prepare::in_temp_dir;
 use crate::failure::Failure;
 use report::Report;
 use site::Site;
@@ -37,7 +37,7 @@ pub async fn run(args: SaleArgs) -> Result<(), Failure> {
     let section = if args.room { "holdfast bench sale with a room" } else { "holdfast bench sale" };
     let page = args.write.as_deref().map(|path| Page::open(path, section)).transpose()?;
     let mut report = Report::default();
-    let ended = in_own_folder(async |dir: &Path| measure(&args, dir, page.as_ref(), &mut report).await).await;
+    let ended = in_temp_dir(async |dir: &Path| measure(&args, dir, page.as_ref(), &mut report).await).await;
     // Each part takes minutes. Its results are shown even if the next one fails.
     if !report.is_empty() {
         match args.json {

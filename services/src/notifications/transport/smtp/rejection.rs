@@ -23,8 +23,8 @@ const WORDS_ABOUT_THE_SENDER: [&str; 3] = ["relay", "sender", "authenticat"];
 /// recipient's address.
 pub(super) fn of_server(error: &Error) -> DeliveryError {
     let said = match (error.status(), enhanced_code(&reply_text(error))) {
-        (Some(code), Some(enhanced)) => format!("the SMTP server answered {code} {enhanced}"),
-        (Some(code), None) => format!("the SMTP server answered {code}"),
+        (Some(code), Some(enhanced)) => format!("the SMTP server replied {code} {enhanced}"),
+        (Some(code), None) => format!("the SMTP server replied {code}"),
         (None, _) if is_timeout(error) => "the SMTP server did not respond in time".into(),
         (None, _) if error.is_client() => {
             format!("the SMTP server: {}; check `tls=` and the login in --smtp", crate::client::innermost(error))
