@@ -2,7 +2,9 @@
 
 use std::fmt::Write as _;
 
-use qrcode::{Color, EcLevel, QrCode};
+use qrcode::canvas::{Canvas, MaskPattern};
+use qrcode::types::QrResult;
+use qrcode::{Color, EcLevel, bits, ec};
 
 /// The light margin that a scanner needs, in modules (ISO/IEC 18004).
 const QUIET_ZONE: usize = 4;
@@ -29,12 +31,27 @@ pub(crate) struct Bar {
     pub length: usize,
 }
 
+/// Returns the width of a text's symbol, and its modules row by row.
+///
+/// The mask is fixed. Scanners read all eight, and choosing one by its penalty takes nine tenths of the time. It gains
+/// nothing here, because most of a ticket's code is a signature, which looks random under every mask.
+fn modules(text: &str) -> QrResult<(usize, Vec<Color>)> {
+    let bits = bits::encode_auto(text.as_bytes(), EcLevel::L)?;
+    let version = bits.version();
+    let (data, correction) = ec::construct_codewords(&bits.into_bytes(), version, EcLevel::L)?;
+    let mut canvas = Canvas::new(version, EcLevel::L);
+    canvas.draw_all_functional_patterns();
+    canvas.draw_data(&data, &correction);
+    canvas.apply_mask(MaskPattern::VerticalLines);
+    Ok((version.width() as usize, canvas.into_colors()))
+}
+
 impl Code {
     /// Encodes a text with the lowest error correction: a phone at a dark door reads few modules more easily than many.
     pub fn new(text: &str) -> Result<Code, CodeTooLong> {
-        let code = QrCode::with_error_correction_level(text, EcLevel::L).map_err(|_| CodeTooLong)?;
-        let (width, mut bars) = (code.width(), Vec::new());
-        for (y, row) in code.into_colors().chunks(width).enumerate() {
+        let (width, modules) = modules(text).map_err(|_| CodeTooLong)?;
+        let mut bars = Vec::new();
+        for (y, row) in modules.chunks(width).enumerate() {
             let mut x = QUIET_ZONE;
             for run in row.chunk_by(|left, right| left == right) {
                 if run[0] == Color::Dark {
@@ -78,7 +95,7 @@ impl Code {
         for bar in &self.bars {
             rows[bar.y][bar.x..bar.x + bar.length].fill(0);
         }
-        let pixels: Vec<u8> = rows.iter().flat_map(|row| row.repeat(MODULE_PIXELS)).collect();
+        let pixels: Vec<u8> = rows.iter().map(|row| row.repeat(MODULE_PIXELS)).collect::<Vec<_>>().concat();
         let (side, mut file) = ((self.side * MODULE_PIXELS) as u32, Vec::new());
         let mut encoder = png::Encoder::new(&mut file, side, side);
         encoder.set_color(png::ColorType::Grayscale);
@@ -102,10 +119,12 @@ mod tests {
     fn png_and_svg_have_the_modules_of_the_code() {
         let text = "https://tickets.example/verify?token=ABC";
         let code = Code::of_ticket("https://tickets.example/", "ABC").unwrap();
-        let expected = QrCode::with_error_correction_level(text, EcLevel::L).unwrap();
-        let inner = QUIET_ZONE..QUIET_ZONE + expected.width();
+        let (width, expected) = modules(text).unwrap();
+        let inner = QUIET_ZONE..QUIET_ZONE + width;
         let is_dark = |x: usize, y: usize| {
-            inner.contains(&x) && inner.contains(&y) && expected[(x - QUIET_ZONE, y - QUIET_ZONE)] == Color::Dark
+            inner.contains(&x)
+                && inner.contains(&y)
+                && expected[(y - QUIET_ZONE) * width + x - QUIET_ZONE] == Color::Dark
         };
         let mut reader = png::Decoder::new(std::io::Cursor::new(code.png())).read_info().unwrap();
         let mut pixels = vec![0; reader.output_buffer_size().unwrap()];

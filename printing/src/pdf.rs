@@ -7,7 +7,7 @@ use krilla::color::rgb;
 use krilla::geom::{PathBuilder, Rect, Transform};
 use krilla::metadata::Metadata;
 use krilla::page::PageSettings;
-use krilla::paint::Fill;
+use krilla::paint::{Fill, Stroke};
 use krilla::surface::Surface;
 use krilla::{Document, SerializeSettings};
 
@@ -95,7 +95,7 @@ impl Sheet<'_> {
     fn head(&mut self, shop: Shop<'_>) {
         let colour = colour(shop.colour).unwrap_or(BLACK);
         self.line(shop.name, bold(14.0, 20.0), colour, 8.0);
-        self.fill(colour, [Rect::from_xywh(MARGIN, self.y, WIDTH, 3.0)]);
+        self.rule(colour, 3.0);
         self.y += 22.0;
     }
 
@@ -110,7 +110,7 @@ impl Sheet<'_> {
     }
 
     fn foot(&mut self, ticket: &Ticket, position: Option<String>) {
-        self.fill(GREY, [Rect::from_xywh(MARGIN, self.y, WIDTH, 0.5)]);
+        self.rule(GREY, 0.5);
         self.y += 12.0;
         let facts = [position.unwrap_or_default(), format!("Order {}", ticket.order_number), ticket.price.clone()];
         let facts: Vec<String> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
@@ -126,10 +126,18 @@ impl Sheet<'_> {
     fn code(&mut self, code: &Code) {
         let scale = CODE_SIDE / code.side() as f32;
         let left = (PAGE_WIDTH - CODE_SIDE) / 2.0;
-        self.surface.push_transform(&Transform::from_row(scale, 0.0, 0.0, scale, left, self.y));
-        // In one path, adjacent bars have no seams.
-        let bars = code.bars().iter().map(|bar| Rect::from_xywh(bar.x as f32, bar.y as f32, bar.length as f32, 1.0));
-        self.fill(BLACK, bars);
+        self.surface.push_transform(&Transform::from_row(scale, 0.0, 0.0, scale, left, self.y + scale / 2.0));
+        // A bar is a line, which takes half of a rectangle's bytes to write and to compress. In one path, adjacent bars
+        // have no seams.
+        let mut path = PathBuilder::new();
+        for bar in code.bars() {
+            path.move_to(bar.x as f32, bar.y as f32);
+            path.line_to((bar.x + bar.length) as f32, bar.y as f32);
+        }
+        self.surface.set_fill(None);
+        self.surface.set_stroke(Some(Stroke { paint: rgb::Color::black().into(), width: 1.0, ..Stroke::default() }));
+        self.surface.draw_path(&path.finish().expect("a code has bars"));
+        self.surface.set_stroke(None);
         self.surface.pop();
         self.y += CODE_SIDE + 8.0;
     }
@@ -167,11 +175,12 @@ impl Sheet<'_> {
         paragraph.height()
     }
 
-    fn fill(&mut self, colour: Rgb, rectangles: impl IntoIterator<Item = Option<Rect>>) {
+    /// Draws a horizontal rule across the page.
+    fn rule(&mut self, colour: Rgb, height: f32) {
         let mut path = PathBuilder::new();
-        rectangles.into_iter().flatten().for_each(|rectangle| path.push_rect(rectangle));
+        path.push_rect(Rect::from_xywh(MARGIN, self.y, WIDTH, height).expect("a rule has a size"));
         self.paint_with(colour);
-        self.surface.draw_path(&path.finish().expect("a rule and a code have an area"));
+        self.surface.draw_path(&path.finish().expect("a rule has an area"));
     }
 
     fn paint_with(&mut self, [red, green, blue]: Rgb) {
