@@ -5,13 +5,16 @@
 //! others wait here, where they cost no CPU and delay nobody else. Nothing is rejected here: they count as in flight,
 //! so [load shedding](super::arrivals) bounds their number.
 //!
+//! The more payments wait, the fewer new orders run. Otherwise buyers would get locks faster than their payments
+//! complete, and the queue would form behind the payment form instead of in front of it.
+//!
 //! If the CPU is not the bottleneck, requests are short and the limits are rarely reached.
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, timeout};
 
 use super::arrivals::Arrival;
@@ -33,12 +36,15 @@ const POLL_INTERVAL_MAX: Duration = Duration::from_millis(250);
 
 /// The payments that wait on one node, and the slots of its arrivals.
 pub struct Priority {
+    cores: usize,
     payments: AtomicUsize,
     reads: Lane,
     writes: Lane,
 }
 
 struct Lane {
+    /// Held by the first request in the queue, so that each computes its number of slots when its turn has come.
+    turn: Mutex<()>,
     slots: Semaphore,
     lease: Duration,
     /// Requests that run or wait for a slot.
@@ -57,8 +63,14 @@ pub struct WaitingPayment<'a> {
 impl Default for Priority {
     fn default() -> Priority {
         let cores = if cfg!(madsim) { 1 } else { std::thread::available_parallelism().map_or(1, usize::from) };
-        let lane = |per_core, lease| Lane { slots: Semaphore::new(cores * per_core), lease, in_flight: 0.into() };
+        let lane = |per_core, lease| Lane {
+            turn: Mutex::new(()),
+            slots: Semaphore::new(cores * per_core),
+            lease,
+            in_flight: 0.into(),
+        };
         Priority {
+            cores,
             payments: 0.into(),
             reads: lane(READS_PER_CORE, READ_LEASE),
             writes: lane(WRITES_PER_CORE, WRITE_LEASE),
@@ -83,9 +95,16 @@ impl Priority {
         self.lane(arrival).in_flight.load(Ordering::Relaxed)
     }
 
-    /// Waits for a slot, in the order of arrival.
+    /// Waits for a slot, in the order of arrival. A write takes one more for every waiting payment per core, so that
+    /// in the end only one write per core runs.
     pub async fn slot(&self, arrival: Arrival) -> SemaphorePermit<'_> {
-        self.lane(arrival).slots.acquire().await.expect("the slots are never closed")
+        let lane = self.lane(arrival);
+        let _turn = lane.turn.lock().await;
+        let slots = match arrival {
+            Arrival::Stream | Arrival::Look => 1,
+            Arrival::Begin => (1 + self.payments.load(Ordering::Relaxed) / self.cores).min(WRITES_PER_CORE),
+        };
+        lane.slots.acquire_many(slots as u32).await.expect("the slots are never closed")
     }
 
     /// Runs the request of an arrival, after waiting for a slot if it `needs_slot`.

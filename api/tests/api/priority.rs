@@ -108,3 +108,13 @@ async fn a_flood_of_pages_is_limited_before_the_first_payment() {
     }
     assert!(priority.is_limited(Arrival::Look) && !priority.is_limited(Arrival::Begin));
 }
+
+#[tokio::test]
+async fn the_more_payments_wait_the_fewer_orders_run() {
+    let (priority, cores) = (Priority::default(), std::thread::available_parallelism().unwrap().get());
+    let running = |payments_per_core: usize| {
+        let _payments: Vec<_> = (0..payments_per_core * cores).map(|_| priority.payment()).collect();
+        [Arrival::Look, Arrival::Begin].map(|arrival| all_slots(&priority, arrival).len() / cores)
+    };
+    assert_eq!([0, 1, 7, 1_000].map(running), [[4, 32], [4, 16], [4, 4], [4, 1]]);
+}
