@@ -2,9 +2,11 @@
 //!
 //! The ledger stores its public key under its RFC 7638 thumbprint, which is the `kid` of the tokens that it signs.
 
+use aws_lc_rs::signature::{Ed25519KeyPair, Signature};
 use holdfast_ledger::command::Command;
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk, ThumbprintHash};
-use jsonwebtoken::{Algorithm, EncodingKey};
+use jsonwebtoken::{Algorithm, EncodingKey, Header};
+use serde::Serialize;
 
 /// The DER of an Ed25519 private key in PKCS#8 (RFC 8410, section 7), before its 32 bytes.
 const PKCS8_PREFIX: [u8; 16] = *b"\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20";
@@ -13,7 +15,8 @@ const PKCS8_PREFIX: [u8; 16] = *b"\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x
 pub struct SigningKey {
     key_id: String,
     pub(crate) public_key: Vec<u8>,
-    pub(crate) private: EncodingKey,
+    /// Parsed once. `jsonwebtoken` would derive the public key for every signature, which doubles its cost.
+    pair: Ed25519KeyPair,
 }
 
 impl SigningKey {
@@ -26,7 +29,19 @@ impl SigningKey {
         };
         let public_key = base64url_decode(&pair.x).expect("a JWK is base64url");
         let key_id = jwk.thumbprint(ThumbprintHash::SHA256).expect("an octet key pair has a thumbprint");
-        SigningKey { key_id, public_key, private }
+        let pair = Ed25519KeyPair::from_seed_unchecked(seed).expect("32 bytes are an Ed25519 seed");
+        SigningKey { key_id, public_key, pair }
+    }
+
+    pub(crate) fn sign(&self, message: &[u8]) -> Signature {
+        self.pair.sign(message)
+    }
+
+    /// Returns the claims as a signed JWT in compact form (RFC 7515, section 7.1).
+    pub(crate) fn sign_jwt(&self, claims: &impl Serialize) -> String {
+        let header = Header { kid: Some(self.key_id.clone()), ..Header::new(Algorithm::EdDSA) };
+        let signed = format!("{}.{}", jwt_part(&header), jwt_part(claims));
+        format!("{signed}.{}", base64url_encode(self.sign(signed.as_bytes()).as_ref()))
     }
 
     /// Returns the command that makes the cluster accept this key's tokens. Its actor is the system.
@@ -38,6 +53,10 @@ impl SigningKey {
     pub fn key_id(&self) -> &str {
         &self.key_id
     }
+}
+
+fn jwt_part(part: &impl Serialize) -> String {
+    base64url_encode(&serde_json::to_vec(part).expect("headers and claims have a JSON form"))
 }
 
 pub fn base64url_encode(bytes: &[u8]) -> String {
@@ -53,6 +72,14 @@ pub fn base64url_decode(text: &str) -> Option<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_token_is_the_one_that_jsonwebtoken_makes() {
+        let (key, claims) = (SigningKey::from_seed(&[7; 32]), serde_json::json!({ "sub": "Dvořák", "iat": 1 }));
+        let header = Header { kid: Some(key.key_id().into()), ..Header::new(Algorithm::EdDSA) };
+        let private = EncodingKey::from_ed_der(&[&PKCS8_PREFIX[..], &[7; 32]].concat());
+        assert_eq!(key.sign_jwt(&claims), jsonwebtoken::encode(&header, &claims, &private).unwrap());
+    }
 
     #[test]
     fn the_seed_of_rfc_8032_gives_its_public_key() {

@@ -39,10 +39,8 @@ pub struct TicketCode {
 
 /// Returns the code of a ticket that an order has bought. The same key gives the same code each time.
 pub fn sign(key: &SigningKey, issuer: &str, code: Code) -> String {
-    let signature = crypto::sign(&signed_text(issuer, code), &key.private, Algorithm::EdDSA);
-    let signature = signature.expect("our own key signs");
-    let seal = format!("{}{signature}", &key.key_id()[..KEY_LETTERS]);
-    let mut bytes = base64url_decode(&seal).expect("a thumbprint and a signature are base64url");
+    let mut bytes = base64url_decode(&key.key_id()[..KEY_LETTERS]).expect("a thumbprint is base64url");
+    bytes.extend(key.sign(&signed_text(issuer, code)).as_ref());
     assert_eq!(bytes.len(), SEAL_BYTES, "an Ed25519 signature has 64 bytes");
     bytes.extend(packed(&ids(code.order, code.ticket)));
     bytes.extend(issue_bytes(code.issue));

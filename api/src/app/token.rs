@@ -8,7 +8,7 @@ use std::sync::{Arc, RwLock};
 
 use holdfast_ledger::entities::SignedIn;
 use holdfast_ledger::id::{SessionId, UserId};
-use jsonwebtoken::{Algorithm, DecodingKey, Header, Validation};
+use jsonwebtoken::{Algorithm, DecodingKey, Validation};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -152,11 +152,8 @@ impl Tokens {
         now_s: u64,
         expires_s: Option<u64>,
     ) -> String {
-        let mut header = Header::new(Algorithm::EdDSA);
-        header.kid = Some(key.key_id().into());
         let aud = purpose.audience(&self.issuer);
-        let signed = Signed { iss: self.issuer.clone(), aud, iat: now_s, exp: expires_s, claims };
-        jsonwebtoken::encode(&header, &signed, &key.private).expect("our own key signs")
+        key.sign_jwt(&Signed { iss: self.issuer.clone(), aud, iat: now_s, exp: expires_s, claims })
     }
 
     /// Returns the session of a token that was checked before.
@@ -212,7 +209,7 @@ impl Tokens {
 mod tests {
     use super::*;
     use holdfast_ledger::id::Id;
-    use jsonwebtoken::EncodingKey;
+    use jsonwebtoken::{EncodingKey, Header};
     use serde_json::{Value, json};
 
     fn signed_in() -> SignedIn {

@@ -6,6 +6,8 @@
 //! and it is bound to the session and to a random cookie. So neither a planted cookie nor another session's token is
 //! accepted. It also protects forms before sign-in. Any node can check it.
 
+use std::sync::OnceLock;
+
 use holdfast_ledger::id::SessionId;
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Uri, header};
@@ -41,10 +43,21 @@ struct Form {
 
 /// A token for the forms of one page.
 pub struct FormToken {
-    /// The value of a hidden field named [`FIELD`].
-    pub token: String,
+    form: Form,
+    signed: OnceLock<String>,
     /// The cookie for the page's response, if the browser has none yet.
     pub set_cookie: Option<HeaderValue>,
+}
+
+impl FormToken {
+    /// Returns the value of a hidden field named [`FIELD`]. It is signed at its first use, because a redirect has no
+    /// form.
+    pub fn value(&self, app: &App) -> &str {
+        self.signed.get_or_init(|| {
+            let now_s = app.now_s();
+            app.tokens.sign(Purpose::Form, &self.form, now_s, Some(now_s + FORM_TTL_S))
+        })
+    }
 }
 
 /// Issues a token for the forms of the page that is rendered for a request with these headers.
@@ -57,9 +70,8 @@ pub fn issue(app: &App, identity: &Identity, headers: &HeaderMap) -> FormToken {
         let cookie = format!("{}={nonce}; Path=/; HttpOnly; SameSite=Lax{secure}", cookie_name(app));
         HeaderValue::try_from(cookie).expect("base64url is a header value")
     });
-    let now_s = app.now_s();
     let form = Form { nonce, sid: identity.caller().map(|caller| caller.signed_in.session) };
-    FormToken { token: app.tokens.sign(Purpose::Form, form, now_s, Some(now_s + FORM_TTL_S)), set_cookie }
+    FormToken { form, signed: OnceLock::new(), set_cookie }
 }
 
 /// Checks that `token` was issued to this browser and for its current session; otherwise 403.

@@ -105,7 +105,7 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
 /// Performs the action that waited for the sign-in, as if its button had been pressed now.
 async fn carry_out(pages: &Pages, parts: Parts, signed_in: &Answer, wish: Wish) -> Result<Response, PageError> {
     let set_cookie = signed_in.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
-    let visit = Visit::after_sign_in(pages, parts, set_cookie, &wish.path()).await?;
+    let visit = Visit::after_sign_in(pages, parts, set_cookie, &wish.path(), false).await?;
     let Wish { origin, button } = wish;
     // If the cluster is unavailable, the error page offers to resubmit the button's form.
     let _ = visit.sent.set(button.fields().clone());

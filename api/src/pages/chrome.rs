@@ -100,7 +100,7 @@ impl Chrome {
     }
 
     pub fn token(&self) -> &str {
-        &self.visit.form_token
+        self.visit.form_token.as_ref().map_or("", |token| token.value(&self.visit.pages.app))
     }
 
     pub fn stylesheet(&self) -> &'static str {

@@ -18,7 +18,7 @@ use super::error::PageError;
 use super::reminders::Reminders;
 use super::state::Pages;
 use crate::app::card_form::CardForm;
-use crate::extract::csrf;
+use crate::extract::csrf::{self, FormToken};
 use crate::extract::session::{self, Identity};
 
 /// Pages with forms for their rows: the page of `/operator/webhooks/7/remove` is `/operator/webhooks`.
@@ -70,7 +70,7 @@ pub struct Inner {
     pub path: String,
     pub method: Method,
     /// The token by which a form on this page proves its origin.
-    pub form_token: String,
+    pub form_token: Option<FormToken>,
     /// The form that was sent, once it has been read.
     pub sent: OnceLock<Fields>,
     /// The provider's card form, if this node has a key for it.
@@ -94,7 +94,7 @@ impl Inner {
             unsure: None,
             path: path_of(uri),
             method,
-            form_token: String::new(),
+            form_token: None,
             sent: OnceLock::new(),
             card_form: None,
             contacts: Contacts::of(&pages.app.settings),
@@ -122,7 +122,9 @@ struct Current {
 /// Opens the visit for handlers, and passes it to the outer middleware.
 pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> Response {
     let (mut parts, body) = request.into_parts();
-    let visit = Visit::new(&pages, &parts).await;
+    // A payment nearly always redirects, and the checkout that a rejected one shows is better without distractions.
+    let is_payment = parts.method == Method::POST && parts.uri.path().ends_with("/pay");
+    let visit = Visit::new(&pages, &parts, !is_payment).await;
     parts.extensions.insert(visit.clone());
     let mut response = next.run(Request::from_parts(parts, body)).await;
     // A purchase right after the sign-in is a separate visit. The page is that of the later one.
@@ -137,7 +139,7 @@ pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> R
 }
 
 impl Visit {
-    async fn new(pages: &Pages, parts: &Parts) -> Visit {
+    async fn new(pages: &Pages, parts: &Parts, needs_reminders: bool) -> Visit {
         let api = Api::new(pages.api.clone(), parts);
         let identity = parts.extensions.get::<Identity>().cloned().unwrap_or(Identity::Anonymous);
         let (viewer, unsure) = match identity {
@@ -150,12 +152,12 @@ impl Visit {
                 }
             },
         };
-        let form = csrf::issue(&pages.app, &identity, &parts.headers);
-        if let Some(cookie) = form.set_cookie {
+        let mut form = csrf::issue(&pages.app, &identity, &parts.headers);
+        if let Some(cookie) = form.set_cookie.take() {
             api.set_cookie(cookie);
         }
         let now_ms = pages.app.now_s() * 1_000;
-        let reminders = match &viewer {
+        let reminders = match viewer.as_ref().filter(|_| needs_reminders) {
             Some(viewer) => {
                 Reminders::read(&api, pages.caches.next_shows.of(&api, &viewer.id, now_ms).await, now_ms).await
             }
@@ -164,7 +166,7 @@ impl Visit {
         Visit(Arc::new(Inner {
             viewer,
             unsure,
-            form_token: form.token,
+            form_token: Some(form),
             brand: Brand::current(pages).await,
             card_form: pages.app.settings.card_form.clone(),
             reminders,
@@ -174,18 +176,19 @@ impl Visit {
     }
 
     /// Opens the visit of a form for `path` that is submitted in the same request as the sign-in. `set_cookie` has the
-    /// new session.
+    /// new session. A user who `is_new` has nothing to be reminded of.
     pub async fn after_sign_in(
         pages: &Pages,
         mut parts: Parts,
         set_cookie: &HeaderValue,
         path: &str,
+        is_new: bool,
     ) -> Result<Visit, PageError> {
         parts.uri = path.parse().map_err(|_| PageError::no_page())?;
         session::replace_cookie(&mut parts.headers, set_cookie);
         let identity = session::identify(&pages.app, &parts).await;
         parts.extensions.insert(identity);
-        Ok(Visit::new(pages, &parts).await)
+        Ok(Visit::new(pages, &parts, !is_new).await)
     }
 
     /// Returns the visit of a request for a page.
