@@ -20,7 +20,7 @@ use crate::storage::tables::Table;
 pub struct StoreError(pub String);
 
 /// The end from which a range starts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Order {
     Ascending,
     Descending,

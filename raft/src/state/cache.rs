@@ -57,6 +57,8 @@ pub fn is_kept(table: Table) -> bool {
             | Table::FreeStanding
             | Table::GuestsByEnd
             | Table::Pictures
+            | Table::UsersByEmailPart
+            | Table::ShowsBySection
     )
 }
 

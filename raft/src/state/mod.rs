@@ -39,6 +39,7 @@ mod flush;
 mod key;
 mod machine;
 mod overlay;
+mod page_cache;
 mod rebuild;
 mod starts;
 mod store;

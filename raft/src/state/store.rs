@@ -17,7 +17,8 @@ use holdfast_ledger::storage::tables::Table;
 use super::cache::{self, RowCache, Rows};
 use super::key::Key;
 use super::overlay::{Changes, Overlay, Row};
-use super::starts::Starts;
+use super::page_cache::{Page, PageCache, PageRequest};
+use super::starts::{Start, Starts};
 use crate::engine::{EngineError, SharedEngine};
 use crate::runtime::WatchReceiver;
 
@@ -35,6 +36,7 @@ pub struct StateStore {
     /// The generation that is being flushed. The engine may or may not have it.
     frozen: Option<Arc<Overlay>>,
     cache: Mutex<RowCache>,
+    pages: Mutex<PageCache>,
     /// The keys at which searches of the tables begin.
     starts: Mutex<Starts>,
     /// The rows that the current entry replaced in the active generation; `None`: there was no row.
@@ -50,7 +52,7 @@ impl StateStore {
     pub fn new(engine: SharedEngine, cache_bytes_max: usize) -> StateStore {
         let cache = Mutex::new(RowCache::new(cache_bytes_max));
         let (active, starts) = (Overlay::default(), Mutex::default());
-        StateStore { engine, active, frozen: None, cache, starts, undo: Vec::new() }
+        StateStore { engine, active, frozen: None, cache, pages: Mutex::default(), starts, undo: Vec::new() }
     }
 
     /// Returns the engine's channel; see [`Engine::released`](crate::engine::Engine::released).
@@ -79,6 +81,7 @@ impl StateStore {
     /// Records that the engine has the frozen generation. Returns it, so that the caller can drop it where nobody
     /// waits.
     pub fn flushed(&mut self) -> Option<Arc<Overlay>> {
+        self.pages.get_mut().expect("nothing panics while it holds the pages").clear();
         self.frozen.take()
     }
 
@@ -136,6 +139,7 @@ impl Read for StateStore {
         let row = match changed {
             Some(row) => row.clone(),
             // A row of the engine changes only by a flush, and the layers above hide that.
+            None if self.start(table)?.is_none() => return Ok(None),
             None => self.engine.get(table as u8, &key).map_err(store_error)?,
         };
         if is_kept {
@@ -154,16 +158,67 @@ impl Read for StateStore {
         order: Order,
         limit: usize,
     ) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
-        let start = self.starts.lock().expect("nothing panics while it holds the starts").of(table);
-        let Some(start) = start else { return Ok(Vec::new()) };
+        let Some(start) = self.start(table)? else { return Ok(Vec::new()) };
         let finds_first = from <= &start[..] && order == Order::Ascending && limit > 0;
         let from = from.max(&start[..]);
         if to.is_some_and(|to| to <= from) {
             return Ok(Vec::new());
         }
+        let rows = self.merge(table, from, to, order, limit)?;
+        if finds_first {
+            self.record_start(table, rows.first().map(|(key, _)| &key[..]).or(to).map(Key::from));
+        }
+        Ok(rows)
+    }
+}
+
+impl StateStore {
+    /// Returns a key before which the table has no row, or `None` if it is empty.
+    fn start(&self, table: Table) -> Result<Option<Key>, StoreError> {
+        let known = self.starts.lock().expect("nothing panics while it holds the starts").of(table);
+        match known {
+            Start::At(first) => Ok(Some(first)),
+            Start::Empty => Ok(None),
+            Start::Unknown => {
+                let rows = self.merge(table, &[], None, Order::Ascending, 1)?;
+                let first = rows.first().map(|(key, _)| Key::from(&key[..]));
+                self.record_start(table, first.clone());
+                Ok(first)
+            }
+        }
+    }
+
+    /// Records what a read has found. Nothing was written meanwhile, because a writer borrows the store alone.
+    fn record_start(&self, table: Table, first: Option<Key>) {
+        self.starts.lock().expect("nothing panics while it holds the starts").found(table, first);
+    }
+
+    /// Reads rows from the engine, or from the cache of its pages.
+    fn page(&self, request: &PageRequest) -> Result<Page, StoreError> {
+        let pages = || self.pages.lock().expect("nothing panics while it holds the pages");
+        if let Some(page) = request.is_cached().then(|| pages().get(request)).flatten() {
+            return Ok(page);
+        }
+        let PageRequest { table, from, to, order, rows } = request;
+        let page = self.engine.range(*table as u8, from, to.as_deref(), *order, *rows).map_err(store_error)?;
+        if request.is_cached() {
+            pages().insert(request.clone(), page.clone());
+        }
+        Ok(page)
+    }
+
+    /// Returns a range of the engine's rows with the changes above them.
+    fn merge(
+        &self,
+        table: Table,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Result<Page, StoreError> {
         let changed = std::iter::once(&self.active).chain(self.frozen.as_deref());
         let mut changed: Vec<_> = changed.map(|layer| layer.range(table, from, to, order).peekable()).collect();
-        let mut stored = Stored::new(&self.engine, table, from, to, order);
+        let mut stored = Stored::new(self, table, from, to, order);
         let mut rows = Vec::new();
         while rows.len() < limit {
             stored.fill((limit - rows.len()).min(PAGE_ROWS_MAX) + PAGE_SLACK_ROWS)?;
@@ -182,11 +237,6 @@ impl Read for StateStore {
                 rows.extend(changed_row.unwrap_or(Some(row)).map(|row| (key, row)));
             }
         }
-        if finds_first {
-            // Nothing is written meanwhile, because a writer borrows the store alone.
-            let first = rows.first().map(|(key, _)| &key[..]).or(to).map(Key::from);
-            self.starts.lock().expect("nothing panics while it holds the starts").found(table, first);
-        }
         Ok(rows)
     }
 }
@@ -204,20 +254,18 @@ fn take(layers: &mut [Peekable<Changes<'_>>], key: &[u8]) -> Option<Row> {
 
 /// A range of the engine's rows, read in pages.
 struct Stored<'a> {
-    engine: &'a SharedEngine,
-    table: Table,
-    from: Bytes,
-    to: Option<Bytes>,
-    order: Order,
+    store: &'a StateStore,
+    /// The rest of the range.
+    rest: PageRequest,
     /// The next rows, in reverse order.
-    page: Vec<(Bytes, Bytes)>,
+    page: Page,
     ended: bool,
 }
 
 impl<'a> Stored<'a> {
-    fn new(engine: &'a SharedEngine, table: Table, from: &[u8], to: Option<&[u8]>, order: Order) -> Stored<'a> {
+    fn new(store: &'a StateStore, table: Table, from: &[u8], to: Option<&[u8]>, order: Order) -> Stored<'a> {
         let (from, to) = (Bytes::copy_from_slice(from), to.map(Bytes::copy_from_slice));
-        Stored { engine, table, from, to, order, page: Vec::new(), ended: false }
+        Stored { store, rest: PageRequest { table, from, to, order, rows: 0 }, page: Vec::new(), ended: false }
     }
 
     /// Reads the next page of `rows` rows if the last one is used up.
@@ -225,13 +273,13 @@ impl<'a> Stored<'a> {
         if self.ended || !self.page.is_empty() {
             return Ok(());
         }
-        let page = self.engine.range(self.table as u8, &self.from, self.to.as_deref(), self.order, rows);
-        self.page = page.map_err(store_error)?;
+        self.rest.rows = rows;
+        self.page = self.store.page(&self.rest)?;
         self.ended = self.page.len() < rows;
         if let Some((last, _)) = self.page.last() {
-            match self.order {
-                Order::Ascending => self.from = [last, &[0][..]].concat().into(),
-                Order::Descending => self.to = Some(last.clone()),
+            match self.rest.order {
+                Order::Ascending => self.rest.from = [last, &[0][..]].concat().into(),
+                Order::Descending => self.rest.to = Some(last.clone()),
             }
         }
         self.page.reverse();
@@ -262,7 +310,7 @@ mod tests {
     use crate::engine::Durability;
     use crate::engine::simulated::SimEngine;
 
-    const TABLES: [Table; 3] = [Table::Users, Table::Tickets, Table::NodeKeys];
+    const TABLES: [Table; 3] = [Table::Users, Table::FreeRuns, Table::NodeKeys];
 
     fn open(disk: &SimDisk) -> StateStore {
         StateStore::new(Arc::new(SimEngine::open(disk.clone(), "state", Purpose::State).expect("opens")), 4_000)
