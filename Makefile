@@ -120,7 +120,7 @@ screens: tools-tests
 # shorter loads.
 RELEASE := $(CARGO_TARGET_DIR)/release
 WRITE := --write docs/PERFORMANCE.md
-bench: bench-compare bench-sale bench-failover
+bench: bench-compare bench-sale bench-room bench-failover
 
 bench-build: tools-bench tools-run
 	cargo build --release --locked -p holdfast
@@ -139,8 +139,8 @@ bench-room: bench-build
 	"$(RELEASE)/holdfast" bench sale --room --provider-rate 25 --seats 1000 --standing 200 $(if $(QUICK),--seconds 30) $(WRITE)
 
 bench-failover: bench-build
-	"$(RELEASE)/holdfast-bench" failover --holdfast "$(RELEASE)/holdfast" --times $(if $(QUICK),5,20) $(WRITE)
-	"$(RELEASE)/holdfast" bench failover --times $(if $(QUICK),5,20) $(WRITE)
+	"$(RELEASE)/holdfast-bench" failover --holdfast "$(RELEASE)/holdfast" --times $(if $(QUICK),5,10) $(WRITE)
+	"$(RELEASE)/holdfast" bench failover --new-nodes --times $(if $(QUICK),5,10) $(WRITE)
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup

@@ -3,6 +3,7 @@
 //! Both have three nodes with their default timeouts, and take turns. After the signal, a new write goes to a surviving
 //! node every few milliseconds, without waiting for earlier ones. So no client timeout or backoff is in the result.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -29,7 +30,7 @@ const WRITE_INTERVAL: Duration = Duration::from_millis(10);
 /// Writes in flight. Beyond this number, the oldest ones are abandoned.
 const WRITES_MAX: u32 = 400;
 /// A cluster is healthy for this long before a fault, plus a random time, so that faults hit all phases of its timers.
-const STEADY: Duration = Duration::from_millis(1_000);
+const STEADY: Duration = Duration::from_millis(1_500);
 const STEADY_JITTER_MS: u64 = 300;
 const ROUND_TIMEOUT: Duration = Duration::from_secs(180);
 
@@ -56,7 +57,6 @@ trait Cluster {
     async fn leads(&self, node: usize) -> Outcome<bool>;
     /// Returns a write through a node, which resolves when it is acknowledged.
     fn write(&self, node: usize) -> impl Future<Output = Outcome<()>> + Send + 'static;
-    async fn restart(&mut self, node: usize) -> Outcome<()>;
 }
 
 pub async fn run(mut args: FailoverArgs) -> Outcome<()> {
@@ -69,24 +69,27 @@ pub async fn run(mut args: FailoverArgs) -> Outcome<()> {
 }
 
 async fn measure(args: &FailoverArgs, dir: &Path) -> Outcome<String> {
-    let mut holdfast = HoldfastCluster::start(&args.holdfast, &dir.join("holdfast"), NODES).await?;
-    let mut etcd = EtcdCluster::start(&args.holdfast, dir).await?;
-    let ((cpus, model), version) = (processors(), output_of(&args.holdfast, &["--version"])?);
-    let mut table = format!(
-        "Measured on {cpus} CPUs ({model}).\nVersions: {version}; {}.\n\n\
-         | the leader is | system | rounds | min | median | max |\n|---|---|---|---|---|---|\n",
-        etcd.version
-    );
+    let (dir, mut rows, mut etcd_version) = (dir.join("round"), String::new(), String::new());
     for (fault, signal) in FAULTS {
         let (mut ours, mut theirs) = (Vec::new(), Vec::new());
         for number in 1..=args.times {
             eprintln!("{fault}: round {number} of {} …", args.times);
-            ours.push(round(&mut holdfast, signal).await.map_err(|error| format!("Holdfast, {fault}: {error}"))?);
-            theirs.push(round(&mut etcd, signal).await.map_err(|error| format!("etcd, {fault}: {error}"))?);
+            // New nodes make the failures independent: a failure detector remembers the last one.
+            fs::create_dir(&dir)?;
+            let holdfast = HoldfastCluster::start(&args.holdfast, &dir.join("holdfast"), NODES).await?;
+            ours.push(round(holdfast, signal).await.map_err(|error| format!("Holdfast, {fault}: {error}"))?);
+            let etcd = EtcdCluster::start(&args.holdfast, &dir).await?;
+            etcd_version.clone_from(&etcd.version);
+            theirs.push(round(etcd, signal).await.map_err(|error| format!("etcd, {fault}: {error}"))?);
+            fs::remove_dir_all(&dir)?;
         }
-        table += &(row(fault, "Holdfast", &ours) + &row(fault, "etcd", &theirs));
+        rows += &(row(fault, "Holdfast", &ours) + &row(fault, "etcd", &theirs));
     }
-    Ok(table)
+    let ((cpus, model), version) = (processors(), output_of(&args.holdfast, &["--version"])?);
+    Ok(format!(
+        "Measured on {cpus} CPUs ({model}).\nVersions: {version}; {etcd_version}.\n\n\
+         | the leader is | system | rounds | min | median | max |\n|---|---|---|---|---|---|\n{rows}"
+    ))
 }
 
 fn row(fault: &str, system: &str, times: &[Duration]) -> String {
@@ -95,18 +98,17 @@ fn row(fault: &str, system: &str, times: &[Duration]) -> String {
     format!("| {fault} | {system} | {} | {} ms |\n", times.len(), cells.map(grouped).join(" ms | "))
 }
 
-/// Sends `signal` to the leader, and heals it afterwards. Returns the time until another node acknowledged a write.
-async fn round(cluster: &mut impl Cluster, signal: Signal) -> Outcome<Duration> {
+/// Sends `signal` to the leader, and stops the cluster afterwards. Returns the time until another node acknowledged a write.
+async fn round(cluster: impl Cluster, signal: Signal) -> Outcome<Duration> {
     let round = async {
-        let leader = steady_leader(cluster).await;
+        let leader = steady_leader(&cluster).await;
         let survivors: Vec<usize> = (0..NODES).filter(|node| *node != leader).collect();
         cluster.process(leader).signal(signal)?;
         let failed = Instant::now();
-        first_write(cluster, &survivors).await;
+        first_write(&cluster, &survivors).await;
         let took = failed.elapsed();
-        match signal == Signal::KILL {
-            true => cluster.restart(leader).await?,
-            false => cluster.process(leader).signal(Signal::CONT)?,
+        if signal == Signal::STOP {
+            cluster.process(leader).signal(Signal::CONT)?;
         }
         Ok(took)
     };
@@ -164,10 +166,6 @@ impl Cluster for HoldfastCluster {
             if reply.status == StatusCode::CREATED { Ok(()) } else { Err(reply.summary().into()) }
         }
     }
-
-    async fn restart(&mut self, node: usize) -> Outcome<()> {
-        HoldfastCluster::restart(self, node).await.map(drop)
-    }
 }
 
 impl Cluster for EtcdCluster {
@@ -181,10 +179,6 @@ impl Cluster for EtcdCluster {
 
     fn write(&self, node: usize) -> impl Future<Output = Outcome<()>> + Send + 'static {
         EtcdCluster::write(self, node)
-    }
-
-    async fn restart(&mut self, node: usize) -> Outcome<()> {
-        EtcdCluster::restart(self, node).await
     }
 }
 

@@ -32,7 +32,6 @@ const VARIABLES: [(&str, &str); 2] = [("ETCD_LOG_LEVEL", "error"), ("ETCD_UNSUPP
 pub struct EtcdCluster {
     /// One connection a node, which its clients share, as etcd's own client does.
     channels: Vec<Channel>,
-    holdfast: PathBuf,
     pub version: String,
     tickets: usize,
     nodes: Vec<Node>,
@@ -40,8 +39,6 @@ pub struct EtcdCluster {
 
 struct Node {
     client: SocketAddr,
-    command: Vec<String>,
-    log: PathBuf,
     process: Process,
 }
 
@@ -72,22 +69,13 @@ impl EtcdCluster {
             command.extend(flags.into_iter().map(|(flag, value)| format!("--{flag}={value}")));
             let log = dir.join(format!("etcd-{at}.log"));
             let process = Process::guarded(holdfast, &command, &VARIABLES, &log)?;
-            nodes.push(Node { client: address, command, log, process });
+            nodes.push(Node { client: address, process });
         }
         let mut channels = Vec::with_capacity(NODES);
         for node in &mut nodes {
             channels.push(node.connect().await?);
         }
-        Ok(EtcdCluster { channels, holdfast: holdfast.into(), version, tickets: 0, nodes })
-    }
-
-    /// Kills a node, starts it again on its directory, and waits until it is healthy.
-    pub async fn restart(&mut self, number: usize) -> Outcome<()> {
-        let node = &mut self.nodes[number];
-        node.process.stop();
-        node.process = Process::guarded(&self.holdfast, &node.command, &VARIABLES, &node.log)?;
-        self.channels[number] = node.connect().await?;
-        Ok(())
+        Ok(EtcdCluster { channels, version, tickets: 0, nodes })
     }
 
     pub fn process(&self, node: usize) -> &Process {

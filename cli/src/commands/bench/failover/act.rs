@@ -1,4 +1,4 @@
-//! Harms the leader, and makes it good again.
+//! Injects a fault into the leader, and heals it.
 
 use std::time::Duration;
 
@@ -11,10 +11,10 @@ use crate::node::operator::Asked;
 use crate::operator_client::Operators;
 use crate::testbed::cluster::Cluster;
 
-/// How long a hand-over may take.
-const ANSWER_WAIT: Duration = Duration::from_secs(20);
+/// The timeout of a leadership transfer.
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Carries out the act on the node with the index `leader`. `heir` is the node that leads after a hand-over.
+/// Injects the fault into the node with the index `leader`. `heir` is the target of a leadership transfer.
 pub async fn act(cluster: &mut Cluster, kind: Kind, leader: usize, heir: usize) -> Result<(), Failure> {
     match kind {
         Kind::Kill => cluster.kill(leader),
@@ -24,7 +24,7 @@ pub async fn act(cluster: &mut Cluster, kind: Kind, leader: usize, heir: usize) 
         Kind::Transfer => {
             let to = cluster.status().await[heir].as_ref().map(|status| status.node_id);
             let to = to.ok_or_else(|| Failure::unreachable("the next leader does not respond"))?;
-            let operators = Operators::started_here(&[cluster.members[leader].operator.to_string()], ANSWER_WAIT)?;
+            let operators = Operators::started_here(&[cluster.members[leader].operator.to_string()], TRANSFER_TIMEOUT)?;
             let asked = Asked { change: Some(Change::Transfer { to }), basis: None };
             operators.request::<Option<Plan>>("/cluster/change", &asked).await?;
         }
@@ -32,7 +32,7 @@ pub async fn act(cluster: &mut Cluster, kind: Kind, leader: usize, heir: usize) 
     Ok(())
 }
 
-/// Makes it good again.
+/// Heals the fault.
 pub fn heal(cluster: &mut Cluster, kind: Kind, leader: usize) -> Result<(), Failure> {
     match kind {
         Kind::Kill => cluster.restart(leader)?,
@@ -50,7 +50,7 @@ pub fn heal(cluster: &mut Cluster, kind: Kind, leader: usize) -> Result<(), Fail
     Ok(())
 }
 
-/// Undoes every act, on every node.
+/// Heals every fault, on every node.
 pub fn mend(cluster: &mut Cluster) -> Result<(), Failure> {
     cluster.net().heal();
     for node in 0..cluster.members.len() {

@@ -7,8 +7,8 @@
 //! - `stop`: SIGSTOP; healed by SIGCONT;
 //! - `partition`: no message passes between it and the others, and no connection is closed; healed by opening the
 //!   links;
-//! - `transfer`: leadership is handed to another node, as `holdfast cluster transfer` does;
-//! - `drain`: SIGTERM, after which it hands leadership over and ends; healed by starting it again.
+//! - `transfer`: leadership is transferred to another node, as `holdfast cluster transfer` does;
+//! - `drain`: SIGTERM, after which it transfers leadership and exits; healed by starting it again.
 //!
 //! A write is a lock on a ticket that nobody holds, with its own key. It counts if it was first sent after the failure,
 //! and another node acknowledges it. Between two failures all nodes vote and are ready again.
@@ -49,9 +49,11 @@ const STEADY_ANSWERS: usize = 20;
 const HEALED_MAX: Duration = Duration::from_secs(60);
 /// Failed rounds of one kind after which no more are tried.
 const FAILED_MAX: usize = 10;
-const LOOK_INTERVAL: Duration = Duration::from_millis(5);
+/// Nodes measure their round trips once a second.
+const WARM_UP: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Ways to harm the leader.
+/// The faults of a leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
@@ -61,24 +63,27 @@ pub enum Kind {
     Stop,
     /// Cut off from the other nodes, which are not told
     Partition,
-    /// Leadership is handed over
+    /// Leadership is transferred
     Transfer,
     /// SIGTERM
     Drain,
 }
 
-/// Measure the time without a leader: three nodes on loopback, whose leader is harmed in several ways
+/// Measure the time without a leader: three nodes on loopback, whose leader fails in several ways
 #[derive(Debug, Args)]
 pub struct FailoverArgs {
-    /// Rounds for each way
+    /// Rounds for each fault
     #[arg(long, default_value_t = 10, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub times: u32,
-    /// Ways to harm the leader, separated by commas [default: one after the other]
+    /// Faults, separated by commas [default: all]
     #[arg(long, value_enum, value_delimiter = ',', value_name = "KIND")]
     pub kind: Vec<Kind>,
-    /// Limit of a round, in seconds: after it the harm ends, and the round counts as over the limit
+    /// Limit of a round, in seconds: after it the fault is healed, and the round counts as over the limit
     #[arg(long, default_value_t = 60, value_name = "S", value_parser = clap::value_parser!(u32).range(1..=600))]
     pub limit_s: u32,
+    /// Start new nodes for each round, so that no failure detector remembers an earlier failure
+    #[arg(long)]
+    pub new_nodes: bool,
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
@@ -92,7 +97,7 @@ pub struct FailoverArgs {
 pub struct Round {
     /// Nobody acknowledged anything before the limit, and all was healed.
     pub over_limit: bool,
-    /// The time from the act to the first acknowledged write at another node. For a hand-over, the longest time between
+    /// The time from the fault to the first acknowledged write at another node. For a transfer, the longest time between
     /// two acknowledgements.
     pub writes: Duration,
     /// The same for linearizable reads.
@@ -124,12 +129,12 @@ pub async fn run(args: FailoverArgs) -> Result<(), Failure> {
 async fn measure(args: &FailoverArgs, dir: &Path) -> Result<(Vec<Report>, Result<(), Failure>), Failure> {
     let kinds = if args.kind.is_empty() { Kind::value_variants() } else { &args.kind };
     let limit = Duration::from_secs(u64::from(args.limit_s));
-    let mut stage = Stage::open(dir).await?;
+    let mut stage = Stage::open(&dir.join("nodes")).await?;
     let mut reports = Vec::new();
     let mut ended = Ok(());
     for kind in kinds {
         let mut report = Report { kind: *kind, limit, rounds: Vec::new(), failed: Vec::new() };
-        ended = stage.rounds(args.times, &mut report).await;
+        ended = stage.rounds(args, &mut report).await;
         reports.push(report);
         if ended.is_err() {
             break;
@@ -141,6 +146,7 @@ async fn measure(args: &FailoverArgs, dir: &Path) -> Result<(Vec<Report>, Result
 
 /// The nodes, and a stream for each.
 struct Stage {
+    dir: PathBuf,
     cluster: Cluster,
     /// Reaches all nodes; it prepares.
     client: Client,
@@ -157,13 +163,26 @@ impl Stage {
         let client = Client::new(&cluster.urls(), PATIENCE)?;
         PolicyChange::raise_locks_here(&cluster, stream::TICKETS as u32).await?;
         let streams = streams(&client, &cluster).await?;
-        Ok(Stage { cluster, client, streams })
+        Ok(Stage { dir: dir.to_path_buf(), cluster, client, streams })
     }
 
-    /// Harms the leader `times` times. Ends early if the cluster cannot be healed after a round, or too many rounds
+    /// Replaces the nodes by new ones, and lets them measure their round trips.
+    async fn renew(&mut self) -> Result<(), Failure> {
+        self.cluster.stop_all();
+        let removed = std::fs::remove_dir_all(&self.dir);
+        removed.map_err(|error| Failure::failed(format!("{}: {error}", self.dir.display())))?;
+        *self = Stage::open(&self.dir).await?;
+        tokio::time::sleep(WARM_UP).await;
+        Ok(())
+    }
+
+    /// Runs the rounds of one fault. Ends early if the cluster cannot be healed after a round, or too many rounds
     /// failed.
-    async fn rounds(&mut self, times: u32, report: &mut Report) -> Result<(), Failure> {
-        for number in 1..=times {
+    async fn rounds(&mut self, args: &FailoverArgs, report: &mut Report) -> Result<(), Failure> {
+        for number in 1..=args.times {
+            if args.new_nodes {
+                self.renew().await?;
+            }
             match self.round(report.kind, report.limit).await {
                 Ok(round) => {
                     let late = if round.over_limit { ", over the limit" } else { "" };
@@ -191,7 +210,7 @@ impl Stage {
         Ok(())
     }
 
-    /// Harms the leader once, and waits until all is as it was.
+    /// Injects one fault, and waits until the cluster has recovered.
     async fn round(&mut self, kind: Kind, limit: Duration) -> Result<Round, Failure> {
         self.cluster.wait_for_voters().await?;
         let leader = self.cluster.wait_for_leader().await?;
@@ -265,7 +284,7 @@ async fn wait(limit: Duration, reached: impl Fn() -> bool) -> bool {
         if started.elapsed() > limit {
             return false;
         }
-        tokio::time::sleep(LOOK_INTERVAL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     true
 }
