@@ -1,11 +1,11 @@
 # `make run` shows Holdfast at work, `make check` runs the quick tests, and `make test` all of them.
 # These build with the profile `quick`; `make package` and `cargo install` build the program for users, with `release`.
 
-# The variable of the home folder may be unset, as in a container, and the path may contain a space.
+# The variable of the home directory may be unset, as in a container, and the path may contain a space.
 HOME_DIR := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
-# The target folder is outside the clone, so that another clone can reuse it.
+# The target directory is outside the clone, so that another clone can reuse it.
 export CARGO_TARGET_DIR ?= $(HOME_DIR)/.cache/holdfast/target
-# Compilers run in other folders than this one.
+# Compilers run in other directories than this one.
 ifeq ($(filter /%,$(firstword $(CARGO_TARGET_DIR))),)
 override CARGO_TARGET_DIR := $(CURDIR)/$(CARGO_TARGET_DIR)
 endif
@@ -33,7 +33,7 @@ NEXTEST_PATH := export PATH="$$PATH:$(CARGO_TARGET_DIR)/tools/nextest/bin"
 NEXTEST := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2))" \
 	--no-fail-fast --cargo-profile quick $(CARGO_FLAGS)
 
-# Steps build on each other, and cargo uses all processors by itself. So `make -j8` must not start them together.
+# Steps build on each other, and cargo uses all CPUs by itself. So `make -j8` must not start them together.
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
@@ -112,7 +112,7 @@ sim: setup
 sim-build: setup
 	$(SIM_TESTS) --no-run
 
-# Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target folder.
+# Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
 screens: tools-tests
 	cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Packs the program for machines without this clone: an archive, and a package for Debian and its descendants.
-# Usage: package.sh PROGRAM FOLDER
-# Writes holdfast-VERSION-linux-ARCH.tar.gz to FOLDER, and holdfast_VERSION_ARCH.deb if there is a dpkg-deb.
+# Usage: package.sh PROGRAM DIR
+# Writes holdfast-VERSION-linux-ARCH.tar.gz to DIR, and holdfast_VERSION_ARCH.deb if there is a dpkg-deb.
 set -eu
 
 # Other users must be able to read and run the packed files.

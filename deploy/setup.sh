@@ -11,7 +11,7 @@ purpose=${2-}
 # shellcheck source-path=SCRIPTDIR
 . "$here/setup/system.sh"
 
-# stop LINE…: prints the problem and its cure, and ends the script.
+# stop LINE…: prints the problem and its remedy, and ends the script.
 stop() {
     printf 'setup: %s\n' "$@" >&2
     exit 1
@@ -19,7 +19,7 @@ stop() {
 
 check_target() {
     mkdir -p "$target" 2>/dev/null && [ -w "$target" ] ||
-        stop "$target cannot be written to. Choose another folder: make CARGO_TARGET_DIR=/some/folder"
+        stop "$target cannot be written to. Choose another directory: make CARGO_TARGET_DIR=/some/directory"
     free_kb=$(df -Pk "$target" | awk 'NR == 2 { print $4 }')
     if [ ! -d "$target/release" ] && [ "$free_kb" -lt 8000000 ]; then
         echo "setup: $target has $((free_kb / 1000000)) GB free; a build with its tests takes about 8 GB"
@@ -51,7 +51,7 @@ compiler_works() {
     "${CXX:-c++}" -std=c++20 "$work/probe.cc" -o "$work/probe" 2>"$work/said"
 }
 
-# Prints the files that could be libclang, from the folders in which the build looks for it.
+# Prints the files that could be libclang, from the directories in which the build looks for it.
 libclang_files() {
     if [ -n "${LIBCLANG_PATH-}" ]; then
         [ -f "$LIBCLANG_PATH" ] && echo "$LIBCLANG_PATH" && return
@@ -114,7 +114,7 @@ elif [ "$(uname -s)" = Linux ]; then
     "$here/setup/rocksdb.sh" "$target/rocksdb" &
     compiling=$!
 fi
-# Both run at once: RocksDB needs the processors, and the other programs need the network.
+# Both run at once: RocksDB needs the CPUs, and the other programs need the network.
 if [ -n "$purpose" ]; then
     "$here/tools.sh" "$target/tools" "$purpose"
 fi

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Installs the other programs that the demonstration, the tests and the benchmarks need, in one folder. Versions and hashes are
+# Installs the other programs that the demonstration, the tests and the benchmarks need, in one directory. Versions and hashes are
 # pinned. Programs that are there already are not fetched again.
-# Usage: tools.sh FOLDER run|check|tests|bench
+# Usage: tools.sh DIR run|check|tests|bench
 #   run    nats-server, for `holdfast demo`
 #   check  cargo-nextest
 #   tests  also an older nats-server, a stand-in for Stripe, an SMTP server, a server that speaks S3, Chromium with its driver,
@@ -197,7 +197,7 @@ axe() {
     echo "$axe_sha256" >"$tools/.axe"
 }
 
-# Installs the libraries of the example in JavaScript, in its own folder. Git ignores them.
+# Installs the libraries of the example in JavaScript, in its own directory. Git ignores them.
 mirror() {
     example="$here/../examples/ticket-mirror"
     [ -d "$example/node_modules" ] && fresh mirror "$example/package-lock.json" && return

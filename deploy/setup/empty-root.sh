@@ -3,7 +3,7 @@
 # Usage, as root: empty-root.sh SUITE [COMMAND…]
 #   SUITE    bookworm or trixie
 #   COMMAND  `make run`, unless another one is given
-# The system is in a folder in TMPDIR (default: /var/tmp). `make test` needs 15 GB there.
+# The system is in a directory in TMPDIR (default: /var/tmp). `make test` needs 15 GB there.
 # It gets this machine's settings for package registries: files, certificates and variables, without lines that contain tokens.
 set -eu
 
@@ -14,7 +14,7 @@ stop() {
     exit 1
 }
 
-# All mounts and processes are in separate namespaces, and end with them. So the folder can be removed safely.
+# All mounts and processes are in separate namespaces, and end with them. So the directory can be removed safely.
 if [ "${1-}" != --inside ]; then
     [ $# -ge 1 ] || stop "usage: empty-root.sh SUITE [COMMAND…]"
     [ "$(id -u)" = 0 ] || stop "this needs root: sudo env PATH=\"\$PATH\" $0 $*"

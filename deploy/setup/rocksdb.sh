@@ -1,8 +1,8 @@
 #!/bin/sh
-# Compiles RocksDB's C++ once on a machine, for all profiles. It uses the processor's instruction for checksums, and leaves out parts
+# Compiles RocksDB's C++ once on a machine, for all profiles. It uses the CPU's instruction for checksums, and leaves out parts
 # that Holdfast never calls. `cargo install` does not use this script, and compiles all of RocksDB.
-# Usage: rocksdb.sh FOLDER
-# Writes FOLDER/librocksdb.a. After an interruption it continues with the files that are not compiled yet.
+# Usage: rocksdb.sh DIR
+# Writes DIR/librocksdb.a. After an interruption it continues with the files that are not compiled yet.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -16,7 +16,7 @@ version=$(basename "$rocksdb")
 # The linker drops functions that are never called, and only these need the files below.
 unused='^(utilities/(agg_merge|backup|blob_db|cache_dump_load|cassandra|env_mirror|leveldb_options|option_change_migration|persistent_cache|secondary_index|simulator_cache|sorted_run_builder|transactions/[^s])|test_util/)'
 
-# The folders are in quotes, because a home folder may contain a space.
+# The directories are in quotes, because a home directory may contain a space.
 flags="-std=c++20 -O2 -fPIC -ffunction-sections -fdata-sections -w -include cstdint
     \"-I$rocksdb/rocksdb/include\" \"-I$rocksdb/rocksdb\" \"-I$rocksdb\" \"-I$lz4/liblz4/lib\"
     -DLZ4=1 -DNDEBUG=1 -DHAVE_ALIGNED_NEW -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX

@@ -24,7 +24,7 @@ peer = "127.0.0.1:4000"
 operator = "127.0.0.1:5000"
 SETTINGS
 
-# systemd would make this folder and change the user.
+# systemd would make this directory and change the user.
 install -d -m 700 -o "$(setting User)" -g "$(setting Group)" /var/lib/holdfast
 cd "$(mktemp -d)"
 # shellcheck disable=SC2046

@@ -1,7 +1,7 @@
 //! The events of a run in order, with virtual times: as one hash, and as lines if requested.
 //!
 //! Two runs of one schedule are the same run if their hashes are equal. Every frame, call, fault and applied entry is
-//! included. So a difference shows at the first event that differs, and not at its first harm.
+//! included. So a difference shows at the first event that differs, and not at its first visible effect.
 
 use std::fmt::{self, Write};
 use std::sync::{Mutex, MutexGuard};

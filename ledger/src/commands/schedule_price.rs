@@ -1,6 +1,6 @@
 //! `SchedulePrice`: sets a price that takes effect when the ticket is free. By the ticket's seller.
 //!
-//! - A free ticket gets it at once, and a locked or offered one at its release. The present buyer pays the price that
+//! - A free ticket gets it at once, and a locked or offered one at its release. The current buyer pays the price that
 //!   they saw, and the next buyer in line the new one.
 //! - `None` cancels a scheduled price. A sold ticket has no next price.
 //!

@@ -65,7 +65,7 @@ pub struct Payment {
     /// The provider's code of a decline or a failed capture.
     pub failure: Option<String>,
     pub created_ms: u64,
-    /// The time of the last change. The present step has been open since then.
+    /// The time of the last change. The current step has been open since then.
     pub changed_ms: u64,
     /// The money returned so far.
     #[serde(skip)]

@@ -1,4 +1,4 @@
-//! A look at an order before it is placed: whether somebody has the ticket already.
+//! A check of an order before it is placed: whether somebody has the ticket already.
 //!
 //! When everybody wants the same ticket, nearly all orders are rejected. Such a refusal changes nothing, so it needs no
 //! log entry. The outcome is the one that `PlaceOrder` would give at the same state.

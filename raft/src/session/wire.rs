@@ -6,7 +6,7 @@
 //! WELCOME   record
 //! REFUSED   record
 //! REQUEST   id (8) | method (1) | body
-//! ANSWER    id (8) | body
+//! RESPONSE  id (8) | body
 //! FAILURE   id (8) | record
 //! ```
 //!

@@ -190,7 +190,7 @@ impl World {
         self.crash(number, fault, false);
     }
 
-    /// Releases a machine that a fault took down. It continues with the present content of its disk.
+    /// Releases a machine that a fault took down. It continues with the current content of its disk.
     pub fn bring_back(&self, number: u32, fault: u32) {
         if !self.env.machines[&number].disk().paths().is_empty() {
             self.records().stale.insert(number);

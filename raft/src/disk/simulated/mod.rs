@@ -58,7 +58,7 @@ impl SimDisk {
         self.image.lock().expect("nothing panics while it holds the disk")
     }
 
-    /// Returns the image, if this handle belongs to the present life.
+    /// Returns the image, if this handle belongs to the current run of its process.
     fn alive(&self) -> io::Result<MutexGuard<'_, Image>> {
         let image = self.image();
         if image.life != self.life {
