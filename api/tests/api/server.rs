@@ -215,7 +215,7 @@ pub async fn carry_payments(app: App, sandbox: Arc<Sandbox>) {
         let mut seen = 0;
         loop {
             seen = app.payments_due(seen).await;
-            saga.ring();
+            saga.notify();
         }
     };
     saga.run(ring).await;

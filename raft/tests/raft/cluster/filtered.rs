@@ -74,7 +74,7 @@ impl FilteredNetwork {
                     far.outgoing.send(frame).await.ok()?
                 }
                 Fate::Breaks => return None,
-                Fate::Responds(Ok(body)) => near.outgoing.send(wire::answer(id, body)).await.ok()?,
+                Fate::Responds(Ok(body)) => near.outgoing.send(wire::response(id, body)).await.ok()?,
                 Fate::Responds(Err(failure)) => near.outgoing.send(wire::failure(id, &failure)).await.ok()?,
             }
         }
