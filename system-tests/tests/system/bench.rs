@@ -82,3 +82,13 @@ fn people_who_wait_add_no_log_entry_each() {
     assert_eq!(last[1], "1000", "{table}");
     assert!(last[5].parse::<u64>().expect("the new log entries") < 200, "{table}");
 }
+
+#[test]
+fn each_round_of_a_failover_can_have_new_nodes() {
+    let output = holdfast(&["bench", "failover", "--kind", "kill", "--times", "2", "--new-nodes", "--json"]);
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    let kill = &report["failover"][0];
+    assert_eq!([&kill["times"], &kill["over_limit"]], [2, 0], "{kill}");
+    assert!(kill["terms"].as_array().expect("a list").iter().all(|terms| terms.as_u64() >= Some(1)), "{kill}");
+}
