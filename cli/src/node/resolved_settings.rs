@@ -27,7 +27,7 @@ const CORS_ORIGINS_MAX: usize = 64;
 #[serde(rename_all = "kebab-case")]
 pub enum Payments {
     /// In the node's process, with the sandbox provider: no money moves
-    OrderDetails,
+    Beside,
     /// Elsewhere, by `holdfast payments`
     Elsewhere,
     /// Elsewhere, with Stripe: a price that Stripe cannot charge is rejected when a ticket is put on sale

@@ -95,7 +95,7 @@ impl Running {
         files: OpenFiles,
     ) -> Running {
         let rotation = Arc::new(Rotation::new(node.clone(), dir, signing, PUBLISHED_WAIT));
-        let sandbox = (settings.payments == Payments::OrderDetails).then(|| Arc::new(Sandbox::at(&addresses.url)));
+        let sandbox = (settings.payments == Payments::Beside).then(|| Arc::new(Sandbox::at(&addresses.url)));
         let (serving, stop) = (Serving::default(), watch::Sender::new(false));
         Running { node, settings, addresses, files, broker, rotation, sandbox, serving, stop }
     }

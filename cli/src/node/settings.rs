@@ -320,7 +320,7 @@ impl Settings {
             Some(urls) => EventBroker::Nats { urls, credentials: self.nats_credentials, ca: self.nats_ca },
             None => EventBroker::Nowhere,
         };
-        let payments = if bus == EventBroker::Nowhere { Payments::OrderDetails } else { Payments::Stripe };
+        let payments = if bus == EventBroker::Nowhere { Payments::Beside } else { Payments::Stripe };
         let tls = TlsArgs { tls_cert: self.tls_cert, tls_key: self.tls_key, tls_ca: self.tls_ca }.files()?;
         let card_form = card_form(self.stripe_publishable_key, self.stripe_script)?;
         let interval_s = self.backup_interval_s.unwrap_or(3_600).max(1);
@@ -404,7 +404,7 @@ mod tests {
     #[test]
     fn with_a_broker_prices_are_checked_unless_told_otherwise() {
         let payments = |text: &str| read(&format!("data = 'a'\n{text}")).unwrap().resolve().unwrap().payments;
-        assert_eq!(payments(""), Payments::OrderDetails);
+        assert_eq!(payments(""), Payments::Beside);
         assert_eq!(payments("nats = ['nats://127.0.0.1:4222']"), Payments::Stripe);
         assert_eq!(payments("nats = ['nats://127.0.0.1:4222']\npayments = 'elsewhere'"), Payments::Elsewhere);
     }
