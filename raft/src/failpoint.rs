@@ -1,6 +1,6 @@
 //! Points in the life of a node's data at which its process may die, by name.
 //!
-//! The simulator [watches](watch) the points of its thread, and counts them. As soon as a machine reaches the chosen
+//! The simulator watches the points of its thread, and counts them. As soon as a machine reaches the chosen
 //! one, the simulator kills it. Writes before the point have reached the disk, later ones have not, and nobody gets an
 //! response. In any other build a point does nothing.
 //!

@@ -83,7 +83,7 @@ pub struct Closing {
 
 impl Closing {
     /// Flushes the state and ends both writers: nothing is lost from then on. Then waits until the databases can be
-    /// opened again, which is when the last handle to this storage is dropped. Waits no longer than [`RELEASE_WAIT`],
+    /// opened again, which is when the last handle to this storage is dropped. Waits no longer than `RELEASE_WAIT`,
     /// because the caller may hold a handle.
     pub async fn close(self) -> std::io::Result<()> {
         let Closing { log, state } = self;

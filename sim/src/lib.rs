@@ -2,11 +2,11 @@
 //! virtual time.
 //!
 //! The nodes are the real thing: replication, the ledger and the axum router, over a simulated disk, clock and network.
-//! A [`schedule`] lists the faults and their times. [`run`] carries it out and judges it with the [`checks`]. The same
-//! schedule gives the same run, event for event, which the [`trace`]'s hash shows.
+//! A `schedule` lists the faults and their times. `run` carries it out and judges it with the `checks`. The same
+//! schedule gives the same run, event for event, which the `trace`'s hash shows.
 //!
-//! A broken guarantee is a finding, not an error: the [`report`] has its [`Class`](finding::Class), which becomes the
-//! exit code. A schedule that cannot be read is [`Invalid`](schedule::Invalid).
+//! A broken guarantee is a finding, not an error: the `report` has its `Class`, which becomes the
+//! exit code. A schedule that cannot be read is `Invalid`.
 //!
 //! It exists only under `cfg(madsim)`: see the `sim` alias of cargo, or `make sim`.
 //!

@@ -4,7 +4,7 @@
 //! idle clients alike. If all slots are taken, the connection that has been idle longest is evicted. Busy connections
 //! are not closed, and new ones wait in the kernel's backlog. One IP address has a bounded share, unless it is a
 //! trusted proxy or this machine. During shutdown the server briefly keeps accepting requests, each as the last on its
-//! connection. It drains running requests within a timeout, and ends streaming responses ([`Stopping`]).
+//! connection. It drains running requests within a timeout, and ends streaming responses (`Stopping`).
 
 mod bounded_write;
 mod certificate;
@@ -140,7 +140,7 @@ pub async fn serve_visitors(
 }
 
 /// Does the same as [`serve_within`] only for members of the cluster, which present a client certificate. Each request
-/// carries its [`Principal`](holdfast_raft::transport::principal::Principal).
+/// carries its [`Principal`].
 pub async fn serve_members(
     limits: Limits,
     tls: Option<Tls>,

@@ -1,9 +1,9 @@
 //! The log for openraft, on an engine: the vote, the entries, and the committed position.
 //!
-//! All changes go through one [writer](writer), which syncs once for all waiting operations. Reads come from the
-//! [recent](recent) entries in memory. Only older ones come from the database. They are then checked against the
-//! [chain](chain) that links every entry to the one before it. A [watermark](watermark) outside the database records
-//! how far the log has come. So the loss of its end is noticed when the log is [opened](open).
+//! All changes go through one `writer`, which syncs once for all waiting operations. Reads come from the
+//! `recent` entries in memory. Only older ones come from the database. They are then checked against the
+//! `chain` that links every entry to the one before it. A `watermark` outside the database records
+//! how far the log has come. So the loss of its end is noticed when the log is opened.
 //!
 //! openraft decides what to purge, up to a snapshot. The log only rejects a purge beyond the durable state.
 

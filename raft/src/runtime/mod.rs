@@ -8,7 +8,7 @@
 //! it has no threads.
 //!
 //! Our code takes `tokio` from the workspace, which is the simulator's facade. Only channels that wake several tasks
-//! ([`Watch`](watch)) must come from here.
+//! (`watch`) must come from here.
 
 use std::future::Future;
 

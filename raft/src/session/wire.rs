@@ -10,7 +10,7 @@
 //! FAILURE   id (8) | record
 //! ```
 //!
-//! Numbers are little-endian, and records are encoded by [`format`](crate::format). The checksum finds corruption that
+//! Numbers are little-endian, and records are encoded by [`crate::format`]. The checksum finds corruption that
 //! TCP's sixteen bits and a faulty network card miss. A frame that fails it ends the session.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};

@@ -1,6 +1,6 @@
 //! The state: the ledger's state, applied in memory and written later to a separate database.
 //!
-//! [Apply](machine) works on rows in memory above the engine ([store](store)). The [flusher](flush) writes the changes
+//! Apply (`machine`) works on rows in memory above the engine (`store`). The flusher writes the changes
 //! as one batch, with their position, and makes checkpoints. The log has every entry that is not yet flushed, so
 //! flushes need no sync. openraft replays the entries after the last one.
 //!
