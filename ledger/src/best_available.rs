@@ -31,7 +31,7 @@ impl Run {
         let spare = self.length - quantity;
         let offsets = (0..=spare).filter(|left| spare == 1 || (*left != 1 && spare - left != 1));
         let distance = |first: &u8| (2 * u32::from(*first) + u32::from(quantity) - 1).abs_diff(2 * u32::from(best));
-        offsets.map(|left| self.start + left).min_by_key(distance).expect("a party can sit at the end of its run")
+        offsets.map(|left| self.start + left).min_by_key(distance).expect("a party fits at one end of its run")
     }
 }
 

@@ -34,14 +34,14 @@ async fn before_the_ack(drill: &mut Drill, worker: impl Fn(&mut Drill) -> &mut W
 pub async fn of_payments(setting: Setting) -> Outcome {
     let mut drill = Drill::start(Setting { payments: 1, gated: true, ..setting }).await;
     before_the_ack(&mut drill, |drill| &mut drill.deployment.payments[0], |drill| &drill.gates[0]).await;
-    drill.end("payments before the ack", "SIGKILL twice and SIGSTOP once while an acknowledgement is under way").await
+    drill.end("payments before the ack", "SIGKILL twice and SIGSTOP once while an acknowledgement is in flight").await
 }
 
 pub async fn of_notifications(setting: Setting) -> Outcome {
     let mut drill = Drill::start(Setting { gated: true, ..setting }).await;
     before_the_ack(&mut drill, |drill| &mut drill.deployment.notifications[0], |drill| &drill.gates[1]).await;
     drill
-        .end("notifications before the ack", "SIGKILL twice and SIGSTOP once while an acknowledgement is under way")
+        .end("notifications before the ack", "SIGKILL twice and SIGSTOP once while an acknowledgement is in flight")
         .await
 }
 

@@ -18,7 +18,7 @@ pub async fn up(setting: Setting) -> Outcome {
     assert_eq!(seller.create(&bodies).await.expect("tickets").len(), TICKETS);
     drill.load.wait_for(10).await;
     drill.deployment.broker.restart().await.expect("the broker starts");
-    drill.end("broker away", format!("killed while {TICKETS} events pile up, then started")).await
+    drill.end("broker down", format!("killed while {TICKETS} events pile up, then started")).await
 }
 
 #[tokio::test(flavor = "multi_thread")]

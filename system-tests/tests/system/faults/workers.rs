@@ -37,7 +37,7 @@ pub async fn payments_halted(setting: Setting) -> Outcome {
         drop(caught);
         drill.load.wait_for(BETWEEN).await;
     }
-    drill.end("payments halted", "SIGSTOP of each of two workers while an answer is under way, then SIGCONT").await
+    drill.end("payments halted", "SIGSTOP of each of two workers while a response is in flight, then SIGCONT").await
 }
 
 pub async fn answers_dropped(setting: Setting) -> Outcome {
@@ -48,7 +48,7 @@ pub async fn answers_dropped(setting: Setting) -> Outcome {
         }
         drill.load.wait_for(BETWEEN).await;
     }
-    drill.end("provider's answers dropped", "connection closed at each step, before and after it took effect").await
+    drill.end("provider's responses dropped", "connection closed at each step, before and after it took effect").await
 }
 
 pub async fn notifications_killed(setting: Setting) -> Outcome {
