@@ -26,12 +26,18 @@ impl Run {
     }
 
     /// Returns the first position of the `quantity` seats that are nearest to `best`. They leave no single seat on
-    /// either side, if the run allows that.
+    /// either side, if the run allows that. Of two equally near windows, one that leaves even numbers on both sides wins:
+    /// most parties are pairs, and they would strand a seat in each odd part.
     pub fn window(&self, quantity: u8, best: u8) -> u8 {
         let spare = self.length - quantity;
         let offsets = (0..=spare).filter(|left| spare == 1 || (*left != 1 && spare - left != 1));
-        let distance = |first: &u8| (2 * u32::from(*first) + u32::from(quantity) - 1).abs_diff(2 * u32::from(best));
-        offsets.map(|left| self.start + left).min_by_key(distance).expect("a party fits at one end of its run")
+        let distance =
+            |left: u8| (2 * u32::from(self.start + left) + u32::from(quantity) - 1).abs_diff(2 * u32::from(best));
+        let odd_parts = |left: u8| left % 2 + (spare - left) % 2;
+        self.start
+            + offsets
+                .min_by_key(|left| (distance(*left), odd_parts(*left)))
+                .expect("a party fits at one end of its run")
     }
 }
 
@@ -169,5 +175,16 @@ mod tests {
         assert_eq!(window(5, 12), 10, "the middle would leave one");
         assert_eq!(window(5, 13), 13);
         assert_eq!((window(3, 0), window(3, 100)), (10, 11), "one seat is left either way");
+    }
+
+    #[test]
+    fn pairs_fill_an_even_row_wherever_its_best_seat_is() {
+        for (length, best) in (2..=128u8).step_by(2).flat_map(|length| (0..length).map(move |best| (length, best))) {
+            let mut free = u128::MAX >> (128 - length);
+            while let Some(run) = runs(free).find(|run| run.length >= 2) {
+                free &= !(0b11 << run.window(2, best));
+            }
+            assert_eq!(free, 0, "{length} seats, the best at {best}");
+        }
     }
 }

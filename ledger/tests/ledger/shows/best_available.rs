@@ -37,10 +37,10 @@ fn brute_force(shop: &Shop, rows: &[Row], quantity: usize) -> Option<Vec<TicketI
             let right = free[first + window.len()..].iter().take_while(|free| **free).count();
             let orphans = usize::from(left == 1) + usize::from(right == 1);
             let distance = (2 * first + quantity - 1).abs_diff(2 * row.best);
-            windows.push((orphans, row.rank, number, first - left, distance, first));
+            windows.push((orphans, row.rank, number, first - left, distance, left % 2 + right % 2, first));
         }
     }
-    windows.into_iter().min().map(|(_, _, number, _, _, first)| rows[number].tickets[first..first + quantity].to_vec())
+    windows.into_iter().min().map(|(_, _, number, .., first)| rows[number].tickets[first..first + quantity].to_vec())
 }
 
 /// Asks for the best seats, and compares the outcome with the brute-force search and with the read.
