@@ -35,6 +35,7 @@ use crate::version;
 
 mod cache;
 pub(crate) mod database;
+mod ends;
 mod flush;
 mod key;
 mod machine;

@@ -63,11 +63,16 @@ impl Overlay {
         replaced
     }
 
-    /// Undoes a change.
-    pub fn unset(&mut self, table: Table, key: &[u8]) {
-        if let Some(row) = self.tables[table as usize].remove(key) {
-            self.bytes -= cost(key, &row);
-        }
+    /// Removes a change and returns it, if there was one.
+    pub fn unset(&mut self, table: Table, key: &[u8]) -> Option<Row> {
+        let row = self.tables[table as usize].remove(key)?;
+        self.bytes -= cost(key, &row);
+        Some(row)
+    }
+
+    /// Returns the greatest changed key of a table.
+    pub fn last_key(&self, table: Table) -> Option<&[u8]> {
+        self.tables[table as usize].last_key_value().map(|(key, _)| &key[..])
     }
 
     /// Returns the changed rows with `from <= key < to`, in order.

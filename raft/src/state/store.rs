@@ -15,6 +15,7 @@ use holdfast_ledger::storage::store::{Order, Read, StoreError, Write};
 use holdfast_ledger::storage::tables::Table;
 
 use super::cache::{self, RowCache, Rows};
+use super::ends::Ends;
 use super::key::Key;
 use super::overlay::{Changes, Overlay, Row};
 use super::page_cache::{Page, PageCache, PageRequest};
@@ -39,6 +40,8 @@ pub struct StateStore {
     pages: Mutex<PageCache>,
     /// The keys at which searches of the tables begin.
     starts: Mutex<Starts>,
+    /// The keys beyond which the engine and the frozen generation have no rows.
+    ends: Mutex<Ends>,
     /// The rows that the current entry replaced in the active generation; `None`: there was no row.
     undo: Vec<(Table, Key, Option<Row>)>,
 }
@@ -51,8 +54,8 @@ impl StateStore {
     /// Makes a store on the rows of `engine`, with up to `cache_bytes_max` bytes of them in memory.
     pub fn new(engine: SharedEngine, cache_bytes_max: usize) -> StateStore {
         let cache = Mutex::new(RowCache::new(cache_bytes_max));
-        let (active, starts) = (Overlay::default(), Mutex::default());
-        StateStore { engine, active, frozen: None, cache, pages: Mutex::default(), starts, undo: Vec::new() }
+        let (active, starts, ends) = (Overlay::default(), Mutex::default(), Mutex::default());
+        StateStore { engine, active, frozen: None, cache, pages: Mutex::default(), starts, ends, undo: Vec::new() }
     }
 
     /// Returns the engine's channel; see [`Engine::released`](crate::engine::Engine::released).
@@ -74,6 +77,7 @@ impl StateStore {
     pub fn freeze(&mut self) -> Arc<Overlay> {
         assert!(self.frozen.is_none(), "one generation is flushed at a time");
         let frozen = Arc::new(std::mem::take(&mut self.active));
+        self.ends.get_mut().expect("nothing panics while it holds the ends").extend_over(&frozen);
         self.frozen = Some(frozen.clone());
         frozen
     }
@@ -104,12 +108,13 @@ impl StateStore {
             starts.may_have(table, &key);
             match replaced {
                 Some(row) => drop(self.active.set(table, key, row)),
-                None => self.active.unset(table, &key),
+                None => drop(self.active.unset(table, &key)),
             }
         }
     }
 
-    fn set(&mut self, table: Table, key: &[u8], row: Row) {
+    fn set(&mut self, table: Table, key: &[u8], row: Row) -> Result<(), StoreError> {
+        let leaves_no_trace = row.is_none() && self.is_beyond_end(table, key)?;
         if row.is_some() {
             let starts = self.starts.get_mut().expect("nothing panics while it holds the starts");
             starts.may_have(table, key);
@@ -119,8 +124,10 @@ impl StateStore {
             let cache = self.cache.get_mut().expect("nothing panics while it holds the cache");
             cache.set(table, key.clone(), row.clone());
         }
-        let replaced = self.active.set(table, key.clone(), row);
+        let replaced =
+            if leaves_no_trace { self.active.unset(table, &key) } else { self.active.set(table, key.clone(), row) };
         self.undo.push((table, key, replaced));
+        Ok(())
     }
 }
 
@@ -140,6 +147,7 @@ impl Read for StateStore {
             Some(row) => row.clone(),
             // A row of the engine changes only by a flush, and the layers above hide that.
             None if self.start(table)?.is_none() => return Ok(None),
+            None if self.is_beyond_end(table, &key)? => None,
             None => self.engine.get(table as u8, &key).map_err(store_error)?,
         };
         if is_kept {
@@ -193,8 +201,24 @@ impl StateStore {
         self.starts.lock().expect("nothing panics while it holds the starts").found(table, first);
     }
 
+    /// Returns whether `key` follows all keys that the table has in the engine and in the frozen generation.
+    fn is_beyond_end(&self, table: Table, key: &[u8]) -> Result<bool, StoreError> {
+        let ends = || self.ends.lock().expect("nothing panics while it holds the ends");
+        if let Some(is_beyond) = ends().is_beyond(table, key) {
+            return Ok(is_beyond);
+        }
+        let stored = self.engine.range(table as u8, &[], None, Order::Descending, 1).map_err(store_error)?;
+        let frozen = self.frozen.as_ref().and_then(|frozen| frozen.last_key(table));
+        let last = stored.first().map(|(key, _)| &key[..]).max(frozen);
+        ends().found(table, last);
+        Ok(last < Some(key))
+    }
+
     /// Reads rows from the engine, or from the cache of its pages.
     fn page(&self, request: &PageRequest) -> Result<Page, StoreError> {
+        if self.is_beyond_end(request.table, &request.from)? {
+            return Ok(Page::new());
+        }
         let pages = || self.pages.lock().expect("nothing panics while it holds the pages");
         if let Some(page) = request.is_cached().then(|| pages().get(request)).flatten() {
             return Ok(page);
@@ -289,13 +313,11 @@ impl<'a> Stored<'a> {
 
 impl Write for StateStore {
     fn put(&mut self, table: Table, key: &[u8], row: Bytes) -> Result<(), StoreError> {
-        self.set(table, key, Some(row));
-        Ok(())
+        self.set(table, key, Some(row))
     }
 
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        self.set(table, key, None);
-        Ok(())
+        self.set(table, key, None)
     }
 }
 
@@ -365,6 +387,21 @@ mod tests {
                 compare(&mut rng, &store, &model);
             }
         }
+    }
+
+    #[test]
+    fn only_a_row_that_may_be_stored_leaves_a_tombstone() {
+        let mut store = open(&SimDisk::new(1));
+        let put = |store: &mut StateStore, key| store.put(Table::PaymentsOpen, &[key], Bytes::new()).expect("put");
+        let delete = |store: &mut StateStore, key| store.delete(Table::PaymentsOpen, &[key]).expect("deleted");
+        put(&mut store, 1);
+        put(&mut store, 2);
+        delete(&mut store, 2);
+        assert_eq!(store.freeze().rows().map(|(_, key, _)| key[0]).collect::<Vec<_>>(), [1]);
+        put(&mut store, 2);
+        delete(&mut store, 1);
+        delete(&mut store, 2);
+        assert_eq!(store.active.rows().collect::<Vec<_>>(), [(Table::PaymentsOpen as u8, &[1][..], None)]);
     }
 
     #[test]
