@@ -69,7 +69,7 @@ impl Code {
     }
 
     /// Returns the side in modules, with the quiet zone.
-    pub(crate) fn side(&self) -> usize {
+    pub fn side(&self) -> usize {
         self.side
     }
 
@@ -79,12 +79,21 @@ impl Code {
 
     /// Returns an `<svg>` element that scales to its box.
     pub fn svg(&self) -> String {
+        self.svg_with("")
+    }
+
+    /// Returns an SVG file of at least `pixels_min` a side, in which each module has whole pixels.
+    pub fn svg_file(&self, pixels_min: usize) -> String {
+        self.svg_with(&format!(" width=\"{0}\" height=\"{0}\"", pixels_min.next_multiple_of(self.side)))
+    }
+
+    fn svg_with(&self, attributes: &str) -> String {
         let (side, mut path) = (self.side, String::with_capacity(self.bars.len() * 16));
         for Bar { x, y, length } in &self.bars {
             write!(path, "M{x} {y}h{length}v1H{x}z").expect("a string takes all text");
         }
         format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {side} {side}\" shape-rendering=\"crispEdges\">\
+            "<svg xmlns=\"http://www.w3.org/2000/svg\"{attributes} viewBox=\"0 0 {side} {side}\" shape-rendering=\"crispEdges\">\
              <path fill=\"#fff\" d=\"M0 0h{side}v{side}H0z\"/><path fill=\"#000\" d=\"{path}\"/></svg>"
         )
     }
@@ -135,6 +144,7 @@ mod tests {
             assert_eq!(*byte, if is_dark(x, y) { 0 } else { u8::MAX }, "{x}, {y}");
         }
         assert!(code.svg().contains("d=\"M4 4h7v1H4z"), "the finder pattern comes first");
+        assert!(code.side == 37 && code.svg_file(320).contains("width=\"333\" height=\"333\""));
         assert_eq!(Code::new(&"x".repeat(3_000)), Err(CodeTooLong));
     }
 }

@@ -27,10 +27,9 @@ use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
 use holdfast_ledger::version::Feature;
+use holdfast_printing::Code as QrCode;
 use holdfast_raft::node::Consistency;
 use http::{HeaderValue, header};
-use qrcode::render::svg::Color;
-use qrcode::{EcLevel, QrCode, QrResult};
 use serde::{Deserialize, Serialize};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -47,7 +46,7 @@ use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
 
 /// The minimum side length of a QR code, in pixels.
-const QR_PIXELS_MIN: u32 = 320;
+const QR_PIXELS_MIN: usize = 320;
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
@@ -154,15 +153,9 @@ async fn file(State(app): State<App>, caller: Caller, PathTexts(id, file): PathT
 
 /// Returns the image of a ticket's QR code.
 fn svg(app: &App, code: &str) -> Result<String, ApiError> {
-    let qr = qr(&app.settings.public_url, code)
+    let qr = QrCode::of_ticket(&app.settings.public_url, code)
         .map_err(|_| ApiError::undone("qr_too_long", "The address of this server is too long for a QR code"))?;
-    Ok(qr.render::<Color>().min_dimensions(QR_PIXELS_MIN, QR_PIXELS_MIN).build())
-}
-
-/// Returns a QR code of the URL at which the ticket can be verified.
-fn qr(public_url: &str, code: &str) -> QrResult<QrCode> {
-    let address = format!("{}/verify?token={code}", public_url.trim_end_matches('/'));
-    QrCode::with_error_correction_level(address, EcLevel::L)
+    Ok(qr.svg_file(QR_PIXELS_MIN))
 }
 
 #[cfg(test)]
@@ -173,11 +166,12 @@ mod tests {
 
     /// In poor light, a phone reads a QR code with fewer modules more easily.
     #[test]
-    fn a_qr_code_has_few_squares() {
+    fn a_qr_code_has_few_modules() {
         let (order, ticket) = (OrderId(Id::mint(1, 12_345_678, 0)), TicketId(Id::mint(1, 1_234_567, 399)));
         let code = ticket_code::sign(&SigningKey::from_seed(&[1; 32]), "holdfast", Code { ticket, order, issue: 100 });
-        for (url, squares) in [("https://tickets.example/", 41), ("https://tickets.the-longest-club.example", 45)] {
-            assert!(qr(url, &code).unwrap().width() <= squares, "{url}");
+        // The side includes a quiet zone of four modules all around.
+        for (url, side) in [("https://tickets.example/", 49), ("https://tickets.the-longest-club.example", 53)] {
+            assert!(QrCode::of_ticket(url, &code).unwrap().side() <= side, "{url}");
         }
     }
 }
