@@ -44,7 +44,7 @@ pub async fn sell(cluster: &Cluster, seller: &str) -> String {
 }
 
 /// Returns a metric of the leader.
-async fn metric(cluster: &Cluster, name: &str) -> f64 {
+async fn leader_metric(cluster: &Cluster, name: &str) -> f64 {
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let url = format!("http://{}/metrics", cluster.members[leader].operator);
     let shown = http(WAIT).get(url).send().await.expect("a response").text().await.expect("text");
@@ -118,7 +118,7 @@ async fn another_node_drills_a_scheduled_backup() {
     let mut plan = plan(&dir.path().join("nodes"), 2);
     plan.flags.extend(["--backup-to", str_of(&store), "--backup-interval-s", "5"].map(str::to_string));
     let cluster = Cluster::start(plan).await.expect("the cluster forms");
-    until("a drill is shown", async || metric(&cluster, "holdfast_backup_drill_holds").await == 1.0).await;
+    until("a drill is shown", async || leader_metric(&cluster, "holdfast_backup_drill_holds").await == 1.0).await;
     let listed = said(&["backup", "list", "--from", str_of(&store)], 0);
     assert!(listed["backups"].as_array().is_some_and(|names| !names.is_empty()), "{listed}");
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::Value;
 
-use super::{metric, said, sell, str_of, until};
+use super::{leader_metric, said, sell, str_of, until};
 use crate::support::{cluster, holdfast, plan, text};
 
 /// Returns the names of a cluster's backups.
@@ -55,7 +55,8 @@ async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
     until("the real cluster prunes", async || !backups_of(&store, real_id).contains(&before[0])).await;
     sell(&copy, "copy again").await;
     for (cluster, other) in [(&real, copy_id), (&copy, real_id)] {
-        until("the other is counted", async || metric(cluster, "holdfast_backup_other_clusters").await == 1.0).await;
+        until("the other is counted", async || leader_metric(cluster, "holdfast_backup_other_clusters").await == 1.0)
+            .await;
         let log = || fs::read_to_string(&cluster.members[0].log).expect("a log");
         until("it is logged", async || log().lines().any(|line| line.contains("ERROR") && line.contains(other))).await;
     }

@@ -5,7 +5,7 @@ use std::net::TcpListener;
 
 use holdfast_cli::testbed::cluster::Cluster;
 
-use super::{metric, said_with, str_of, until};
+use super::{leader_metric, said_with, str_of, until};
 use crate::support::s3::S3;
 use crate::support::{cluster, holdfast, holdfast_with, plan, text};
 
@@ -31,10 +31,11 @@ async fn a_store_that_hangs_is_reported_and_does_not_delay_a_stop() {
     cluster.restart(0).expect("starts again");
     cluster.wait_for_leader().await.expect("leads again");
 
-    until("it counts as running", async || metric(&cluster, "holdfast_backup_running_seconds").await > 1.0).await;
+    until("it counts as running", async || leader_metric(&cluster, "holdfast_backup_running_seconds").await > 1.0)
+        .await;
     let log = cluster.members[0].log.clone();
     until("it times out", async || fs::read_to_string(&log).expect("a log").contains("did not respond within")).await;
-    until("it is a problem", async || metric(&cluster, BACKUPS_FAIL).await == 1.0).await;
+    until("it is a problem", async || leader_metric(&cluster, BACKUPS_FAIL).await == 1.0).await;
     let status = holdfast(&["cluster", "status", "--operator", &cluster.members[0].operator.to_string()]);
     assert!(text(&status.stdout).contains("it cannot read the backup store"), "{status:?}");
     // The next request hangs now.
@@ -49,7 +50,7 @@ async fn a_scheduled_backup_fails_while_its_directory_is_gone() {
     let mut plan = plan(&dir.path().join("nodes"), 1);
     plan.flags.extend(["--backup-to", str_of(&store), "--backup-interval-s", "1"].map(str::to_string));
     let mut cluster = Cluster::start(plan).await.expect("the cluster forms");
-    until("the first backup", async || metric(&cluster, "holdfast_backup_timestamp_seconds").await > 0.0).await;
+    until("the first backup", async || leader_metric(&cluster, "holdfast_backup_timestamp_seconds").await > 0.0).await;
     cluster.stop_all();
 
     // The machine starts without the disk, whose mount point is empty.
@@ -57,13 +58,13 @@ async fn a_scheduled_backup_fails_while_its_directory_is_gone() {
     fs::create_dir(&store).expect("created");
     cluster.restart(0).expect("starts again");
     cluster.wait_for_leader().await.expect("leads again");
-    until("the backup fails", async || metric(&cluster, "holdfast_backups_failed_total").await > 0.0).await;
-    until("it is a problem", async || metric(&cluster, BACKUPS_FAIL).await == 1.0).await;
+    until("the backup fails", async || leader_metric(&cluster, "holdfast_backups_failed_total").await > 0.0).await;
+    until("it is a problem", async || leader_metric(&cluster, BACKUPS_FAIL).await == 1.0).await;
     assert_eq!(fs::read_dir(&store).expect("lists").count(), 0, "nothing is written to the mount point");
 
     fs::rename(&away, &store).expect("mounted again");
-    until("a backup succeeds", async || metric(&cluster, "holdfast_backup_seconds").await > 0.0).await;
-    until("the problem ends", async || metric(&cluster, BACKUPS_FAIL).await == 0.0).await;
+    until("a backup succeeds", async || leader_metric(&cluster, "holdfast_backup_seconds").await > 0.0).await;
+    until("the problem ends", async || leader_metric(&cluster, BACKUPS_FAIL).await == 0.0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
