@@ -128,7 +128,7 @@ impl Leader {
         self.ticks += 1;
         let rooms = self.rooms_to_check(app, now_ms).await?;
         let busy: Vec<&OpenRoom> = rooms.iter().filter(|open| open.is_busy(now_ms)).collect();
-        let total = self.next_pace(app, &busy, ceiling, now_ms).await?;
+        let total = self.next_pace(app, &busy, ceiling.passes_per_s, now_ms).await?;
         let share = if total == 0 { 0 } else { (total / busy.len().max(1) as u32).max(1) };
         set_gauges(rooms.iter().map(|open| open.room.queue.waiting()).sum(), if busy.is_empty() { 0 } else { total });
 

@@ -205,6 +205,6 @@ pub const ROOM_BURST_MS: u64 = 3_000;
 pub const ROOM_SPANS_MAX: usize = 32;
 /// The number of expired passes that one advance stops counting.
 pub const ROOM_EXPIRIES_PER_ADVANCE_MAX: usize = 500;
-/// The passes per second of all rooms together, until an operator sets another ceiling, and the highest ceiling.
+/// The passes per second of all rooms together where no operator or provider sets a limit, and the highest ceiling.
 pub const ROOM_CEILING_DEFAULT: u32 = 1_000;
 pub const ROOM_CEILING_MAX: u32 = 100_000;

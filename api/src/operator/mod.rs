@@ -53,7 +53,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(shows::policy, shows::set_policy))
         .routes(routes!(shows::organiser, shows::set_organiser))
         .routes(routes!(rooms::list))
-        .routes(routes!(rooms::ceiling, rooms::set_ceiling))
+        .routes(routes!(rooms::ceiling, rooms::set_ceiling, rooms::remove_ceiling))
         .routes(routes!(outbox::show))
         .routes(routes!(events::show))
         .routes(routes!(audit::list))

@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::limits::ROOM_CEILING_MAX;
-use holdfast_ledger::query::{self, Page};
+use holdfast_ledger::query::{self, CeilingSource, Page, RoomCeiling};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -14,6 +14,7 @@ use crate::app::{App, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
 use crate::extract::roles::{Operator, OperatorReader};
+use crate::extract::session::Caller;
 use crate::extract::{PageQuery, idempotency};
 use crate::routes::room::{RoomReading, RoomView};
 use crate::wire::error::ApiError;
@@ -36,21 +37,45 @@ pub async fn list(State(app): State<App>, _: OperatorReader, listing: Listing) -
 }
 
 /// The limit of all waiting rooms together.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 #[schema(as = RoomCeiling)]
 #[serde(rename_all = "camelCase")]
 pub struct CeilingView {
+    passes_per_second: u32,
+    source: SourceName,
+}
+
+/// What decides the ceiling: an operator, the payment provider's rate limit, or neither.
+#[derive(Serialize, ToSchema)]
+#[schema(as = RoomCeilingSource)]
+#[serde(rename_all = "snake_case")]
+enum SourceName {
+    Operator,
+    Provider,
+    Default,
+}
+
+/// An operator's limit for all waiting rooms together.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewRoomCeiling)]
+#[serde(rename_all = "camelCase")]
+pub struct CeilingBody {
     /// Each pass is about one purchase. A room in which people wait gets at least 1.
     #[schema(minimum = 1, maximum = 100_000)]
     passes_per_second: u32,
 }
 
-impl Members for CeilingView {
+impl Members for CeilingBody {
     const KNOWN: &'static [&'static str] = &["passesPerSecond"];
 }
 
-fn ceiling_response(seen: Reading<u32>) -> Response {
-    json(StatusCode::OK, &CeilingView { passes_per_second: seen.value }, seen.index)
+fn ceiling_response(seen: Reading<RoomCeiling>) -> Response {
+    let source = match seen.value.source {
+        CeilingSource::Operator => SourceName::Operator,
+        CeilingSource::Provider => SourceName::Provider,
+        CeilingSource::Default => SourceName::Default,
+    };
+    json(StatusCode::OK, &CeilingView { passes_per_second: seen.value.passes_per_s, source }, seen.index)
 }
 
 /// `GET /api/operator/room-ceiling`: the most passes per second that all waiting rooms issue together.
@@ -62,10 +87,10 @@ pub async fn ceiling(State(app): State<App>, _: OperatorReader) -> Result<Respon
     app.read(Consistency::Linearizable, query::room_ceiling).await.map(ceiling_response)
 }
 
-/// `PUT /api/operator/room-ceiling`: sets the ceiling, for example to the payment provider's rate limit.
+/// `PUT /api/operator/room-ceiling`: sets a ceiling, which replaces that of the payment provider's rate limit.
 #[utoipa::path(
     put, path = "/api/operator/room-ceiling", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IdempotencyParam), request_body = CeilingView,
+    params(IdempotencyParam), request_body = CeilingBody,
     responses((status = 200, description = "The ceiling", body = CeilingView))
 )]
 pub async fn set_ceiling(
@@ -74,10 +99,32 @@ pub async fn set_ceiling(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let CeilingView { passes_per_second: passes_per_s } = body.parse_known()?;
+    let CeilingBody { passes_per_second: passes_per_s } = body.parse_known()?;
     if !(1..=ROOM_CEILING_MAX).contains(&passes_per_s) {
         return Err(ApiError::bad_field("passesPerSecond", "invalid", format!("Must be 1 to {ROOM_CEILING_MAX}")));
     }
-    let done = idempotency::once(&app, &caller, &headers, Command::SetRoomCeiling { passes_per_s }).await??;
+    change_ceiling(&app, &caller, &headers, passes_per_s).await
+}
+
+/// `DELETE /api/operator/room-ceiling`: removes the operator's ceiling, so that the payment provider's rate limit decides.
+#[utoipa::path(
+    delete, path = "/api/operator/room-ceiling", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), responses((status = 200, description = "The ceiling that now applies", body = CeilingView))
+)]
+pub async fn remove_ceiling(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    change_ceiling(&app, &caller, &headers, 0).await
+}
+
+async fn change_ceiling(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    passes_per_s: u32,
+) -> Result<Response, ApiError> {
+    let done = idempotency::once(app, caller, headers, Command::SetRoomCeiling { passes_per_s }).await??;
     Ok(marked(ceiling_response(app.read_own(done.index, query::room_ceiling).await?), done.replayed))
 }

@@ -1,5 +1,5 @@
-//! Endpoints for the payments service: reading and recording the cluster's provider, and reconciliation after a
-//! restore.
+//! Endpoints for the payments service: reading and recording the cluster's provider, its rate limit, and
+//! reconciliation after a restore.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -60,6 +60,8 @@ impl From<ProviderName> for Provider {
 #[serde(rename_all = "camelCase")]
 struct DeploymentView {
     provider: ProviderName,
+    /// What the provider's rate limit allows; 0: no limit.
+    payments_per_second: u32,
     lineage: u16,
     cluster_version: u8,
     /// The ids of all keys that the ledger has registered for payments, oldest first.
@@ -91,6 +93,7 @@ impl DeploymentView {
         let since_ms = last.map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));
         Ok(DeploymentView {
             provider: deployment.provider.into(),
+            payments_per_second: query::provider_rate(state)?,
             lineage: meta.lineage,
             cluster_version: meta.version,
             payment_keys: keys.into_iter().map(|(id, _)| id).collect(),
@@ -118,14 +121,17 @@ pub async fn show(
 /// What the payments service records.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = DeploymentRecord)]
+#[serde(rename_all = "camelCase")]
 struct RecordBody {
     /// The service's provider. It can replace only a less real one: the sandbox, or Stripe in test mode.
     provider: Option<ProviderName>,
     /// The lineage whose ledger was reconciled with the provider's charges.
     reconciled: Option<u16>,
+    /// What the provider's rate limit allows the service; 0: no limit. Waiting rooms let no more people in.
+    payments_per_second: Option<u32>,
 }
 
-/// `POST /api/services/deployment`: records the provider, or a reconciliation. Requires cluster version 6.
+/// `POST /api/services/deployment`: records the provider, its rate limit, or a reconciliation. Requires cluster version 6.
 #[utoipa::path(
     post, path = "/api/services/deployment", tag = "services", security(("service" = [])), request_body = RecordBody,
     responses((status = 200, description = "Recorded, or already recorded", body = DeploymentView))
@@ -138,9 +144,11 @@ pub async fn record(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     precondition::check_untagged(&headers)?;
-    let RecordBody { provider, reconciled } = body.parse()?;
+    let RecordBody { provider, reconciled, payments_per_second } = body.parse()?;
     let provider = provider.map(|name| Command::SetDeployment { provider: Some(name.into()), relays_events: None });
-    for command in provider.into_iter().chain(reconciled.map(|lineage| Command::RecordReconciled { lineage })) {
+    let reconciled = reconciled.map(|lineage| Command::RecordReconciled { lineage });
+    let rate = payments_per_second.map(|payments_per_s| Command::RecordProviderRate { payments_per_s });
+    for command in [provider, reconciled, rate].into_iter().flatten() {
         super::check_version(&app, &command)?;
         app.propose(Actor::Service(caller.0), None, command).await??;
     }

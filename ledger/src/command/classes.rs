@@ -79,6 +79,7 @@ impl Command {
             | Command::SetBranding(_)
             | Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
+            | Command::RecordProviderRate { .. }
             | Command::RecordLostCharge { .. }
             | Command::SettleLostCharge { .. }
             | Command::SetPolicy(_)
@@ -232,6 +233,7 @@ impl Command {
             Command::SetBranding(_) => Feature::Branding.since(),
             Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
+            | Command::RecordProviderRate { .. }
             | Command::RecordLostCharge { .. }
             | Command::SettleLostCharge { .. } => Feature::Deployment.since(),
             Command::AdmitTicket { .. } => Feature::DoorAdmissions.since(),

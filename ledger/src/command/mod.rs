@@ -675,9 +675,15 @@ pub enum Command {
         /// The hash of an idempotency key, for a caller who has no user to store it under.
         retry: Option<u128>,
     },
-    /// Limits the passes of all waiting rooms together. Actor: operator-admin or the system.
+    /// Limits the passes of all waiting rooms together; 0 removes that limit. Replies `Done` or `Unchanged`. Actor:
+    /// operator-admin or the system.
     SetRoomCeiling {
         passes_per_s: u32,
+    },
+    /// Records what the provider's rate limit allows; 0 means no limit. Replies `Done` or `Unchanged`. Actor: the
+    /// payments service.
+    RecordProviderRate {
+        payments_per_s: u32,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -93,6 +93,7 @@ impl Command {
             | Command::SetBranding(_)
             | Command::SetDeployment { .. }
             | Command::RecordReconciled { .. }
+            | Command::RecordProviderRate { .. }
             | Command::RecordLostCharge { .. }
             | Command::SettleLostCharge { .. }
             | Command::SetPolicy(_)

@@ -72,6 +72,7 @@ mod record_intent;
 mod record_lost_charge;
 mod record_lost_refund;
 mod record_outside_refunds;
+mod record_provider_rate;
 mod record_reconciled;
 mod record_refund_failed;
 mod record_refund_pending;
@@ -315,6 +316,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             enter_room::run(entry, caller, *show, token, (agent, *retry))
         }
         Command::SetRoomCeiling { passes_per_s } => set_room_ceiling::run(entry, caller, *passes_per_s),
+        Command::RecordProviderRate { payments_per_s } => record_provider_rate::run(entry, caller, *payments_per_s),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

@@ -185,6 +185,7 @@ fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAc
         | Command::RecordRefunded { .. }
         | Command::Tick
         | Command::RecordReconciled { .. }
+        | Command::RecordProviderRate { .. }
         | Command::RecordLostCharge { .. }
         | Command::RegisterNodeKey { .. }
         | Command::AckOutbox { .. }

@@ -56,8 +56,8 @@ pub use refunds::{
     is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines, refunds_of_order,
 };
 pub use rooms::{
-    authorizations_waiting, next_pass_expiry_ms, pass, ranks_used, refusal_of_entrant, refusal_without_pass, room,
-    room_advances, room_ceiling, rooms_active, token_subject,
+    CeilingSource, RoomCeiling, authorizations_waiting, next_pass_expiry_ms, pass, provider_rate, ranks_used,
+    refusal_of_entrant, refusal_without_pass, room, room_advances, room_ceiling, rooms_active, token_subject,
 };
 pub use sales::{SaleRecord, sale_records, sales_are_recorded};
 pub use seating::{

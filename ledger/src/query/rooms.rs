@@ -34,9 +34,35 @@ pub fn rooms_active<S: Read>(
     })
 }
 
-/// Returns the most passes per second that all rooms may issue together.
-pub fn room_ceiling<S: Read>(state: &State<S>) -> Result<u32, StoreError> {
-    Ok(state.row(Table::RoomCeiling, &[])?.unwrap_or(ROOM_CEILING_DEFAULT))
+/// The most passes per second that all rooms may issue together.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RoomCeiling {
+    pub passes_per_s: u32,
+    pub source: CeilingSource,
+}
+
+/// What decides the ceiling of the rooms.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CeilingSource {
+    Operator,
+    /// The rate limit of the payment provider.
+    Provider,
+    Default,
+}
+
+/// Returns the operator's ceiling, or else the lower one of the provider's rate and the default.
+pub fn room_ceiling<S: Read>(state: &State<S>) -> Result<RoomCeiling, StoreError> {
+    let (passes_per_s, source) = match (state.row::<u32>(Table::RoomCeiling, &[])?, provider_rate(state)?) {
+        (Some(set), _) => (set, CeilingSource::Operator),
+        (None, rate @ 1..ROOM_CEILING_DEFAULT) => (rate, CeilingSource::Provider),
+        (None, _) => (ROOM_CEILING_DEFAULT, CeilingSource::Default),
+    };
+    Ok(RoomCeiling { passes_per_s, source })
+}
+
+/// Returns the payments per second that the provider's rate limit allows; 0 if it has none.
+pub fn provider_rate<S: Read>(state: &State<S>) -> Result<u32, StoreError> {
+    Ok(state.row(Table::ProviderRate, &[])?.unwrap_or(0))
 }
 
 /// Returns a user's pass, unless it has expired at `now_ms`.

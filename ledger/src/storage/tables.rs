@@ -238,8 +238,10 @@ tables! {
     Passes = 144,
     /// show, expiry, user → `()`, for passes that their room counts as unused.
     PassesUnused = 145,
-    /// `()` → the most passes per second of all rooms together. At most one row.
+    /// `()` → the most passes per second of all rooms together, if an operator has set that. At most one row.
     RoomCeiling = 146,
+    /// `()` → the payments per second that the provider's rate limit allows, or 0. At most one row.
+    ProviderRate = 147,
 }
 
 #[cfg(test)]

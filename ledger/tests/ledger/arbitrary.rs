@@ -291,6 +291,7 @@ pub fn about_rooms() -> BoxedStrategy<Command> {
         10 => (show(), token, text(), maybe(0..2u128))
             .prop_map(|(show, token, agent, retry)| Command::EnterRoom { show, token, agent, retry }),
         1 => small().prop_map(|passes_per_s| Command::SetRoomCeiling { passes_per_s }),
+        1 => small().prop_map(|payments_per_s| Command::RecordProviderRate { payments_per_s }),
     ]
     .boxed()
 }

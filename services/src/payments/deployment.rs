@@ -2,6 +2,8 @@
 //!
 //! - **The provider.** An instance with play money takes no step in a cluster that has a more real provider. A Stripe
 //!   instance records Stripe when it starts, and live mode once Stripe has accepted a live charge.
+//! - **The rate limit.** An instance records its provider's rate once, for the waiting rooms. So instances with
+//!   different limits do not overwrite each other again and again: the last one to start decides.
 //! - **Restores.** No charge begins, and no payment without a charge ends, until [`recovery`](super::recovery) has
 //!   compared the provider's charges with the restored ledger.
 
@@ -31,6 +33,8 @@ const CACHE_TTL: Duration = Duration::from_secs(1);
 #[serde(rename_all = "camelCase")]
 pub struct Deployment {
     provider: ProviderKind,
+    #[serde(default)]
+    payments_per_second: u32,
     pub lineage: u16,
     cluster_version: Version,
     /// The ids of all keys that the ledger has registered for payments, oldest first.
@@ -74,6 +78,8 @@ pub enum Clearance {
 pub struct Gate {
     api: Signed,
     kind: ProviderKind,
+    payments_per_s: u32,
+    has_recorded_rate: AtomicBool,
     cached: Mutex<Option<(Instant, Arc<Deployment>)>>,
     /// The lineage with which this instance has compared the provider's charges.
     reconciled: AtomicU16,
@@ -83,10 +89,12 @@ pub struct Gate {
 }
 
 impl Gate {
-    pub fn new(api: Signed, kind: ProviderKind) -> Gate {
+    pub fn new(api: Signed, kind: ProviderKind, payments_per_s: u32) -> Gate {
         Gate {
             api,
             kind,
+            payments_per_s,
+            has_recorded_rate: AtomicBool::new(false),
             cached: Mutex::default(),
             reconciled: AtomicU16::new(0),
             is_excluded: AtomicBool::new(false),
@@ -135,7 +143,7 @@ impl Gate {
     }
 
     /// Returns the deployment, or `None` if the cluster has another provider. Records this instance's provider if it is
-    /// more real than the cluster's.
+    /// more real than the cluster's, and its rate.
     pub async fn deployment(
         &self,
         row: Option<&PaymentRow>,
@@ -157,7 +165,19 @@ impl Gate {
         }
         *cached = Some((read_at, deployment.clone()));
         self.note(deployment.provider());
+        self.record_rate(&deployment).await?;
         Ok(Some(deployment).filter(|_| !self.is_excluded()))
+    }
+
+    /// Records the provider's rate, once for each period in which this instance takes payments.
+    async fn record_rate(&self, deployment: &Deployment) -> Result<(), RequestError> {
+        let may_record = deployment.is_stored() && !self.is_excluded();
+        let differs = deployment.payments_per_second != self.payments_per_s;
+        if may_record && differs && !self.has_recorded_rate.load(Ordering::Relaxed) {
+            self.api.post::<Value>(PATH, &json!({ "paymentsPerSecond": self.payments_per_s })).await?;
+        }
+        self.has_recorded_rate.store(may_record, Ordering::Relaxed);
+        Ok(())
     }
 
     fn note(&self, cluster: ProviderKind) {

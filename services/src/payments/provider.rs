@@ -236,6 +236,11 @@ pub trait PaymentProvider: Send + Sync + 'static {
         ProviderKind::Sandbox
     }
 
+    /// Returns how many payments per second this client's rate limit allows; 0 if it has none.
+    fn payments_per_s(&self) -> u32 {
+        0
+    }
+
     /// Announces a charge, unconfirmed, and returns its id at the provider. No money is held yet.
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>>;
 

@@ -102,7 +102,7 @@ struct Work {
 impl Saga {
     pub fn new(api: Signed, provider: Arc<dyn PaymentProvider>, settings: Settings) -> Saga {
         Saga(Arc::new(Work {
-            gate: Gate::new(api.clone(), provider.kind()),
+            gate: Gate::new(api.clone(), provider.kind(), provider.payments_per_s()),
             reconciled_since: watch::Sender::new(u64::MAX),
             api,
             provider,

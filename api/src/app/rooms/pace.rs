@@ -1,7 +1,9 @@
 //! The pace of the waiting rooms: passes per second for the cluster, and the step of each room's frontier.
 //!
 //! The leader calls both once a second. The pace follows the cluster and the payment provider by additive increase and
-//! multiplicative decrease. The step follows the pace, the remaining stock, and the share of called people who come.
+//! multiplicative decrease. Buyers pay minutes after they enter, so that feedback comes late: a rate limit that is known
+//! beforehand is the pace's ceiling. The step follows the pace, the remaining stock, and the share of called people who
+//! come.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -9,7 +11,7 @@ use std::time::Duration;
 use holdfast_ledger::entities::{RoomCounts, RoomPace};
 use holdfast_ledger::planted::{Bug, at_work};
 
-/// The passes per second with which an on-sale begins. Stripe allows 25 requests per second for each endpoint.
+/// The passes per second with which an on-sale begins, unless the ceiling is lower.
 pub const PACE_START: u32 = 10;
 /// A slower commit means that the cluster is congested.
 const COMMIT_MAX: Duration = Duration::from_millis(250);

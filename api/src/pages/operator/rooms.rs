@@ -17,6 +17,13 @@ use crate::pages::visit::Visit;
 const CEILING: &str = "/api/operator/room-ceiling";
 const FIELD: &str = "passesPerSecond";
 
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Ceiling {
+    passes_per_second: u32,
+    source: String,
+}
+
 #[derive(Template)]
 #[template(path = "operator_rooms.html")]
 struct RoomsPage {
@@ -25,22 +32,19 @@ struct RoomsPage {
     rooms: Vec<Room>,
     /// The cursor of further rooms.
     next: Option<String>,
+    ceiling: Ceiling,
     sheet: Sheet,
 }
 
 impl RoomsPage {
     async fn read(visit: &Visit, uri: &Uri) -> Result<RoomsPage, PageError> {
-        #[derive(Deserialize)]
-        #[serde(rename_all = "camelCase")]
-        struct Ceiling {
-            passes_per_second: u32,
-        }
         let (chrome, desk) = Desk::new(visit, "rooms", uri)?;
         let asked = query(&[("limit", ROWS), ("cursor", &Asked::of(uri).cursor)]);
         let listed = visit.api.get(format!("/api/operator/rooms{asked}")).send().await?;
-        let Ceiling { passes_per_second } = visit.api.get(CEILING).json().await?;
-        let sheet = Sheet::of(&[(FIELD, &passes_per_second.to_string())]);
-        Ok(RoomsPage { chrome, desk, rooms: listed.json()?, next: listed.next_cursor(), sheet })
+        let ceiling: Ceiling = visit.api.get(CEILING).json().await?;
+        let own = if ceiling.source == "operator" { ceiling.passes_per_second.to_string() } else { String::new() };
+        let sheet = Sheet::of(&[(FIELD, &own)]);
+        Ok(RoomsPage { chrome, desk, rooms: listed.json()?, next: listed.next_cursor(), ceiling, sheet })
     }
 }
 
@@ -52,9 +56,12 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// `POST /operator/rooms/ceiling`
 pub async fn set_ceiling(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    // The API names the bounds when it rejects 0.
-    let body = json!({ FIELD: form.get(FIELD).parse::<u32>().unwrap_or(0) });
-    match visit.api.put(CEILING, body).send().await {
+    let request = match form.get(FIELD).trim() {
+        "" => visit.api.delete(CEILING),
+        // The API names the bounds when it rejects 0.
+        typed => visit.api.put(CEILING, json!({ FIELD: typed.parse::<u32>().unwrap_or(0) })),
+    };
+    match request.send().await {
         Ok(_) => done("/operator/rooms", "saved"),
         Err(error) if error.is_mendable() => {
             page(error.status, &RoomsPage { sheet: form.refused(&error), ..RoomsPage::read(&visit, &uri).await? })

@@ -57,4 +57,6 @@ async fn organisers_and_operators_set_up_and_watch_rooms() {
     operator.submit("/operator/rooms", ceiling, &[("passesPerSecond", "25")]).await.is(303);
     operator.submit(&here, &format!("{here}/close"), &[]).await.is(303);
     operator.get("/operator/rooms").await.is(200).has("value=\"25\"").has_not(&here);
+    operator.submit("/operator/rooms", ceiling, &[("passesPerSecond", "")]).await.is(303);
+    operator.get("/operator/rooms").await.is(200).has("at most 1000 per second").has_not("value=\"25\"");
 }

@@ -148,7 +148,8 @@ async fn organisers_and_operators_manage_rooms() {
     let ceiling = "/api/operator/room-ceiling";
     rejected(&other.put(ceiling, json!({"passesPerSecond": 0})).await, 400, "invalid", Some("passesPerSecond"));
     other.put(ceiling, json!({"passesPerSecond": 1})).await.is(200);
-    assert_eq!(other.get(ceiling).await.is(200).body["passesPerSecond"], 1);
+    assert_eq!(other.get(ceiling).await.is(200).body, json!({"passesPerSecond": 1, "source": "operator"}));
+    assert_eq!(other.delete(ceiling).await.is(200).body, json!({"passesPerSecond": 1_000, "source": "default"}));
     other.delete(&path).await.is(204);
     assert_eq!(other.get(&path).await.is(200).body["status"], "closed");
     assert_eq!(other.get("/api/operator/rooms").await.is(200).body, json!([]));

@@ -77,7 +77,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
             order(line, &mut arguments, story)?
         }
         "brand" | "logo" => super::branding::parse(&line.name, &mut arguments)?,
-        "provider" | "quota" | "reconciled" | "lost_charge" | "settle" => {
+        "provider" | "provider_rate" | "quota" | "reconciled" | "lost_charge" | "settle" => {
             super::deployment::parse(&line.name, &mut arguments, story)?
         }
         "send" | "accept" | "take_back" | "resell" | "unlist" => {

@@ -26,6 +26,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             };
             Command::SetDeployment { provider: Some(provider), relays_events: None }
         }
+        "provider_rate" => Command::RecordProviderRate { payments_per_s: first.parse()? },
         "quota" => Command::SetQuotas(Quotas { tickets_per_seller_max: Some(first.parse()?), ..Quotas::default() }),
         "reconciled" => Command::RecordReconciled { lineage: first.parse()? },
         "lost_charge" => Command::RecordLostCharge {

@@ -285,6 +285,7 @@ impl<S: Write> Story<S> {
             "door" => self.printed_door(arguments)?,
             "guests" => self.printed_guests(arguments)?,
             "room" => self.printed_room(arguments)?,
+            "room_ceiling" => self.printed_ceiling()?,
             "rank" => self.printed_rank(arguments)?,
             "now" => describe::time(self.state().meta().now_ms),
             _ => return self.printed_about_shows(name, arguments),

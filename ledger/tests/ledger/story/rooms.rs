@@ -87,6 +87,11 @@ impl<S: Write> Story<S> {
         Ok(rank.map_or("not drawn yet".into(), rank_words))
     }
 
+    pub(super) fn printed_ceiling(&self) -> Fallible<String> {
+        let query::RoomCeiling { passes_per_s, source } = query::room_ceiling(self.state())?;
+        Ok(format!("{passes_per_s} passes per second: {source:?}"))
+    }
+
     pub(super) fn printed_room(&self, arguments: &mut Arguments) -> Fallible<String> {
         let room = self.room(ShowId(subject(arguments, self)?))?;
         let secret = room.secret(self.state().meta().now_ms).map_or("hidden".into(), |secret| secret[0].to_string());

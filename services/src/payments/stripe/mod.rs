@@ -248,6 +248,10 @@ impl PaymentProvider for Stripe {
         if self.is_live() { ProviderKind::StripeLive } else { ProviderKind::StripeTest }
     }
 
+    fn payments_per_s(&self) -> u32 {
+        self.pace.payments_per_s()
+    }
+
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         async move {
             let units = card_amounts::to_stripe(charge.currency, charge.amount_minor);

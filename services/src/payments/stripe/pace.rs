@@ -34,6 +34,8 @@ pub enum Endpoint {
 }
 
 const ENDPOINTS: usize = 7;
+/// A payment without a 3-D Secure challenge is created, confirmed and captured, each at its own endpoint.
+const REQUESTS_PER_PAYMENT: usize = 3;
 
 /// The times of the last requests to something that takes at most `max` in a window.
 struct Window {
@@ -79,6 +81,14 @@ impl Pace {
     pub fn new(endpoint: usize, all: usize) -> Pace {
         let windows = (endpoint > 0).then(|| (std::array::from_fn(|_| Window::new(endpoint)), Window::new(all)));
         Pace { windows, pause: Lock::default(), refunds: Mutex::default() }
+    }
+
+    /// Returns how many whole payments per second the limits allow, but at least 1; 0 if there are no limits.
+    pub fn payments_per_s(&self) -> u32 {
+        let Some((endpoints, all)) = &self.windows else { return 0 };
+        let per_window =
+            (endpoints[Endpoint::Confirm as usize].max as f64).min(all.max as f64 / REQUESTS_PER_PAYMENT as f64);
+        ((per_window / WINDOW.as_secs_f64()) as u32).max(1)
     }
 
     /// Waits until a request may be sent.
@@ -130,6 +140,25 @@ mod tests {
         assert_eq!(started.elapsed().as_millis(), 3 * WINDOW.as_millis());
         pace.enter(Endpoint::Create).await;
         assert_eq!(started.elapsed().as_millis(), 3 * WINDOW.as_millis(), "another endpoint has its own places");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn payments_at_the_reported_rate_build_no_queue() {
+        for (endpoint, all, expected) in [(10, 40, 9), (10, 10, 3), (25, 25, 7)] {
+            assert_eq!(Pace::new(endpoint, all).payments_per_s(), expected);
+            let takes_over_a_minute = async |per_s: u32| {
+                let (pace, started) = (Pace::new(endpoint, all), Instant::now());
+                for request in [Endpoint::Create, Endpoint::Confirm, Endpoint::Capture].repeat(60 * per_s as usize) {
+                    pace.enter(request).await;
+                }
+                started.elapsed().as_secs() >= 60
+            };
+            assert!(
+                !takes_over_a_minute(expected).await && takes_over_a_minute(expected + 1).await,
+                "{endpoint}, {all}"
+            );
+        }
+        assert_eq!([Pace::new(0, 0), Pace::new(1, 1)].map(|pace| pace.payments_per_s()), [0, 1]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -10,9 +10,12 @@ use holdfast_ledger::entities::Roles;
 use holdfast_ledger::version::Feature;
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::sandbox::Sandbox;
+use holdfast_services::payments::sandbox_server;
+use holdfast_services::payments::stripe::Stripe;
 use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
 
+use super::stripe::serve;
 use super::world::{World, usual};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -37,6 +40,23 @@ async fn the_sandbox_takes_no_payment_from_the_moment_the_cluster_has_stripe() {
     world.as_system(Command::SetDeployment { provider, relays_events: None }).await;
     assert_eq!(saga.drive(second.parse().unwrap()).await, PaymentProgress::Waits);
     assert!(saga.has_wrong_provider() && sandbox.charges().len() == 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_last_instance_to_start_records_the_providers_rate_unless_it_is_excluded() {
+    let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    let url = serve(sandbox_server::routes(sandbox.clone())).await;
+    let limited_to = |rate| world.saga(Arc::new(Stripe::new(&url, "sk_test_1").unwrap().at_most(rate)));
+    let (first, second, excluded) = (limited_to(25), limited_to(50), world.saga(sandbox));
+    for (saga, expected) in [(&first, 7), (&second, 15), (&first, 15), (&excluded, 15)] {
+        let (_, _, payment) = world.paid_with("tok_visa").await;
+        // Instances reuse a response for a second.
+        sleep(Duration::from_millis(1_100)).await;
+        saga.drive(payment.parse().unwrap()).await;
+        let deployment: Value = world.signed(Service::Payments).get("/api/services/deployment").await.unwrap();
+        assert_eq!(deployment["paymentsPerSecond"], expected);
+    }
+    assert!(excluded.has_wrong_provider());
 }
 
 #[tokio::test(flavor = "multi_thread")]

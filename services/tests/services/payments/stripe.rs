@@ -28,7 +28,7 @@ use serde_json::json;
 use super::world::{World, hasty, key, usual};
 
 /// Serves routes on their own port until the test ends.
-async fn serve(routes: axum::Router) -> String {
+pub async fn serve(routes: axum::Router) -> String {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     tokio::spawn(holdfast_api::server::serve(listener, routes, std::future::pending()));
