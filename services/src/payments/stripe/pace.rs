@@ -4,7 +4,9 @@
 //! (<https://docs.stripe.com/rate-limits>). Requests wait here in their order instead. After a 429, which another
 //! instance or another client on the same account may have caused, all of them back off, twice as long each time.
 //!
-//! Only one request about refunds at a time queues for the account's limit, so a buyer waits behind at most one.
+//! Only one request about refunds at a time queues for the account's limit, so a buyer waits behind at most one. So it
+//! is with captures, for which no buyer waits either: the order is complete with its authorisation. But they yield only
+//! for a moment, so that they cannot pile up under a lasting overload.
 
 use std::collections::VecDeque;
 use std::sync::Mutex as Lock;
@@ -12,11 +14,13 @@ use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
 use tokio::sync::Mutex;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep_until, timeout};
 
 /// Requests are counted over this time. It is a little more than a second, because they do not arrive as evenly as they
 /// are sent.
 const WINDOW: Duration = Duration::from_millis(1_100);
+/// The longest time for which a capture lets buyers' requests go first.
+const CAPTURE_YIELD_MAX: Duration = Duration::from_secs(3);
 const PAUSE_MIN: Duration = Duration::from_millis(250);
 const PAUSE_MAX: Duration = Duration::from_secs(16);
 
@@ -68,6 +72,7 @@ pub struct Pace {
     windows: Option<([Window; ENDPOINTS], Window)>,
     pause: Lock<Pause>,
     refunds: Mutex<()>,
+    captures: Mutex<()>,
 }
 
 #[derive(Default)]
@@ -80,7 +85,7 @@ impl Pace {
     /// Allows at most `endpoint` requests a second to each endpoint, and `all` in total. 0 means no limit.
     pub fn new(endpoint: usize, all: usize) -> Pace {
         let windows = (endpoint > 0).then(|| (std::array::from_fn(|_| Window::new(endpoint)), Window::new(all)));
-        Pace { windows, pause: Lock::default(), refunds: Mutex::default() }
+        Pace { windows, pause: Lock::default(), refunds: Mutex::default(), captures: Mutex::default() }
     }
 
     /// Returns how many whole payments per second the limits allow, but at least 1; 0 if there are no limits.
@@ -97,6 +102,7 @@ impl Pace {
             endpoints[endpoint as usize].enter().await;
             let _turn = match endpoint {
                 Endpoint::Refund | Endpoint::Refunds => Some(self.refunds.lock().await),
+                Endpoint::Capture => timeout(CAPTURE_YIELD_MAX, self.captures.lock()).await.ok(),
                 _ => None,
             };
             all.enter().await;
@@ -170,6 +176,20 @@ mod tests {
             started.elapsed()
         };
         assert_eq!(tokio::join!(biased; refunds, buyer).1, WINDOW);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn captures_yield_to_buyers_for_a_moment() {
+        let (pace, started) = (Pace::new(20, 2), Instant::now());
+        let captures = futures_util::future::join_all((0..20).map(|_| pace.enter(Endpoint::Capture)));
+        let buyer = async |arrives: Duration| {
+            sleep_until(started + arrives).await;
+            pace.enter(Endpoint::Confirm).await;
+            started.elapsed()
+        };
+        let (_, early, late) =
+            tokio::join!(biased; captures, buyer(Duration::ZERO), buyer(CAPTURE_YIELD_MAX + PAUSE_MIN));
+        assert_eq!((early, late), (WINDOW, WINDOW * 10), "only the early one overtakes them");
     }
 
     #[tokio::test(start_paused = true)]
