@@ -14,7 +14,7 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::{Consistency, Unavailable};
 use tokio::time::{Instant, sleep};
 
-use crate::app::rooms::pace::{Flow, Load, Pacer, unused_max};
+use crate::app::rooms::pace::{Flow, Load, Pacer, share, unused_max};
 use crate::app::{App, Ledger};
 
 const TICK: Duration = Duration::from_secs(1);
@@ -129,14 +129,14 @@ impl Leader {
         let rooms = self.rooms_to_check(app, now_ms).await?;
         let busy: Vec<&OpenRoom> = rooms.iter().filter(|open| open.is_busy(now_ms)).collect();
         let total = self.next_pace(app, &busy, ceiling.passes_per_s, now_ms).await?;
-        let share = if total == 0 { 0 } else { (total / busy.len().max(1) as u32).max(1) };
         set_gauges(rooms.iter().map(|open| open.room.queue.waiting()).sum(), if busy.is_empty() { 0 } else { total });
 
         let mut flows = std::mem::take(&mut self.flows);
         let mut commands = Vec::new();
         for open in &rooms {
             let flow = self.flows.entry(open.id).or_insert(flows.remove(&open.id).unwrap_or_default());
-            commands.extend(command_for(open, flow, share, (ledger_ms, now_ms)));
+            let at = busy.binary_search_by_key(&open.id, |busy| busy.id).unwrap_or(busy.len());
+            commands.extend(command_for(open, flow, share(total, at, busy.len()), (ledger_ms, now_ms)));
         }
         let begun = Instant::now();
         let proposed = propose(app, commands).await;
@@ -144,7 +144,8 @@ impl Leader {
         proposed
     }
 
-    /// Reads the open rooms that may need a command, one at a time, so that no entry waits long to be applied.
+    /// Reads the open rooms that may need a command, in the order of their ids. It reads one at a time, so that no
+    /// entry waits long to be applied.
     async fn rooms_to_check(&self, app: &App, now_ms: u64) -> Result<Vec<OpenRoom>, Unavailable> {
         let is_due = |room: &Room| {
             let is_idle = room.queue.spans.is_empty() && room.counts.unused == 0 && !room.is_full();
@@ -178,8 +179,10 @@ impl Leader {
         let mut load = Load { commit: self.commit, ..Load::default() };
         if !busy.is_empty() {
             let since = self.indexes[0];
-            let waiting =
-                app.node.read(Consistency::Stale, |state| query::authorizations_waiting(state, since)).await?;
+            let read =
+                |state: &Ledger| Ok((query::authorizations_waiting(state, since)?, query::provider_rate(state)?));
+            let (waiting, provider_per_s) = app.node.read(Consistency::Stale, read).await?;
+            load.provider_per_s = provider_per_s;
             load.authorization_ages_ms = waiting.into_iter().map(|at_ms| now_ms.saturating_sub(at_ms)).collect();
         }
         load.has_backlog = busy.iter().any(|OpenRoom { id, room, .. }| {

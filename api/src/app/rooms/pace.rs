@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use holdfast_ledger::entities::{RoomCounts, RoomPace};
+use holdfast_ledger::limits::ROOM_BURST_MS;
 use holdfast_ledger::planted::{Bug, at_work};
 
 /// The passes per second with which an on-sale begins, unless the ceiling is lower.
@@ -24,6 +25,8 @@ const AGE_MAX_MS: u64 = 3_000;
 const BASELINE_DRIFT_MS: u64 = 2;
 /// The highest first baseline: a new leader may find a queue.
 const BASELINE_START_MS: u64 = 500;
+/// The seconds for which a burst of passes can keep authorisations waiting, although the provider serves the pace.
+const BURST_S: u64 = ROOM_BURST_MS / 1_000;
 /// The seconds for which the pace stays after a decrease, until its effect shows.
 const HOLD_S: u32 = 2;
 /// The seconds that a called person needs to ask for their pass: a cached status, and the interval of their polls.
@@ -41,6 +44,8 @@ pub struct Load {
     pub commit: Duration,
     /// The ages of the authorisations that wait for the provider, in milliseconds, sorted either way.
     pub authorization_ages_ms: Vec<u64>,
+    /// The payments per second that the provider's rate limit allows; 0 if that is not known.
+    pub provider_per_s: u32,
     /// Whether the pace holds people back: they enter as fast as it allows, more wait, and there is stock for them.
     pub has_backlog: bool,
 }
@@ -54,6 +59,8 @@ pub struct Pacer {
     knows_limit: bool,
     /// The lowest recent median age of waiting authorisations: the provider's own latency, without a queue.
     baseline_ms: Option<u64>,
+    /// The seconds for which authorisations have been queuing without a break.
+    queued_s: u64,
 }
 
 impl Pacer {
@@ -65,12 +72,13 @@ impl Pacer {
             hold_s: 0,
             knows_limit: false,
             baseline_ms: None,
+            queued_s: 0,
         }
     }
 
     /// Returns the pace for the next second.
     pub fn next(&mut self, load: &Load, ceiling: u32) -> u32 {
-        let is_congested = self.provider_is_congested(&load.authorization_ages_ms) || load.commit > COMMIT_MAX;
+        let is_congested = self.provider_is_congested(load) || load.commit > COMMIT_MAX;
         if at_work(Bug::PaceStuckAtZero) && (is_congested || self.per_s == 0) {
             self.per_s = 0;
         } else if self.hold_s > 0 {
@@ -88,7 +96,13 @@ impl Pacer {
         self.per_s
     }
 
-    fn provider_is_congested(&mut self, ages_ms: &[u64]) -> bool {
+    /// Within the provider's rate, a queue drains by itself. It means congestion only if it outlasts a burst.
+    fn provider_is_congested(&mut self, load: &Load) -> bool {
+        self.queued_s = if self.has_queue(&load.authorization_ages_ms) { self.queued_s + 1 } else { 0 };
+        self.queued_s > if self.per_s <= load.provider_per_s { BURST_S } else { 0 }
+    }
+
+    fn has_queue(&mut self, ages_ms: &[u64]) -> bool {
         if ages_ms.len() < AUTHORIZATIONS_MIN {
             return false;
         }
@@ -98,6 +112,13 @@ impl Pacer {
         self.baseline_ms = Some(baseline_ms);
         median_ms > (baseline_ms * 3 / 2 + AGE_SLACK_MS).min(AGE_MAX_MS)
     }
+}
+
+/// Returns the part of the pace for the room that is number `at` of the `busy` ones. The first rooms get the remainder, so
+/// that a low pace is not lost in rounding. Each gets at least 1.
+pub fn share(passes_per_s: u32, at: usize, busy: usize) -> u32 {
+    let busy = busy.max(1) as u32;
+    (passes_per_s / busy + u32::from(at < (passes_per_s % busy) as usize)).max(passes_per_s.min(1))
 }
 
 /// Returns how many unused passes a room may have: together they ask for about one and a half times the free stock.

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use holdfast_api::app::rooms::pace::{Flow, Load, PACE_START, Pacer, unused_max};
+use holdfast_api::app::rooms::pace::{Flow, Load, PACE_START, Pacer, share, unused_max};
 use holdfast_ledger::entities::{RoomCounts, RoomPace};
 
 fn backlog() -> Load {
@@ -40,6 +40,22 @@ fn the_pace_finds_the_rate_limit_of_a_fast_and_of_a_slow_provider() {
 }
 
 #[test]
+fn within_the_providers_rate_only_a_lasting_queue_lowers_the_pace() {
+    let paces = |provider_per_s, queued_s| {
+        let mut pacer = Pacer::new(None);
+        let load = |second| {
+            let authorization_ages_ms = vec![if second < queued_s { 1_500 } else { 100 }; 20];
+            Load { authorization_ages_ms, provider_per_s, ..backlog() }
+        };
+        [0, 1, 2, 3].map(|second| pacer.next(&load(second), 10))
+    };
+    assert_eq!(paces(10, 3), [10, 10, 10, 10], "a burst");
+    assert_eq!(paces(10, 4), [10, 10, 10, 7], "the provider has become slower");
+    assert_eq!(paces(9, 1)[0], 7, "an operator has raised the ceiling");
+    assert_eq!(paces(0, 1)[0], 7, "the rate is not known");
+}
+
+#[test]
 fn slow_commits_lower_the_pace_to_one_and_it_recovers_up_to_the_ceiling() {
     let mut pacer = Pacer::new(Some(100));
     let mut after = |seconds, load: Load| (0..seconds).fold(0, |_, _| pacer.next(&load, 150));
@@ -48,6 +64,15 @@ fn slow_commits_lower_the_pace_to_one_and_it_recovers_up_to_the_ceiling() {
     assert_eq!(after(60, slow), 1);
     assert_eq!(after(120, backlog()), 150);
     assert_eq!(after(120, Load::default()), PACE_START, "an unused pace is forgotten");
+}
+
+#[test]
+fn busy_rooms_share_the_whole_pace() {
+    let shares = |pace, busy| (0..busy).map(|at| share(pace, at, busy)).collect::<Vec<_>>();
+    assert_eq!(shares(3, 2), [2, 1]);
+    assert_eq!(shares(9, 3), [3, 3, 3]);
+    assert_eq!(shares(2, 3), [1, 1, 1], "no room stands still");
+    assert_eq!(share(9, 0, 0), 9, "the first arrival finds the whole pace");
 }
 
 /// Runs a room for two minutes, in which `percent` of the called people come after three seconds. Returns the steps and
