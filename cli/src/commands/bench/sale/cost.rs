@@ -64,7 +64,7 @@ impl Stage {
 pub async fn measure(site: &Site, args: &SaleArgs) -> Result<Vec<StageCost>, Failure> {
     let count = ((args.seats + args.standing) / PARTY / 2).min(args.seconds * BUYERS_PER_SECOND).min(BUYERS_MAX);
     say_aside!("measuring the CPU time of {count} buyers, stage by stage …");
-    let show = stadium::publish(site, args.seats, args.standing, false).await?;
+    let show = stadium::publish(site, args.seats, args.standing, false).await?.id;
     site.wait_until_idle().await;
     let buyer = |number| Buyer::new(site.browser(number), &show, number, Instant::now() + TIMEOUT, Arc::default());
     let mut buyers: Vec<Buyer> = (0..count as usize).map(buyer).collect();

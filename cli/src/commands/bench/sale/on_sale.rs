@@ -13,7 +13,7 @@ use super::browser::{Rejection, Step, Streams};
 use super::buyer::{Buyer, Exit, HOLDER_PATIENCE, PARTY, PATIENCE, Visit};
 use super::room::Room;
 use super::site::{CpuUs, Site};
-use super::stadium;
+use super::stadium::{self, Stadium};
 use super::tally::Tally;
 use crate::failure::Failure;
 use crate::testbed::shows::sold;
@@ -67,7 +67,7 @@ pub async fn under_load(site: &Site, args: &SaleArgs, load: u32, capacity: f64) 
     say_aside!("{load} ×: {buyers} buyers in {} s …", args.seconds);
     let holders = holders(site, args).await?;
     let mut sale = OnSale::prepare(site, args, args.room).await?;
-    let show = sale.show.clone();
+    let show = sale.show.id.clone();
     let normal = NORMAL_MIN.max(2 * probe(site, &show).await);
     sale.tally = Tally { load: Some(load), rate, duration: args.duration(), ..Tally::default() };
     sale.begin();
@@ -88,12 +88,15 @@ pub async fn under_load(site: &Site, args: &SaleArgs, load: u32, capacity: f64) 
         sale.tally.add_rejections(&rejections);
     }
     sale.count_emails().await;
+    if args.room {
+        sale.show.close_room(site).await?;
+    }
     sale.finish(args).await
 }
 
 struct OnSale<'a> {
     site: &'a Site,
-    show: String,
+    show: Stadium,
     room: Option<Room>,
     start: Instant,
     cpu_before: CpuUs,
@@ -125,7 +128,7 @@ impl<'a> OnSale<'a> {
 
     fn admit(&mut self, number: usize, arrived: Instant, patience: Duration) {
         let mut buyer =
-            Buyer::new(self.site.browser(number), &self.show, number, arrived + patience, self.streams.clone());
+            Buyer::new(self.site.browser(number), &self.show.id, number, arrived + patience, self.streams.clone());
         let room = self.room.clone();
         self.visits.spawn(async move {
             if let Some(room) = room {
@@ -185,7 +188,7 @@ impl<'a> OnSale<'a> {
         tally.streams = streams.opened.load(Ordering::Relaxed);
         tally.streams_rejected = streams.rejected.load(Ordering::Relaxed);
         tally.node_memory_bytes = site.node_memory_bytes();
-        tally.tickets_sold = sold(&site.client, &show).await?;
+        tally.tickets_sold = sold(&site.client, &show.id).await?;
         let (sold, bought, party) = (tally.tickets_sold, tally.bought(), u64::from(PARTY));
         if bought == 0 {
             return Err(Failure::failed(format!(
@@ -204,7 +207,7 @@ impl<'a> OnSale<'a> {
 /// Returns buyers who hold tickets of another show, one for each release during a load.
 async fn holders(site: &Site, args: &SaleArgs) -> Result<Vec<Buyer>, Failure> {
     let count = (args.duration().div_duration_f64(RELEASE_INTERVAL) as u32).min(RELEASES_MAX);
-    let show = stadium::publish(site, 0, count * PARTY, false).await?;
+    let show = stadium::publish(site, 0, count * PARTY, false).await?.id;
     let hold = async |number: usize| {
         let mut buyer =
             Buyer::new(site.browser(number), &show, number, Instant::now() + HOLDER_PATIENCE, Arc::default());

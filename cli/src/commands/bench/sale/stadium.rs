@@ -1,9 +1,10 @@
 //! The show that goes on sale.
 
+use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::site::Site;
-use crate::client::ApiRequest;
+use crate::client::{Account, ApiRequest};
 use crate::failure::Failure;
 use crate::testbed::sale::Seller;
 use crate::testbed::shows::{id_of, post};
@@ -11,9 +12,23 @@ use crate::testbed::shows::{id_of, post};
 const ROW_SEATS: u32 = 50;
 const SECTION_ROWS: u32 = 20;
 
-/// Creates and publishes a show with a seated and a standing category, and returns its id. It has a new organiser,
+/// A published show.
+pub struct Stadium {
+    pub id: String,
+    organiser: Account,
+}
+
+impl Stadium {
+    /// Closes the waiting room. Those who gave up would otherwise keep a share of the pace from the next on-sale.
+    pub async fn close_room(&self, site: &Site) -> Result<(), Failure> {
+        let close = ApiRequest::new(Method::DELETE, format!("/api/shows/{}/room", self.id)).by(&self.organiser);
+        site.client.send(close).await?.expect(204, "closing the waiting room").map(drop)
+    }
+}
+
+/// Creates and publishes a show with a seated and a standing category. It has a new organiser,
 /// because a session ends after a quarter of an hour.
-pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> Result<String, Failure> {
+pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> Result<Stadium, Failure> {
     let name = format!("{:08x}", rand::random::<u32>());
     let organiser = Seller::sign_up(&site.client, &format!("{name}@holdfast.example"), "bench-password").await?;
     let send = async |path: String, body: Option<Value>| post(&site.client, &organiser.account, &path, body).await;
@@ -39,7 +54,7 @@ pub async fn publish(site: &Site, seats: u32, standing: u32, has_room: bool) -> 
             ApiRequest::put(format!("/api/shows/{id}/room"), json!({ "mode": "anonymous" })).by(&organiser.account);
         site.client.send(room).await?.expect(200, "the waiting room")?;
     }
-    Ok(id)
+    Ok(Stadium { id, organiser: organiser.account })
 }
 
 /// Returns row `number` of a stadium with `seats` in all.

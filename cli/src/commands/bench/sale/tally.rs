@@ -184,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn winners_and_losers_are_told_apart() {
+    fn winners_and_losers_are_distinguished() {
         let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
         let visit = |result: Result<String, Exit>, ended_s: u64| Visit {
