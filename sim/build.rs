@@ -16,14 +16,14 @@ fn main() {
     let here = env::var_os("CARGO_MANIFEST_DIR").expect("cargo names the package's folder");
     let root = Path::new(&here).parent().expect("the workspace's root");
     let mut sources = Vec::new();
-    let manifests = code_hash::DIRECTORIES.map(|folder| folder.replace("/src", "/Cargo.toml"));
+    let manifests = code_hash::DIRECTORIES.map(|dir| dir.replace("/src", "/Cargo.toml"));
     for path in code_hash::MANIFESTS.into_iter().chain(manifests.iter().map(String::as_str)) {
         println!("cargo::rerun-if-changed=../{path}");
         sources.push((path.to_string(), fs::read_to_string(root.join(path)).expect("a readable manifest")));
     }
-    for folder in code_hash::DIRECTORIES {
-        println!("cargo::rerun-if-changed=../{folder}");
-        read(root, folder, &mut sources).expect("readable sources");
+    for dir in code_hash::DIRECTORIES {
+        println!("cargo::rerun-if-changed=../{dir}");
+        read(root, dir, &mut sources).expect("readable sources");
     }
     let compiler = env::var_os("RUSTC").expect("cargo names its compiler");
     let version = Command::new(compiler).arg("-vV").output().expect("the compiler prints its version").stdout;
@@ -31,10 +31,10 @@ fn main() {
 }
 
 /// Reads all sources below a directory that decide how a run goes.
-fn read(root: &Path, folder: &str, sources: &mut Vec<(String, String)>) -> io::Result<()> {
-    for entry in fs::read_dir(root.join(folder))? {
+fn read(root: &Path, dir: &str, sources: &mut Vec<(String, String)>) -> io::Result<()> {
+    for entry in fs::read_dir(root.join(dir))? {
         let entry = entry?;
-        let path = format!("{folder}/{}", entry.file_name().to_string_lossy());
+        let path = format!("{dir}/{}", entry.file_name().to_string_lossy());
         if entry.file_type()?.is_dir() {
             read(root, &path, sources)?;
         } else if code_hash::decides(&path) {

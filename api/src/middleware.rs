@@ -19,7 +19,7 @@ use crate::extract::csrf;
 use crate::extract::session::{self, Caller, Identity};
 use crate::routes::health;
 use crate::wire::cards;
-use crate::wire::error::{ApiError, Asked};
+use crate::wire::error::{ApiError, RequestFacts};
 use crate::wire::headers::{LOG_INDEX, REQUEST_ID, RESOURCE_POLICY};
 
 /// The maximum length of a client-supplied request id, in bytes.
@@ -89,7 +89,7 @@ fn shed(app: &App, parts: &Parts, retry_after_s: u64) -> Response {
     let (path, request_id) = (parts.uri.path(), request_id(app, &parts.headers));
     let mut response = if path.starts_with("/api/") {
         let wants_problem_json = wants_problem_json(&parts.headers);
-        let asked = Asked { path, request_id: request_id.to_str().unwrap_or_default(), wants_problem_json };
+        let asked = RequestFacts { path, request_id: request_id.to_str().unwrap_or_default(), wants_problem_json };
         ApiError::from(Unavailable::Overloaded).retry_after(retry_after_s).render(&asked)
     } else {
         overloaded_page(parts.method.is_safe(), retry_after_s)
@@ -186,7 +186,7 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
     if let Some(error) = response.extensions_mut().remove::<ApiError>() {
         let clears_session = error.clears_session();
         let request_id = request_id.to_str().unwrap_or_default();
-        let asked = Asked { path: uri.path(), request_id, wants_problem_json };
+        let asked = RequestFacts { path: uri.path(), request_id, wants_problem_json };
         response = error.render(&asked);
         if clears_session {
             response.headers_mut().insert(header::SET_COOKIE, session::cookie_cleared(app));

@@ -401,7 +401,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn clusters_with_one_id_are_told_apart() {
+    async fn clusters_with_one_id_are_distinguished() {
         let status = |is_second| json!({ "cluster_id": "aa", "second_cluster": is_second });
         let mut addresses =
             vec![answers(StatusCode::OK, status(false)).await, answers(StatusCode::OK, status(false)).await];
@@ -459,7 +459,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_answer_counts_more_than_an_absent_node() {
+    async fn a_response_counts_more_than_an_absent_node() {
         let gone = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
         let busy = json!({ "error": "later", "code": "overloaded" });
         let addresses = [gone.clone(), answers(StatusCode::SERVICE_UNAVAILABLE, busy).await];

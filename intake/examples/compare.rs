@@ -25,14 +25,14 @@ fn pairs(arguments: &[PathBuf]) -> io::Result<Vec<Pair>> {
         let pair = |form: &PathBuf| Pair { original: original.clone(), form: form.clone(), is_changed: false };
         return Ok(arguments.iter().skip(1).map(pair).collect());
     };
-    let folder = table.parent().unwrap_or(Path::new(""));
+    let dir = table.parent().unwrap_or(Path::new(""));
     let text = fs::read_to_string(table)?;
     let pair = |line: &str| {
         let fields: Vec<&str> = line.split('\t').collect();
         let [form, original, expected, ..] = fields[..] else { return None };
         let original = if original.is_empty() { form } else { original };
         let is_changed = expected.contains("changed");
-        Some(Pair { original: folder.join(original), form: folder.join(form), is_changed })
+        Some(Pair { original: dir.join(original), form: dir.join(form), is_changed })
     };
     Ok(text.lines().skip(1).filter_map(pair).collect())
 }

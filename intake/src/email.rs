@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn refused_addresses_say_why() {
+    fn rejected_addresses_say_why() {
         assert_eq!(read("taro..yamada@example.com").unwrap_err().code, "misplaced_dot");
         assert_eq!(read("taro.@example.com").unwrap_err().code, "misplaced_dot");
         assert_eq!(read("jörg@example.com").unwrap_err().code, "not_ascii");

@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn prices_that_stripe_refuses_have_a_reason() {
+    fn prices_that_stripe_rejects_have_a_reason() {
         for (code, minor, reason) in [
             ("KWD", 5_125, "Cards are charged in steps of 0.010 KWD"),
             ("MGA", 550, "Cards are charged in steps of 1.00 MGA"),

@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hostile_decimal_is_refused_without_a_panic() {
+    fn a_hostile_decimal_is_rejected_without_a_panic() {
         let hostile = Decimal { digits: u64::MAX, decimals: u8::MAX };
         assert_eq!(hostile.to_minor(Currency::USD), Err(MoneyError::TooManyDecimals));
         assert_eq!(Decimal { digits: 0, decimals: u8::MAX }.to_minor(Currency::USD), Ok(0));

@@ -164,7 +164,7 @@ mod tests {
     use crate::command::Batch;
 
     #[test]
-    fn a_batch_of_a_newer_version_is_refused_by_its_first_byte() {
+    fn a_batch_of_a_newer_version_is_rejected_by_its_first_byte() {
         let batch = Batch { time_ms: 7, commands: Vec::new() };
         let mut bytes = Vec::new();
         let newer = Versions::SHIPPED.max + 1;

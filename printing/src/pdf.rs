@@ -65,7 +65,7 @@ pub fn tickets(shop: Shop<'_>, tickets: &[Ticket]) -> Result<Vec<u8>, PdfError> 
     document.set_metadata(Metadata::new().title(title));
     for (at, ticket) in tickets.iter().enumerate() {
         let mut page = document.start_page_with(PageSettings::from_wh(PAGE_WIDTH, PAGE_HEIGHT).expect("A4 has a size"));
-        let mut sheet = Sheet { surface: page.surface(), y: 40.0, lacks_glyphs: false };
+        let mut sheet = PageWriter { surface: page.surface(), y: 40.0, lacks_glyphs: false };
         sheet.head(shop);
         sheet.ticket(ticket);
         sheet.foot(ticket, (tickets.len() > 1).then(|| format!("Ticket {} of {}", at + 1, tickets.len())));
@@ -76,7 +76,7 @@ pub fn tickets(shop: Shop<'_>, tickets: &[Ticket]) -> Result<Vec<u8>, PdfError> 
 }
 
 /// A page that is filled from the top.
-struct Sheet<'a> {
+struct PageWriter<'a> {
     surface: Surface<'a>,
     /// The top of the free space.
     y: f32,
@@ -91,7 +91,7 @@ const fn bold(size: f32, height_max: f32) -> Style {
     Style { is_bold: true, ..regular(size, height_max) }
 }
 
-impl Sheet<'_> {
+impl PageWriter<'_> {
     fn head(&mut self, shop: Shop<'_>) {
         let colour = colour(shop.colour).unwrap_or(BLACK);
         self.line(shop.name, bold(14.0, 20.0), colour, 8.0);
@@ -229,7 +229,7 @@ mod tests {
     fn the_longest_texts_fit_on_a_letter_page() {
         let (ticket, mut document) = (ticket(&"Wide 東 ".repeat(40)), Document::new());
         let mut page = document.start_page();
-        let mut sheet = Sheet { surface: page.surface(), y: 40.0, lacks_glyphs: false };
+        let mut sheet = PageWriter { surface: page.surface(), y: 40.0, lacks_glyphs: false };
         sheet.head(Shop { name: &ticket.show, colour: "" });
         sheet.ticket(&ticket);
         sheet.foot(&ticket, Some("Ticket 100 of 100".into()));

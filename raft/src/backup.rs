@@ -14,7 +14,7 @@ use holdfast_ledger::version::Version;
 use openraft::type_config::TypeConfigExt;
 use openraft_rt::WatchReceiver as _;
 
-use crate::damage::StorageFault;
+use crate::fault::StorageFault;
 use crate::node::{Core, Node, Unavailable};
 use crate::runtime;
 use crate::snapshot::{FileRecord, SnapshotFiles};

@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn unknown_entries_are_refused() {
+    fn unknown_entries_are_rejected() {
         assert_eq!(decode_entry(Bytes::from_static(b"short")), Err(FormatError::EntryShort { bytes: 5 }));
         let mut bytes = vec![0; ENTRY_HEADER_BYTES];
         bytes[0] = 2;

@@ -7,8 +7,8 @@ use std::io;
 
 use serde::{Deserialize, Serialize};
 
-use crate::damage::Damage;
 use crate::disk::Disk;
+use crate::fault::Corruption;
 use crate::format;
 use crate::log_store::LogStore;
 use crate::types::NodeId;
@@ -39,7 +39,7 @@ impl Identity {
             return Ok(identity);
         }
         if LogStore::was_opened(disk)? {
-            return Err(Damage::IdentityMissing.into());
+            return Err(Corruption::IdentityMissing.into());
         }
         let identity = Identity { instance: rand::random(), member_id: None };
         identity.write(disk)?;
@@ -69,7 +69,7 @@ impl Identity {
 
     /// Decodes an identity. The record comes first, so that a newer format is recognised by its version.
     fn decode(content: &[u8]) -> io::Result<Identity> {
-        let damaged = |reason: &str| Damage::Unreadable { what: "the identity".into(), reason: reason.into() };
+        let damaged = |reason: &str| Corruption::Unreadable { what: "the identity".into(), reason: reason.into() };
         let (record, checksum) =
             content.split_last_chunk::<CHECKSUM_BYTES>().ok_or_else(|| damaged("it is too short"))?;
         let identity = format::decode(record)?;
@@ -97,7 +97,7 @@ mod tests {
     use crate::disk::SimDisk;
 
     #[test]
-    fn a_folder_keeps_its_identity_and_damage_is_seen() {
+    fn a_directory_keeps_its_identity_and_corruption_is_seen() {
         let disk = SimDisk::new(1);
         let identity = Identity::open(&disk).expect("made");
         let member_id = MemberId { cluster_id: 7, node_id: 3 };

@@ -16,8 +16,8 @@ use holdfast_ledger::storage::codec;
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 
-use crate::damage::{Damage, StorageFault};
 use crate::disk::{SharedDisk, SimDisk};
+use crate::fault::{Corruption, StorageFault};
 use crate::format::LogIdRecord;
 use crate::log_store::LogStore;
 use crate::runtime;
@@ -141,7 +141,7 @@ impl Inspection {
         }
         let held = self.applied().max(self.snapshot().unwrap_or(0));
         match self.log.purged_log_id().map(|purged| purged.index()) {
-            Some(purged) if held < purged => Err(Damage::StateBehindLog { held, purged }.into()),
+            Some(purged) if held < purged => Err(Corruption::StateBehindLog { held, purged }.into()),
             _ => Ok(()),
         }
     }
@@ -188,7 +188,7 @@ impl Inspection {
             let read = self.log.limited_get_log_entries(next, end).await;
             let entries = read.map_err(storage("reading the log"))?;
             if entries.is_empty() {
-                return Err(Damage::EntryMissing { index: next }.into());
+                return Err(Corruption::EntryMissing { index: next }.into());
             }
             for entry in entries {
                 let log_id = entry.log_id;
@@ -223,8 +223,9 @@ impl Inspection {
         };
         let mut next = if from == 0 { first } else { from + 1 };
         loop {
-            let entry =
-                read_entry(&mut log, next).await?.ok_or(StorageFault::from(Damage::EntryMissing { index: next }))?;
+            let entry = read_entry(&mut log, next)
+                .await?
+                .ok_or(StorageFault::from(Corruption::EntryMissing { index: next }))?;
             let effect = apply(&mut state, &entry)?;
             if next == index {
                 return Ok(Replayed { entry, effect, from, state });

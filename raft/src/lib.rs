@@ -7,7 +7,7 @@
 //! Each layer turns the errors of the layer below into its own:
 //!
 //! - **Storage.** An [`EngineError`](engine::EngineError) or an error of the disk becomes a
-//!   [`StorageFault`](damage::StorageFault), which stops the node.
+//!   [`StorageFault`](fault::StorageFault), which stops the node.
 //! - **Sessions.** A peer that rejects a connection sends a [`SessionRefusal`](session::SessionRefusal), and one that
 //!   cannot serve a request sends a [`PeerFailure`](session::PeerFailure). The other side gets them in an
 //!   [`OpenError`](session::OpenError) or a [`RequestError`](session::RequestError).
@@ -22,12 +22,12 @@
 pub mod backup;
 mod caches;
 pub mod clock;
-pub mod damage;
 pub mod disk;
 pub mod engine;
 mod entry_timing;
 pub mod failpoint;
 mod failure_detector;
+pub mod fault;
 pub mod format;
 pub mod identity;
 pub mod inspect;

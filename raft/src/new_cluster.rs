@@ -15,9 +15,9 @@ use openraft::type_config::TypeConfigExt;
 use openraft::{EntryPayload, Membership};
 
 use crate::backup::StateSummary;
-use crate::damage::{Damage, Fatal, StorageFault};
 use crate::disk::{Purpose, SharedDisk, Watchdog};
 use crate::engine::Durability;
+use crate::fault::{Corruption, Fatal, StorageFault};
 use crate::identity::{Identity, MemberId};
 use crate::log_store::LogStore;
 use crate::node::{Consistency, Node, Options, StartError, Unavailable};
@@ -71,7 +71,7 @@ fn alone(node_id: NodeId, record: NodeRecord) -> Result<Membership<NodeId, NodeR
 }
 
 fn damaged(reason: &dyn std::fmt::Display) -> StorageFault {
-    Damage::Unreadable { what: "the state".to_string(), reason: reason.to_string() }.into()
+    Corruption::Unreadable { what: "the state".to_string(), reason: reason.to_string() }.into()
 }
 
 /// Waits until a released database can be opened again. If it cannot, opening it reports the error.

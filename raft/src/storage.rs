@@ -7,9 +7,9 @@ use std::time::Duration;
 use openraft::type_config::TypeConfigExt as _;
 use openraft_rt::WatchReceiver as _;
 
-use crate::damage::{Fatal, StorageFault};
 use crate::disk::{STALL_MS, SharedDisk, Watchdog};
 use crate::entry_timing::Stages;
+use crate::fault::{Fatal, StorageFault};
 use crate::log_store::LogStore;
 use crate::runtime::WatchReceiver;
 use crate::state::{self, LogLink, LogSpan, StateHandle, StateMachine, StateSettings};
@@ -46,7 +46,7 @@ pub struct Storage {
 impl Storage {
     /// Opens the storage in `disk`, or makes a new one in an empty directory. Must be called inside the runtime.
     ///
-    /// An error is a fault of the disk, or [`Damage`](crate::damage::Damage): then this node must not vote.
+    /// An error is a fault of the disk, or [`Corruption`](crate::fault::Corruption): then this node must not vote.
     pub async fn open(disk: SharedDisk, settings: StorageSettings) -> Result<Storage, StorageFault> {
         let fatal = Fatal::default();
         let durable_end = Arc::new(AtomicU64::new(0));

@@ -11,8 +11,8 @@ use holdfast_ledger::next::NEXT;
 use holdfast_ledger::version::{FIRST, Version, Versions};
 use serde::{Deserialize, Serialize};
 
-use crate::damage::{Damage, StorageFault};
 use crate::disk::Disk;
+use crate::fault::{Corruption, StorageFault};
 
 const FILE: &str = "cluster-version";
 
@@ -55,7 +55,7 @@ pub fn check_directory(disk: &dyn Disk, known: Versions) -> io::Result<()> {
 pub fn marked(disk: &dyn Disk) -> io::Result<Version> {
     let Some(content) = disk.read(FILE)? else { return Ok(FIRST) };
     let number = String::from_utf8_lossy(&content).trim().parse();
-    let damage = |_| Damage::Unreadable { what: FILE.to_string(), reason: "it holds no number".to_string() };
+    let damage = |_| Corruption::Unreadable { what: FILE.to_string(), reason: "it holds no number".to_string() };
     Ok(number.map_err(damage)?)
 }
 
@@ -73,7 +73,7 @@ mod tests {
     use crate::disk::SimDisk;
 
     #[test]
-    fn a_folder_records_its_highest_version() {
+    fn a_directory_records_its_highest_version() {
         let disk = SimDisk::new(1);
         assert_eq!(marked(&disk).expect("reads"), FIRST, "a folder without the file is of the first version");
         for (version, then) in [(1, 1), (3, 3), (2, 3)] {
@@ -81,8 +81,8 @@ mod tests {
             assert_eq!(marked(&disk).expect("reads"), then);
         }
         let known = Versions { min: 1, max: 2 };
-        let refused = check_directory(&disk, known).expect_err("3 is not known");
-        assert!(refused.to_string().contains("version 3"), "{refused}");
+        let rejected = check_directory(&disk, known).expect_err("3 is not known");
+        assert!(rejected.to_string().contains("version 3"), "{rejected}");
         assert!(check_directory(&disk, Versions { min: 1, max: 3 }).is_ok());
         disk.replace(FILE, b"many").expect("written");
         assert!(check_directory(&disk, known).is_err());

@@ -185,14 +185,14 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     };
     *progress.recovery.lock().expect("nothing panics while it reports") = Some(recovery);
     world.set_clocks();
-    let answers = async {
+    let responses = async {
         for client in working {
             if client.await.is_err() {
                 progress.find(Class::Crash, "a client died".into());
             }
         }
     };
-    if timeout(LAST_RESPONSES_MAX, answers).await.is_err() {
+    if timeout(LAST_RESPONSES_MAX, responses).await.is_err() {
         progress.find(Class::Liveness, format!("a client has no answer {LAST_RESPONSES_MAX:?} after healing"));
     }
     let settling_max = SETTLING_MAX + schedule.workload.lock_max();

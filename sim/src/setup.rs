@@ -22,10 +22,10 @@ use crate::random::stream;
 use crate::schedule::Schedule;
 use crate::trace::Trace;
 use crate::world::archive::Archive;
-use crate::world::bank::Bank;
+use crate::world::bank::SimProvider;
 use crate::world::broker::SimBroker;
 use crate::world::environment::{Environment, Machine};
-use crate::world::listeners::{HeardEvents, SentMail, TicketCopy};
+use crate::world::listeners::{HeardEvents, RecordedEmail, TicketCopy};
 use crate::world::members::{Members, http_addr};
 use crate::world::network::NetworkFaults;
 use crate::world::observer::Observed;
@@ -69,9 +69,9 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         seed: schedule.seed,
         settings: settings(schedule),
         network: Arc::new(NetworkFaults::new(schedule.seed, trace.clone())),
-        bank: Arc::new(Bank::new(schedule.seed.wrapping_add(unlike), trace.clone())),
+        bank: Arc::new(SimProvider::new(schedule.seed.wrapping_add(unlike), trace.clone())),
         broker: Arc::new(SimBroker::new(schedule.seed, trace.clone())),
-        sent_mail: Arc::new(SentMail::new(schedule.seed, trace.clone())),
+        sent_mail: Arc::new(RecordedEmail::new(schedule.seed, trace.clone())),
         ticket_copy: TicketCopy::default(),
         heard_events: HeardEvents::default(),
         archive: Archive::default(),
@@ -149,8 +149,8 @@ pub(crate) async fn open(
         for command in [Command::SetPolicy(policy)].into_iter().chain(services::registrations(schedule.seed)) {
             let submitted = Submitted { actor: Actor::System, idempotency: None, command };
             let call = endpoint.call_timeout(http_addr(1), Propose(submitted), FORMING_MAX);
-            let answer = call.await.ok()?.ok()?;
-            answer.outcome.settled.ok()?;
+            let response = call.await.ok()?.ok()?;
+            response.outcome.settled.ok()?;
         }
         let mut seller = Client::new(0, clients).await;
         if !workload::sign_up(&mut seller, "seller@example.com").await {

@@ -180,7 +180,7 @@ struct Measured {
 }
 
 /// An admitted request, which is in flight until this is dropped.
-pub struct UnderWay<'a>(&'a Arrivals);
+pub struct InFlightRequest<'a>(&'a Arrivals);
 
 /// A request whose body is being received, until this is dropped.
 struct Sending(Arc<AtomicUsize>);
@@ -193,14 +193,14 @@ impl Drop for Sending {
 
 impl Arrivals {
     /// Admits a new request, or returns the seconds after which the client may retry.
-    pub fn admit(&self, arrival: Arrival) -> Result<UnderWay<'_>, u64> {
+    pub fn admit(&self, arrival: Arrival) -> Result<InFlightRequest<'_>, u64> {
         let pace = self.measured().pace;
         let shed_share = pace.shed_share(arrival, self.waiting());
         if shed_share > 0.0 && rand::random::<f64>() < shed_share {
             return Err(retry_after_s(shed_share, rand::random()));
         }
         self.in_flight.fetch_add(1, Ordering::Relaxed);
-        Ok(UnderWay(self))
+        Ok(InFlightRequest(self))
     }
 
     /// Excludes an admitted request from the count until its whole body has arrived. Otherwise a few hundred slow
@@ -235,14 +235,14 @@ impl Arrivals {
     }
 }
 
-impl UnderWay<'_> {
+impl InFlightRequest<'_> {
     /// Records the response. Without this call, the request does not count towards the node's throughput.
     pub fn answered(self) {
         self.0.count_response();
     }
 }
 
-impl Drop for UnderWay<'_> {
+impl Drop for InFlightRequest<'_> {
     fn drop(&mut self) {
         self.0.in_flight.fetch_sub(1, Ordering::Relaxed);
     }

@@ -90,8 +90,8 @@ mod tests {
             ("pk_7", "https://a b/"),
             ("pk_7", "https://a;script-src/"),
         ] {
-            let refused = CardForm::new(key, script).expect_err("refused");
-            assert!(!refused.contains("sk_live"), "{refused}");
+            let rejected = CardForm::new(key, script).expect_err("refused");
+            assert!(!rejected.contains("sk_live"), "{rejected}");
         }
     }
 }

@@ -238,7 +238,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_budget_runs_out_and_comes_back() {
+    fn a_budget_is_used_up_and_refills() {
         let table = Table::new("t", "things", Quota { requests: 2, window_s: 10 });
         assert_eq!((table.take(5, 1, 3).left, table.take(5, 1, 4).exceeded), (1, false));
         let over = table.take(5, 1, 9);

@@ -30,8 +30,8 @@ pub async fn once(
         false => None,
     };
     precondition::check(app, caller, headers, key.as_ref(), &command).await?;
-    if let Some(refused) = contested::refusal(app, caller, key.as_ref(), &command).await {
-        return Ok(Err(refused));
+    if let Some(rejected) = contested::refusal(app, caller, key.as_ref(), &command).await {
+        return Ok(Err(rejected));
     }
     // Below cluster version 4, the ledger replays the refusal of a closed line for as long as it stores the key,
     // although a line is closed only briefly. Both commands are idempotent without the key.

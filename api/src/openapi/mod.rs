@@ -25,7 +25,7 @@ use utoipa_axum::routes;
 
 use crate::app::App;
 use crate::extract::session::{self, api_key::Need};
-use crate::wire::error::Complaint;
+use crate::wire::error::FieldError;
 use crate::wire::shapes::Problem;
 
 const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
@@ -99,7 +99,7 @@ fn complete(document: &mut Value) {
     let schemas = member(components, "schemas");
     schemas["Problem"] = serde_json::to_value(<Problem as utoipa::PartialSchema>::schema()).expect("a schema is JSON");
     schemas["Complaint"] =
-        serde_json::to_value(<Complaint as utoipa::PartialSchema>::schema()).expect("a schema is JSON");
+        serde_json::to_value(<FieldError as utoipa::PartialSchema>::schema()).expect("a schema is JSON");
     schemas["Complaint"]["properties"]["code"] = json!({"$ref": "#/components/schemas/ErrorCode"});
     schemas["ErrorCode"] = error_codes::schema();
     components["securitySchemes"] = json!({

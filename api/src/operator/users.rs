@@ -23,7 +23,7 @@ use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::routes::users::{check_older_forms, email_refused, new_email};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfNoneMatchParam, Time};
 
@@ -249,9 +249,9 @@ pub async fn correct_email(
 ) -> Result<Response, ApiError> {
     let user = path_id(&id, "id")?;
     let email = {
-        let mut complaints = Complaints::default();
-        let email = new_email(body.parse_known::<EmailBody>()?.email, &mut complaints);
-        complaints.settle(email)?
+        let mut errors = FieldErrors::default();
+        let email = new_email(body.parse_known::<EmailBody>()?.email, &mut errors);
+        errors.settle(email)?
     };
     check_older_forms(&app, &email).await?;
     let done = idempotency::once(&app, &caller, &headers, Command::CorrectEmail { user, email }).await?;

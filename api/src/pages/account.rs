@@ -12,7 +12,7 @@ use serde_json::json;
 use super::api::encoded;
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
-use super::form::{Form, Sheet, fresh_key};
+use super::form::{Form, FormState, fresh_key};
 use super::password::{with_new_password, with_our_words};
 use super::visit::{Visit, go};
 use super::when::Moment;
@@ -78,15 +78,15 @@ struct AccountPage {
     notice: &'static str,
     /// The name of the form that was rejected, and its sheet.
     refused: &'static str,
-    sheet: Sheet,
-    empty: Sheet,
+    sheet: FormState,
+    empty: FormState,
     /// The idempotency key of a changed password: the change is made once, however often the form is sent.
     key: String,
 }
 
 impl AccountPage {
     /// Returns the sheet of one of this page's forms.
-    fn sheet_of(&self, form: &str) -> &Sheet {
+    fn sheet_of(&self, form: &str) -> &FormState {
         if self.refused == form { &self.sheet } else { &self.empty }
     }
 }
@@ -101,14 +101,14 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         Some("done=key") => "The API key is revoked. Programs that use it are refused from now on.",
         _ => "",
     };
-    ok(&found(&visit, notice, "", Sheet::default()).await?)
+    ok(&found(&visit, notice, "", FormState::default()).await?)
 }
 
 async fn found(
     visit: &Visit,
     notice: &'static str,
     refused: &'static str,
-    sheet: Sheet,
+    sheet: FormState,
 ) -> Result<AccountPage, PageError> {
     visit.signed_in()?;
     let me = visit.api.get("/api/users/me").json().await?;
@@ -130,7 +130,7 @@ async fn found(
         notice,
         refused,
         sheet,
-        empty: Sheet::default(),
+        empty: FormState::default(),
         key: fresh_key(),
     })
 }
@@ -144,7 +144,7 @@ async fn settled(
 ) -> Result<Response, PageError> {
     match done {
         Ok(path) => Ok(go(path)),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let sheet = form.refused(&with_our_words(error.clone()));
             page(error.status, &found(visit, "", name, sheet).await?)
         }
@@ -204,7 +204,7 @@ pub async fn create_key(visit: Visit, form: Form) -> Result<Response, PageError>
         json!({ "name": form.get("name"), "scopes": scopes.collect::<Vec<_>>(), "password": form.raw("password") });
     match visit.api.post("/api/users/me/keys", body).json::<Key>().await {
         Ok(key) => {
-            let mut account = found(&visit, "", "", Sheet::default()).await?;
+            let mut account = found(&visit, "", "", FormState::default()).await?;
             account.new_key = Some(key);
             page(StatusCode::CREATED, &account)
         }
@@ -232,13 +232,13 @@ pub async fn erase(visit: Visit, form: Form) -> Result<Response, PageError> {
 struct ClaimPage {
     chrome: Chrome,
     email: String,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 /// `GET /operator/claim`: asks for the first operator's token.
 pub async fn claim(visit: Visit) -> Result<Response, PageError> {
     let email = visit.signed_in()?.email.clone();
-    ok(&ClaimPage { chrome: Chrome::new(&visit, "operator"), email, sheet: Sheet::default() })
+    ok(&ClaimPage { chrome: Chrome::new(&visit, "operator"), email, sheet: FormState::default() })
 }
 
 /// `POST /operator/claim`
@@ -246,7 +246,7 @@ pub async fn claimed(visit: Visit, form: Form) -> Result<Response, PageError> {
     let email = visit.signed_in()?.email.clone();
     match visit.api.post("/api/users/claim-operator", json!({ "token": form.get("token") })).send().await {
         Ok(_) => Ok(go("/operator?done=claimed")),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let (chrome, sheet) = (Chrome::new(&visit, "operator"), form.refused(&error));
             page(error.status, &ClaimPage { chrome, email, sheet })
         }

@@ -43,13 +43,13 @@ pub struct Api {
 
 /// A successful API response.
 #[derive(Debug)]
-pub struct Answer {
+pub struct ApiResponse {
     pub status: StatusCode,
     pub headers: HeaderMap,
     body: Bytes,
 }
 
-impl Answer {
+impl ApiResponse {
     /// Parses the body as `T`. Any other shape is a bug in this service, and is shown as one.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, PageError> {
         serde_json::from_slice(&self.body).map_err(|error| {
@@ -78,7 +78,7 @@ impl Answer {
 const ROWS: &str = "100";
 
 /// One request to the API.
-pub struct Ask<'a> {
+pub struct ApiCall<'a> {
     api: &'a Api,
     method: Method,
     path: String,
@@ -116,34 +116,34 @@ impl Api {
         api
     }
 
-    pub fn get(&self, path: impl Into<String>) -> Ask<'_> {
+    pub fn get(&self, path: impl Into<String>) -> ApiCall<'_> {
         self.ask(Method::GET, path)
     }
 
-    pub fn post(&self, path: impl Into<String>, body: Value) -> Ask<'_> {
+    pub fn post(&self, path: impl Into<String>, body: Value) -> ApiCall<'_> {
         self.ask(Method::POST, path).with(body)
     }
 
-    pub fn put(&self, path: impl Into<String>, body: Value) -> Ask<'_> {
+    pub fn put(&self, path: impl Into<String>, body: Value) -> ApiCall<'_> {
         self.ask(Method::PUT, path).with(body)
     }
 
-    pub fn patch(&self, path: impl Into<String>, body: Value) -> Ask<'_> {
+    pub fn patch(&self, path: impl Into<String>, body: Value) -> ApiCall<'_> {
         self.ask(Method::PATCH, path).with(body)
     }
 
     /// Returns a PUT whose body is a file.
-    pub fn put_file(&self, path: impl Into<String>, file: Vec<u8>) -> Ask<'_> {
-        Ask { body: file.into(), content_type: "application/octet-stream", ..self.ask(Method::PUT, path) }
+    pub fn put_file(&self, path: impl Into<String>, file: Vec<u8>) -> ApiCall<'_> {
+        ApiCall { body: file.into(), content_type: "application/octet-stream", ..self.ask(Method::PUT, path) }
     }
 
-    pub fn delete(&self, path: impl Into<String>) -> Ask<'_> {
+    pub fn delete(&self, path: impl Into<String>) -> ApiCall<'_> {
         self.ask(Method::DELETE, path)
     }
 
-    fn ask(&self, method: Method, path: impl Into<String>) -> Ask<'_> {
+    fn ask(&self, method: Method, path: impl Into<String>) -> ApiCall<'_> {
         let (body, content_type) = (Bytes::new(), "application/json");
-        Ask { api: self, method, path: path.into(), body, content_type, key: None, version: None, is_counted: true }
+        ApiCall { api: self, method, path: path.into(), body, content_type, key: None, version: None, is_counted: true }
     }
 
     /// Reads a list from its first row, in at most `pages_max` pages of 100 rows. The second value tells whether that
@@ -157,9 +157,9 @@ impl Api {
         let (mut rows, mut cursor) = (Vec::new(), String::new());
         for _ in 0..pages_max {
             let asked = query(&[pairs, &[("limit", ROWS), ("cursor", cursor.as_str())]].concat());
-            let answer = self.get(format!("{path}{asked}")).uncounted().send().await?;
-            rows.extend(answer.json::<Vec<T>>()?);
-            match answer.next_cursor() {
+            let response = self.get(format!("{path}{asked}")).uncounted().send().await?;
+            rows.extend(response.json::<Vec<T>>()?);
+            match response.next_cursor() {
                 Some(next) => cursor = next,
                 None => return Ok((rows, true)),
             }
@@ -190,33 +190,33 @@ impl Api {
     }
 }
 
-impl<'a> Ask<'a> {
+impl<'a> ApiCall<'a> {
     /// Sets the idempotency key, so that the request is executed once however often it is sent.
-    pub fn once(mut self, key: &'a str) -> Ask<'a> {
+    pub fn once(mut self, key: &'a str) -> ApiCall<'a> {
         self.key = (!key.is_empty()).then_some(key);
         self
     }
 
     /// Adds a body to a request that usually has none.
-    pub fn with(mut self, body: Value) -> Ask<'a> {
+    pub fn with(mut self, body: Value) -> ApiCall<'a> {
         self.body = body.to_string().into();
         self
     }
 
     /// Sets `If-Match`, so that the request is rejected if the entity has changed since this version.
-    pub fn matching(mut self, version: &str) -> Ask<'a> {
+    pub fn matching(mut self, version: &str) -> ApiCall<'a> {
         self.version = version.parse().ok();
         self
     }
 
     /// Exempts the request from the visitor's rate limit. It is one of many that a page sends internally.
-    pub fn uncounted(mut self) -> Ask<'a> {
+    pub fn uncounted(mut self) -> ApiCall<'a> {
         self.is_counted = false;
         self
     }
 
     /// Sends the request. Any unsuccessful status is an error.
-    pub async fn send(self) -> Result<Answer, PageError> {
+    pub async fn send(self) -> Result<ApiResponse, PageError> {
         let api = self.api;
         if let Some(error) = api.barred.get().filter(|_| !self.method.is_safe()) {
             return Err(error.clone());
@@ -242,8 +242,8 @@ impl<'a> Ask<'a> {
         }
         // The response was produced in this process: it is complete, and bounded by its page size.
         let body = body.collect().await.map_err(|_| PageError::ours())?.to_bytes();
-        let answer = Answer { status: parts.status, headers: parts.headers, body };
-        if answer.status.is_success() { Ok(answer) } else { Err(answer.error()) }
+        let reply = ApiResponse { status: parts.status, headers: parts.headers, body };
+        if reply.status.is_success() { Ok(reply) } else { Err(reply.error()) }
     }
 
     /// Sends the request and parses the body.
@@ -253,14 +253,14 @@ impl<'a> Ask<'a> {
 }
 
 /// Makes a linearizable read, or a stale one while the cluster is unavailable. The second value tells which.
-pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Result<Answer, PageError>, bool) {
+pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Result<ApiResponse, PageError>, bool) {
     match api.get(format!("{path}{}", query(pairs))).send().await {
         Err(error) if error.is_pause() => {
             let mut pairs = pairs.to_vec();
             pairs.push(("consistency", "stale"));
             (api.get(format!("{path}{}", query(&pairs))).send().await, true)
         }
-        answer => (answer, false),
+        response => (response, false),
     }
 }
 

@@ -9,13 +9,13 @@ use http::{Uri, header};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::api::Answer;
+use super::api::ApiResponse;
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
-use super::form::{Form, Sheet};
+use super::form::{Form, FormState};
 use super::password::{is_too_short, with_new_password, with_our_words};
 use super::shows::old_links;
-use super::sign::{Origin, SignPage, Wish};
+use super::sign::{Origin, PendingAction, SignPage};
 use super::state::Pages;
 use super::tickets;
 use super::visit::{Visit, go, safe_next};
@@ -87,14 +87,14 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
     let password = Some(form.raw("password")).filter(|password| !(is_new && is_too_short(password)));
     let body = json!({ "email": form.get("email"), "password": password.unwrap_or_default() });
     // A form without a valid token may have been forged by another site.
-    let wish = Wish::carried(form).filter(|_| !visit.api.is_barred());
+    let pending = PendingAction::carried(form).filter(|_| !visit.api.is_barred());
     match visit.api.post(path, body).send().await {
-        Ok(answer) => match wish {
-            Some(wish) => carry_out(pages, parts, &answer, wish).await,
+        Ok(response) => match pending {
+            Some(pending) => carry_out(pages, parts, &response, pending).await,
             None => Ok(go(safe_next(form.get("next")))),
         },
-        Err(error) if error.is_mendable() => {
-            let mut sign = SignPage::new(visit, form.get("next"), is_new, wish);
+        Err(error) if error.is_correctable() => {
+            let mut sign = SignPage::new(visit, form.get("next"), is_new, pending);
             sign.sheet = form.refused(&with_our_words(error.clone()));
             page(error.status, &sign)
         }
@@ -103,10 +103,15 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
 }
 
 /// Performs the action that waited for the sign-in, as if its button had been pressed now.
-async fn carry_out(pages: &Pages, parts: Parts, signed_in: &Answer, wish: Wish) -> Result<Response, PageError> {
+async fn carry_out(
+    pages: &Pages,
+    parts: Parts,
+    signed_in: &ApiResponse,
+    pending: PendingAction,
+) -> Result<Response, PageError> {
     let set_cookie = signed_in.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
-    let visit = Visit::after_sign_in(pages, parts, set_cookie, &wish.path(), false).await?;
-    let Wish { origin, button } = wish;
+    let visit = Visit::after_sign_in(pages, parts, set_cookie, &pending.path(), false).await?;
+    let PendingAction { origin, button } = pending;
     // If the cluster is unavailable, the error page offers to resubmit the button's form.
     let _ = visit.sent.set(button.fields().clone());
     let made = match origin {
@@ -143,21 +148,21 @@ pub async fn signed_out(visit: Visit, _: Form) -> Result<Response, PageError> {
 #[template(path = "forgot.html")]
 struct ForgotPage {
     chrome: Chrome,
-    sheet: Sheet,
+    sheet: FormState,
     sent: bool,
 }
 
 /// `GET /auth/forgot`
 pub async fn forgot(visit: Visit) -> Result<Response, PageError> {
-    ok(&ForgotPage { chrome: Chrome::new(&visit, "signin"), sheet: Sheet::default(), sent: false })
+    ok(&ForgotPage { chrome: Chrome::new(&visit, "signin"), sheet: FormState::default(), sent: false })
 }
 
 /// `POST /auth/forgot`: the same response whether there is such an account or not.
 pub async fn forgotten(visit: Visit, form: Form) -> Result<Response, PageError> {
     let chrome = Chrome::new(&visit, "signin");
     match visit.api.post("/api/users/reset", json!({ "email": form.get("email") })).send().await {
-        Ok(_) => ok(&ForgotPage { chrome, sheet: Sheet::of(&[("email", form.get("email"))]), sent: true }),
-        Err(error) if error.is_mendable() => {
+        Ok(_) => ok(&ForgotPage { chrome, sheet: FormState::of(&[("email", form.get("email"))]), sent: true }),
+        Err(error) if error.is_correctable() => {
             page(error.status, &ForgotPage { chrome, sheet: form.refused(&error), sent: false })
         }
         Err(error) => Err(error),
@@ -168,14 +173,14 @@ pub async fn forgotten(visit: Visit, form: Form) -> Result<Response, PageError> 
 #[template(path = "reset.html")]
 struct ResetPage {
     chrome: Chrome,
-    sheet: Sheet,
+    sheet: FormState,
     token: String,
 }
 
 /// `GET /auth/reset?token=`: returns the page of an emailed link, which asks for a new password.
 pub async fn reset(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let token = Link::of(&uri).token;
-    ok(&ResetPage { chrome: Chrome::new(&visit, "signin"), sheet: Sheet::default(), token })
+    ok(&ResetPage { chrome: Chrome::new(&visit, "signin"), sheet: FormState::default(), token })
 }
 
 /// `POST /auth/reset`
@@ -183,7 +188,7 @@ pub async fn reset_done(visit: Visit, form: Form) -> Result<Response, PageError>
     let body = json!({ "token": form.get("token"), "password": form.raw("password") });
     match with_new_password(&form, "password", visit.api.post("/api/users/reset/confirm", body)).await {
         Ok(_) => Ok(go("/auth/signin?done=reset")),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let sheet = form.refused(&with_our_words(error.clone()));
             let chrome = Chrome::new(&visit, "signin");
             page(error.status, &ResetPage { chrome, sheet, token: form.get("token").to_string() })
@@ -196,7 +201,7 @@ pub async fn reset_done(visit: Visit, form: Form) -> Result<Response, PageError>
 #[template(path = "confirm_address.html")]
 struct ConfirmAddressPage {
     chrome: Chrome,
-    sheet: Sheet,
+    sheet: FormState,
     token: String,
     done: bool,
 }
@@ -205,7 +210,7 @@ struct ConfirmAddressPage {
 pub async fn confirm_address(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let token = Link::of(&uri).token;
     let chrome = Chrome::new(&visit, "account");
-    ok(&ConfirmAddressPage { chrome, sheet: Sheet::default(), token, done: false })
+    ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: false })
 }
 
 /// `POST /auth/verify`
@@ -213,8 +218,8 @@ pub async fn address_confirmed(visit: Visit, form: Form) -> Result<Response, Pag
     let chrome = Chrome::new(&visit, "account");
     let token = form.get("token").to_string();
     match visit.api.post("/api/users/verify", json!({ "token": token })).send().await {
-        Ok(_) => ok(&ConfirmAddressPage { chrome, sheet: Sheet::default(), token, done: true }),
-        Err(error) if error.is_mendable() => {
+        Ok(_) => ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: true }),
+        Err(error) if error.is_correctable() => {
             let sheet = form.refused(&error);
             page(error.status, &ConfirmAddressPage { chrome, sheet, token, done: false })
         }

@@ -56,15 +56,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mail_about_an_order_names_it() {
+    fn an_email_about_an_order_names_it() {
         let contacts = |address: &str| Contacts { help_address: Some(address.into()), terms_url: None };
-        let mail = contacts("help+me@tickets.example");
-        assert_eq!(mail.help().as_deref(), Some("mailto:help%2Bme@tickets.example"));
+        let email = contacts("help+me@tickets.example");
+        assert_eq!(email.help().as_deref(), Some("mailto:help%2Bme@tickets.example"));
         assert_eq!(
-            mail.help_with("00F3K9-4").as_deref(),
+            email.help_with("00F3K9-4").as_deref(),
             Some("mailto:help%2Bme@tickets.example?subject=Order%2000F3K9-4")
         );
-        assert_eq!(mail.help_words(), "help+me@tickets.example");
+        assert_eq!(email.help_words(), "help+me@tickets.example");
         let page = contacts("https://tickets.example/@help");
         assert_eq!(page.help_with("00F3K9").as_deref(), Some("https://tickets.example/@help"));
         assert_eq!(page.help_words(), "tickets.example/@help");

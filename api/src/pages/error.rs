@@ -15,7 +15,7 @@ const NEEDS_MORE_OF_ACCOUNT: [&str; 4] =
 
 /// One complaint, and the field that it is about.
 #[derive(Debug, Clone, Deserialize)]
-pub struct Complaint {
+pub struct FieldError {
     pub message: String,
     #[serde(default)]
     pub field: String,
@@ -27,7 +27,7 @@ pub struct Complaint {
 #[derive(Debug, Clone)]
 pub struct PageError {
     pub status: StatusCode,
-    pub complaints: Vec<Complaint>,
+    pub complaints: Vec<FieldError>,
     pub retry_after_s: Option<u64>,
     pub request_id: String,
     members: Map<String, Value>,
@@ -44,9 +44,9 @@ impl PageError {
     }
 
     fn new(status: StatusCode, code: &str, message: &str) -> PageError {
-        let complaint = Complaint { message: message.into(), field: String::new(), code: code.into() };
+        let error = FieldError { message: message.into(), field: String::new(), code: code.into() };
         let (request_id, members) = Default::default();
-        PageError { status, complaints: vec![complaint], retry_after_s: None, request_id, members }
+        PageError { status, complaints: vec![error], retry_after_s: None, request_id, members }
     }
 
     /// Returns a 404: there is no such page.
@@ -110,11 +110,11 @@ impl PageError {
 
     /// Returns the first complaint's code.
     pub fn code(&self) -> &str {
-        self.complaints.first().map_or("", |complaint| &complaint.code)
+        self.complaints.first().map_or("", |error| &error.code)
     }
 
     pub fn message(&self) -> &str {
-        self.complaints.first().map_or("", |complaint| &complaint.message)
+        self.complaints.first().map_or("", |error| &error.message)
     }
 
     /// Returns an extension member of the body, as text.
@@ -133,7 +133,7 @@ impl PageError {
 
     /// Returns whether the visitor can fix the error on the page that they came from. Errors of their account or of
     /// this service are not of this kind.
-    pub fn is_mendable(&self) -> bool {
+    pub fn is_correctable(&self) -> bool {
         let elsewhere = matches!(self.status.as_u16(), 401 | 403 | 404 | 408 | 413 | 429);
         let is_explained = self.is_out_of_date() || NEEDS_MORE_OF_ACCOUNT.contains(&self.code());
         is_explained || self.status.is_client_error() && !elsewhere && self.code() != "malformed_id"

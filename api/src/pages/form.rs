@@ -11,7 +11,7 @@ use http::{HeaderMap, Uri, header};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::api::query;
-use super::error::{Complaint, PageError};
+use super::error::{FieldError, PageError};
 use super::state::Pages;
 use super::visit::{Fields, Visit};
 use crate::extract::body::{self, BODY_BYTES_MAX};
@@ -72,18 +72,18 @@ impl<const MAX: usize> Form<MAX> {
     }
 
     /// Returns the form to be shown again, with everything but secrets.
-    pub fn sheet(&self) -> Sheet {
+    pub fn sheet(&self) -> FormState {
         let shown = self.0.iter().filter(|(name, _)| !is_secret(name));
-        Sheet { values: shown.cloned().collect(), complaints: Vec::new() }
+        FormState { values: shown.cloned().collect(), complaints: Vec::new() }
     }
 
     /// Returns the form to be shown again, with the complaints of `error`. A field with a card number comes back empty.
-    pub fn refused(&self, error: &PageError) -> Sheet {
+    pub fn refused(&self, error: &PageError) -> FormState {
         let has_card =
-            |complaint: &Complaint, name: &str| complaint.code == "raw_card_number" && complaint.field == name;
+            |field_error: &FieldError, name: &str| field_error.code == "raw_card_number" && field_error.field == name;
         let mut sheet = self.sheet();
-        sheet.values.retain(|(name, _)| !error.complaints.iter().any(|complaint| has_card(complaint, name)));
-        Sheet { complaints: error.complaints.clone(), ..sheet }
+        sheet.values.retain(|(name, _)| !error.complaints.iter().any(|field_error| has_card(field_error, name)));
+        FormState { complaints: error.complaints.clone(), ..sheet }
     }
 
     /// Returns the URL of `page` with these fields in it, so that they are there again after a sign-in. Leaves them out
@@ -156,21 +156,21 @@ async fn multipart(request: Request) -> Option<Vec<(String, String)>> {
 
 /// The content of a form on a page: the values of its fields, and the complaints about them.
 #[derive(Clone, Default)]
-pub struct Sheet {
+pub struct FormState {
     values: Vec<(String, String)>,
-    complaints: Vec<Complaint>,
+    complaints: Vec<FieldError>,
 }
 
-impl Sheet {
+impl FormState {
     /// Returns the form whose fields are in the page's URL; `None` if there are none.
-    pub fn carried(uri: &Uri) -> Option<Sheet> {
+    pub fn carried(uri: &Uri) -> Option<FormState> {
         let Query(values) = Query::<Vec<(String, String)>>::try_from_uri(uri).ok()?;
         let complaints = Vec::new();
-        values.iter().any(|(name, _)| name == KEPT).then_some(Sheet { values, complaints })
+        values.iter().any(|(name, _)| name == KEPT).then_some(FormState { values, complaints })
     }
 
     /// Shows the saved value next to each field that differs from it.
-    pub fn complain_of_changes(&mut self, saved: &Sheet, fields: &[&str]) {
+    pub fn complain_of_changes(&mut self, saved: &FormState, fields: &[&str]) {
         for name in fields {
             if self.value(name) == saved.value(name) {
                 continue;
@@ -179,14 +179,14 @@ impl Sheet {
                 "" => "Saved meanwhile: nothing.".to_string(),
                 value => format!("Saved meanwhile: {value}"),
             };
-            self.complaints.push(Complaint { message, field: name.to_string(), code: String::new() });
+            self.complaints.push(FieldError { message, field: name.to_string(), code: String::new() });
         }
     }
 
     /// Returns a form with these values and no complaint.
-    pub fn of(values: &[(&str, &str)]) -> Sheet {
+    pub fn of(values: &[(&str, &str)]) -> FormState {
         let values = values.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
-        Sheet { values, complaints: Vec::new() }
+        FormState { values, complaints: Vec::new() }
     }
 
     /// Adds the complaints of `error`.
@@ -214,18 +214,21 @@ impl Sheet {
 
     /// Returns the complaint about this field; empty if there is none.
     pub fn error(&self, name: &str) -> &str {
-        self.complaints.iter().find(|complaint| complaint.field == name).map_or("", |complaint| &complaint.message)
+        self.complaints
+            .iter()
+            .find(|field_error| field_error.field == name)
+            .map_or("", |field_error| &field_error.message)
     }
 
     /// Returns whether the complaint about this field has this code.
     pub fn has_code(&self, name: &str, code: &str) -> bool {
-        self.complaints.iter().any(|complaint| complaint.field == name && complaint.code == code)
+        self.complaints.iter().any(|error| error.field == name && error.code == code)
     }
 
     /// Returns the complaints about everything but these fields.
     pub fn errors_beside(&self, fields: &[&str]) -> Vec<&str> {
-        let beside = |complaint: &&Complaint| !fields.contains(&complaint.field.as_str());
-        self.complaints.iter().filter(beside).map(|complaint| complaint.message.as_str()).collect()
+        let beside = |error: &&FieldError| !fields.contains(&error.field.as_str());
+        self.complaints.iter().filter(beside).map(|error| error.message.as_str()).collect()
     }
 
     pub fn is_refused(&self) -> bool {

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
-use super::form::{Form, Sheet};
+use super::form::{Form, FormState};
 use super::password::{with_new_password, with_our_words};
 use super::visit::{Visit, go, safe_next};
 
@@ -76,7 +76,7 @@ pub async fn resume(visit: Visit, form: Form) -> Result<Response, PageError> {
         Ok(_) => {
             Ok(go(if next.starts_with("/orders/") || next.starts_with("/my/") { safe_next(&next) } else { "/orders" }))
         }
-        Err(error) if error.is_mendable() => page(
+        Err(error) if error.is_correctable() => page(
             error.status,
             &LinkPage { chrome: Chrome::new(&visit, "orders"), token, next, alert: error.message().into() },
         ),
@@ -89,7 +89,7 @@ pub async fn resume(visit: Visit, form: Form) -> Result<Response, PageError> {
 struct ClaimPage {
     chrome: Chrome,
     email: String,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 /// `GET /auth/claim`
@@ -98,7 +98,7 @@ pub async fn claim(visit: Visit) -> Result<Response, PageError> {
     if !viewer.guest {
         return Ok(go("/orders"));
     }
-    ok(&ClaimPage { chrome: Chrome::new(&visit, "orders"), email: viewer.email.clone(), sheet: Sheet::default() })
+    ok(&ClaimPage { chrome: Chrome::new(&visit, "orders"), email: viewer.email.clone(), sheet: FormState::default() })
 }
 
 /// `POST /auth/claim`: gives the guest a password, or moves their orders to the account of their address.
@@ -113,7 +113,7 @@ pub async fn claimed(visit: Visit, form: Form) -> Result<Response, PageError> {
     };
     match next {
         Ok(next) => Ok(go(next)),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let (status, sheet) = (error.status, form.refused(&with_our_words(error)));
             page(status, &ClaimPage { chrome: Chrome::new(&visit, "orders"), email, sheet })
         }

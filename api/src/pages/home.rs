@@ -13,11 +13,11 @@ use serde::Deserialize;
 use super::api::{query, read_or_stale};
 use super::catalogue::Catalogue;
 use super::chrome::{Chrome, ok, page};
-use super::derived::evening::Evening;
 use super::derived::event_search::finds;
 use super::derived::front::Front;
+use super::derived::grouped_event::GroupedEvent;
 use super::error::PageError;
-use super::form::Sheet;
+use super::form::FormState;
 use super::loose::LooseTickets;
 use super::money::Count;
 use super::shows::organised;
@@ -128,7 +128,7 @@ struct Results {
 struct HomePage {
     chrome: Chrome,
     search: Search,
-    sheet: Sheet,
+    sheet: FormState,
     results: Results,
 }
 
@@ -161,7 +161,7 @@ impl HomePage {
 /// `GET /`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let Query(search) = Query::<Search>::try_from_uri(&uri).unwrap_or_default();
-    let mut sheet = Sheet::of(&search.filters());
+    let mut sheet = FormState::of(&search.filters());
     match results(&visit, &search).await {
         Ok(Results { only_show: Some(id), .. }) => {
             let (show, paused) = Show::read(&visit.api, &id).await?;
@@ -170,7 +170,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         Ok(results) => {
             ok(&HomePage { chrome: Chrome::new(&visit, "home").paused(results.paused), search, sheet, results })
         }
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             sheet.complain(&error);
             page(
                 error.status,
@@ -255,7 +255,7 @@ async fn derived(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     let front = derived_front(visit).await?;
     if search.is_filtered() {
         let found = front.evenings().iter().filter(|evening| !search.has_bounds() && finds(&search.q, evening));
-        let cards = found.take(ROWS).filter_map(Evening::card).collect();
+        let cards = found.take(ROWS).filter_map(GroupedEvent::card).collect();
         return Ok(Results { cards, ..tickets(visit, search, "").await? });
     }
     let after: usize = search.after.parse().unwrap_or_default();
@@ -263,7 +263,7 @@ async fn derived(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     let end = after.saturating_add(ROWS);
     let next = front.is_longer_than(end).then(|| format!("/?after={end}"));
     Ok(Results {
-        cards: evenings.iter().filter_map(Evening::card).collect(),
+        cards: evenings.iter().filter_map(GroupedEvent::card).collect(),
         tickets: tickets.to_vec(),
         is_cut: next.is_none() && front.is_cut(),
         next,

@@ -80,9 +80,9 @@ fn first_ms(order: &Order) -> u64 {
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.buyer()?;
     let cursor = cursor_of(&uri);
-    let (answer, paused) = read_or_stale(&visit.api, "/api/orders", &[("limit", ORDERS), ("cursor", &cursor)]).await;
-    let answer = answer?;
-    let next = answer.next_cursor().map(|cursor| format!("/orders{}", query(&[("cursor", &cursor)])));
+    let (response, paused) = read_or_stale(&visit.api, "/api/orders", &[("limit", ORDERS), ("cursor", &cursor)]).await;
+    let response = response?;
+    let next = response.next_cursor().map(|cursor| format!("/orders{}", query(&[("cursor", &cursor)])));
     let further = !cursor.is_empty();
     let places = match further {
         true => Vec::new(),
@@ -91,7 +91,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     };
     let waiting = if further { Vec::new() } else { Waiting::all(&visit.api).await };
     let (mut to_pay, mut upcoming, mut past) = (Vec::new(), Vec::new(), Vec::new());
-    for order in answer.json::<Vec<Order>>()? {
+    for order in response.json::<Vec<Order>>()? {
         match part(&order) {
             Part::ToPay => to_pay.push(order),
             Part::Upcoming => upcoming.push(order),

@@ -14,7 +14,7 @@ use super::api::{encoded, read_or_stale};
 use super::checkout::Checkout;
 use super::chrome::{Chrome, page};
 use super::error::PageError;
-use super::form::{Form, Sheet, fresh_key};
+use super::form::{Form, FormState, fresh_key};
 use super::my_tickets::Held;
 use super::tickets::refusal_words;
 use super::views::{Change, Order, Payment, Unchanged, decline_words};
@@ -53,7 +53,7 @@ struct OrderPage {
     payment: Option<Payment>,
     bought: Vec<Held>,
     history: Vec<Change>,
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
     notice: &'static str,
     cards: &'static [TestCard],
@@ -221,7 +221,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         payment,
         bought,
         history,
-        sheet: Sheet::of(&[("token", TEST_CARDS[0].token), ("email", email)]),
+        sheet: FormState::of(&[("token", TEST_CARDS[0].token), ("email", email)]),
         alert: String::new(),
         notice,
         cards: &TEST_CARDS,
@@ -263,12 +263,12 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
     let here = format!("/orders/{}", encoded(&id));
     // If the response to a first card gets lost, the buyer may choose another card in the same form.
     match visit.api.post("/api/payments", body).once(&form.key_for(&["token", "email"])).send().await {
-        Ok(answer) => {
-            let has_challenge = answer.json::<Started>()?.next_action.is_some();
+        Ok(response) => {
+            let has_challenge = response.json::<Started>()?.next_action.is_some();
             Ok(go(&if has_challenge { format!("{here}?{TO_BANK}") } else { here }))
         }
         Err(error) if error.status == StatusCode::PAYMENT_REQUIRED => declined(&visit, &id, &error).await,
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut order = found(&visit, &id, "").await?;
             // Otherwise the order itself shows what has happened to it in between.
             if order.order.is_payable() {
@@ -318,7 +318,7 @@ pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Res
     match super::refund_requests::ask(&visit, &id, &form).await {
         // The page shows the state of the request.
         Ok(()) => Ok(go(&format!("/orders/{}", encoded(&id)))),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut order = found(&visit, &id, "").await?;
             order.sheet = form.refused(&error);
             // An error about the reason is shown next to that field.
@@ -334,7 +334,7 @@ pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Res
 async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> Result<Response, PageError> {
     match done {
         Ok(done) => Ok(go(&format!("/orders/{}?done={done}", encoded(id)))),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut order = found(visit, id, "").await?;
             order.alert = refusal_words(&error);
             shown(error.status, &order)

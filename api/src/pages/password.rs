@@ -1,6 +1,6 @@
 //! New passwords: the pages' rule for them, and their error messages.
 
-use super::api::{Answer, Ask};
+use super::api::{ApiCall, ApiResponse};
 use super::error::PageError;
 use super::form::Form;
 
@@ -14,7 +14,7 @@ pub fn is_too_short(password: &str) -> bool {
 }
 
 /// Sends `request` unless the new password in the form's field `name` is too short.
-pub async fn with_new_password(form: &Form, name: &str, request: Ask<'_>) -> Result<Answer, PageError> {
+pub async fn with_new_password(form: &Form, name: &str, request: ApiCall<'_>) -> Result<ApiResponse, PageError> {
     if is_too_short(form.raw(name)) {
         return Err(PageError::field(name, "too_short", PASSWORD_RULE));
     }
@@ -23,15 +23,15 @@ pub async fn with_new_password(form: &Form, name: &str, request: Ask<'_>) -> Res
 
 /// Replaces the original application's error messages. Its limit for passwords was lower.
 pub fn with_our_words(mut error: PageError) -> PageError {
-    for complaint in &mut error.complaints {
-        if complaint.code == "email_in_use" {
-            complaint.message = "There is an account with this address already.".into();
+    for field_error in &mut error.complaints {
+        if field_error.code == "email_in_use" {
+            field_error.message = "There is an account with this address already.".into();
         }
-        if complaint.code == "email_not_proven" {
-            complaint.message = "Open the link in the email about your order first. It proves the address.".into();
+        if field_error.code == "email_not_proven" {
+            field_error.message = "Open the link in the email about your order first. It proves the address.".into();
         }
-        if complaint.message.starts_with("Password must be between") {
-            complaint.message = PASSWORD_RULE.into();
+        if field_error.message.starts_with("Password must be between") {
+            field_error.message = PASSWORD_RULE.into();
         }
     }
     error

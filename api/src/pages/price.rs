@@ -29,7 +29,7 @@ pub fn typed(form: &Form, currency: &str) -> Result<Price, PageError> {
 
 /// A price with its words on a page.
 #[derive(Default)]
-pub struct Said {
+pub struct PriceText {
     /// The value of the hidden field: `EUR 45.50`.
     pub field: String,
     /// `€45.50: forty-five euros and fifty cents`
@@ -38,24 +38,24 @@ pub struct Said {
     pub is_question: bool,
 }
 
-impl Said {
-    pub fn of(price: Price) -> Said {
+impl PriceText {
+    pub fn of(price: Price) -> PriceText {
         let shown = money::shown(&price.plain(), price.currency.code());
         let words = format!("{shown}: {}", spelled::price(price));
-        Said { field: format!("{} {}", price.currency, price.plain()), words, is_question: false }
+        PriceText { field: format!("{} {}", price.currency, price.plain()), words, is_question: false }
     }
 
     /// Returns the price of a form in words, if it can be read.
-    pub fn again(form: &Form, currency: &str) -> Said {
-        let said = typed(form, currency).map(Said::of).unwrap_or_default();
-        if form.get(SAID) == said.field { said } else { Said::default() }
+    pub fn again(form: &Form, currency: &str) -> PriceText {
+        let said = typed(form, currency).map(PriceText::of).unwrap_or_default();
+        if form.get(SAID) == said.field { said } else { PriceText::default() }
     }
 
     /// Returns the question whether a price is right, if the seller has not read it in words yet. This happens without
     /// the page's script.
-    pub fn question(form: &Form, price: Price) -> Option<Said> {
-        let said = Said::of(price);
-        (form.get(SAID) != said.field).then_some(Said { is_question: true, ..said })
+    pub fn question(form: &Form, price: Price) -> Option<PriceText> {
+        let said = PriceText::of(price);
+        (form.get(SAID) != said.field).then_some(PriceText { is_question: true, ..said })
     }
 }
 
@@ -72,7 +72,7 @@ pub async fn say(uri: Uri) -> Response {
     let currency = typed.currency.parse().unwrap_or(Currency::USD);
     match price::read(&typed.price, Expected::chosen(currency)) {
         Ok(price) => {
-            let said = Said::of(price);
+            let said = PriceText::of(price);
             axum::Json(json!({ "said": said.field, "words": said.words })).into_response()
         }
         Err(unread) => axum::Json(json!({ "said": "", "words": unread.message })).into_response(),

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::api::{cursor_of, encoded, query};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
-use super::form::{Form, Sheet, fresh_key};
+use super::form::{Form, FormState, fresh_key};
 use super::money::Amount;
 use super::state::Pages;
 use super::views::{Line, order_number};
@@ -74,7 +74,7 @@ struct RequestsPage {
     alert: String,
     /// The order whose refusal has to be corrected, and its form.
     refused: String,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
@@ -88,7 +88,7 @@ async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
         notice: "",
         alert: String::new(),
         refused: String::new(),
-        sheet: Sheet::default(),
+        sheet: FormState::default(),
     })
 }
 
@@ -116,7 +116,7 @@ async fn answer(visit: &Visit, id: &str, action: &str, body: Value, form: &Form)
     visit.signed_in()?;
     match visit.api.post(format!("/api{PAGE}/{}/{action}", encoded(id)), body).once(form.get("key")).send().await {
         Ok(_) => Ok(go(&format!("{PAGE}?done={action}"))),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let (alert, sheet) = (error.message().to_string(), form.refused(&error));
             let refused = if action == "refuse" { id.to_string() } else { String::new() };
             page(error.status, &RequestsPage { alert, refused, sheet, ..read(visit, "").await? })

@@ -10,7 +10,7 @@ use axum::response::Response;
 use super::api::{encoded, query};
 use super::chrome::{Chrome, ok};
 use super::error::PageError;
-use super::form::{Form, Sheet};
+use super::form::{Form, FormState};
 use super::visit::{Visit, go, safe_next, sign_in_to};
 
 /// The fields of the buttons' forms: the key, the price that was shown, and the choice on the event's page.
@@ -29,19 +29,19 @@ pub enum Origin {
 }
 
 /// A purchase, or a place in a line, that waits for the sign-in.
-pub struct Wish {
+pub struct PendingAction {
     pub origin: Origin,
     /// The button's form.
     pub button: Form,
 }
 
-impl Wish {
-    pub fn new(origin: Origin, form: &Form) -> Wish {
-        Wish { origin, button: form.only(&BUTTON) }
+impl PendingAction {
+    pub fn new(origin: Origin, form: &Form) -> PendingAction {
+        PendingAction { origin, button: form.only(&BUTTON) }
     }
 
     /// Reads the purchase that the form of a sign-in carries, if there is one.
-    pub fn carried(form: &Form) -> Option<Wish> {
+    pub fn carried(form: &Form) -> Option<PendingAction> {
         let text = |name: &str| form.raw(name).to_string();
         let origin = match ["ticket", "line", "event"].map(|name| form.raw(name)) {
             ["", "", ""] => return None,
@@ -49,7 +49,7 @@ impl Wish {
             ["", ..] => Origin::Line(text("line")),
             _ => Origin::Ticket(text("ticket")),
         };
-        Some(Wish::new(origin, form))
+        Some(PendingAction::new(origin, form))
     }
 
     /// Returns the fields that carry it.
@@ -85,16 +85,16 @@ impl Wish {
 #[template(path = "sign.html")]
 pub struct SignPage {
     chrome: Chrome,
-    pub sheet: Sheet,
+    pub sheet: FormState,
     next: String,
     /// The visitor signs up, not in.
     is_new: bool,
     pub notice: &'static str,
-    wish: Option<Wish>,
+    wish: Option<PendingAction>,
 }
 
 impl SignPage {
-    pub fn new(visit: &Visit, next: &str, is_new: bool, wish: Option<Wish>) -> SignPage {
+    pub fn new(visit: &Visit, next: &str, is_new: bool, wish: Option<PendingAction>) -> SignPage {
         // The links to these pages at the top would lose the purchase, so a page that carries one has none.
         let here = match &wish {
             Some(_) => "buying",
@@ -102,7 +102,7 @@ impl SignPage {
             None => "signin",
         };
         let (chrome, next) = (Chrome::new(visit, here), safe_next(next).to_string());
-        SignPage { chrome, sheet: Sheet::default(), next, is_new, notice: "", wish }
+        SignPage { chrome, sheet: FormState::default(), next, is_new, notice: "", wish }
     }
 
     /// Returns the URL of the other one of the two pages, which leads to the same place.
@@ -113,15 +113,15 @@ impl SignPage {
 
     /// Returns the hidden fields with the purchase.
     fn carried(&self) -> Vec<(&str, &str)> {
-        self.wish.as_ref().map(Wish::fields).unwrap_or_default()
+        self.wish.as_ref().map(PendingAction::fields).unwrap_or_default()
     }
 }
 
 /// Asks the visitor to sign in before a purchase. `next`: the page with its button.
-pub fn before(visit: &Visit, next: &str, wish: Wish) -> Result<Response, PageError> {
+pub fn before(visit: &Visit, next: &str, pending: PendingAction) -> Result<Response, PageError> {
     // A form without a valid token may have been forged by another site.
     if visit.api.is_barred() {
         return Ok(go(&sign_in_to(next)));
     }
-    ok(&SignPage::new(visit, next, false, Some(wish)))
+    ok(&SignPage::new(visit, next, false, Some(pending)))
 }

@@ -12,12 +12,12 @@ use serde_json::{Value, json};
 use super::api::{encoded, read_or_stale};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
-use super::form::{Form, Sheet, fresh_key};
+use super::form::{Form, FormState, fresh_key};
 use super::guest;
 use super::money::Amount;
 use super::nearest;
-use super::price::Said;
-use super::sign::{self, Origin, Wish};
+use super::price::PriceText;
+use super::sign::{self, Origin, PendingAction};
 use super::views::{Change, Order, Place, Standing, Ticket, in_one_line};
 use super::visit::{Visit, go};
 
@@ -42,8 +42,8 @@ struct TicketPage {
     watching: bool,
     history: Vec<Change>,
     /// The form for the next price, as it was typed.
-    sheet: Sheet,
-    said: Said,
+    sheet: FormState,
+    said: PriceText,
 }
 
 impl TicketPage {
@@ -117,8 +117,8 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
         near,
         watching,
         history,
-        sheet: Sheet::default(),
-        said: Said::default(),
+        sheet: FormState::default(),
+        said: PriceText::default(),
     })
 }
 
@@ -141,12 +141,12 @@ pub async fn buy(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form)
 /// Locks a ticket. Visitors who cannot be guests are asked to sign in first.
 pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageError> {
     if visit.is_anonymous() {
-        return sign::before(&visit, visit.page(), Wish::new(Origin::Ticket(id), &form));
+        return sign::before(&visit, visit.page(), PendingAction::new(Origin::Ticket(id), &form));
     }
     visit.buyer()?;
     let body = json!({ "ticketId": id, "price": form.get("price") });
     let error = match visit.api.post("/api/orders", body).once(form.get("key")).send().await {
-        Ok(answer) => return Ok(go(&format!("/orders/{}", answer.json::<Order>()?.id))),
+        Ok(response) => return Ok(go(&format!("/orders/{}", response.json::<Order>()?.id))),
         Err(error) => error,
     };
     match error.code() {
@@ -155,7 +155,7 @@ pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, Page
             Ok(go(&format!("/orders/{}", encoded(&order))))
         }
         "price_changed" => price_changed(&visit, &id, &form, &error).await,
-        _ if error.is_mendable() => {
+        _ if error.is_correctable() => {
             let lost = found(&visit, &id, refusal_words(&error), "").await?;
             page(error.status, &lost)
         }
@@ -222,7 +222,7 @@ async fn price_changed(visit: &Visit, id: &str, form: &Form, error: &PageError) 
 /// `POST /tickets/{id}/join`: a place in the line. Visitors who are not signed in are asked to do that first.
 pub async fn join(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     if visit.is_signed_out() {
-        return sign::before(&visit, visit.page(), Wish::new(Origin::Line(id), &form));
+        return sign::before(&visit, visit.page(), PendingAction::new(Origin::Line(id), &form));
     }
     visit.signed_in()?;
     let joined = visit.api.post(format!("/api/tickets/{}/line", encoded(&id)), json!({})).send().await;
@@ -258,7 +258,7 @@ pub async fn unwatch(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Re
 pub async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> Result<Response, PageError> {
     match done {
         Ok(done) => Ok(go(&format!("/tickets/{}?done={done}", encoded(id)))),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let shown = found(visit, id, refusal_words(&error), "").await?;
             page(error.status, &shown)
         }
@@ -267,7 +267,7 @@ pub async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> 
 }
 
 /// Returns the ticket's page with the next price in words, and the question whether it is right.
-pub async fn asked_price(visit: &Visit, id: &str, form: &Form, said: Said) -> Result<Response, PageError> {
+pub async fn asked_price(visit: &Visit, id: &str, form: &Form, said: PriceText) -> Result<Response, PageError> {
     let shown = found(visit, id, String::new(), "").await?;
     ok(&TicketPage { sheet: form.sheet(), said, ..shown })
 }

@@ -268,7 +268,7 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
                 checked = verdict(&visit, token).await?;
             }
             // Nobody was admitted, so no screen turns green. The ticket stays in its field.
-            Err(error) if error.is_mendable() => {
+            Err(error) if error.is_correctable() => {
                 shown.alert = refusal_words(&error);
                 return page(error.status, &shown);
             }
@@ -285,7 +285,7 @@ pub async fn undo(visit: Visit, form: Form) -> Result<Response, PageError> {
     let path = format!("/api/tickets/{}/admit", encoded(form.get("ticket")));
     match visit.api.delete(path).once(form.get("key")).send().await {
         Ok(_) => shown.notice = "Undone. The ticket can be scanned again.",
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             shown.alert = error.message().into();
             return page(error.status, &shown);
         }
@@ -313,8 +313,8 @@ async fn shows_of_today(visit: &Visit) -> Result<Vec<OwnShow>, PageError> {
 async fn verdict(visit: &Visit, token: &str) -> Result<Verdict, PageError> {
     match visit.api.post("/api/tickets/verify", json!({ "token": token })).json().await {
         // A string that cannot be parsed is not a ticket.
-        Err(error) if error.is_mendable() && !error.is_out_of_date() => Ok(Verdict::default()),
-        answer => answer,
+        Err(error) if error.is_correctable() && !error.is_out_of_date() => Ok(Verdict::default()),
+        response => response,
     }
 }
 

@@ -25,7 +25,7 @@ use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::routes::charge_back::is_charged_back;
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
 
@@ -57,15 +57,15 @@ impl Members for AdmitBody<'_> {
 
 impl AdmitBody<'_> {
     fn read(&self) -> Result<(OrderId, u32, String), ApiError> {
-        let mut complaints = Complaints::default();
-        let order = complaints.require(fields::id(self.order_id), "orderId", "Send the order of the ticket");
-        let gate = complaints.optional(self.gate, fields::text, "gate", "Must be a string");
+        let mut errors = FieldErrors::default();
+        let order = errors.require(fields::id(self.order_id), "orderId", "Send the order of the ticket");
+        let gate = errors.optional(self.gate, fields::text, "gate", "Must be a string");
         let gate = gate.map(|gate| tidy(&gate)).unwrap_or_default();
         if gate.chars().count() > GATE_LETTERS_MAX {
-            complaints.add("gate", "too_long", format!("Use at most {GATE_LETTERS_MAX} characters"));
+            errors.add("gate", "too_long", format!("Use at most {GATE_LETTERS_MAX} characters"));
         }
-        let issue = self.issue.and_then(|_| complaints.number(self.issue, "issue", 0..=u32::MAX));
-        complaints.settle(order.map(|order| (order, issue.unwrap_or(0), gate)))
+        let issue = self.issue.and_then(|_| errors.number(self.issue, "issue", 0..=u32::MAX));
+        errors.settle(order.map(|order| (order, issue.unwrap_or(0), gate)))
     }
 }
 

@@ -21,7 +21,7 @@ use crate::extract::roles::Operator;
 use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency};
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Members, Raw, filled, text};
+use crate::wire::fields::{FieldErrors, Members, Raw, filled, text};
 use crate::wire::headers::{RESOURCE_POLICY, json, marked};
 use crate::wire::shapes::{File, IdempotencyParam, Problem};
 
@@ -160,11 +160,11 @@ async fn set(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let new = {
-        let (given, mut complaints) = (body.parse_known::<BrandingBody>()?, Complaints::default());
-        let name = filled(given.name).and_then(|name| complaints.line(Some(name), "name", SHOP_NAME_LETTERS_MAX));
+        let (given, mut errors) = (body.parse_known::<BrandingBody>()?, FieldErrors::default());
+        let name = filled(given.name).and_then(|name| errors.line(Some(name), "name", SHOP_NAME_LETTERS_MAX));
         let read = |raw| text(raw)?.trim().parse::<Colour>().ok();
-        let colour = complaints.optional(filled(given.colour), read, "colour", "Must be a colour such as #8a1c3c");
-        complaints.settle(Some(BrandingChange::NameAndColour { name, colour: colour.map(|colour| colour.0) }))?
+        let colour = errors.optional(filled(given.colour), read, "colour", "Must be a colour such as #8a1c3c");
+        errors.settle(Some(BrandingChange::NameAndColour { name, colour: colour.map(|colour| colour.0) }))?
     };
     change(&app, operator, &headers, new).await
 }

@@ -28,7 +28,7 @@ use crate::extract::roles::OperatorReader;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Identity;
 use crate::routes::live::{Frame, Reader, Watched, respond};
-use crate::wire::error::{ApiError, Complaint};
+use crate::wire::error::{ApiError, FieldError};
 use crate::wire::headers::json as json_response;
 use crate::wire::shapes::Problem;
 
@@ -141,7 +141,7 @@ fn start(page: &Events, after: Option<u64>) -> Result<u64, ApiError> {
         Some(after) => {
             let first = page.first_kept;
             let message = format!("Some events after {after} are no longer retained; the oldest one is {first}");
-            let error = ApiError::new(StatusCode::GONE, vec![Complaint::new("events_trimmed", message)]);
+            let error = ApiError::new(StatusCode::GONE, vec![FieldError::new("events_trimmed", message)]);
             Err(error.member("firstKept", &first.to_string()))
         }
     }

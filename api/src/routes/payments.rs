@@ -39,7 +39,7 @@ use crate::routes::orders::{self, OrderView};
 use crate::routes::users;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, payment_refused};
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, IfNoneMatchParam, Problem, Time};
 use crate::wire::statuses;
@@ -242,7 +242,7 @@ pub async fn pay(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (body, mut complaints) = (body.parse_known::<PayBody>()?, Complaints::default());
+    let (body, mut complaints) = (body.parse_known::<PayBody>()?, FieldErrors::default());
     let order = fields::id::<OrderId>(body.order_id);
     let free = match order {
         Some(order) => free_order(&app, &caller, order, body.token.is_some()).await?,
@@ -262,12 +262,12 @@ pub async fn pay(
     let done = match idempotency::once(&app, &caller, &headers, command).await? {
         Ok(done) => done,
         // The order is free, but this node had not applied it yet when `free_order` read it.
-        Err(refused) if matches!(refused.refusal, Refusal::NothingToPay { .. }) => {
+        Err(rejected) if matches!(rejected.refusal, Refusal::NothingToPay { .. }) => {
             app.propose(caller.actor(), None, Command::ConfirmOrder { order }).await??
         }
-        Err(refused) => {
-            let error = payment_refused(&refused.refusal, refused.now_ms).log_index(refused.decided_at);
-            return Err(error.replayed(refused.replayed));
+        Err(rejected) => {
+            let error = payment_refused(&rejected.refusal, rejected.now_ms).log_index(rejected.decided_at);
+            return Err(error.replayed(rejected.replayed));
         }
     };
     match done.reply {
@@ -293,7 +293,7 @@ async fn free_order(
 }
 
 /// Parses a provider's token. A card number is rejected before anything can store it.
-fn token(raw: Raw, complaints: &mut Complaints) -> Option<String> {
+fn token(raw: Raw, complaints: &mut FieldErrors) -> Option<String> {
     let token = fields::text(raw).filter(|token| !token.trim().is_empty() && token.len() <= PROVIDER_TEXT_BYTES_MAX);
     let token = complaints.require(token, "token", BAD_VALUE)?;
     if cards::has_number(&token) {

@@ -24,7 +24,7 @@ use crate::extract::{PathText, idempotency};
 use crate::routes::orders::{OrderView, respond};
 use crate::wire::cards;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::marked;
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -49,17 +49,17 @@ impl Members for ReasonBody<'_> {
 impl ReasonBody<'_> {
     /// Returns the reason; empty if there is none.
     pub fn read(&self) -> Result<String, ApiError> {
-        let mut complaints = Complaints::default();
-        let reason = complaints.optional(self.reason, fields::text, "reason", "Must be a string");
+        let mut errors = FieldErrors::default();
+        let reason = errors.optional(self.reason, fields::text, "reason", "Must be a string");
         let reason = reason.map(|reason| tidy(&reason)).unwrap_or_default();
         if reason.chars().count() > REASON_LETTERS_MAX {
-            complaints.add("reason", "too_long", format!("Use at most {REASON_LETTERS_MAX} characters"));
+            errors.add("reason", "too_long", format!("Use at most {REASON_LETTERS_MAX} characters"));
         }
         // The reason is stored as it is.
         if cards::has_number(&reason) {
-            complaints.add("reason", "raw_card_number", "Leave the card number out: we know which card was charged");
+            errors.add("reason", "raw_card_number", "Leave the card number out: we know which card was charged");
         }
-        complaints.settle(Some(reason))
+        errors.settle(Some(reason))
     }
 
     /// Returns the reason, which must be given.

@@ -20,7 +20,7 @@ use crate::routes::order_details::OrderDetails;
 use crate::routes::orders::OrderView;
 use crate::routes::users::{guest_link, mailed_link};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{EntityId, IfMatchParam, Time};
 
@@ -134,10 +134,10 @@ pub async fn link(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let user: UserId = path_id(&id, "id")?;
-    let mut complaints = Complaints::default();
+    let mut errors = FieldErrors::default();
     let request = fields::id::<RequestId>(body.parse::<LinkBody>()?.request);
-    let request = complaints.require(request, "request", "Invalid value");
-    let link = mailed_link(&app, user, complaints.settle(request)?).await?;
+    let request = errors.require(request, "request", "Invalid value");
+    let link = mailed_link(&app, user, errors.settle(request)?).await?;
     let link = link.ok_or_else(|| ApiError::not_found("request_not_found"))?;
     let purpose = match link.purpose {
         Purpose::Reset => "reset",
@@ -237,10 +237,10 @@ pub async fn disable_webhook(
     caller.require(Service::Notifications)?;
     let webhook: WebhookId = path_id(&id, "id")?;
     precondition::check_untagged(&headers)?;
-    let mut complaints = Complaints::default();
+    let mut errors = FieldErrors::default();
     let reason = fields::text(body.parse::<DisableBody>()?.reason).map(|reason| reason.into_owned());
-    let reason = complaints.require(reason, "reason", "Invalid value");
-    let command = Command::DisableWebhook { webhook, reason: complaints.settle(reason)? };
+    let reason = errors.require(reason, "reason", "Invalid value");
+    let command = Command::DisableWebhook { webhook, reason: errors.settle(reason)? };
     let done = app.propose(Actor::Service(caller.0), None, command).await??;
     Ok(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at))
 }

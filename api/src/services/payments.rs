@@ -31,7 +31,7 @@ use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, precondition};
 use crate::routes::payments::{dispute_status, payment_and_order, refund_status};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Raw, path_id};
 use crate::wire::headers::{Tag, json};
 use crate::wire::shapes::{CurrencyCode, EntityId, IfMatchParam, Time};
 
@@ -324,9 +324,9 @@ struct RecordBody<'a> {
 impl RecordBody<'_> {
     /// Returns the command of a step; `None` if there is no such step.
     fn command(&self, payment: PaymentId, step: &str) -> Result<Option<Command>, ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let mut text = |raw, field| {
-            let text = complaints.require(fields::text(raw), field, "Invalid value");
+            let text = errors.require(fields::text(raw), field, "Invalid value");
             text.map(|text| text.into_owned())
         };
         let command = match step {
@@ -334,7 +334,7 @@ impl RecordBody<'_> {
             "action" => text(self.url, "url").map(|url| Command::RecordAction { payment, url }),
             "authorized" => {
                 let fence = fields::text(self.fence).and_then(|text| parse_fence(&text));
-                let fence = complaints.require(fence, "fence", "Invalid value");
+                let fence = errors.require(fence, "fence", "Invalid value");
                 fence.map(|fence| Command::RecordAuthorized { payment, fence })
             }
             "declined" => text(self.failure, "failure").map(|failure| Command::RecordDeclined { payment, failure }),
@@ -351,18 +351,18 @@ impl RecordBody<'_> {
             }
             "refunded" => Some(Command::RecordRefunded { payment }),
             "refunded-outside" => {
-                let sum = complaints.require(fields::unsigned(self.refunded_minor), "refundedMinor", "Invalid value");
+                let sum = errors.require(fields::unsigned(self.refunded_minor), "refundedMinor", "Invalid value");
                 sum.map(|amount_refunded_minor| Command::RecordExternalRefund { payment, amount_refunded_minor })
             }
             "dispute" => {
                 let status = fields::text(self.status).and_then(|name| parse_dispute(&name));
-                let status = complaints.require(status, "status", "status must be opened, won or lost");
+                let status = errors.require(status, "status", "status must be opened, won or lost");
                 status.map(|status| Command::RecordDispute { payment, status })
             }
             "fault" => text(self.reason, "reason").map(|reason| Command::RecordFault { payment, reason }),
             _ => return Ok(None),
         };
-        complaints.settle(command).map(Some)
+        errors.settle(command).map(Some)
     }
 }
 

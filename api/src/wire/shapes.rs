@@ -5,7 +5,7 @@ use utoipa::openapi::schema::{ObjectBuilder, SchemaFormat, Type};
 use utoipa::openapi::{KnownFormat, RefOr, Schema};
 use utoipa::{IntoParams, PartialSchema, ToSchema};
 
-use crate::wire::error::Complaint;
+use crate::wire::error::FieldError;
 
 /// An entity's id.
 pub struct EntityId;
@@ -89,7 +89,7 @@ pub struct Problem {
     detail: String,
     /// The requested path.
     instance: String,
-    errors: Vec<Complaint>,
+    errors: Vec<FieldError>,
     #[schema(rename = "requestId")]
     request_id: String,
     /// With status 503. `true`: the request was executed, but its result cannot be read yet, so do not retry it.

@@ -8,7 +8,7 @@ use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use serde_json::{Value, json};
 
-use crate::client::{Answer, Client, PASSWORD, new_email};
+use crate::client::{Client, PASSWORD, TestResponse, new_email};
 use crate::server::{World, limited};
 use crate::tokens::{Claims, sign};
 
@@ -24,10 +24,10 @@ async fn somebody() -> (String, UserId, Client) {
     (email, id, client)
 }
 
-async fn sign_in(email: &str, password: &str) -> (Client, Answer) {
+async fn sign_in(email: &str, password: &str) -> (Client, TestResponse) {
     let mut client = nobody();
-    let answer = client.post("/api/users/signin", json!({"email": email, "password": password})).await;
-    (client, answer)
+    let response = client.post("/api/users/signin", json!({"email": email, "password": password})).await;
+    (client, response)
 }
 
 /// Returns the token of an emailed link, as a node signs it for the notifications service.
@@ -93,7 +93,7 @@ async fn another_password_ends_every_session_but_the_one_that_asked() {
 }
 
 #[tokio::test]
-async fn lost_answers_to_password_changes_are_replayed() {
+async fn lost_responses_to_password_changes_are_replayed() {
     const PATH: &str = "/api/users/me/password";
     let (email, _, here) = somebody().await;
     let body = json!({"password": PASSWORD, "newPassword": "tr0ub4dor"});
@@ -140,8 +140,8 @@ async fn sessions_are_listed_and_ended_one_by_one_and_all_at_once() {
 
     let (mut third, _) = sign_in(&email, PASSWORD).await;
     let kept = here.clone();
-    let answer = here.delete("/api/users/me/sessions").await.is(204);
-    assert!(answer.header("set-cookie").starts_with("session=;"), "{answer:?}");
+    let response = here.delete("/api/users/me/sessions").await.is(204);
+    assert!(response.header("set-cookie").starts_with("session=;"), "{response:?}");
     kept.clone().get("/api/orders").await.is(401);
     third.get("/api/orders").await.is(401);
 }
@@ -152,8 +152,8 @@ async fn a_reset_is_answered_alike_whether_there_is_an_account_or_not() {
     let (banned, banned_id, _) = somebody().await;
     World::shared().as_system(Command::BanUser { user: banned_id }).await;
     for email in [&email, &new_email(), &banned] {
-        let answer = nobody().post("/api/users/reset", json!({ "email": email })).await.is(202);
-        assert_eq!((answer.body, answer.headers.get("log-index")), (json!({}), None), "nothing tells them apart");
+        let response = nobody().post("/api/users/reset", json!({ "email": email })).await.is(202);
+        assert_eq!((response.body, response.headers.get("log-index")), (json!({}), None), "nothing tells them apart");
     }
     nobody().post("/api/users/reset", json!({"email": "no"})).await.fails(400, "Email must be valid", Some("email"));
     let asked = |id: UserId| async move {
@@ -183,8 +183,8 @@ async fn a_mailed_link_sets_another_password_once() {
     nobody().with("if-match", tag).post("/api/users/reset/confirm", body(&token)).await.is(200);
     client.get("/api/orders").await.is(401);
     sign_in(&email, PASSWORD).await.1.is(400);
-    let (mut again, answer) = sign_in(&email, "tr0ub4dor").await;
-    answer.is(200);
+    let (mut again, response) = sign_in(&email, "tr0ub4dor").await;
+    response.is(200);
     assert_eq!(again.get("/api/users/me").await.body["verified"], json!(true), "the mail has arrived");
     let used = nobody().post("/api/users/reset/confirm", body(&token)).await;
     assert_eq!(used.fails(400, bad, Some("token")).code(), "link_invalid");
@@ -230,8 +230,8 @@ async fn an_erased_account_leaves_its_orders_and_no_name() {
     client.send("DELETE", "/api/users/me", Some(json!({"password": "wrong"}))).await.is(400);
     client.send("DELETE", "/api/users/me", None).await.fails(400, "You must supply a password", Some("password"));
     let kept = client.clone();
-    let answer = client.send("DELETE", "/api/users/me", Some(json!({"password": PASSWORD}))).await.is(204);
-    assert!(answer.header("set-cookie").starts_with("session=;"), "{answer:?}");
+    let response = client.send("DELETE", "/api/users/me", Some(json!({"password": PASSWORD}))).await.is(204);
+    assert!(response.header("set-cookie").starts_with("session=;"), "{response:?}");
     kept.clone().get("/api/orders").await.is(401);
     sign_in(&email, PASSWORD).await.1.is(400);
     assert_eq!(nobody().get(&format!("/api/tickets/{ticket}")).await.body["status"], "available");

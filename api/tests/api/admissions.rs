@@ -86,7 +86,7 @@ async fn nobody_is_let_in_without_a_paid_order() {
     let long = json!({ "orderId": order, "gate": "x".repeat(41) });
     assert_eq!(seller.post(&admit, long).await.is(400).code(), "too_long");
     World::shared().refund(&order).await;
-    seller.until("/api/sales", |answer| answer.body[0]["orderStatus"] == "refunded").await;
+    seller.until("/api/sales", |response| response.body[0]["orderStatus"] == "refunded").await;
     assert_eq!(seller.post(&admit, json!({ "orderId": order })).await.is(409).code(), "order_refunded");
 }
 
@@ -98,7 +98,7 @@ async fn nobody_is_let_in_after_a_lost_dispute() {
     let payment = buyer.get(&format!("/api/orders/{order}")).await.is(200).body["paymentId"].clone();
     let payment = payment.as_str().expect("the order's payment");
     let path = format!("/api/payments/{payment}");
-    buyer.until(&path, |answer| answer.body["status"] == "captured").await;
+    buyer.until(&path, |response| response.body["status"] == "captured").await;
     let disputed = |status: Dispute| Command::RecordDispute { payment: payment.parse().unwrap(), status };
     World::shared().as_system(disputed(Dispute::Opened)).await;
     assert_eq!(verify(&token).await["valid"], true, "the bank has not decided");
@@ -129,8 +129,8 @@ async fn a_check_by_the_seller_counts_and_others_do_not() {
 
     // The screen does not turn green before the holder is admitted.
     let long = "x".repeat(41);
-    let refused = seller.submit("/verify", "/verify", &[("token", &token), ("gate", &long)]).await.is(400);
-    refused.has("Use at most 40 characters").has(&format!("value=\"{token}\"")).has_not("id=\"valid\"");
+    let rejected = seller.submit("/verify", "/verify", &[("token", &token), ("gate", &long)]).await.is(400);
+    rejected.has("Use at most 40 characters").has(&format!("value=\"{token}\"")).has_not("id=\"valid\"");
 
     let at_gate = [("token", token.as_str()), ("gate", "Gate B")];
     let admitted = seller.submit("/verify", "/verify", &at_gate).await.is(200);

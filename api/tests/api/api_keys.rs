@@ -4,20 +4,20 @@ use holdfast_ledger::command::{Actor, Command};
 use holdfast_ledger::entities::{Scopes, SignedIn};
 use serde_json::{Value, json};
 
-use crate::client::{Answer, Client, PASSWORD, a_ticket_and_a_buyer};
+use crate::client::{Client, PASSWORD, TestResponse, a_ticket_and_a_buyer};
 use crate::pages::Browser;
 use crate::server::World;
 
 const KEYS: &str = "/api/users/me/keys";
 
 /// Creates a key of this user. A new cluster raises its version a moment after its start, and knows no keys before.
-async fn key(user: &mut Client, scopes: &[&str]) -> Answer {
-    user.until(KEYS, |answer| answer.status == 200).await;
+async fn key(user: &mut Client, scopes: &[&str]) -> TestResponse {
+    user.until(KEYS, |response| response.status == 200).await;
     user.post(KEYS, json!({"name": "Box office", "scopes": scopes})).await.is(201)
 }
 
 /// Returns a client that sends this key's token.
-fn program(key: &Answer) -> Client {
+fn program(key: &TestResponse) -> Client {
     let token = key.body["token"].as_str().expect("a token");
     Client::anonymous(&World::shared().url).with("authorization", format!("Bearer {token}"))
 }
@@ -82,8 +82,8 @@ async fn no_key_changes_accounts_or_acts_as_an_operator() {
         ("POST", "/api/operator/invariants", Some(json!({}))),
         ("GET", "/api/events", None),
     ] {
-        let answer = program.send(method, path, body).await;
-        assert_eq!((answer.status, answer.code()), (403, "key_not_allowed"), "{method} {path}");
+        let response = program.send(method, path, body).await;
+        assert_eq!((response.status, response.code()), (403, "key_not_allowed"), "{method} {path}");
     }
     program.post("/api/users/refresh", json!({})).await.is(401);
 }
@@ -109,8 +109,8 @@ async fn a_key_needs_a_name_and_scopes() {
         (json!({"name": "a", "scopes": ["everything"]}), "scopes"),
         (json!({"name": "a", "scopes": ["read"], "admin": true}), "admin"),
     ] {
-        let answer = user.post(KEYS, body).await.is(400);
-        assert_eq!(answer.body["errors"][0]["field"], field, "{answer:?}");
+        let response = user.post(KEYS, body).await.is(400);
+        assert_eq!(response.body["errors"][0]["field"], field, "{response:?}");
     }
     for token in ["hfk_", "hfk_000000000000000100000000", "hfk_000000000000000100000000AAAA"] {
         let mut other = Client::anonymous(&World::shared().url).with("authorization", format!("Bearer {token}"));
@@ -123,7 +123,7 @@ async fn keys_are_created_and_revoked_on_the_account_page() {
     let (browser, email) = Browser::signed_up().await;
     let mut user = Client::anonymous(&World::shared().url);
     user.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
-    user.until(KEYS, |answer| answer.status == 200).await;
+    user.until(KEYS, |response| response.status == 200).await;
     let nothing =
         browser.submit("/account", "/account/keys", &[("name", "Box office"), ("password", PASSWORD)]).await.is(400);
     nothing.has("Choose at least one").has("value=\"Box office\"");

@@ -60,10 +60,10 @@ async fn hostile_bodies_are_4xx() {
     ];
     for (method, path) in ROUTES {
         for body in &bodies {
-            let answer = user.send_raw(method, path, Some(("application/json", body.clone()))).await;
+            let response = user.send_raw(method, path, Some(("application/json", body.clone()))).await;
             let shown = String::from_utf8_lossy(&body[..body.len().min(60)]).into_owned();
-            assert!(is_4xx(answer.status), "{method} {path} {shown}: {answer:?}");
-            assert!(answer.body["errors"][0]["message"].is_string(), "{answer:?}");
+            assert!(is_4xx(response.status), "{method} {path} {shown}: {response:?}");
+            assert!(response.body["errors"][0]["message"].is_string(), "{response:?}");
         }
     }
 }
@@ -99,12 +99,15 @@ async fn odd_members_are_4xx() {
             for value in odd_values() {
                 let mut body = body.clone();
                 body[member] = value.clone();
-                let answer = user.send(method, path, Some(body)).await;
+                let response = user.send(method, path, Some(body)).await;
                 // Some odd titles and passwords are simply titles and passwords.
                 let fine = matches!((member.as_str(), &value), ("title" | "password", Value::String(_)))
                     || matches!((member.as_str(), &value), ("price", Value::Null | Value::String(_)))
                     || matches!((member.as_str(), &value), ("tickets", Value::Null));
-                assert!(is_4xx(answer.status) || fine && answer.status < 500, "{path} {member}={value}: {answer:?}");
+                assert!(
+                    is_4xx(response.status) || fine && response.status < 500,
+                    "{path} {member}={value}: {response:?}"
+                );
             }
         }
     }
@@ -128,11 +131,11 @@ async fn hostile_details_are_4xx() {
     ] {
         let mut body = json!({"title": "x", "price": 1});
         body[member] = value.clone();
-        let answer = seller.post("/api/tickets", body).await;
+        let response = seller.post("/api/tickets", body).await;
         assert_eq!(
-            (answer.status, answer.body["errors"][0]["field"].as_str()),
+            (response.status, response.body["errors"][0]["field"].as_str()),
             (400, Some(member)),
-            "{value}: {answer:?}"
+            "{value}: {response:?}"
         );
     }
 }
@@ -163,11 +166,11 @@ async fn hostile_queries_are_400_and_name_the_parameter() {
         ("min-index=-1", "min-index"),
         ("limit=1&limit=2", "query"),
     ] {
-        let answer = user.get(&format!("/api/tickets?{query}")).await;
+        let response = user.get(&format!("/api/tickets?{query}")).await;
         assert_eq!(
-            (answer.status, answer.body["errors"][0]["field"].as_str()),
+            (response.status, response.body["errors"][0]["field"].as_str()),
             (400, Some(field)),
-            "{query}: {answer:?}"
+            "{query}: {response:?}"
         );
     }
     for made_up in ["00", "ff", "deadbeef", &"ab".repeat(500)] {
@@ -175,8 +178,8 @@ async fn hostile_queries_are_400_and_name_the_parameter() {
         user.get(&format!("/api/tickets?cursor={made_up}&q=a")).await.is(200);
     }
     for odd in ["q=%ff%fe", "q=%00", "q=%F0%9F%98%80", "%", "q=%zz", "=&&=", &format!("q={}", "a+".repeat(2_000))] {
-        let answer = user.get(&format!("/api/tickets?{odd}")).await;
-        assert!(answer.status < 500, "{odd}: {answer:?}");
+        let response = user.get(&format!("/api/tickets?{odd}")).await;
+        assert!(response.status < 500, "{odd}: {response:?}");
     }
 }
 
@@ -185,9 +188,9 @@ async fn misspelt_parameters_of_an_import_create_nothing() {
     let mut seller = Client::new().await;
     for (name, value) in [("Check", "true"), ("dryRun", "true"), ("check", "yes")] {
         let ticket = json!([{"title": "x", "price": 5}]);
-        let answer = seller.post(&format!("/api/tickets/bulk?{name}={value}"), ticket).await.is(400);
-        assert_eq!(answer.code(), "malformed_query");
-        assert!(answer.body["detail"].as_str().unwrap().contains(name), "{answer:?}");
+        let response = seller.post(&format!("/api/tickets/bulk?{name}={value}"), ticket).await.is(400);
+        assert_eq!(response.code(), "malformed_query");
+        assert!(response.body["detail"].as_str().unwrap().contains(name), "{response:?}");
     }
     assert_eq!(seller.get("/api/tickets?seller=me").await.is(200).body, json!([]));
 }
@@ -198,8 +201,8 @@ async fn hostile_headers_are_4xx_or_ignored() {
     let path = format!("/api/tickets/{}", user.clone().ticket("5").await);
     let edit = json!({"title": "x", "price": 1});
     for tag in ["\"-1\"", "\"99999999999999999999999\"", "\"abc\"", "\"", "", "\"0\", \"1\"", "é"] {
-        let answer = user.with("if-match", tag).put(&path, edit.clone()).await;
-        assert!(is_4xx(answer.status), "{tag}: {answer:?}");
+        let response = user.with("if-match", tag).put(&path, edit.clone()).await;
+        assert!(is_4xx(response.status), "{tag}: {response:?}");
     }
     for cookie in ["=", ";;;", "session", "session=;session=", &format!("session={}", "a".repeat(10_000)), "é=é"] {
         let mut client = Client::anonymous(&user.url);
@@ -242,9 +245,9 @@ async fn hostile_bytes_on_the_wire_never_get_a_5xx() {
         &[post, "transfer-encoding: chunked\r\ncontent-length: 3\r\n\r\n0\r\n\r\n"].concat().into_bytes(),
     ];
     for request in requests {
-        let answer = send_bytes(url, request).await;
+        let response = send_bytes(url, request).await;
         let shown = String::from_utf8_lossy(&request[..request.len().min(60)]).into_owned();
-        assert!(!answer.starts_with("HTTP/1.1 5"), "{shown}: {answer}");
+        assert!(!response.starts_with("HTTP/1.1 5"), "{shown}: {response}");
     }
     Client::anonymous(url).get("/livez").await.is(200);
 }
@@ -264,8 +267,8 @@ async fn the_largest_numbers_get_a_response_that_names_the_cause() {
         ("1e-30", "too_many_decimals"),
     ] {
         let body = format!(r#"{{"title": "Seat", "price": {price}}}"#).into_bytes();
-        let answer = operator.send_raw("POST", "/api/tickets", Some(("application/json", body))).await.is(400);
-        assert_eq!(answer.code(), code, "{price}");
+        let response = operator.send_raw("POST", "/api/tickets", Some(("application/json", body))).await.is(400);
+        assert_eq!(response.code(), code, "{price}");
     }
     operator.post("/api/users/signout", json!({})).await.is(200);
     assert_eq!(stream.next().await.expect("the stream was alive").name, "end");
@@ -276,7 +279,7 @@ async fn an_amount_that_a_refund_would_ignore_refunds_nothing() {
     let (ticket, mut buyer) = crate::client::a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
     let payment = format!("/api/payments/{}", buyer.pay(&order, "tok_visa").await.is(201).id());
-    let captured = buyer.until(&payment, |answer| answer.body["status"] == "captured").await;
+    let captured = buyer.until(&payment, |response| response.body["status"] == "captured").await;
     let refund = format!("/api/operator/orders/{order}/refund");
     let mut operator = Client::operator().await;
     assert_eq!(operator.post(&refund, json!({"sum": "10"})).await.is(400).code(), "unknown_field");

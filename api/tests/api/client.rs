@@ -18,7 +18,7 @@ pub const PASSWORD: &str = "passw0rd";
 
 /// A fully read response.
 #[derive(Debug)]
-pub struct Answer {
+pub struct TestResponse {
     pub status: u16,
     pub headers: HeaderMap,
     /// `null` if there is no JSON.
@@ -26,7 +26,7 @@ pub struct Answer {
     pub text: String,
 }
 
-impl Answer {
+impl TestResponse {
     pub fn header(&self, name: &str) -> &str {
         self.headers.get(name).map_or("", |value| value.to_str().unwrap())
     }
@@ -47,14 +47,14 @@ impl Answer {
 
     /// Asserts the status, and shows the whole response if it differs.
     #[track_caller]
-    pub fn is(self, status: u16) -> Answer {
+    pub fn is(self, status: u16) -> TestResponse {
         assert_eq!(self.status, status, "{self:?}");
         self
     }
 
     /// Asserts a failure: status, first message and field.
     #[track_caller]
-    pub fn fails(self, status: u16, message: &str, field: Option<&str>) -> Answer {
+    pub fn fails(self, status: u16, message: &str, field: Option<&str>) -> TestResponse {
         let error = &self.body["errors"][0];
         assert_eq!((self.status, error["message"].as_str()), (status, Some(message)), "{self:?}");
         assert_eq!(error["field"].as_str(), field, "{self:?}");
@@ -121,28 +121,28 @@ impl Client {
         Client { url: url.into(), ..self.clone() }
     }
 
-    pub async fn get(&mut self, path: &str) -> Answer {
+    pub async fn get(&mut self, path: &str) -> TestResponse {
         self.send("GET", path, None).await
     }
 
-    pub async fn post(&mut self, path: &str, body: Value) -> Answer {
+    pub async fn post(&mut self, path: &str, body: Value) -> TestResponse {
         self.send("POST", path, Some(body)).await
     }
 
-    pub async fn put(&mut self, path: &str, body: Value) -> Answer {
+    pub async fn put(&mut self, path: &str, body: Value) -> TestResponse {
         self.send("PUT", path, Some(body)).await
     }
 
-    pub async fn delete(&mut self, path: &str) -> Answer {
+    pub async fn delete(&mut self, path: &str) -> TestResponse {
         self.send("DELETE", path, None).await
     }
 
-    pub async fn send(&mut self, method: &str, path: &str, body: Option<Value>) -> Answer {
+    pub async fn send(&mut self, method: &str, path: &str, body: Option<Value>) -> TestResponse {
         let body = body.map(|body| ("application/json", body.to_string().into_bytes()));
         self.send_raw(method, path, body).await
     }
 
-    pub async fn send_raw(&mut self, method: &str, path: &str, body: Option<(&str, Vec<u8>)>) -> Answer {
+    pub async fn send_raw(&mut self, method: &str, path: &str, body: Option<(&str, Vec<u8>)>) -> TestResponse {
         let verb = reqwest::Method::from_bytes(method.as_bytes()).unwrap();
         let mut request = self.http.request(verb, format!("{}{path}", self.url));
         if let Some(cookie) = &self.cookie {
@@ -162,9 +162,9 @@ impl Client {
             self.cookie = Some(set.to_str().unwrap().split(';').next().unwrap().to_string());
         }
         let body = serde_json::from_str(&text).unwrap_or(Value::Null);
-        let answer = Answer { status, headers, body, text };
-        described::check(method, path, &answer);
-        answer
+        let reply = TestResponse { status, headers, body, text };
+        described::check(method, path, &reply);
+        reply
     }
 
     /// Returns the status without reading the response, which may be an endless stream. The cookie does not change.
@@ -193,7 +193,7 @@ impl Client {
         self.post("/api/orders", json!({"ticketId": ticket})).await.is(201).id()
     }
 
-    pub async fn pay(&mut self, order: &str, token: &str) -> Answer {
+    pub async fn pay(&mut self, order: &str, token: &str) -> TestResponse {
         self.post("/api/payments", json!({"token": token, "orderId": order})).await
     }
 
@@ -217,14 +217,14 @@ impl Client {
     }
 
     /// Polls `GET path` until the response is as wanted.
-    pub async fn until(&mut self, path: &str, wanted: impl Fn(&Answer) -> bool) -> Answer {
+    pub async fn until(&mut self, path: &str, wanted: impl Fn(&TestResponse) -> bool) -> TestResponse {
         let deadline = tokio::time::Instant::now() + Duration::from_secs(30);
         loop {
-            let answer = self.get(path).await;
-            if wanted(&answer) {
-                return answer;
+            let response = self.get(path).await;
+            if wanted(&response) {
+                return response;
             }
-            assert!(tokio::time::Instant::now() < deadline, "it never came to that: {answer:?}");
+            assert!(tokio::time::Instant::now() < deadline, "it never came to that: {response:?}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -292,13 +292,13 @@ pub async fn send_bytes(url: &str, bytes: &[u8]) -> String {
     let mut stream = tokio::net::TcpStream::connect(addr).await.unwrap();
     // The server may respond and close before it has read everything.
     let _ = stream.write_all(bytes).await;
-    let mut answer = Vec::new();
+    let mut response = Vec::new();
     let mut buffer = [0; 4_096];
     while let Ok(Ok(read @ 1..)) = tokio::time::timeout(Duration::from_millis(500), stream.read(&mut buffer)).await {
-        answer.extend_from_slice(&buffer[..read]);
-        if answer.windows(4).any(|window| window == b"\r\n\r\n") {
+        response.extend_from_slice(&buffer[..read]);
+        if response.windows(4).any(|window| window == b"\r\n\r\n") {
             break;
         }
     }
-    String::from_utf8_lossy(&answer).into_owned()
+    String::from_utf8_lossy(&response).into_owned()
 }

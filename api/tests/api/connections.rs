@@ -88,7 +88,7 @@ async fn stopping_lets_a_running_request_finish() {
         tokio::spawn(async move { buyer.pay(&order, "tok_slow_1000").await })
     };
     let path = format!("/api/orders/{order}");
-    buyer.until(&path, |answer| answer.body["status"] == "awaiting:payment").await;
+    buyer.until(&path, |response| response.body["status"] == "awaiting:payment").await;
     stop.send(()).unwrap();
     paying.await.unwrap().is(201);
     server.await.unwrap().unwrap();
@@ -107,8 +107,8 @@ async fn requests_sent_while_the_server_stops_are_answered() {
     tokio::time::sleep(Duration::from_millis(50)).await;
     let mut new = TcpStream::connect(&addr).await.expect("it still listens");
     for (name, stream) in [("kept alive", &mut kept), ("new", &mut new)] {
-        let answer = ask(stream, wait).await.expect("in time");
-        assert!(answer.starts_with("HTTP/1.1 200") && answer.contains("connection: close"), "{name}: {answer:?}");
+        let response = ask(stream, wait).await.expect("in time");
+        assert!(response.starts_with("HTTP/1.1 200") && response.contains("connection: close"), "{name}: {response:?}");
     }
     server.await.unwrap().unwrap();
 }
@@ -121,8 +121,8 @@ async fn idle_connections_make_room_for_new_ones() {
         idle.push(TcpStream::connect(&addr).await.unwrap());
     }
     let mut client = TcpStream::connect(&addr).await.unwrap();
-    let answer = ask(&mut client, Duration::from_secs(20)).await.expect("an idle connection was closed for it");
-    assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+    let response = ask(&mut client, Duration::from_secs(20)).await.expect("an idle connection was closed for it");
+    assert!(response.starts_with("HTTP/1.1 200"), "{response}");
 }
 
 const UNFINISHED: &[u8] =
@@ -140,8 +140,8 @@ async fn slow_senders_make_room_for_new_connections() {
             }
         });
         let mut client = TcpStream::connect(&addr).await.unwrap();
-        let answer = ask(&mut client, Duration::from_secs(15)).await.expect("before the body's own timeout of 20 s");
-        assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+        let response = ask(&mut client, Duration::from_secs(15)).await.expect("before the body's own timeout of 20 s");
+        assert!(response.starts_with("HTTP/1.1 200"), "{response}");
         trickling.await.unwrap();
     }
 }

@@ -14,22 +14,22 @@ fn nobody() -> Client {
 #[tokio::test]
 async fn x2_every_error_has_the_one_body() {
     let path = format!("/api/tickets/{NO_SUCH_ID}");
-    let answer = nobody().with("x-request-id", "my-request.1").get(&path).await.is(404);
+    let response = nobody().with("x-request-id", "my-request.1").get(&path).await.is(404);
     let expected = json!({
         "type": "urn:holdfast:problem:ticket_not_found", "title": "Not Found", "status": 404, "detail": "Not Found",
         "instance": path, "errors": [{"message": "Not Found", "code": "ticket_not_found"}], "requestId": "my-request.1"
     });
-    assert_eq!(answer.body, expected);
-    assert!(answer.header("content-type").starts_with("application/json"));
-    assert_eq!(answer.header("x-request-id"), "my-request.1");
+    assert_eq!(response.body, expected);
+    assert!(response.header("content-type").starts_with("application/json"));
+    assert_eq!(response.header("x-request-id"), "my-request.1");
     let problem = nobody().with("accept", "application/problem+json").get(&path).await.is(404);
     assert_eq!(problem.header("content-type"), "application/problem+json");
 }
 
 #[tokio::test]
 async fn x3_several_bad_fields_are_named_at_once() {
-    let answer = Client::new().await.post("/api/tickets", json!({})).await.is(400);
-    let fields: Vec<_> = answer.body["errors"].as_array().unwrap().iter().map(|error| &error["field"]).collect();
+    let response = Client::new().await.post("/api/tickets", json!({})).await.is(400);
+    let fields: Vec<_> = response.body["errors"].as_array().unwrap().iter().map(|error| &error["field"]).collect();
     assert_eq!(fields, ["title", "price"]);
 }
 
@@ -53,10 +53,10 @@ async fn allow_lists_the_methods_of_a_known_path() {
         ("PUT", order.as_str(), vec!["DELETE", "GET", "HEAD"]),
         ("GET", "/api/users/signin", vec!["POST"]),
     ] {
-        let answer = nobody().send(method, path, None).await.fails(404, "Not Found", None);
-        let mut methods: Vec<_> = answer.header("allow").split(',').map(str::trim).collect();
+        let response = nobody().send(method, path, None).await.fails(404, "Not Found", None);
+        let mut methods: Vec<_> = response.header("allow").split(',').map(str::trim).collect();
         methods.sort_unstable();
-        assert_eq!((answer.code(), methods), ("method_not_allowed", allowed), "{method} {path}");
+        assert_eq!((response.code(), methods), ("method_not_allowed", allowed), "{method} {path}");
     }
     let unknown = nobody().send("PATCH", "/api/nothing", None).await.is(404);
     assert_eq!((unknown.code(), unknown.header("allow")), ("not_found", ""));
@@ -101,8 +101,8 @@ async fn a_slash_at_the_end_changes_nothing() {
 async fn x8_malformed_json_is_400_with_a_code() {
     for body in ["{", "{\"email\": }", "nul", "[]", "\"text\"", "{\"a\":1}}"] {
         let json = Some(("application/json", body.as_bytes().to_vec()));
-        let answer = nobody().send_raw("POST", "/api/users/signup", json).await;
-        assert_eq!(answer.fails(400, "Something went wrong", None).code(), "malformed_json", "{body}");
+        let response = nobody().send_raw("POST", "/api/users/signup", json).await;
+        assert_eq!(response.fails(400, "Something went wrong", None).code(), "malformed_json", "{body}");
     }
 }
 
@@ -119,9 +119,9 @@ async fn x11_checks_come_in_the_order_401_400_404_domain() {
 
 #[tokio::test]
 async fn x13_ids_and_versions_are_plain_members() {
-    let answer = Client::new().await.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
-    assert!(answer.body.get("_id").is_none() && answer.body.get("__v").is_none());
-    assert!(answer.body["id"].is_string() && answer.body["version"].is_u64());
+    let response = Client::new().await.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
+    assert!(response.body.get("_id").is_none() && response.body.get("__v").is_none());
+    assert!(response.body["id"].is_string() && response.body["version"].is_u64());
 }
 
 #[tokio::test]
@@ -152,9 +152,9 @@ async fn r8_a_refusal_is_replayed_as_well() {
     let mut keyed = Client::new().await.with("idempotency-key", "k");
     keyed.post("/api/orders", json!({"ticketId": ticket})).await.is(410);
     seller.post(&format!("/api/tickets/{ticket}/relist"), json!({})).await.is(200);
-    let answer = keyed.post("/api/orders", json!({"ticketId": ticket})).await.is(410);
-    assert_eq!(answer.code(), "ticket_withdrawn", "the first decision stands");
-    assert_eq!(answer.header("idempotency-replayed"), "true");
+    let response = keyed.post("/api/orders", json!({"ticketId": ticket})).await.is(410);
+    assert_eq!(response.code(), "ticket_withdrawn", "the first decision stands");
+    assert_eq!(response.header("idempotency-replayed"), "true");
 }
 
 #[tokio::test]
@@ -175,8 +175,9 @@ async fn a_refusal_that_says_when_to_ask_again_is_not_replayed() {
 async fn a_malformed_idempotency_key_is_400() {
     let (ticket, buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     for key in ["\"", "\"\"", &"k".repeat(256), "clé"] {
-        let answer = buyer.with("idempotency-key", key).post("/api/orders", json!({"ticketId": ticket})).await.is(400);
-        assert_eq!(answer.code(), "invalid_idempotency_key");
+        let response =
+            buyer.with("idempotency-key", key).post("/api/orders", json!({"ticketId": ticket})).await.is(400);
+        assert_eq!(response.code(), "invalid_idempotency_key");
     }
     buyer.with("idempotency-key", "k".repeat(255)).post("/api/orders", json!({"ticketId": ticket})).await.is(201);
 }
@@ -208,13 +209,13 @@ async fn d16_requests_beyond_the_limit_are_429() {
     let url = World::shared().with(limited(5));
     let mut client = Client::anonymous(&url);
     for left in (0..5).rev() {
-        let answer = client.get("/api/users/currentuser").await.is(200);
-        assert_eq!(answer.header("ratelimit-policy"), "\"address\";q=5;w=3600");
-        assert!(answer.header("ratelimit").starts_with(&format!("\"address\";r={left};t=")), "{answer:?}");
+        let response = client.get("/api/users/currentuser").await.is(200);
+        assert_eq!(response.header("ratelimit-policy"), "\"address\";q=5;w=3600");
+        assert!(response.header("ratelimit").starts_with(&format!("\"address\";r={left};t=")), "{response:?}");
     }
-    let answer = client.get("/api/users/currentuser").await.is(429);
-    assert_eq!(answer.code(), "rate_limited");
-    assert!(answer.header("retry-after").parse::<u64>().unwrap() > 0);
+    let response = client.get("/api/users/currentuser").await.is(429);
+    assert_eq!(response.code(), "rate_limited");
+    assert!(response.header("retry-after").parse::<u64>().unwrap() > 0);
 }
 
 /// Returns a client that signs its requests with a service's key.
@@ -229,12 +230,12 @@ async fn if_match_holds_for_services() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(url).await;
     let order = buyer.order(&ticket).await;
     let payment = buyer.pay(&order, "tok_visa").await.is(201).id();
-    buyer.until(&format!("/api/payments/{payment}"), |answer| answer.body["status"] == "captured").await;
+    buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == "captured").await;
     let mut payments = signed_by(&service_key(), url);
     let path = format!("/api/services/payments/{payment}");
     let (dispute, opened) = (format!("{path}/dispute"), json!({"status": "opened"}));
-    let refused = payments.with("if-match", "\"99\"").post(&dispute, opened.clone()).await.is(412);
-    assert_eq!(refused.code(), "version_mismatch");
+    let rejected = payments.with("if-match", "\"99\"").post(&dispute, opened.clone()).await.is(412);
+    assert_eq!(rejected.code(), "version_mismatch");
     let tag = payments.get(&path).await.is(200).header("etag").to_string();
     let mut careful = payments.with("if-match", tag);
     assert_eq!(careful.post(&dispute, opened).await.is(200).body["dispute"], "opened");
@@ -262,8 +263,8 @@ async fn a_service_has_a_budget_of_its_own() {
     crowd.get("/api/tickets").await.is(429);
     // The service continues after other callers have used up the limit of its address.
     for left in (0..10).rev() {
-        let answer = service.get("/api/services/payments").await.is(200);
-        assert!(answer.header("ratelimit").starts_with(&format!("\"service\";r={left};")), "{answer:?}");
+        let response = service.get("/api/services/payments").await.is(200);
+        assert!(response.header("ratelimit").starts_with(&format!("\"service\";r={left};")), "{response:?}");
     }
     // Its own budget is limited too. Merely claiming to be a service does not grant one.
     assert_eq!(service.get("/api/services/payments").await.is(429).code(), "rate_limited");
@@ -280,7 +281,7 @@ async fn d16_one_loopback_address_may_sign_up_hundreds_in_development() {
 }
 
 #[tokio::test]
-async fn writes_from_other_sites_are_refused() {
+async fn writes_from_other_sites_are_rejected() {
     let user = Client::new().await;
     let body = || json!({"title": "x", "price": 1});
     let cross = user.with("sec-fetch-site", "cross-site").post("/api/tickets", body()).await.is(403);
@@ -308,8 +309,8 @@ async fn load_balancers_may_check_by_options() {
     for path in ["/", "/livez", "/readyz"] {
         nobody().send("OPTIONS", path, None).await.is(200);
     }
-    let answer = send_bytes(&World::shared().url, b"OPTIONS * HTTP/1.0\r\n\r\n").await;
-    assert!(answer.starts_with("HTTP/1.0 200"), "{answer}");
+    let response = send_bytes(&World::shared().url, b"OPTIONS * HTTP/1.0\r\n\r\n").await;
+    assert!(response.starts_with("HTTP/1.0 200"), "{response}");
 }
 
 #[tokio::test]

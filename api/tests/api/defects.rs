@@ -18,9 +18,9 @@ async fn d1_of_many_buyers_at_once_exactly_one_wins() {
         let ticket = ticket.clone();
         async move { buyer.post("/api/orders", json!({"ticketId": ticket})).await }
     });
-    let answers = join_all(asked).await;
-    assert_eq!(answers.iter().filter(|answer| answer.status == 201).count(), 1);
-    for lost in answers.into_iter().filter(|answer| answer.status != 201) {
+    let responses = join_all(asked).await;
+    assert_eq!(responses.iter().filter(|response| response.status == 201).count(), 1);
+    for lost in responses.into_iter().filter(|response| response.status != 201) {
         lost.fails(400, "Ticket is already reserved", None);
     }
 }
@@ -48,7 +48,7 @@ async fn d9_a_cancelled_order_is_cancelled_once() {
     // Another lock, taken later, has expired: so the cancelled one's time has passed as well.
     let (other, mut somebody) = a_ticket_and_a_buyer(&world.url).await;
     let later = somebody.order(&other).await;
-    somebody.until(&format!("/api/orders/{later}"), |answer| answer.body["status"] == "cancelled").await;
+    somebody.until(&format!("/api/orders/{later}"), |response| response.body["status"] == "cancelled").await;
     let history = buyer.get(&format!("/api/orders/{order}/history")).await.is(200).body;
     let events: Vec<_> = history.as_array().unwrap().iter().map(|change| &change["event"]).collect();
     assert_eq!(events, ["order:created", "order:cancelled"]);
@@ -58,8 +58,8 @@ async fn d9_a_cancelled_order_is_cancelled_once() {
 async fn d10_sellers_cannot_buy_their_own_ticket() {
     let mut seller = Client::new().await;
     let ticket = seller.ticket("20").await;
-    let answer = seller.post("/api/orders", json!({"ticketId": ticket})).await.is(400);
-    assert_eq!(answer.code(), "own_ticket");
+    let response = seller.post("/api/orders", json!({"ticketId": ticket})).await.is(400);
+    assert_eq!(response.code(), "own_ticket");
 }
 
 #[tokio::test]
@@ -67,10 +67,10 @@ async fn d11_prices_are_exact() {
     let mut seller = Client::new().await;
     for price in ["19.99", "0.01", "1.1", "4.35", "1001.10", "99999999.99"] {
         let body = format!(r#"{{"title":"concert","price":{price}}}"#);
-        let answer =
+        let response =
             seller.send_raw("POST", "/api/tickets", Some(("application/json", body.into_bytes()))).await.is(201);
         let exact = price.trim_end_matches('0');
-        assert!(answer.text.contains(&format!("\"price\":{exact},")), "{answer:?}");
+        assert!(response.text.contains(&format!("\"price\":{exact},")), "{response:?}");
     }
 }
 
@@ -92,7 +92,7 @@ async fn d12_r3_a_price_that_changed_after_the_buyer_saw_it_is_409_with_both_pri
 }
 
 #[tokio::test]
-async fn d12_a_version_is_refused_only_when_the_price_changed() {
+async fn d12_a_version_is_rejected_only_when_the_price_changed() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
@@ -114,7 +114,7 @@ async fn d15_codes_distinguish_equal_statuses() {
 async fn d17_a_malformed_id_names_its_field_on_every_route() {
     let mut user = Client::new().await;
     let edit = json!({"title": "x", "price": 5});
-    let answers = [
+    let responses = [
         (user.get("/api/tickets/x").await, "id"),
         (user.put("/api/tickets/x", edit).await, "id"),
         (user.delete("/api/tickets/x").await, "id"),
@@ -125,9 +125,9 @@ async fn d17_a_malformed_id_names_its_field_on_every_route() {
         (user.get("/api/payments/x").await, "id"),
         (user.get("/api/tickets?seller=x").await, "seller"),
     ];
-    for (answer, field) in answers {
-        assert_eq!((answer.status, answer.body["errors"][0]["field"].as_str()), (400, Some(field)), "{answer:?}");
-        assert_eq!(answer.code(), "malformed_id");
+    for (response, field) in responses {
+        assert_eq!((response.status, response.body["errors"][0]["field"].as_str()), (400, Some(field)), "{response:?}");
+        assert_eq!(response.code(), "malformed_id");
     }
 }
 
@@ -154,6 +154,6 @@ async fn d19_the_countdown_needs_no_clock_of_the_clients() {
     assert!(first["serverTime"].as_str().unwrap().ends_with('Z'));
     // It runs down although nothing happens in the ledger.
     let left = |body: &Value| body["expiresInSeconds"].as_u64().unwrap();
-    let later = buyer.until(&path, |answer| left(&answer.body) < left(&first)).await;
+    let later = buyer.until(&path, |response| left(&response.body) < left(&first)).await;
     assert_eq!(later.body["expiresAt"], first["expiresAt"]);
 }

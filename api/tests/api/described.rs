@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use serde_json::Value;
 
-use crate::client::Answer;
+use crate::client::TestResponse;
 
 /// Headers that the document describes for each response that has them. Others are the same on every response.
 const HEADERS: [&str; 8] = [
@@ -55,18 +55,22 @@ pub fn check_status(method: &str, path: &str, status: u16) -> Result<&'static Va
 
 /// Panics where a response has a status, an error code or a header that the document does not describe.
 #[track_caller]
-pub fn check(method: &str, path: &str, answer: &Answer) {
-    let described = check_status(method, path, answer.status).unwrap_or_else(|error| panic!("{error}: {answer:?}"));
+pub fn check(method: &str, path: &str, response: &TestResponse) {
+    let described = check_status(method, path, response.status).unwrap_or_else(|error| panic!("{error}: {response:?}"));
     if described.is_null() {
         return;
     }
     let general = &document()["components"]["schemas"]["ErrorCode"]["x-general"];
     let own = operation(method, path).map(|operation| &operation["x-error-codes"]);
-    for complaint in answer.body["errors"].as_array().into_iter().flatten() {
+    for field_error in response.body["errors"].as_array().into_iter().flatten() {
         let mut listed = own.into_iter().chain([general]).filter_map(Value::as_array).flatten();
-        assert!(listed.any(|code| *code == complaint["code"]), "{method} {path}: {} is not listed", complaint["code"]);
+        assert!(
+            listed.any(|code| *code == field_error["code"]),
+            "{method} {path}: {} is not listed",
+            field_error["code"]
+        );
     }
-    for name in HEADERS.iter().filter(|name| answer.headers.contains_key(**name)) {
-        assert!(!described["headers"][name].is_null(), "{method} {path}: {name} is not described: {answer:?}");
+    for name in HEADERS.iter().filter(|name| response.headers.contains_key(**name)) {
+        assert!(!described["headers"][name].is_null(), "{method} {path}: {name} is not described: {response:?}");
     }
 }

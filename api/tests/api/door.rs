@@ -18,7 +18,7 @@ fn open_to_the_shop() -> String {
 }
 
 #[tokio::test]
-async fn a_write_of_another_site_is_refused_with_and_without_a_session() {
+async fn a_write_of_another_site_is_rejected_with_and_without_a_session() {
     let user = Client::new().await;
     let ticket = || json!({"title": "x", "price": 1});
     for (name, value) in [
@@ -27,8 +27,8 @@ async fn a_write_of_another_site_is_refused_with_and_without_a_session() {
         ("origin", "http://127.0.0.1:1"),
         ("sec-fetch-site", "cross-site"),
     ] {
-        let answer = user.with(name, value).post("/api/tickets", ticket()).await.is(403);
-        assert_eq!(answer.code(), "cross_site", "{name}: {value}");
+        let response = user.with(name, value).post("/api/tickets", ticket()).await.is(403);
+        assert_eq!(response.code(), "cross_site", "{name}: {value}");
         // Signing a user in to another account is a forgery, too.
         let credentials = json!({"email": new_email(), "password": PASSWORD});
         nobody().with(name, value).post("/api/users/signup", credentials).await.is(403);
@@ -50,12 +50,12 @@ async fn a_write_of_another_site_is_refused_with_and_without_a_session() {
 }
 
 #[tokio::test]
-async fn form_encodings_are_refused_as_bodies() {
+async fn form_encodings_are_rejected_as_bodies() {
     let mut user = Client::new().await;
     for content_type in ["application/x-www-form-urlencoded", "text/plain", "multipart/form-data; boundary=x"] {
         let body = Some((content_type, br#"{"title": "x", "price": 1}"#.to_vec()));
-        let answer = user.send_raw("POST", "/api/tickets", body).await.is(415);
-        assert_eq!(answer.code(), "unsupported_media_type");
+        let response = user.send_raw("POST", "/api/tickets", body).await.is(415);
+        assert_eq!(response.code(), "unsupported_media_type");
     }
 }
 
@@ -63,20 +63,20 @@ async fn form_encodings_are_refused_as_bodies() {
 async fn only_listed_origins_may_use_the_cookie() {
     let url = open_to_the_shop();
     let mut shop = Client::signed_up(&url).await.with("origin", SHOP);
-    let answer = shop.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
-    assert_eq!(answer.header("access-control-allow-origin"), SHOP);
-    assert_eq!(answer.header("access-control-allow-credentials"), "true");
+    let response = shop.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
+    assert_eq!(response.header("access-control-allow-origin"), SHOP);
+    assert_eq!(response.header("access-control-allow-credentials"), "true");
     for exposed in ["ETag", "Link", "RateLimit", "Retry-After"] {
-        assert!(answer.header("access-control-expose-headers").contains(exposed), "{exposed}");
+        assert!(response.header("access-control-expose-headers").contains(exposed), "{exposed}");
     }
-    assert!(answer.header("vary").contains("Origin"));
+    assert!(response.header("vary").contains("Origin"));
     // Failures are readable as well.
     assert_eq!(shop.get("/api/tickets/zz").await.is(400).header("access-control-allow-origin"), SHOP);
 
     for origin in ["https://evil.example", "https://shop.example.evil.example", "http://shop.example", "null"] {
-        let answer = Client::anonymous(&url).with("origin", origin).get("/api/tickets").await.is(200);
-        assert!(answer.headers.get("access-control-allow-origin").is_none(), "{origin}");
-        assert!(answer.header("vary").contains("Origin"));
+        let response = Client::anonymous(&url).with("origin", origin).get("/api/tickets").await.is(200);
+        assert!(response.headers.get("access-control-allow-origin").is_none(), "{origin}");
+        assert!(response.header("vary").contains("Origin"));
     }
     let closed = nobody().with("origin", SHOP).get("/api/tickets").await.is(200);
     assert!(closed.headers.get("access-control-allow-origin").is_none());
@@ -89,10 +89,10 @@ async fn preflight_requests_are_answered() {
         client.with("access-control-request-headers", "content-type,if-match,traceparent")
     };
     let url = open_to_the_shop();
-    let answer = asking(&url, SHOP).send("OPTIONS", "/api/tickets/zz", None).await.is(204);
-    assert_eq!(answer.header("access-control-allow-origin"), SHOP);
-    assert!(answer.header("access-control-allow-methods").contains("PUT"));
-    assert_eq!(answer.header("access-control-allow-headers"), "content-type,if-match,traceparent");
+    let response = asking(&url, SHOP).send("OPTIONS", "/api/tickets/zz", None).await.is(204);
+    assert_eq!(response.header("access-control-allow-origin"), SHOP);
+    assert!(response.header("access-control-allow-methods").contains("PUT"));
+    assert_eq!(response.header("access-control-allow-headers"), "content-type,if-match,traceparent");
     asking(&url, "https://evil.example").send("OPTIONS", "/api/tickets/zz", None).await.is(404);
     asking(&World::shared().url, SHOP).send("OPTIONS", "/api/tickets/zz", None).await.is(404);
 }
@@ -100,21 +100,21 @@ async fn preflight_requests_are_answered() {
 #[tokio::test]
 async fn every_answer_tells_browsers_to_be_careful() {
     for path in ["/api/tickets", "/api/tickets/zz", "/api/nothing"] {
-        let answer = nobody().get(path).await;
-        assert_eq!(answer.header("x-content-type-options"), "nosniff");
-        assert!(answer.header("content-security-policy").contains("default-src 'none'"));
-        assert_eq!(answer.header("referrer-policy"), "no-referrer");
-        assert!(answer.headers.get("strict-transport-security").is_none(), "there is no HTTPS here");
-        assert!(!answer.header("x-request-id").is_empty());
+        let response = nobody().get(path).await;
+        assert_eq!(response.header("x-content-type-options"), "nosniff");
+        assert!(response.header("content-security-policy").contains("default-src 'none'"));
+        assert_eq!(response.header("referrer-policy"), "no-referrer");
+        assert!(response.headers.get("strict-transport-security").is_none(), "there is no HTTPS here");
+        assert!(!response.header("x-request-id").is_empty());
     }
     let https = World::shared().with(Settings { public_url: "https://tickets.example".into(), ..settings() });
-    let answer = Client::anonymous(&https).get("/api/tickets").await;
-    assert_eq!(answer.header("strict-transport-security"), "max-age=31536000");
+    let response = Client::anonymous(&https).get("/api/tickets").await;
+    assert_eq!(response.header("strict-transport-security"), "max-age=31536000");
 }
 
 #[tokio::test]
 async fn a_request_id_is_kept_where_it_is_harmless() {
-    let id = |answer: crate::client::Answer| answer.header("x-request-id").to_string();
+    let id = |response: crate::client::TestResponse| response.header("x-request-id").to_string();
     assert_eq!(id(nobody().with("x-request-id", "a-b_c.1").get("/api/tickets").await), "a-b_c.1");
     for bad in ["a b", "<x>", "", &"x".repeat(65)] {
         let made = id(nobody().with("x-request-id", bad).get("/api/tickets").await);

@@ -4,7 +4,7 @@ use futures_util::future::join_all;
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
 use serde_json::json;
 
-use crate::client::{Answer, Client, PASSWORD, new_email};
+use crate::client::{Client, PASSWORD, TestResponse, new_email};
 use crate::server::{World, settings};
 
 /// Starts a server behind a trusted proxy. Returns a function that makes a client at an address.
@@ -19,7 +19,7 @@ fn hourly(requests: u32) -> Quota {
     Quota { requests, window_s: 3_600 }
 }
 
-async fn sign_in(client: &Client, email: &str, password: &str) -> Answer {
+async fn sign_in(client: &Client, email: &str, password: &str) -> TestResponse {
     client.clone().post("/api/users/signin", json!({"email": email, "password": password})).await
 }
 
@@ -32,8 +32,12 @@ async fn wrong_passwords_from_this_machine_are_limited_and_right_ones_are_not() 
     for _ in 0..8 {
         sign_in(&nobody, &email, PASSWORD).await.is(200);
     }
-    let answers = join_all((0..20).map(|_| sign_in(&nobody, &email, "wrong"))).await;
-    assert_eq!(answers.iter().filter(|answer| answer.status == 400).count(), 5, "also when they are sent at once");
+    let responses = join_all((0..20).map(|_| sign_in(&nobody, &email, "wrong"))).await;
+    assert_eq!(
+        responses.iter().filter(|response| response.status == 400).count(),
+        5,
+        "also when they are sent at once"
+    );
     let rejected = sign_in(&nobody, &email, PASSWORD).await.is(429);
     assert_eq!((&rejected.body["limit"], &rejected.body["max"]), (&json!("guesses"), &json!(5)));
 }
@@ -43,8 +47,8 @@ async fn a_strangers_guesses_do_not_lock_the_owner_out() {
     let at = behind_a_proxy(World::shared(), RateLimits { guesses: hourly(3), ..RateLimits::default() });
     let sign_up = async |email: &str| {
         let mut browser = at("203.0.113.9").with("user-agent", "Mozilla/5.0");
-        let answer = browser.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
-        let lasting = answer.headers.get_all("set-cookie").iter().nth(1).expect("a second cookie").to_str().unwrap();
+        let response = browser.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
+        let lasting = response.headers.get_all("set-cookie").iter().nth(1).expect("a second cookie").to_str().unwrap();
         assert!(lasting.contains("Max-Age="), "{lasting}");
         // The browser is closed, and forgets the session's cookie.
         let mut reopened = browser.clone();

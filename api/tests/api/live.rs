@@ -36,8 +36,8 @@ async fn a_stream_goes_on_where_it_broke_off() {
     let mut changed = nobody.follow(&path, Some(&seen)).await;
     assert_eq!(changed.next().await.unwrap().data["orderId"], json!(order));
     for bad in ["x", "-1", "1.5", "999999999"] {
-        let answer = nobody.with("last-event-id", bad).get(&path).await.is(400);
-        assert_eq!(answer.body["errors"][0]["field"], "Last-Event-ID");
+        let response = nobody.with("last-event-id", bad).get(&path).await.is(400);
+        assert_eq!(response.body["errors"][0]["field"], "Last-Event-ID");
     }
     nobody.clone().get(&format!("/api/tickets/{NO_SUCH_ID}/events")).await.is(404);
 }
@@ -58,7 +58,7 @@ async fn an_order_is_told_to_its_buyer_alone() {
 }
 
 #[tokio::test]
-async fn a_lock_that_runs_out_is_told() {
+async fn a_lock_that_expires_is_told() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::hasty().url).await;
     let order = buyer.order(&ticket).await;
     let mut events = buyer.follow(&format!("/api/orders/{order}/events"), None).await;

@@ -86,7 +86,7 @@ async fn tickets_are_listed_and_edited_without_zones() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn money_is_asked_back_by_mail_and_tickets_are_checked_alone() {
+async fn money_is_asked_back_by_email_and_tickets_are_checked_alone() {
     let (node, url) = at_version(1).await;
     let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);
     let ticket = seller.ticket("20").await;
@@ -114,13 +114,13 @@ async fn money_is_asked_back_by_mail_and_tickets_are_checked_alone() {
 async fn shows_and_guests_wait_for_version_6_and_sales_are_listed_without_records() {
     let (node, url) = at_version(5).await;
     let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);
-    for answer in [
+    for response in [
         seller.get("/api/shows").await,
         seller.get(&format!("/api/shows/{}", crate::client::NO_SUCH_ID)).await,
         seller.post("/api/shows", crate::shows::details()).await,
         seller.post("/api/users/guest", json!({})).await,
     ] {
-        assert_eq!(answer.is(409).code(), "version_too_low");
+        assert_eq!(response.is(409).code(), "version_too_low");
     }
     let ticket = seller.ticket("20").await;
     let order = buyer.order(&ticket).await;
@@ -151,7 +151,7 @@ async fn after_the_raise_old_tickets_are_in_shows_and_operators_see_seats_listed
     node.raise(Some(6), None).await.expect("the only node knows version 6");
     let mut operator = Client::anonymous(&url);
     operator.post("/api/users/signin", credentials).await.is(200);
-    let shows = operator.until("/api/shows", |answer| answer.status == 200).await.body;
+    let shows = operator.until("/api/shows", |response| response.status == 200).await.body;
     assert_eq!((&shows[0]["name"], &shows[0]["free"]), (&json!("Lear"), &json!(2)));
     let seats = operator.get("/api/operator/duplicate-seats").await.is(200).body;
     assert_eq!(seats[0]["showId"], shows[0]["id"]);

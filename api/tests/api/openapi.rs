@@ -14,8 +14,8 @@ const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/API.md");
 const MARK: &str = "<!-- operations: made by a test -->\n";
 
 async fn document() -> (Value, String) {
-    let answer = Client::anonymous(&World::shared().url).get("/api/openapi.json").await.is(200);
-    (answer.body, answer.text)
+    let response = Client::anonymous(&World::shared().url).get("/api/openapi.json").await.is(200);
+    (response.body, response.text)
 }
 
 fn operations(document: &Value) -> Vec<(String, String, &Value)> {
@@ -184,8 +184,8 @@ async fn the_api_page_has_every_operation_and_one_script() {
     }
     assert!(!page.text.contains("style=") && !page.text.contains("onclick"), "a policy would refuse it");
     for (file, content_type) in [("docs.css", "text/css"), ("docs.js", "text/javascript")] {
-        let answer = nobody.get(&format!("/api/docs/{file}")).await.is(200);
-        assert!(answer.header("content-type").starts_with(content_type));
+        let response = nobody.get(&format!("/api/docs/{file}")).await.is(200);
+        assert!(response.header("content-type").starts_with(content_type));
         assert!(page.text.contains(&format!("/api/docs/{file}")));
     }
     nobody.get("/api/docs/docs.exe").await.is(404);
@@ -202,8 +202,8 @@ async fn every_operation_is_served() {
         if operation["responses"]["200"]["content"].get("text/event-stream").is_some() {
             path.push_str("?lastEventId=x");
         }
-        let answer = nobody.send(&method.to_uppercase(), &path, None).await;
-        assert!(!["not_found", "method_not_allowed"].contains(&answer.code()), "{method} {path} is not served");
+        let response = nobody.send(&method.to_uppercase(), &path, None).await;
+        assert!(!["not_found", "method_not_allowed"].contains(&response.code()), "{method} {path} is not served");
     }
 }
 
@@ -281,9 +281,13 @@ async fn no_changing_operation_ignores_an_unknown_member() {
         }
         let path = path.split('/').map(|part| if part.starts_with('{') { NO_SUCH_ID } else { part });
         let path = path.collect::<Vec<_>>().join("/");
-        let answer = operator.send(&method.to_uppercase(), &path, Some(json!({"surprise": "10"}))).await;
-        let field = answer.body["errors"][0]["field"].as_str();
-        assert_eq!((answer.status, answer.code(), field), (400, "unknown_field", Some("surprise")), "{method} {path}");
+        let response = operator.send(&method.to_uppercase(), &path, Some(json!({"surprise": "10"}))).await;
+        let field = response.body["errors"][0]["field"].as_str();
+        assert_eq!(
+            (response.status, response.code(), field),
+            (400, "unknown_field", Some("surprise")),
+            "{method} {path}"
+        );
         checked += 1;
     }
     assert!(checked > 40, "{checked}");

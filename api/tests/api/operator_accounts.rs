@@ -20,7 +20,7 @@ use crate::server::{World, settings};
 
 /// Waits until the new cluster has raised its version.
 async fn raised(operator: &mut Client) {
-    operator.until("/api/users/me/keys", |answer| answer.status == 200).await;
+    operator.until("/api/users/me/keys", |response| response.status == 200).await;
 }
 
 #[tokio::test]
@@ -70,15 +70,15 @@ async fn broker_with(webhook: &str) -> (SharedBroker, Arc<dyn Connection>) {
     let broker: SharedBroker = Arc::new(Memory::new(1, 1_000_000));
     let connection = broker.connect().await.expect("a broker in memory");
     let consumer = format!("webhook-{webhook}");
-    let answers = StreamSettings {
+    let responses = StreamSettings {
         name: "WEBHOOK_ANSWERS".into(),
         subjects: vec!["webhooks.v1.answers".into()],
         ..StreamSettings::dead()
     };
-    for settings in [StreamSettings::ledger(0, 1), StreamSettings::dead(), answers] {
+    for settings in [StreamSettings::ledger(0, 1), StreamSettings::dead(), responses] {
         connection.ensure(&settings).await.expect("a stream");
     }
-    let answer = json!({ webhook: {"at": "2027-07-25T19:10:00.000Z", "status": 503} });
+    let response = json!({ webhook: {"at": "2027-07-25T19:10:00.000Z", "status": 503} });
     let headers = ["reason", "consumer", "stream", "seq", "subject", "deliveries"].map(|name| {
         let value = match name {
             "consumer" => consumer.clone(),
@@ -91,7 +91,7 @@ async fn broker_with(webhook: &str) -> (SharedBroker, Arc<dyn Connection>) {
         |subject: &str, body: String| Message { subject: subject.into(), headers: Vec::new(), body: body.into() };
     let letter = Message { headers: headers.into(), ..message(&format!("dead.v1.{consumer}"), "{}".into()) };
     for (stream, message) in
-        [("WEBHOOK_ANSWERS", message("webhooks.v1.answers", answer.to_string())), (DEAD_STREAM, letter)]
+        [("WEBHOOK_ANSWERS", message("webhooks.v1.answers", response.to_string())), (DEAD_STREAM, letter)]
     {
         let stored = connection.publish(stream, message, None).await.expect("sent");
         stored.await.expect("stored");

@@ -104,7 +104,7 @@ async fn if_match_holds_for_operators() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
     let payment = buyer.pay(&order, "tok_visa").await.is(201).id();
-    buyer.until(&format!("/api/payments/{payment}"), |answer| answer.body["status"] == "captured").await;
+    buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == "captured").await;
     let (mut operator, user) = (Client::operator().await, buyer.user_id().await);
     let (order, user) = (format!("/api/operator/orders/{order}"), format!("/api/operator/users/{user}"));
     let payment = format!("/api/operator/payments/{payment}");
@@ -117,8 +117,8 @@ async fn if_match_holds_for_operators() {
         ("POST", format!("{user}/ban"), json!({})),
         ("PUT", format!("{user}/roles"), roles.clone()),
     ] {
-        let answer = operator.with("if-match", "\"99\"").send(method, &path, Some(body)).await.is(412);
-        assert_eq!(answer.code(), "version_mismatch", "{method} {path}");
+        let response = operator.with("if-match", "\"99\"").send(method, &path, Some(body)).await.is(412);
+        assert_eq!(response.code(), "version_mismatch", "{method} {path}");
     }
     let tag = operator.get(&payment).await.is(200).header("etag").to_string();
     let capture = operator.with("if-match", tag).post(&format!("{payment}/capture"), json!({})).await.is(409);
@@ -136,9 +136,9 @@ async fn operators_refund_captured_payments() {
     assert_eq!(operator.post(&path, json!({})).await.is(409).code(), "not_refundable");
     let payment = buyer.pay(&order, "tok_visa").await.is(201).id();
     let payment = format!("/api/payments/{payment}");
-    buyer.until(&payment, |answer| answer.body["status"] == "captured").await;
+    buyer.until(&payment, |response| response.body["status"] == "captured").await;
     operator.post(&path, json!({})).await.is(202);
-    buyer.until(&payment, |answer| answer.body["status"] == "refunded").await;
+    buyer.until(&payment, |response| response.body["status"] == "refunded").await;
 }
 
 #[tokio::test]
@@ -168,8 +168,8 @@ async fn roles_are_given_and_taken() {
     let changed = operator.put(&path, json!({"roles": ["operator-read"]})).await.is(200).body;
     assert_eq!(changed["roles"], json!(["operator-read"]));
     user.get("/api/orders").await.is(401);
-    let answer = operator.put(&path, json!({"roles": ["king"]})).await.is(400);
-    assert_eq!(answer.body["errors"][0]["field"], "roles");
+    let response = operator.put(&path, json!({"roles": ["king"]})).await.is(400);
+    assert_eq!(response.body["errors"][0]["field"], "roles");
     operator.put(&path, json!({"roles": "seller"})).await.is(400);
 }
 
@@ -191,8 +191,8 @@ async fn a_webhooks_secret_is_shown_once() {
     operator.delete(&path).await.is(204);
     operator.delete(&path).await.is(404);
     for (bad, field) in [(json!({}), "url"), (json!({"url": "ftp://x"}), "url")] {
-        let answer = operator.post("/api/operator/webhooks", bad).await.is(400);
-        assert_eq!(answer.body["errors"][0]["field"], field);
+        let response = operator.post("/api/operator/webhooks", bad).await.is(400);
+        assert_eq!(response.body["errors"][0]["field"], field);
     }
     let bare = operator.post("/api/operator/webhooks", json!({"url": "example.com/hook"})).await;
     bare.fails(400, "Must begin with https:// or http://", Some("url"));
@@ -204,7 +204,7 @@ async fn a_webhooks_secret_is_shown_once() {
 async fn invariants_are_checked_on_a_serving_node() {
     let mut operator = Client::operator().await;
     operator.post("/api/operator/invariants", json!({})).await.is(202);
-    let checked = operator.until("/api/operator/invariants", |answer| !answer.body["last"].is_null()).await.body;
+    let checked = operator.until("/api/operator/invariants", |response| !response.body["last"].is_null()).await.body;
     let last = &checked["last"];
     assert_eq!((&last["holds"], &last["findings"]), (&json!(true), &json!([])));
     assert!(last["rows"].as_u64().unwrap() > 0);
@@ -243,8 +243,9 @@ async fn consumers_and_a_missing_broker_are_shown() {
     let _relaying = tokio::spawn(async move { relay.run().await });
     let url = World::shared().with(Settings { events, ..settings() });
     let (mut operator, browser) = (operator.at(&url), browser.at_another(&url));
-    let relays = |answer: &Value| answer["relay"]["phase"] == "relaying" && answer["stream"]["last"].as_u64() > Some(0);
-    let seen = operator.until(EVENTS, |answer| relays(&answer.body)).await.body;
+    let relays =
+        |response: &Value| response["relay"]["phase"] == "relaying" && response["stream"]["last"].as_u64() > Some(0);
+    let seen = operator.until(EVENTS, |response| relays(&response.body)).await.body;
     assert_eq!((&seen["broker"], &seen["consumers"], &seen["deadLetters"]), (&json!("here"), &json!([]), &json!(0)));
     assert_eq!(seen["stream"]["name"], json!(ledger_stream(0)));
     browser.get(PAGE).await.is(200).has("It relays.").has("Nobody follows");
@@ -263,8 +264,8 @@ async fn consumers_and_a_missing_broker_are_shown() {
     for subject in ["dead.v1.mailer", "redo.v1.mailer"] {
         let _ = connection.publish("LEDGER_DEAD", letter(subject), None).await.unwrap().await.unwrap();
     }
-    let mailer = |answer: &Value| answer["consumers"][0]["deadLetters"] == 1;
-    let seen = operator.until(EVENTS, |answer| mailer(&answer.body)).await.body;
+    let mailer = |response: &Value| response["consumers"][0]["deadLetters"] == 1;
+    let seen = operator.until(EVENTS, |response| mailer(&response.body)).await.body;
     let consumer = &seen["consumers"][0];
     assert_eq!((&consumer["name"], &consumer["ackPending"]), (&json!("mailer"), &json!(2)), "{seen}");
     assert_eq!((&consumer["lastDelivered"], &consumer["redelivered"]), (&json!(2), &json!(0)), "{seen}");
@@ -272,7 +273,7 @@ async fn consumers_and_a_missing_broker_are_shown() {
     browser.get(PAGE).await.is(200).has("<code>mailer</code>").has("1 event could not be handled");
 
     memory.stop();
-    let seen = operator.until(EVENTS, |answer| answer.body["broker"] == "away").await.body;
+    let seen = operator.until(EVENTS, |response| response.body["broker"] == "away").await.body;
     assert!(seen["trouble"].is_string() && seen["relay"].is_object(), "{seen}");
     browser.get(PAGE).await.is(200).has("The broker is unreachable");
 }
@@ -345,8 +346,8 @@ async fn payments_that_hang_are_listed() {
     let mut operator = Client::operator().await;
     assert_eq!(operator.get("/api/operator/payments?openForSeconds=3600").await.is(200).body, json!([]));
     operator.get("/api/operator/payments").await.is(200);
-    let answer = operator.get("/api/operator/payments?openForSeconds=soon").await.is(400);
-    assert_eq!(answer.body["errors"][0]["field"], "openForSeconds");
+    let response = operator.get("/api/operator/payments?openForSeconds=soon").await.is(400);
+    assert_eq!(response.body["errors"][0]["field"], "openForSeconds");
 }
 
 #[tokio::test]

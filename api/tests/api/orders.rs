@@ -20,27 +20,27 @@ async fn o1_ordering_needs_somebody_signed_in() {
 async fn o2_ordering_without_a_ticket_id_is_400() {
     let mut buyer = Client::new().await;
     for body in [json!({}), json!({"ticketId": ""}), json!({"ticketId": "x"}), json!({"ticketId": 5})] {
-        let answer = buyer.post("/api/orders", body).await;
-        answer.fails(400, "TicketId must be provided", Some("ticketId"));
+        let response = buyer.post("/api/orders", body).await;
+        response.fails(400, "TicketId must be provided", Some("ticketId"));
     }
 }
 
 #[tokio::test]
 async fn o3_ordering_an_unknown_ticket_is_404() {
-    let answer = Client::new().await.post("/api/orders", json!({"ticketId": NO_SUCH_ID})).await;
-    assert_eq!(answer.fails(404, "Not Found", None).code(), "ticket_not_found");
+    let response = Client::new().await.post("/api/orders", json!({"ticketId": NO_SUCH_ID})).await;
+    assert_eq!(response.fails(404, "Not Found", None).code(), "ticket_not_found");
 }
 
 #[tokio::test]
 async fn o4_ordering_a_reserved_ticket_is_400_and_says_when_to_come_back() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
-    let answer = Client::new().await.post("/api/orders", json!({"ticketId": ticket})).await;
-    let answer = answer.fails(400, "Ticket is already reserved", None);
-    assert_eq!(answer.code(), "ticket_reserved");
-    let seconds: u64 = answer.header("retry-after").parse().unwrap();
-    assert!((1..=900).contains(&seconds), "{answer:?}");
-    assert!(answer.body["reservedUntil"].as_str().unwrap().ends_with('Z'));
+    let response = Client::new().await.post("/api/orders", json!({"ticketId": ticket})).await;
+    let response = response.fails(400, "Ticket is already reserved", None);
+    assert_eq!(response.code(), "ticket_reserved");
+    let seconds: u64 = response.header("retry-after").parse().unwrap();
+    assert!((1..=900).contains(&seconds), "{response:?}");
+    assert!(response.body["reservedUntil"].as_str().unwrap().ends_with('Z'));
     // The same user's second tab learns which order is theirs.
     let own = buyer.post("/api/orders", json!({"ticketId": ticket})).await;
     let own = own.fails(400, "Ticket is already reserved", None);
@@ -52,15 +52,15 @@ async fn o4_a_sold_ticket_is_400_as_well() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
-    let answer = Client::new().await.post("/api/orders", json!({"ticketId": ticket})).await;
-    assert_eq!(answer.fails(400, "Ticket is already reserved", None).code(), "ticket_sold");
+    let response = Client::new().await.post("/api/orders", json!({"ticketId": ticket})).await;
+    assert_eq!(response.fails(400, "Ticket is already reserved", None).code(), "ticket_sold");
 }
 
 #[tokio::test]
 async fn o5_ordering_reserves_the_ticket_for_fifteen_minutes() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
-    let answer = buyer.post("/api/orders", json!({"ticketId": ticket})).await.is(201);
-    let order = &answer.body;
+    let response = buyer.post("/api/orders", json!({"ticketId": ticket})).await.is(201);
+    let order = &response.body;
     let user = buyer.get("/api/users/currentuser").await.body["currentUser"]["id"].clone();
     assert_eq!((&order["status"], &order["userId"], &order["version"]), (&json!("created"), &user, &json!(0)));
     assert_eq!(order["ticket"], json!({"id": ticket, "title": "concert", "price": 20, "version": 1}));
@@ -69,7 +69,7 @@ async fn o5_ordering_reserves_the_ticket_for_fifteen_minutes() {
     let expires_at = order["expiresAt"].as_str().unwrap();
     assert!(expires_at.ends_with('Z') && expires_at.len() == 24, "{expires_at}");
     assert!((899..=900).contains(&order["expiresInSeconds"].as_u64().unwrap()), "{order}");
-    assert!(!answer.header("log-index").is_empty() && answer.header("etag").starts_with("W/\"0-"));
+    assert!(!response.header("log-index").is_empty() && response.header("etag").starts_with("W/\"0-"));
 }
 
 #[tokio::test]
@@ -108,8 +108,8 @@ async fn o8_the_callers_own_order_is_shown() {
 async fn o9_somebody_elses_order_is_401() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
-    let answer = Client::new().await.get(&format!("/api/orders/{order}")).await;
-    assert_eq!(answer.fails(401, "Not authorized", None).code(), "not_owner");
+    let response = Client::new().await.get(&format!("/api/orders/{order}")).await;
+    assert_eq!(response.fails(401, "Not authorized", None).code(), "not_owner");
     nobody().get(&format!("/api/orders/{order}")).await.is(401);
 }
 
@@ -126,8 +126,8 @@ async fn o11_cancelling_is_204_and_frees_the_ticket() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}");
-    let answer = buyer.delete(&path).await.is(204);
-    assert!(answer.text.is_empty() && !answer.header("log-index").is_empty());
+    let response = buyer.delete(&path).await.is(204);
+    assert!(response.text.is_empty() && !response.header("log-index").is_empty());
     let shown = buyer.get(&path).await.is(200);
     assert_eq!((&shown.body["status"], &shown.body["reason"]), (&json!("cancelled"), &json!("buyer")));
     assert_eq!(shown.body["expiresInSeconds"], json!(0));
@@ -146,11 +146,11 @@ async fn o12_cancelling_somebody_elses_unknown_or_as_nobody() {
 }
 
 #[tokio::test]
-async fn o15_a_lock_that_runs_out_cancels_the_order_and_frees_the_ticket() {
+async fn o15_a_lock_that_expires_cancels_the_order_and_frees_the_ticket() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::hasty().url).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}");
-    let over = buyer.until(&path, |answer| answer.body["status"] == "cancelled").await;
+    let over = buyer.until(&path, |response| response.body["status"] == "cancelled").await;
     assert_eq!(over.body["reason"], "expired");
     Client::signed_up(&World::hasty().url).await.order(&ticket).await;
 }
@@ -232,8 +232,8 @@ async fn d16_a_user_may_hold_only_so_many_locks() {
     let made = seller.post("/api/tickets/bulk", json!(rows)).await.is(200).body;
     let ids: Vec<Value> = made.as_array().unwrap().iter().map(|line| json!({"ticketId": line["id"]})).collect();
     let mut buyer = Client::signed_up(url).await;
-    let answer = buyer.post("/api/orders", json!({"tickets": ids})).await.is(409);
-    assert_eq!((answer.code(), &answer.body["max"]), ("too_many_locks", &json!(3)));
+    let response = buyer.post("/api/orders", json!({"tickets": ids})).await.is(409);
+    assert_eq!((response.code(), &response.body["max"]), ("too_many_locks", &json!(3)));
 }
 
 #[tokio::test]
@@ -244,12 +244,12 @@ async fn r19_locks_that_run_out_unpaid_lead_to_a_cool_down() {
     for _ in 0..2 {
         let ticket = seller.ticket("5").await;
         let order = buyer.order(&ticket).await;
-        buyer.until(&format!("/api/orders/{order}"), |answer| answer.body["status"] == "cancelled").await;
+        buyer.until(&format!("/api/orders/{order}"), |response| response.body["status"] == "cancelled").await;
     }
     let ticket = seller.ticket("5").await;
-    let answer = buyer.post("/api/orders", json!({"ticketId": ticket})).await.is(429);
-    assert_eq!(answer.code(), "cooling_down");
-    assert!(answer.header("retry-after").parse::<u64>().unwrap() > 500, "{answer:?}");
+    let response = buyer.post("/api/orders", json!({"ticketId": ticket})).await.is(429);
+    assert_eq!(response.code(), "cooling_down");
+    assert!(response.header("retry-after").parse::<u64>().unwrap() > 500, "{response:?}");
 }
 
 #[tokio::test]
@@ -288,16 +288,16 @@ async fn orders_and_sales_show_seat_and_event() {
 }
 
 #[tokio::test]
-async fn refused_buyers_add_nothing_to_the_log() {
+async fn rejected_buyers_add_nothing_to_the_log() {
     let world = World::fresh();
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     buyer.order(&ticket).await;
     let mut late = Client::signed_up(&world.url).await;
     let mut indexes = Vec::new();
     for _ in 0..50 {
-        let answer = late.post("/api/orders", json!({"ticketId": ticket})).await.is(400);
-        assert_eq!(answer.code(), "ticket_reserved");
-        indexes.push(answer.log_index());
+        let response = late.post("/api/orders", json!({"ticketId": ticket})).await.is(400);
+        assert_eq!(response.code(), "ticket_reserved");
+        indexes.push(response.log_index());
     }
     // The node itself adds an entry now and then.
     assert!(indexes[49] - indexes[0] < 25, "{indexes:?}");

@@ -3,15 +3,15 @@
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use holdfast_api::App;
-use holdfast_api::app::arrivals::{Arrival, UnderWay};
+use holdfast_api::app::arrivals::{Arrival, InFlightRequest};
 use serde_json::json;
 
-use crate::client::{Answer, Client};
+use crate::client::{Client, TestResponse};
 use crate::server::{World, service_key};
 
 /// Fills a node's queue with new requests while others complete slowly, until it rejects even orders. It stays
 /// overloaded as long as they wait.
-async fn crowd(app: &App) -> Vec<UnderWay<'_>> {
+async fn crowd(app: &App) -> Vec<InFlightRequest<'_>> {
     let waiting = (0..5_000).map(|_| app.arrivals.admit(Arrival::Look).expect("the node is calm")).collect();
     let began = Instant::now();
     while let Ok(served) = app.arrivals.admit(Arrival::Begin) {
@@ -25,17 +25,17 @@ async fn crowd(app: &App) -> Vec<UnderWay<'_>> {
 }
 
 /// Asserts that a new request was shed, and told when to retry.
-fn is_refused(answer: Answer) -> Answer {
-    let answer = answer.is(503);
-    let retry_after_s: u64 = answer.header("retry-after").parse().unwrap();
-    assert!((2..=30).contains(&retry_after_s), "{answer:?}");
-    assert_eq!((answer.header("cache-control"), answer.header("x-content-type-options")), ("no-store", "nosniff"));
-    assert!(!answer.header("x-request-id").is_empty(), "{answer:?}");
-    answer
+fn is_refused(response: TestResponse) -> TestResponse {
+    let response = response.is(503);
+    let retry_after_s: u64 = response.header("retry-after").parse().unwrap();
+    assert!((2..=30).contains(&retry_after_s), "{response:?}");
+    assert_eq!((response.header("cache-control"), response.header("x-content-type-options")), ("no-store", "nosniff"));
+    assert!(!response.header("x-request-id").is_empty(), "{response:?}");
+    response
 }
 
 #[tokio::test]
-async fn an_overloaded_node_refuses_newcomers_alone() {
+async fn an_overloaded_node_rejects_newcomers_alone() {
     let world = World::shared();
     let app = world.app();
     let url = world.serve(app.clone());

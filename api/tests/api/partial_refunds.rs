@@ -31,7 +31,7 @@ impl TwoSellers {
         TwoSellers { sellers: [ann, carl], tickets, buyer, order, operator: Client::operator().await }
     }
 
-    async fn refund(&mut self, part: Value) -> crate::client::Answer {
+    async fn refund(&mut self, part: Value) -> crate::client::TestResponse {
         self.operator.post(&format!("/api/operator/orders/{}/refund", self.order), part).await
     }
 
@@ -119,17 +119,17 @@ async fn a_refund_that_is_unclear_or_too_large_moves_no_money() {
 #[tokio::test]
 async fn each_seller_answers_for_their_own_tickets() {
     let mut sale = TwoSellers::paid().await;
-    let (ask, answer) =
+    let (ask, response) =
         (format!("/api/orders/{}/refund-request", sale.order), format!("/api/refund-requests/{}", sale.order));
     sale.buyer.post(&ask, json!({ "reason": "We are ill" })).await.is(201);
     let [ann, carl] = &mut sale.sellers;
     let waiting = carl.get("/api/refund-requests").await.is(200).body;
     assert_eq!((&waiting[0]["amount"], &waiting[0]["reason"]), (&json!(40), &json!("We are ill")));
     assert_eq!(each(&waiting[0]["tickets"], "id"), [&sale.tickets[1]]);
-    rejected(&sale.buyer.post(&format!("{answer}/grant"), json!({})).await, 401, "not_owner", None);
-    ann.post(&format!("{answer}/refuse"), json!({ "reason": "Too late" })).await.is(204);
-    rejected(&ann.post(&format!("{answer}/grant"), json!({})).await, 409, "refund_not_asked", None);
-    carl.post(&format!("{answer}/grant"), json!({})).await.is(204);
+    rejected(&sale.buyer.post(&format!("{response}/grant"), json!({})).await, 401, "not_owner", None);
+    ann.post(&format!("{response}/refuse"), json!({ "reason": "Too late" })).await.is(204);
+    rejected(&ann.post(&format!("{response}/grant"), json!({})).await, 409, "refund_not_asked", None);
+    carl.post(&format!("{response}/grant"), json!({})).await.is(204);
     assert_eq!(carl.get("/api/refund-requests").await.is(200).body, json!([]));
     let request = sale.refunded(40).await["refundRequest"].clone();
     assert_eq!(

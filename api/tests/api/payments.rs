@@ -8,7 +8,7 @@ use holdfast_services::payments::provider::ChargeStatus;
 use holdfast_services::payments::sandbox::ChargeLine;
 use serde_json::json;
 
-use crate::client::{Answer, Client, NO_SUCH_ID, a_ticket_and_a_buyer};
+use crate::client::{Client, NO_SUCH_ID, TestResponse, a_ticket_and_a_buyer};
 use crate::server::{World, settings};
 
 fn nobody() -> Client {
@@ -21,8 +21,8 @@ fn charges(world: &World, order: &str) -> Vec<ChargeLine> {
 }
 
 /// Waits until the payment has this status.
-async fn settled(buyer: &mut Client, payment: &str, status: &str) -> Answer {
-    buyer.until(&format!("/api/payments/{payment}"), |answer| answer.body["status"] == status).await
+async fn settled(buyer: &mut Client, payment: &str, status: &str) -> TestResponse {
+    buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == status).await
 }
 
 #[tokio::test]
@@ -50,8 +50,8 @@ async fn p3_paying_an_unknown_order_is_404() {
 async fn p4_paying_somebody_elses_order_is_401() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
-    let answer = Client::new().await.pay(&order, "tok_visa").await;
-    assert_eq!(answer.fails(401, "Not authorized", None).code(), "not_owner");
+    let response = Client::new().await.pay(&order, "tok_visa").await;
+    assert_eq!(response.fails(401, "Not authorized", None).code(), "not_owner");
     assert!(charges(World::shared(), &order).is_empty());
 }
 
@@ -60,8 +60,8 @@ async fn p5_paying_a_cancelled_order_is_400() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
-    let answer = buyer.pay(&order, "tok_visa").await;
-    assert_eq!(answer.fails(400, "Cannot pay for an cancelled order", None).code(), "order_cancelled");
+    let response = buyer.pay(&order, "tok_visa").await;
+    assert_eq!(response.fails(400, "Cannot pay for an cancelled order", None).code(), "order_cancelled");
     assert!(charges(World::shared(), &order).is_empty());
 }
 
@@ -94,8 +94,8 @@ async fn p6_a_declined_payment_is_402_and_frees_the_ticket() {
     ] {
         let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
         let order = buyer.order(&ticket).await;
-        let answer = buyer.pay(&order, token).await.is(402);
-        assert_eq!((answer.code(), &answer.body["declineCode"]), ("payment_declined", &json!(code)));
+        let response = buyer.pay(&order, token).await.is(402);
+        assert_eq!((response.code(), &response.body["declineCode"]), ("payment_declined", &json!(code)));
         let shown = buyer.get(&format!("/api/orders/{order}")).await.is(200);
         assert_eq!((&shown.body["status"], &shown.body["reason"]), (&json!("cancelled"), &json!("payment_failed")));
         Client::new().await.order(&ticket).await;
@@ -143,8 +143,8 @@ async fn p6_a_slow_bank_is_202_with_location_and_then_complete() {
     );
     // Meanwhile the order can neither be given up (row R5) nor paid twice.
     let mut keyed = buyer.with("idempotency-key", "give-up");
-    let answer = keyed.delete(&format!("/api/orders/{order}")).await.is(409);
-    assert_eq!((answer.code(), answer.header("retry-after")), ("payment_in_progress", "2"));
+    let response = keyed.delete(&format!("/api/orders/{order}")).await.is(409);
+    assert_eq!((response.code(), response.header("retry-after")), ("payment_in_progress", "2"));
     assert_eq!(buyer.pay(&order, "tok_visa").await.is(202).id(), pending.id());
     settled(&mut buyer, &pending.id(), "captured").await;
     assert_eq!(buyer.pay(&order, "tok_visa").await.is(201).id(), pending.id());
@@ -164,7 +164,7 @@ async fn p6_a_capture_that_fails_leaves_the_order_complete_for_an_operator() {
 }
 
 #[tokio::test]
-async fn p6_card_numbers_are_refused_at_the_door() {
+async fn p6_card_numbers_are_rejected_at_the_door() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
     let body = json!({ "token": "tok_visa", "orderId": order });
@@ -173,9 +173,9 @@ async fn p6_card_numbers_are_refused_at_the_door() {
     let named = buyer.with("x-request-id", "4242424242424242").get("/api/orders").await.is(200);
     assert_ne!(named.header("x-request-id"), "4242424242424242");
     for card in ["4242424242424242", "4242 4242 4242 4242", "378282246310005"] {
-        let answer = buyer.pay(&order, card).await.is(400);
-        assert_eq!(answer.code(), "raw_card_number");
-        assert!(!answer.text.contains(card), "a card number is not even repeated");
+        let response = buyer.pay(&order, card).await.is(400);
+        assert_eq!(response.code(), "raw_card_number");
+        assert!(!response.text.contains(card), "a card number is not even repeated");
     }
     assert_eq!(buyer.get(&format!("/api/orders/{order}")).await.body["status"], "created");
 }
@@ -245,13 +245,13 @@ async fn d3_money_that_comes_after_the_seat_was_sold_is_voided() {
         let (mut late, lost) = (late.clone(), lost.clone());
         tokio::spawn(async move { late.pay(&lost, "tok_slow_6000").await })
     };
-    late.until(&format!("/api/orders/{lost}"), |answer| answer.body["status"] == "cancelled").await;
+    late.until(&format!("/api/orders/{lost}"), |response| response.body["status"] == "cancelled").await;
     let mut quick = Client::signed_up(&world.url).await;
     let won = quick.order(&ticket).await;
     quick.pay(&won, "tok_visa").await.is(201);
-    let answer = waiting.await.unwrap().is(409);
-    assert_eq!(answer.code(), "order_expired");
-    let payment = answer.body["paymentId"].as_str().unwrap().to_string();
+    let response = waiting.await.unwrap().is(409);
+    assert_eq!(response.code(), "order_expired");
+    let payment = response.body["paymentId"].as_str().unwrap().to_string();
     settled(&mut late, &payment, "voided").await;
     assert_eq!(charges(world, &lost)[0].standing, ChargeStatus::Voided);
     let sold = quick.get(&format!("/api/tickets/{ticket}")).await;
@@ -272,13 +272,13 @@ async fn r1_money_that_comes_late_completes_where_the_seat_is_still_free() {
 }
 
 #[tokio::test]
-async fn d4_paying_after_the_lock_ran_out_is_refused_and_nothing_is_charged() {
+async fn d4_paying_after_the_lock_ran_out_is_rejected_and_nothing_is_charged() {
     let world = World::hasty();
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
-    buyer.until(&format!("/api/orders/{order}"), |answer| answer.body["status"] == "cancelled").await;
-    let answer = buyer.pay(&order, "tok_visa").await;
-    assert_eq!(answer.fails(400, "Cannot pay for an cancelled order", None).code(), "order_expired");
+    buyer.until(&format!("/api/orders/{order}"), |response| response.body["status"] == "cancelled").await;
+    let response = buyer.pay(&order, "tok_visa").await;
+    assert_eq!(response.fails(400, "Cannot pay for an cancelled order", None).code(), "order_expired");
     assert!(charges(world, &order).is_empty());
 }
 

@@ -39,8 +39,8 @@ async fn a_refusal_has_a_reason_that_the_buyer_reads() {
 
     assert_eq!(buyer.post(&refuse, json!({"reason": "Yes"})).await.is(403).code(), "forbidden");
     operator.post(&refuse, json!({})).await.fails(400, "Give the buyer a reason", Some("reason"));
-    let refused = operator.post(&refuse, json!({"reason": "The game is today"})).await.is(200).body;
-    assert_eq!(refused["refundRequest"]["answer"], "refused");
+    let rejected = operator.post(&refuse, json!({"reason": "The game is today"})).await.is(200).body;
+    assert_eq!(rejected["refundRequest"]["answer"], "refused");
     let shown = buyer.get(&path).await.is(200).body;
     assert_eq!(shown["refundRequest"]["answerReason"], "The game is today");
     assert_eq!(shown["status"], "complete", "the tickets stay the buyer's");
@@ -60,7 +60,7 @@ async fn a_refund_grants_the_request() {
         assert!(asked.body["refundRequest"].get("reason").is_none(), "none was given");
     }
     World::shared().refund(&order).await;
-    let back = buyer.until(&path, |answer| answer.body["status"] == "refunded").await.body;
+    let back = buyer.until(&path, |response| response.body["status"] == "refunded").await.body;
     assert_eq!(back["refundRequest"]["answer"], "granted");
     assert!(!is_listed(&Client::operator().await.get(OPEN).await.is(200).body, &order));
 }

@@ -35,7 +35,7 @@ async fn a_refund_is_a_state_of_the_order_and_of_the_sale() {
     buyer.pay(&order, "tok_visa").await.is(201);
     World::shared().refund(&order).await;
     let path = format!("/api/orders/{order}");
-    let back = buyer.until(&path, |answer| answer.body["status"] == "refunded").await.body;
+    let back = buyer.until(&path, |response| response.body["status"] == "refunded").await.body;
     assert_eq!(back["refunded"], json!(20));
     let sale = seller.get("/api/sales").await.is(200).body[0].clone();
     assert_eq!((&sale["orderStatus"], &sale["refunded"]), (&json!("refunded"), &json!(20)), "{sale}");
@@ -56,7 +56,7 @@ async fn a_lost_dispute_is_a_refund_of_the_order_and_of_the_sale() {
     let paid = buyer.get(&path).await.is(200).body;
     assert_eq!((&paid["status"], paid.get("chargedBack")), (&json!("complete"), None));
     let payment = paid["paymentId"].as_str().expect("the order's payment");
-    buyer.until(&format!("/api/payments/{payment}"), |answer| answer.body["status"] == "captured").await;
+    buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == "captured").await;
     let lost = Command::RecordDispute { payment: payment.parse().unwrap(), status: Dispute::Lost };
     World::shared().as_system(lost).await;
 
@@ -92,7 +92,7 @@ async fn a_refunded_seat_is_sold_again_from_its_page() {
     let order = buyer.order(id).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     World::shared().refund(&order).await;
-    let back = buyer.until(&format!("/api/tickets/{id}"), |answer| answer.body["status"] == "withdrawn").await;
+    let back = buyer.until(&format!("/api/tickets/{id}"), |response| response.body["status"] == "withdrawn").await;
     assert_eq!(back.body["refunded"], true);
 
     seller.get(here).await.is(200).has("Its buyer got the money back");
@@ -127,8 +127,8 @@ async fn a_moved_concert_is_corrected_and_its_price_is_not() {
             assert_eq!(buyer.pay(&order, "tok_visa").await.is(409).code(), "ticket_changed", "the day has moved");
             buyer.pay(&order, "tok_visa").await.is(201);
         }
-        let answer = seller.put(&path, concert("08", 25)).await.is(400);
-        assert_eq!(answer.code(), "ticket_not_editable");
+        let response = seller.put(&path, concert("08", 25)).await.is(400);
+        assert_eq!(response.code(), "ticket_not_editable");
         let day = if is_sold { "15" } else { "08" };
         let moved = seller.put(&path, concert(day, 20)).await.is(200).body;
         assert_eq!(moved["startsAt"], format!("2031-05-{day}T18:00:00.000Z"));
@@ -153,8 +153,8 @@ async fn the_form_of_a_held_ticket_corrects_everything_but_the_price() {
         [("title", "Held in row 4"), ("price", "20.00"), ("startsAt", "2031-05-08T19:30"), ("timeZone", "Berlin")];
     seller.submit_once(&edit, &edit, &corrected).await.is(303);
     seller.get(here).await.is(200).has("Held in row 4").has("Thu 8 May 2031, 19:30 Berlin time");
-    let refused = seller.submit(&edit, &edit, &[("title", "Held in row 5"), ("price", "30")]).await.is(400);
-    refused.has("A buyer has this ticket, so its price cannot change.");
+    let rejected = seller.submit(&edit, &edit, &[("title", "Held in row 5"), ("price", "30")]).await.is(400);
+    rejected.has("A buyer has this ticket, so its price cannot change.");
 }
 
 #[tokio::test]

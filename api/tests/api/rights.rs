@@ -55,8 +55,12 @@ async fn if_match_is_compared_after_the_owner() {
         ("POST", "/api/payments".to_string(), Some(json!({"orderId": order, "token": "tok_visa"}))),
         ("DELETE", format!("/api/tickets/{ticket}"), None),
     ] {
-        let answer = stranger.send(method, &path, body).await;
-        assert_eq!((answer.status, answer.code(), &answer.body["version"]), (401, "not_owner", &Value::Null), "{path}");
+        let response = stranger.send(method, &path, body).await;
+        assert_eq!(
+            (response.status, response.code(), &response.body["version"]),
+            (401, "not_owner", &Value::Null),
+            "{path}"
+        );
     }
     buyer.with("if-match", "\"77\"").send("POST", &format!("/api/orders/{order}/extend"), None).await.is(412);
 }

@@ -28,8 +28,8 @@ async fn a_sale_ends_when_the_event_begins() {
     let over = long_ago(&mut seller, json!({})).await;
     assert_eq!(nobody().get(&over).await.is(200).body["saleEnded"], true);
     let id = over.rsplit('/').next().unwrap();
-    let refused = Client::new().await.post("/api/orders", json!({ "ticketId": id })).await.is(409);
-    assert_eq!(refused.code(), "sale_ended");
+    let rejected = Client::new().await.post("/api/orders", json!({ "ticketId": id })).await.is(409);
+    assert_eq!(rejected.code(), "sale_ended");
     let shown = page(&over).await;
     assert!(shown.contains("The event has begun") && !shown.contains("Buy this ticket"), "{shown}");
     let listed = nobody().get(&format!("/api/tickets?seller={}", seller.user_id().await)).await.is(200);

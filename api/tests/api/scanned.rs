@@ -24,9 +24,9 @@ async fn the_text_of_a_code_is_a_ticket() {
     for text in [format!("{address}{token}"), format!("{address}{code}"), code.to_lowercase(), format!(" {token}\n")] {
         let checked = door.submit("/verify", "/verify", &[("token", &text)]).await.is(200);
         checked.has("This ticket is valid").has("Checking does not use a ticket up");
-        let answer =
+        let response =
             Client::anonymous(&World::shared().url).post("/api/tickets/verify", json!({ "token": text })).await;
-        assert_eq!(answer.is(200).body["valid"], true);
+        assert_eq!(response.is(200).body["valid"], true);
     }
     // A scanner ends with Enter, which sends a field of one line.
     door.get("/verify").await.is(200).has("<input id=\"ticket-token\" name=\"token\" value=\"\"");

@@ -166,8 +166,8 @@ impl World {
         let command = Command::RequestRefund { order: order.parse().unwrap() };
         for _ in 0..500 {
             let submitted = Submitted { actor: Actor::System, idempotency: None, command: command.clone() };
-            let answer = self.node.propose(submitted).await.expect("a lone node leads");
-            if answer.outcome.settled.is_ok() {
+            let response = self.node.propose(submitted).await.expect("a lone node leads");
+            if response.outcome.settled.is_ok() {
                 return;
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -192,8 +192,8 @@ async fn raised(node: &Node) {
 }
 
 async fn ask_as_system(node: &Node, command: Command) -> Reply {
-    let answer = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await;
-    answer.expect("a lone node leads").outcome.settled.expect("the system may")
+    let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await;
+    response.expect("a lone node leads").outcome.settled.expect("the system may")
 }
 
 fn app(node: &Node, settings: Settings) -> App {

@@ -60,20 +60,20 @@ async fn a_signed_ticket_comes_as_an_image_and_as_a_file() {
     let file = buyer.get(signed[0]["file"].as_str().unwrap()).await.is(200);
     assert_eq!(file.text, signed[0]["token"].as_str().unwrap());
     assert!(file.header("content-disposition").contains(&ticket));
-    let folder = format!("/api/orders/{order}/tickets");
-    buyer.get(&format!("{folder}/{ticket}.exe")).await.is(404);
-    buyer.get(&format!("{folder}/{ticket}")).await.is(404);
-    buyer.get(&format!("{folder}/x.svg")).await.is(400);
-    Client::new().await.get(&format!("{folder}/{ticket}.svg")).await.is(401);
-    nobody().get(&folder).await.is(401);
+    let dir = format!("/api/orders/{order}/tickets");
+    buyer.get(&format!("{dir}/{ticket}.exe")).await.is(404);
+    buyer.get(&format!("{dir}/{ticket}")).await.is(404);
+    buyer.get(&format!("{dir}/x.svg")).await.is(400);
+    Client::new().await.get(&format!("{dir}/{ticket}.svg")).await.is(401);
+    nobody().get(&dir).await.is(401);
 }
 
 #[tokio::test]
 async fn an_order_that_is_not_complete_has_no_tickets() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
     let order = buyer.order(&ticket).await;
-    let answer = buyer.get(&format!("/api/orders/{order}/tickets")).await.is(409);
-    assert_eq!(answer.code(), "order_not_complete");
+    let response = buyer.get(&format!("/api/orders/{order}/tickets")).await.is(409);
+    assert_eq!(response.code(), "order_not_complete");
 }
 
 #[tokio::test]
@@ -81,7 +81,7 @@ async fn a_refunded_ticket_is_not_good_any_more() {
     let (mut buyer, order, _) = bought().await;
     let path = format!("/api/orders/{order}/tickets");
     let token = buyer.get(&path).await.is(200).body[0]["token"].as_str().unwrap().to_string();
-    buyer.until(&format!("/api/orders/{order}"), |answer| answer.body["status"] == "complete").await;
+    buyer.until(&format!("/api/orders/{order}"), |response| response.body["status"] == "complete").await;
     World::shared().refund(&order).await;
     let verified = verify(&token).await;
     assert_eq!((&verified["valid"], &verified["reason"]), (&json!(false), &json!("refunded")));
@@ -98,8 +98,8 @@ async fn foreign_tickets_are_invalid() {
     }
     // A request that names no ticket says nothing about one.
     for (method, path, body) in [("GET", "?ticket=x", None), ("POST", "", Some(json!({ "jws": token })))] {
-        let answer = nobody().send(method, &format!("/api/tickets/verify{path}"), body).await;
-        answer.fails(400, "Send the signed ticket as token", Some("token"));
+        let response = nobody().send(method, &format!("/api/tickets/verify{path}"), body).await;
+        response.fails(400, "Send the signed ticket as token", Some("token"));
     }
     let (head, signature) = token.rsplit_once('.').unwrap();
     let turned: String = signature.chars().rev().collect();

@@ -39,12 +39,12 @@ async fn t3_creating_with_a_bad_price_is_400() {
 async fn t4_creating_returns_201_with_price_as_number() {
     let mut seller = Client::new().await;
     for (sent, stored) in [(json!("20.00"), json!(20)), (json!(19.99), json!(19.99)), (json!(5), json!(5))] {
-        let answer = seller.post("/api/tickets", json!({"title": "concert", "price": sent})).await.is(201);
-        assert_eq!(answer.body["title"], "concert");
-        assert_eq!(answer.body["price"], stored);
-        assert_eq!(answer.body["version"], 0);
-        assert!(answer.body.get("orderId").is_none());
-        assert_eq!(answer.header("etag"), "\"0\"");
+        let response = seller.post("/api/tickets", json!({"title": "concert", "price": sent})).await.is(201);
+        assert_eq!(response.body["title"], "concert");
+        assert_eq!(response.body["price"], stored);
+        assert_eq!(response.body["version"], 0);
+        assert!(response.body.get("orderId").is_none());
+        assert_eq!(response.header("etag"), "\"0\"");
     }
 }
 
@@ -53,8 +53,11 @@ async fn t4_more_decimals_than_the_currency_has_are_400() {
     let mut seller = Client::new().await;
     for (price, currency) in [("19.999", "USD"), ("5.5", "JPY")] {
         let body = json!({"title": "concert", "price": price, "currency": currency});
-        let answer = seller.post("/api/tickets", body).await.is(400);
-        assert_eq!((answer.code(), answer.body["errors"][0]["field"].as_str()), ("too_many_decimals", Some("price")));
+        let response = seller.post("/api/tickets", body).await.is(400);
+        assert_eq!(
+            (response.code(), response.body["errors"][0]["field"].as_str()),
+            ("too_many_decimals", Some("price"))
+        );
     }
     // A string is parsed leniently, as people write it; a JSON number is not.
     let thousand = |price: Value, currency: &str| json!({"title": "c", "price": price, "currency": currency});
@@ -67,8 +70,8 @@ async fn t4_more_decimals_than_the_currency_has_are_400() {
     assert_eq!(seller.put(&format!("/api/tickets/{}", one.id()), edit).await.is(400).code(), "ambiguous");
     let yen = seller.post("/api/tickets", json!({"title": "c", "price": 500, "currency": "JPY"})).await.is(201);
     assert_eq!((&yen.body["price"], &yen.body["currency"]), (&json!(500), &json!("JPY")));
-    let answer = seller.post("/api/tickets", json!({"title": "c", "price": 5, "currency": "XXX"})).await.is(400);
-    assert_eq!(answer.body["errors"][0]["field"], "currency");
+    let response = seller.post("/api/tickets", json!({"title": "c", "price": 5, "currency": "XXX"})).await.is(400);
+    assert_eq!(response.body["errors"][0]["field"], "currency");
 }
 
 #[tokio::test]
@@ -76,9 +79,9 @@ async fn t4_details_come_back_as_they_were_sent() {
     let sent = json!({"title": "concert", "price": 10, "externalId": "x-1", "eventName": "Dodgers", "venue": "Stadium",
         "section": "A", "row": "1", "seat": "2", "startsAt": "2030-01-01T20:00:00.000Z",
         "saleEndsAt": "2030-01-01T18:00:00.000Z"});
-    let answer = Client::new().await.post("/api/tickets", sent.clone()).await.is(201);
+    let response = Client::new().await.post("/api/tickets", sent.clone()).await.is(201);
     for (member, value) in sent.as_object().unwrap() {
-        assert_eq!(&answer.body[member], value, "{member}");
+        assert_eq!(&response.body[member], value, "{member}");
     }
 }
 
@@ -97,8 +100,8 @@ async fn t5_the_list_is_public_and_has_no_reserved_tickets() {
 #[tokio::test]
 async fn t6_a_ticket_is_shown_to_anybody() {
     let ticket = Client::new().await.ticket("20.00").await;
-    let answer = nobody().get(&format!("/api/tickets/{ticket}")).await.is(200);
-    assert_eq!((&answer.body["title"], &answer.body["price"]), (&json!("concert"), &json!(20)));
+    let response = nobody().get(&format!("/api/tickets/{ticket}")).await.is(200);
+    assert_eq!((&response.body["title"], &response.body["price"]), (&json!("concert"), &json!(20)));
 }
 
 #[tokio::test]
@@ -109,8 +112,8 @@ async fn t7_an_unknown_ticket_is_404() {
 #[tokio::test]
 async fn t8_a_malformed_id_is_400_naming_the_field() {
     for id in ["1", "zzzzzzzzzzzzzzzzzzzzzzzz", "%ff", "0000000000000001000000000", "..%2f"] {
-        let answer = nobody().get(&format!("/api/tickets/{id}")).await;
-        assert_eq!(answer.fails(400, "Something went wrong", Some("id")).code(), "malformed_id");
+        let response = nobody().get(&format!("/api/tickets/{id}")).await;
+        assert_eq!(response.fails(400, "Something went wrong", Some("id")).code(), "malformed_id");
     }
 }
 
@@ -134,8 +137,8 @@ async fn t10_editing_with_a_bad_title_or_price_is_400() {
 #[tokio::test]
 async fn t11_editing_an_unknown_ticket_is_404() {
     let body = json!({"title": "x", "price": 20});
-    let answer = Client::new().await.put(&format!("/api/tickets/{NO_SUCH_ID}"), body).await;
-    answer.fails(404, "Not Found", None);
+    let response = Client::new().await.put(&format!("/api/tickets/{NO_SUCH_ID}"), body).await;
+    response.fails(404, "Not Found", None);
 }
 
 #[tokio::test]
@@ -144,25 +147,25 @@ async fn t12_editing_a_reserved_ticket_is_400_before_ownership() {
     buyer.order(&ticket).await;
     let body = json!({"title": "x", "price": 20});
     let mut stranger = Client::new().await;
-    let answer = stranger.put(&format!("/api/tickets/{ticket}"), body).await;
-    assert_eq!(answer.fails(400, "Cannot edit a reserved ticket", None).code(), "ticket_not_editable");
+    let response = stranger.put(&format!("/api/tickets/{ticket}"), body).await;
+    assert_eq!(response.fails(400, "Cannot edit a reserved ticket", None).code(), "ticket_not_editable");
 }
 
 #[tokio::test]
 async fn t13_editing_somebody_elses_ticket_is_401() {
     let ticket = Client::new().await.ticket("20").await;
     let body = json!({"title": "x", "price": 20});
-    let answer = Client::new().await.put(&format!("/api/tickets/{ticket}"), body).await;
-    assert_eq!(answer.fails(401, "Not authorized", None).code(), "not_owner");
+    let response = Client::new().await.put(&format!("/api/tickets/{ticket}"), body).await;
+    assert_eq!(response.fails(401, "Not authorized", None).code(), "not_owner");
 }
 
 #[tokio::test]
 async fn t14_editing_returns_200_with_the_next_version() {
     let mut seller = Client::new().await;
     let path = format!("/api/tickets/{}", seller.ticket("20").await);
-    let answer = seller.put(&path, json!({"title": "new title", "price": "100.50"})).await.is(200);
-    assert_eq!((&answer.body["title"], &answer.body["price"]), (&json!("new title"), &json!(100.5)));
-    assert_eq!((&answer.body["version"], answer.header("etag")), (&json!(1), "\"1\""));
+    let response = seller.put(&path, json!({"title": "new title", "price": "100.50"})).await.is(200);
+    assert_eq!((&response.body["title"], &response.body["price"]), (&json!("new title"), &json!(100.5)));
+    assert_eq!((&response.body["version"], response.header("etag")), (&json!(1), "\"1\""));
     let history = nobody().get(&format!("{path}/history")).await.is(200);
     let events: Vec<_> = history.body.as_array().unwrap().iter().map(|change| &change["event"]).collect();
     assert_eq!(events, ["ticket:created", "ticket:updated"]);
@@ -186,8 +189,8 @@ async fn t17_if_match_lets_only_one_of_two_edits_through() {
     let path = format!("/api/tickets/{}", seller.ticket("20").await);
     let edit = |price: u32| json!({"title": "concert", "price": price});
     seller.with("if-match", "\"0\"").put(&path, edit(10)).await.is(200);
-    let answer = seller.with("if-match", "\"0\"").put(&path, edit(15)).await.is(412);
-    assert_eq!((answer.code(), &answer.body["version"]), ("version_mismatch", &json!(1)));
+    let response = seller.with("if-match", "\"0\"").put(&path, edit(15)).await.is(412);
+    assert_eq!((response.code(), &response.body["version"]), ("version_mismatch", &json!(1)));
     seller.with("if-match", "*").put(&path, edit(15)).await.is(200);
     // A proxy that compresses a response makes its tag weak.
     seller.with("if-match", "W/\"1\"").put(&path, edit(20)).await.is(412);
@@ -199,8 +202,8 @@ async fn t17_if_match_lets_only_one_of_two_edits_through() {
 async fn a_known_version_is_304() {
     let ticket = Client::new().await.ticket("20").await;
     let path = format!("/api/tickets/{ticket}");
-    let answer = nobody().with("if-none-match", "\"0\"").get(&path).await.is(304);
-    assert!(answer.text.is_empty() && answer.header("etag") == "\"0\"");
+    let response = nobody().with("if-none-match", "\"0\"").get(&path).await.is(304);
+    assert!(response.text.is_empty() && response.header("etag") == "\"0\"");
     nobody().with("if-none-match", "\"1\"").get(&path).await.is(200);
 }
 
@@ -245,15 +248,15 @@ async fn if_match_holds_for_every_change() {
         (&buyer, "DELETE", order.clone(), json!({})),
     ];
     for (client, method, path, body) in &changes {
-        let answer = client.with("if-match", "\"99\"").send(method, path, Some(body.clone())).await.is(412);
-        assert_eq!(answer.code(), "version_mismatch", "{method} {path}");
+        let response = client.with("if-match", "\"99\"").send(method, path, Some(body.clone())).await.is(412);
+        assert_eq!(response.code(), "version_mismatch", "{method} {path}");
     }
     // The tag that was read lets the change through, and so does its retry under the same key.
     let tag = buyer.get(&order).await.header("etag").to_string();
     let keyed = buyer.with("if-match", tag).with("idempotency-key", "once");
     for replayed in ["", "true"] {
-        let answer = keyed.clone().post(&format!("{order}/extend"), json!({})).await.is(200);
-        assert_eq!(answer.header("idempotency-replayed"), replayed);
+        let response = keyed.clone().post(&format!("{order}/extend"), json!({})).await.is(200);
+        assert_eq!(response.header("idempotency-replayed"), replayed);
     }
     seller.with("if-match", "\"0\"").delete(&own).await.is(200);
 }
@@ -262,14 +265,15 @@ async fn if_match_holds_for_every_change() {
 async fn unknown_fields_are_named() {
     let mut seller = Client::new().await;
     let ticket = json!({"title": "Konzert", "price": "46.19", "Currency": "EUR", "eventname": "x"});
-    for answer in [
+    for response in [
         seller.post("/api/tickets", ticket.clone()).await.is(400).body["errors"].clone(),
         seller.post("/api/tickets/bulk", json!([ticket])).await.is(200).body[0]["errors"].clone(),
     ] {
-        let named: Vec<_> = answer.as_array().unwrap().iter().map(|error| (&error["field"], &error["code"])).collect();
+        let named: Vec<_> =
+            response.as_array().unwrap().iter().map(|error| (&error["field"], &error["code"])).collect();
         let unknown = json!("unknown_field");
         assert_eq!(named, [(&json!("Currency"), &unknown), (&json!("eventname"), &unknown)]);
-        assert!(answer[0]["message"].as_str().unwrap().contains("currency"));
+        assert!(response[0]["message"].as_str().unwrap().contains("currency"));
     }
     // A ticket that was read is sent back whole.
     let mut read = seller.post("/api/tickets", json!({"title": "x", "price": 5})).await.is(201).body;
@@ -279,20 +283,21 @@ async fn unknown_fields_are_named() {
     let ticket = Client::new().await.ticket("20").await;
     let line = json!({"ticketId": ticket, "maxprice": 10});
     for order in [line.clone(), json!({"tickets": [line]})] {
-        let answer = Client::new().await.post("/api/orders", order).await.is(400);
-        assert_eq!((answer.code(), &answer.body["errors"][0]["field"]), ("unknown_field", &json!("maxprice")));
+        let response = Client::new().await.post("/api/orders", order).await.is(400);
+        assert_eq!((response.code(), &response.body["errors"][0]["field"]), ("unknown_field", &json!("maxprice")));
     }
     let hook = json!({"url": "https://example.com/hook", "events": ["order:completed"]});
-    let answer = Client::operator().await.post("/api/operator/webhooks", hook).await.is(400);
-    assert_eq!(answer.body["errors"][0]["field"], "events");
+    let response = Client::operator().await.post("/api/operator/webhooks", hook).await.is(400);
+    assert_eq!(response.body["errors"][0]["field"], "events");
 }
 
 #[tokio::test]
 async fn a_file_of_bad_tickets_is_answered_line_by_line() {
     let mut seller = Client::new().await;
-    let answer = seller.post("/api/tickets/bulk", json!([{"title": "x", "price": "zero"}, {"price": 5}])).await.is(200);
-    assert_eq!(answer.body[0]["errors"][0]["field"], "price");
-    assert_eq!(answer.body[1]["errors"][0]["field"], "title");
+    let response =
+        seller.post("/api/tickets/bulk", json!([{"title": "x", "price": "zero"}, {"price": 5}])).await.is(200);
+    assert_eq!(response.body[0]["errors"][0]["field"], "price");
+    assert_eq!(response.body[1]["errors"][0]["field"], "title");
 }
 
 #[tokio::test]
@@ -306,10 +311,10 @@ async fn a_list_without_limit_is_whole_and_in_the_order_of_making() {
         "/api/tickets?seller=me".into(),
         format!("/api/tickets/?seller={id}&q=whole"),
     ] {
-        let answer = seller.get(&path).await.is(200);
-        let titles: Vec<_> = answer.body.as_array().unwrap().iter().map(|ticket| ticket["title"].clone()).collect();
+        let response = seller.get(&path).await.is(200);
+        let titles: Vec<_> = response.body.as_array().unwrap().iter().map(|ticket| ticket["title"].clone()).collect();
         assert_eq!(titles, (0..130).map(|n| json!(format!("whole {n}"))).collect::<Vec<_>>(), "{path}");
-        assert!(answer.headers.get("link").is_none());
+        assert!(response.headers.get("link").is_none());
     }
 }
 
@@ -344,8 +349,8 @@ async fn d16_the_list_is_searched_and_filtered() {
         seller.post("/api/tickets", json!({"title": title, "price": price})).await.is(201);
     }
     let count = async |query: &str| {
-        let answer = nobody().get(&format!("/api/tickets?{query}")).await.is(200);
-        answer.body.as_array().unwrap().len()
+        let response = nobody().get(&format!("/api/tickets?{query}")).await.is(200);
+        response.body.as_array().unwrap().len()
     };
     assert_eq!(count("q=zebra").await, 2);
     assert_eq!(count("q=zeb+rac").await, 1);
@@ -406,8 +411,8 @@ async fn r11_a_withdrawn_ticket_is_off_sale_and_a_locked_one_is_at_release() {
     let free = seller.ticket("20").await;
     let gone = seller.delete(&format!("/api/tickets/{free}")).await.is(200);
     assert_eq!(gone.body["status"], "withdrawn");
-    let answer = buyer.post("/api/orders", json!({"ticketId": free})).await.is(410);
-    assert_eq!(answer.code(), "ticket_withdrawn");
+    let response = buyer.post("/api/orders", json!({"ticketId": free})).await.is(410);
+    assert_eq!(response.code(), "ticket_withdrawn");
     let locked = seller.ticket("20").await;
     let order = buyer.order(&locked).await;
     assert_eq!(seller.delete(&format!("/api/tickets/{locked}")).await.is(200).body["status"], "locked");

@@ -16,8 +16,8 @@ async fn a_price_is_read_as_it_was_meant_or_not_at_all() {
     let mut seller = Client::new().await;
     let mut sell = async |price: &str, currency: &str| {
         let body = json!({"title": "typed", "price": price, "currency": currency});
-        let answer = seller.post("/api/tickets", body).await;
-        if answer.status == 201 { answer.body["price"].to_string() } else { answer.code().to_string() }
+        let response = seller.post("/api/tickets", body).await;
+        if response.status == 201 { response.body["price"].to_string() } else { response.code().to_string() }
     };
     assert_eq!(sell("12,50", "EUR").await, "12.5");
     assert_eq!(sell("1.250,00 €", "EUR").await, "1250");
@@ -37,7 +37,7 @@ async fn the_price_that_a_buyer_saw_is_read_in_the_same_way() {
 }
 
 #[tokio::test]
-async fn prices_that_cards_cannot_be_charged_are_refused() {
+async fn prices_that_cards_cannot_be_charged_are_rejected() {
     let url = World::shared().with(Settings { charges_cards: true, ..settings() });
     let mut seller = Client::signed_up(&url).await;
     let ticket = |price: &str, currency: &str| json!({"title": "x", "price": price, "currency": currency});
@@ -83,8 +83,8 @@ async fn the_form_says_the_price_before_it_counts() {
     seller.submit_once(&edit, &edit, &[("price", "45.5"), ("title", "First row")]).await.is(303);
 
     let ambiguous = [("title", "Front row"), ("price", "1.250"), ("currency", "EUR")];
-    let refused = seller.submit_once("/tickets/new", "/tickets/new", &ambiguous).await.is(400);
-    refused.has("id=\"price-error\">“1.250” can be 1,250.00 or 1.25.");
+    let rejected = seller.submit_once("/tickets/new", "/tickets/new", &ambiguous).await.is(400);
+    rejected.has("id=\"price-error\">“1.250” can be 1,250.00 or 1.25.");
 }
 
 #[tokio::test]
@@ -126,14 +126,14 @@ async fn a_password_is_the_same_on_every_keyboard() {
 }
 
 #[tokio::test]
-async fn an_address_without_mail_cannot_sign_up() {
+async fn an_address_without_email_cannot_sign_up() {
     let name = new_email().split('@').next().unwrap().to_string();
     let sign = |email: &str| json!({"email": email, "password": PASSWORD});
     for (email, reason) in
         [(format!("{name}..x@example.com"), "two dots"), (format!("j\u{f6}rg{name}@example.com"), "letters a to z")]
     {
-        let refused = nobody().post("/api/users/signup", sign(&email)).await.is(400);
-        let message = refused.body["errors"][0]["message"].as_str().unwrap();
+        let rejected = nobody().post("/api/users/signup", sign(&email)).await.is(400);
+        let message = rejected.body["errors"][0]["message"].as_str().unwrap();
         assert!(message.starts_with("Email must be valid") && message.contains(reason), "{message}");
     }
     let made = nobody().post("/api/users/signup", sign(&format!("{name}@m\u{fc}ller.example\u{a0}"))).await.is(201);

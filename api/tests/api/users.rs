@@ -13,11 +13,11 @@ fn nobody() -> Client {
 #[tokio::test]
 async fn a1_signup_returns_201_with_email_id_and_cookie() {
     let email = new_email();
-    let answer = nobody().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
-    assert_eq!(answer.body, json!({"email": email, "id": answer.id()}));
-    assert_eq!(answer.id().len(), 24);
-    assert!(answer.id().bytes().all(|byte| byte.is_ascii_hexdigit()));
-    assert!(answer.header("set-cookie").starts_with("session=ey"), "{answer:?}");
+    let response = nobody().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
+    assert_eq!(response.body, json!({"email": email, "id": response.id()}));
+    assert_eq!(response.id().len(), 24);
+    assert!(response.id().bytes().all(|byte| byte.is_ascii_hexdigit()));
+    assert!(response.header("set-cookie").starts_with("session=ey"), "{response:?}");
 }
 
 #[tokio::test]
@@ -26,8 +26,8 @@ async fn a_token_in_the_body_signs_in_without_a_cookie() {
     let credentials = json!({"email": new_email(), "password": PASSWORD, "withToken": true});
     let signed_up = nobody.post("/api/users/signup", credentials.clone()).await.is(201);
     let signed_in = nobody.post("/api/users/signin", credentials).await.is(200);
-    for answer in [&signed_up, &signed_in] {
-        assert!(answer.headers.get("set-cookie").is_none(), "{answer:?}");
+    for response in [&signed_up, &signed_in] {
+        assert!(response.headers.get("set-cookie").is_none(), "{response:?}");
     }
     let token = signed_in.body["token"].as_str().unwrap();
     let user = nobody.with("authorization", format!("Bearer {token}")).with("origin", "https://shop.example");
@@ -49,22 +49,22 @@ async fn a_proxys_password_does_not_sign_out() {
     user.with("authorization", "Digest username=\"u\"").get("/api/orders").await.is(200);
     // The browser adds such a header by itself, so it proves nothing about where a write comes from.
     let ticket = json!({"title": "x", "price": 1});
-    let answer = behind.with("origin", "https://evil.example").post("/api/tickets", ticket).await.is(403);
-    assert_eq!(answer.code(), "cross_site");
+    let response = behind.with("origin", "https://evil.example").post("/api/tickets", ticket).await.is(403);
+    assert_eq!(response.code(), "cross_site");
 }
 
 #[tokio::test]
 async fn a_401_names_the_scheme_to_sign_in_with() {
     let somebodys = Client::new().await.ticket("20").await;
-    let answers = [
+    let responses = [
         nobody().get("/api/orders").await,
         nobody().post("/api/users/refresh", json!({})).await,
         nobody().get("/api/operator/users").await,
         nobody().get("/api/services/payments").await,
         Client::new().await.delete(&format!("/api/tickets/{somebodys}")).await,
     ];
-    for answer in answers {
-        assert_eq!(answer.is(401).header("www-authenticate"), "Bearer");
+    for response in responses {
+        assert_eq!(response.is(401).header("www-authenticate"), "Bearer");
     }
 }
 
@@ -72,8 +72,8 @@ async fn a_401_names_the_scheme_to_sign_in_with() {
 async fn blanks_around_an_address_are_dropped() {
     let email = new_email();
     let body = |email: String| json!({"email": email, "password": PASSWORD});
-    let answer = nobody().post("/api/users/signup", body(format!(" {email}\u{a0}"))).await.is(201);
-    assert_eq!(answer.body["email"], json!(email));
+    let response = nobody().post("/api/users/signup", body(format!(" {email}\u{a0}"))).await.is(201);
+    assert_eq!(response.body["email"], json!(email));
     let mut user = nobody();
     user.post("/api/users/signin", body(format!("{email}\t"))).await.is(200);
     nobody().post("/api/users/reset", json!({"email": format!("\n{email}")})).await.is(202);
@@ -103,8 +103,8 @@ async fn a3_signup_with_a_bad_password_is_400_on_password() {
 
 #[tokio::test]
 async fn a2_a3_both_are_named_at_once() {
-    let answer = nobody().post("/api/users/signup", json!({})).await.is(400);
-    let fields: Vec<_> = answer.body["errors"].as_array().unwrap().iter().map(|error| &error["field"]).collect();
+    let response = nobody().post("/api/users/signup", json!({})).await.is(400);
+    let fields: Vec<_> = response.body["errors"].as_array().unwrap().iter().map(|error| &error["field"]).collect();
     assert_eq!(fields, ["email", "password"]);
 }
 
@@ -115,16 +115,16 @@ async fn a4_signup_with_a_used_email_is_400() {
     nobody().post("/api/users/signup", body(&email)).await.is(201);
     nobody().post("/api/users/signup", body(&email)).await.fails(400, "Email in use", None);
     let shouted = email.to_uppercase();
-    let answer = nobody().post("/api/users/signup", body(&shouted)).await.fails(400, "Email in use", None);
-    assert_eq!(answer.code(), "email_in_use");
+    let response = nobody().post("/api/users/signup", body(&shouted)).await.fails(400, "Email in use", None);
+    assert_eq!(response.code(), "email_in_use");
 }
 
 #[tokio::test]
 async fn a5_no_answer_holds_the_password_or_its_hash() {
     let mut user = Client::new().await;
     for path in ["/api/users/currentuser", "/api/orders", "/api/tickets?seller=me"] {
-        let answer = user.get(path).await.is(200);
-        assert!(!answer.text.contains("argon2") && !answer.text.contains("assword"), "{answer:?}");
+        let response = user.get(path).await.is(200);
+        assert!(!response.text.contains("argon2") && !response.text.contains("assword"), "{response:?}");
     }
 }
 
@@ -134,9 +134,9 @@ async fn a6_signin_returns_200_with_email_id_and_cookie() {
     let body = json!({"email": email, "password": PASSWORD});
     let id = nobody().post("/api/users/signup", body.clone()).await.is(201).id();
     let mut client = nobody();
-    let answer = client.post("/api/users/signin", body).await.is(200);
-    assert_eq!(answer.body, json!({"email": email, "id": id}));
-    assert!(answer.header("set-cookie").contains("session="));
+    let response = client.post("/api/users/signin", body).await.is(200);
+    assert_eq!(response.body, json!({"email": email, "id": id}));
+    assert!(response.header("set-cookie").contains("session="));
     assert_eq!(client.get("/api/users/currentuser").await.body["currentUser"]["id"], json!(id));
 }
 
@@ -160,9 +160,9 @@ async fn a9_a10_unknown_email_and_wrong_password_get_the_same_answer() {
     nobody().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     let wrong = nobody().post("/api/users/signin", json!({"email": email, "password": "wrong"})).await;
     let unknown = nobody().post("/api/users/signin", json!({"email": new_email(), "password": "wrong"})).await;
-    let body = |mut answer: crate::client::Answer| {
-        answer.body["requestId"] = Value::Null;
-        answer.body.take()
+    let body = |mut response: crate::client::TestResponse| {
+        response.body["requestId"] = Value::Null;
+        response.body.take()
     };
     assert!(wrong.headers.get("set-cookie").is_none() && unknown.headers.get("set-cookie").is_none());
     let wrong = body(wrong.fails(400, "Invalid credentials", None));
@@ -173,9 +173,9 @@ async fn a9_a10_unknown_email_and_wrong_password_get_the_same_answer() {
 async fn a11_signout_is_200_clears_the_cookie_and_ends_the_session() {
     let mut user = Client::new().await;
     let kept = user.clone();
-    let answer = user.post("/api/users/signout", json!({})).await.is(200);
-    assert_eq!(answer.body, json!({}));
-    let cookie = answer.header("set-cookie");
+    let response = user.post("/api/users/signout", json!({})).await.is(200);
+    assert_eq!(response.body, json!({}));
+    let cookie = response.header("set-cookie");
     assert!(cookie.starts_with("session=;") && cookie.contains("Expires=Thu, 01 Jan 1970"), "{cookie}");
     // The token itself is worth nothing any more.
     kept.clone().get("/api/orders").await.fails(401, "Not authorized", None);
@@ -187,10 +187,10 @@ async fn a12_currentuser_returns_the_account() {
     let email = new_email();
     let mut client = nobody();
     let id = client.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201).id();
-    let answer = client.get("/api/users/currentuser").await.is(200);
-    let iat = answer.body["currentUser"]["iat"].as_u64().expect("when the token was issued");
+    let response = client.get("/api/users/currentuser").await.is(200);
+    let iat = response.body["currentUser"]["iat"].as_u64().expect("when the token was issued");
     // The original's members, and ours.
-    let current = &answer.body["currentUser"];
+    let current = &response.body["currentUser"];
     assert_eq!((&current["id"], &current["email"], &current["iat"]), (&json!(id), &json!(email), &json!(iat)));
     assert_eq!((&current["roles"], &current["verified"]), (&json!(["buyer", "seller"]), &json!(false)));
 }
@@ -283,13 +283,13 @@ async fn d13_an_old_token_is_renewed_on_the_way() {
     let later = ahead_by(600_000);
     let mut user = Client::new().await;
     assert!(user.get("/api/orders").await.headers.get("set-cookie").is_none(), "a fresh token stays");
-    let answer = user.at(&later).get("/api/orders").await.is(200);
-    assert!(answer.header("set-cookie").starts_with("session=ey"), "{answer:?}");
+    let response = user.at(&later).get("/api/orders").await.is(200);
+    assert!(response.header("set-cookie").starts_with("session=ey"), "{response:?}");
     // A shared cache keeps these, and would hand the session to others.
     for public in ["/.well-known/jwks.json", "/.well-known/ticket-keys.json"] {
-        let answer = user.at(&later).get(public).await.is(200);
-        assert!(answer.header("cache-control").contains("public"));
-        assert!(answer.headers.get("set-cookie").is_none(), "{answer:?}");
+        let response = user.at(&later).get(public).await.is(200);
+        assert!(response.header("cache-control").contains("public"));
+        assert!(response.headers.get("set-cookie").is_none(), "{response:?}");
     }
 }
 

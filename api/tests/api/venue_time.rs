@@ -42,8 +42,8 @@ async fn a_ticket_keeps_the_zone_of_its_venue() {
         (json!({"startsAt": "07/08/2031 19:10", "timeZone": "Los Angeles"}), "startsAt", "ambiguous"),
         (json!({"sellsAfterStart": "perhaps"}), "sellsAfterStart", "invalid"),
     ] {
-        let answer = seller.post("/api/tickets", game(more)).await.is(400);
-        assert_eq!((answer.code(), &answer.body["errors"][0]["field"]), (code, &json!(field)), "{answer:?}");
+        let response = seller.post("/api/tickets", game(more)).await.is(400);
+        assert_eq!((response.code(), &response.body["errors"][0]["field"]), (code, &json!(field)), "{response:?}");
     }
 }
 

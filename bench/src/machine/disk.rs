@@ -60,7 +60,7 @@ mod tests {
     fn a_disk_without_room_is_refused() {
         let dir = tempfile::tempdir().unwrap();
         assert!(check_room(dir.path(), 0).is_ok());
-        let refused = check_room(dir.path(), u64::MAX).unwrap_err().to_string();
-        assert!(refused.contains("GB are free"), "{refused}");
+        let rejected = check_room(dir.path(), u64::MAX).unwrap_err().to_string();
+        assert!(rejected.contains("GB are free"), "{rejected}");
     }
 }

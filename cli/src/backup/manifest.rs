@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_manifest_that_was_changed_is_damage() {
+    fn a_manifest_that_was_changed_is_corruption() {
         let json = serde_json::to_string(&manifest()).unwrap();
         assert_eq!(Manifest::read("x", json.as_bytes()), Ok(manifest()));
         assert_eq!(manifest().name(), "0001-00000000000a");
@@ -203,13 +203,13 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_of_a_newer_version_or_form_is_told_from_a_damaged_one() {
+    fn a_backup_of_a_newer_version_or_form_is_told_from_a_corrupt_one() {
         let of = |cluster_version| Manifest { cluster_version, ..manifest() }.sealed();
-        for (version, refused) in [(None, None), (Some(1), None), (Some(2), Some(Exit::Newer))] {
+        for (version, rejected) in [(None, None), (Some(1), None), (Some(2), Some(Exit::Newer))] {
             let json = serde_json::to_vec(&of(version)).unwrap();
             let read = Manifest::read("x", &json).expect("it is as it was written");
             let checked = read.check_version(Versions { min: 1, max: 1 });
-            assert_eq!(checked.err().map(|failure| failure.exit), refused, "{version:?}");
+            assert_eq!(checked.err().map(|failure| failure.exit), rejected, "{version:?}");
         }
         assert!(of(Some(2)).check_version(Versions { min: 1, max: 2 }).is_ok());
         // Only this field of an unknown format can be read.

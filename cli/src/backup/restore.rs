@@ -4,8 +4,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use holdfast_raft::clock::SystemClock;
-use holdfast_raft::damage::StorageFault;
 use holdfast_raft::disk::{self, Disk};
+use holdfast_raft::fault::StorageFault;
 use holdfast_raft::identity::Identity;
 use holdfast_raft::new_cluster::{self, NewCluster, STATE_DIRECTORY};
 use holdfast_raft::node::{Options, Start};

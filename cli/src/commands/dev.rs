@@ -45,10 +45,10 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
         ..Settings::default()
     };
     let settings = Resolved { http, bus: EventBroker::Inside, ..settings.resolve()? };
-    let mail = settings.data.join(MAIL);
+    let email = settings.data.join(MAIL);
     node::run(settings, false, |addresses| {
         say!("Holdfast is ready: {}", addresses.url);
-        say!("Mails: {}", mail.display());
+        say!("Mails: {}", email.display());
         say!("Operators: http://{}  ·  Ctrl-C stops it, the data stays.", addresses.operator);
         match args.sample_shows {
             true => drop(tokio::spawn(add_samples(addresses.url.clone()))),

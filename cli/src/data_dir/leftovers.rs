@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_failed_command_leaves_the_folder_as_it_was() {
+    fn a_failed_command_leaves_the_directory_as_it_was() {
         let dir = tempfile::tempdir().unwrap();
         let (old, new) = (dir.path().join("old"), dir.path().join("new"));
         fs::create_dir(&old).unwrap();
@@ -85,7 +85,7 @@ mod tests {
 
     /// As an empty list, it would make all data of a node look new.
     #[test]
-    fn a_folder_that_cannot_be_listed_has_no_list() {
+    fn a_directory_that_cannot_be_listed_has_no_list() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("file");
         fs::write(&file, "1").unwrap();

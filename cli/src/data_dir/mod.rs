@@ -247,7 +247,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_is_held_once_and_keeps_its_key() {
+    fn a_directory_is_held_once_and_keeps_its_key() {
         let root = tempfile::tempdir().unwrap();
         let path = root.path().join("node");
         let dir = DataDir::take(&path).unwrap();
@@ -303,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_of_another_length_is_damage() {
+    fn a_key_of_another_length_is_corruption() {
         let root = tempfile::tempdir().unwrap();
         let dir = DataDir::take(root.path()).unwrap();
         for content in [&b"short"[..], &[7; SEED_BYTES + 1]] {

@@ -5,8 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use holdfast_ledger::storage::codec::CodecError;
-use holdfast_raft::damage::{Damage, StorageFault};
 use holdfast_raft::disk::{self, Disk};
+use holdfast_raft::fault::{Corruption, StorageFault};
 use holdfast_raft::format::FormatError;
 use holdfast_raft::identity::Identity;
 use holdfast_raft::inspect::Inspection;
@@ -33,7 +33,7 @@ fn has_data(disk: &disk::FsDisk) -> io::Result<bool> {
         return Ok(true);
     }
     match Identity::read(disk)?.and_then(|identity| identity.member_id) {
-        Some(_) => Err(Damage::LogMissing.into()),
+        Some(_) => Err(Corruption::LogMissing.into()),
         None => Ok(false),
     }
 }
@@ -42,7 +42,7 @@ fn has_data(disk: &disk::FsDisk) -> io::Result<bool> {
 pub fn check_identity(data: &Path) -> Result<(), Failure> {
     let identity = disk::FsDisk::open(data).and_then(|disk| Identity::read(&disk));
     let identity = identity.map_err(|error| unreadable(data, &error))?;
-    identity.map(drop).ok_or_else(|| failure(data, &Damage::IdentityMissing.into()))
+    identity.map(drop).ok_or_else(|| failure(data, &Corruption::IdentityMissing.into()))
 }
 
 /// Converts an error in a data directory's own files into a command failure. Corrupt and too new files have their own
@@ -66,7 +66,9 @@ pub fn exit(fault: &StorageFault) -> Exit {
         StorageFault::Storage { .. } | StorageFault::Replication(_) => Exit::Storage,
         StorageFault::StartedTwice { .. } => Exit::Damaged,
         StorageFault::Version { .. } => Exit::Newer,
-        StorageFault::Damage(_) | StorageFault::Undecodable { .. } | StorageFault::Invariant { .. } => Exit::Damaged,
+        StorageFault::Corruption(_) | StorageFault::Undecodable { .. } | StorageFault::Invariant { .. } => {
+            Exit::Damaged
+        }
     }
 }
 
@@ -74,7 +76,7 @@ pub fn exit(fault: &StorageFault) -> Exit {
 pub fn failure(data: &Path, fault: &StorageFault) -> Failure {
     let data = data.display();
     let advice = match fault {
-        StorageFault::Damage(_) => format!(
+        StorageFault::Corruption(_) => format!(
             ". If the node does not start, run `holdfast cluster rejoin --data {data}` while the other nodes have a \
              quorum, or else `holdfast backup restore`"
         ),

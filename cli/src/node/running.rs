@@ -13,7 +13,7 @@ use holdfast_events::overview::Overview;
 use holdfast_ledger::command::{Actor, Submitted};
 use holdfast_ledger::entities::NodeKey;
 use holdfast_ledger::query;
-use holdfast_raft::damage::StorageFault;
+use holdfast_raft::fault::StorageFault;
 use holdfast_raft::node::{Consistency, Node};
 use holdfast_raft::transport::tls::Tls;
 use holdfast_services::payments::sandbox::Sandbox;

@@ -129,8 +129,8 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace").to_path_buf()
 }
 
-fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
-    let Ok(entries) = fs::read_dir(folder) else { return };
+fn sources(dir: &Path, found: &mut Vec<PathBuf>) {
+    let Ok(entries) = fs::read_dir(dir) else { return };
     for entry in entries {
         let path = entry.expect("a readable folder").path();
         if path.is_dir() {
@@ -163,7 +163,7 @@ fn forbidden_words_are_absent() {
     let mut violations = Vec::new();
     for rule in ABSENCES {
         let mut files = Vec::new();
-        rule.folders.iter().for_each(|folder| sources(&root().join(folder), &mut files));
+        rule.folders.iter().for_each(|dir| sources(&root().join(dir), &mut files));
         assert!(!files.is_empty(), "{}: no sources found", rule.name);
         for file in files.iter().filter(|file| !rule.except.iter().any(|except| file.ends_with(except))) {
             let text = fs::read_to_string(file).expect("readable source");
@@ -200,7 +200,7 @@ fn circles_of_files_stay_within_a_room() {
 }
 
 #[test]
-fn api_folders_import_downwards() {
+fn api_directories_import_downwards() {
     let imports = Imports::of(&root().join("api/src"));
     let floor = |module: &str| API_FLOORS.iter().position(|floor| *floor == room(module));
     let upward = |(from, to): &(&str, &str)| floor(to).is_some_and(|to| floor(from).is_some_and(|from| to > from));
@@ -226,8 +226,8 @@ fn paths_in_documents_exist() {
         // Strings in backticks, outside code blocks.
         let prose = text.split("\n```").step_by(2).flat_map(str::lines);
         for path in prose.flat_map(|line| line.split('`').skip(1).step_by(2)) {
-            let folder = path.split_once('/').map(|(folder, _)| folder);
-            if folder.is_some_and(|folder| LAYERED.contains(&folder)) && !path.contains(' ') {
+            let dir = path.split_once('/').map(|(dir, _)| dir);
+            if dir.is_some_and(|dir| LAYERED.contains(&dir)) && !path.contains(' ') {
                 assert!(root().join(path).exists(), "{} names {path}, which does not exist", page.display());
                 checked += 1;
             }
@@ -292,7 +292,7 @@ fn every_direct_dependency_has_its_line() {
 }
 
 #[test]
-fn every_folder_is_in_the_architecture_document() {
+fn every_directory_is_in_the_architecture_document() {
     let document = fs::read_to_string(root().join("docs/ARCHITECTURE.md")).expect("docs/ARCHITECTURE.md");
     for name in LAYERED {
         let section = document.split(&format!("\n## `{name}/`\n")).nth(1).and_then(|rest| rest.split("\n## ").next());
@@ -300,18 +300,12 @@ fn every_folder_is_in_the_architecture_document() {
         let sources = root().join(name).join("src");
         for entry in fs::read_dir(&sources).expect("a crate's sources").flatten().filter(|entry| entry.path().is_dir())
         {
-            let folder = entry.file_name().into_string().expect("a name");
-            assert!(
-                section.contains(&format!("`{folder}/`")),
-                "docs/ARCHITECTURE.md does not list {name}/src/{folder}/"
-            );
+            let dir = entry.file_name().into_string().expect("a name");
+            assert!(section.contains(&format!("`{dir}/`")), "docs/ARCHITECTURE.md does not list {name}/src/{dir}/");
         }
         let cells = section.lines().filter(|line| line.starts_with("| `")).filter_map(|row| row.split('|').nth(1));
-        for folder in cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)) {
-            assert!(
-                sources.join(folder).is_dir(),
-                "docs/ARCHITECTURE.md lists {name}/src/{folder}, which does not exist"
-            );
+        for dir in cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)) {
+            assert!(sources.join(dir).is_dir(), "docs/ARCHITECTURE.md lists {name}/src/{dir}, which does not exist");
         }
     }
 }

@@ -51,9 +51,9 @@ impl Imports {
     }
 }
 
-/// Adds the text of each file below `folder`, which is the module `module`.
-fn read(folder: &Path, module: &str, sources: &mut BTreeMap<String, String>) {
-    for entry in fs::read_dir(folder).expect("a readable folder") {
+/// Adds the text of each file below `dir`, which is the module `module`.
+fn read(dir: &Path, module: &str, sources: &mut BTreeMap<String, String>) {
+    for entry in fs::read_dir(dir).expect("a readable folder") {
         let path = entry.expect("a readable folder").path();
         let name = path.file_stem().and_then(|name| name.to_str()).expect("a name in ASCII");
         let child = if module.is_empty() { name.to_string() } else { format!("{module}::{name}") };

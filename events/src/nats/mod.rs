@@ -90,7 +90,7 @@ impl Nats {
     /// Tries one server after the other, beginning with the one that worked last.
     async fn open(&self) -> Result<NatsConnection, BrokerError> {
         let mut reasons = Vec::new();
-        let mut refused = false;
+        let mut rejected = false;
         let first = self.preferred.load(Ordering::Relaxed);
         for index in (0..self.servers.len()).map(|tried| (first + tried) % self.servers.len()) {
             // If the caller gives up on a server that hangs, its next call begins with another.
@@ -103,14 +103,14 @@ impl Nats {
                 Err(BrokerError::Unavailable(reason)) => reasons.push(reason),
                 Err(BrokerError::Refused(reason)) => {
                     // An error from a server that responded is more useful than one from a server that did not.
-                    refused = true;
+                    rejected = true;
                     reasons.insert(0, reason);
                 }
                 Err(other) => return Err(other),
             }
         }
         let reasons = reasons.join("; ");
-        Err(if refused { BrokerError::Refused(reasons) } else { BrokerError::Unavailable(reasons) })
+        Err(if rejected { BrokerError::Refused(reasons) } else { BrokerError::Unavailable(reasons) })
     }
 
     /// Connects to a server. If there is a choice, its JetStream must respond too: a server that is partitioned from

@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn malformed_times_are_refused() {
+    fn malformed_times_are_rejected() {
         for bad in [
             "",
             "tomorrow",

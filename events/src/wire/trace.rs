@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[test]
-    fn malformed_traceparents_are_refused() {
+    fn malformed_traceparents_are_rejected() {
         let zero = format!("00-{:032}-{:016x}-01", 0, 1);
         let upper = Context { trace_id: 0xab, span_id: 1 }.traceparent().to_uppercase();
         for bad in ["", "00", "00-1-1-01", "ff-00000000000000000000000000000001-0000000000000001-01", &zero, &upper] {

@@ -62,8 +62,8 @@ async fn a_stream_accepts_only_the_next_number(broker: &SharedBroker, first: u64
     assert_eq!(newest_lineage(connection).await.unwrap(), Some(0));
     assert_eq!(publish(connection, &stream, ticket("a"), Some(first - 1)).await, Ok(first));
     for last in [first - 1, first + 1, first + 100] {
-        let refused = publish(connection, &stream, ticket(&format!("b after {last}")), Some(last)).await;
-        assert!(matches!(refused, Err(BrokerError::WrongLast(_))), "{refused:?}");
+        let rejected = publish(connection, &stream, ticket(&format!("b after {last}")), Some(last)).await;
+        assert!(matches!(rejected, Err(BrokerError::WrongLast(_))), "{rejected:?}");
     }
     assert_eq!(
         publish(connection, &stream, ticket("a"), None).await,

@@ -125,22 +125,22 @@ async fn balances_are_right_after_late_repeated_and_reordered_events() {
     let workers = Workers::new();
     let first_fails = || accounts.iter().map(|account| (*account, 1));
     let banks = [Bank::new(Duration::ZERO, first_fails()), Bank::new(Duration::from_millis(15), first_fails())];
-    for (bank, durable) in banks.iter().zip(["fast", "slow"]) {
+    for (provider, durable) in banks.iter().zip(["fast", "slow"]) {
         let inbox = inbox();
         for _ in 0..2 {
             // Batches are small, so that the versions of one account reach different workers.
             let settings = Settings { batch_max: 3, ..settings(durable) };
-            workers.start(&broker, settings, inbox.clone(), bank.clone());
+            workers.start(&broker, settings, inbox.clone(), provider.clone());
         }
     }
     eventually("every account has had all of its changes", || async {
-        banks.iter().all(|bank| accounts.iter().all(|account| bank.account(*account).versions.len() >= 4))
+        banks.iter().all(|provider| accounts.iter().all(|account| provider.account(*account).versions.len() >= 4))
     })
     .await;
     let right = Account { balance: 10, versions: vec![0, 1, 2, 3], overdrawn: false };
-    for bank in &banks {
+    for provider in &banks {
         for account in &accounts {
-            assert_eq!(bank.account(*account), right);
+            assert_eq!(provider.account(*account), right);
         }
     }
     let connection = broker.connect().await.unwrap();
@@ -176,11 +176,11 @@ impl Handler for Moody {
         let Body::Ticket(ticket) = &received.message.body else {
             return std::future::ready(Err(HandlerError::Hopeless("no ticket".into()))).boxed();
         };
-        let refused = self.refuses.lock().unwrap().get(&ticket.title).cloned();
-        if refused.is_none() {
+        let rejected = self.refuses.lock().unwrap().get(&ticket.title).cloned();
+        if rejected.is_none() {
             self.handled.lock().unwrap().push((ticket.title.clone(), received.replayed));
         }
-        std::future::ready(refused.map_or(Ok(()), Err)).boxed()
+        std::future::ready(rejected.map_or(Ok(()), Err)).boxed()
     }
 }
 

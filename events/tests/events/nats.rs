@@ -106,7 +106,7 @@ async fn a_wrong_address_is_one_log_line_with_retries() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stream_with_unsafe_settings_is_refused() {
+async fn a_stream_with_unsafe_settings_is_rejected() {
     let Some(server) = Server::start(VERSIONS[0]).await else { return };
     let client = async_nats::connect(server.url()).await.expect("a server");
     let config = async_nats::jetstream::stream::Config {

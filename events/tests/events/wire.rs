@@ -313,7 +313,7 @@ fn an_order_of_several_tickets_lists_them_and_has_no_single_one() {
 }
 
 #[test]
-fn a_request_for_a_refund_is_reported_with_its_answer() {
+fn a_request_for_a_refund_is_reported_with_its_response() {
     let told = |answer: Option<RefundAnswer>| {
         let event = order_event(EventType::OrderUpdated, OrderStatus::Complete);
         let more = More::RefundRequest { refunded_minor: 500, asked_ms: event.time_ms, answer };
@@ -322,11 +322,11 @@ fn a_request_for_a_refund_is_reported_with_its_answer() {
         body["refundRequest"].clone()
     };
     let asked_at = "2023-11-14T22:13:20.000Z";
-    let refused = RefundAnswer::Refused { reason: "It takes place".into(), answered_ms: 1_700_000_000_000 };
+    let rejected = RefundAnswer::Refused { reason: "It takes place".into(), answered_ms: 1_700_000_000_000 };
     assert_eq!(told(None), json!({ "askedAt": asked_at }));
     assert_eq!(told(Some(RefundAnswer::Granted)), json!({ "askedAt": asked_at, "answer": "granted" }));
     // The reason is erased with the buyer's account, and events stay.
-    assert_eq!(told(Some(refused)), json!({ "askedAt": asked_at, "answer": "refused" }));
+    assert_eq!(told(Some(rejected)), json!({ "askedAt": asked_at, "answer": "refused" }));
 }
 
 #[test]

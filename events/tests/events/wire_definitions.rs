@@ -11,22 +11,22 @@ use crate::wire::{body, samples};
 /// Compares the files in `events/schemas/` with the types. `UPDATE_GOLDENFILES=1` writes them.
 #[test]
 fn the_schemas_match_the_types() {
-    let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/schemas"));
+    let dir = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/schemas"));
     let files = schema_files::files();
     if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
-        std::fs::create_dir_all(folder).expect("a folder");
+        std::fs::create_dir_all(dir).expect("a folder");
         for (name, content) in &files {
-            std::fs::write(folder.join(name), content).expect("a file");
+            std::fs::write(dir.join(name), content).expect("a file");
         }
     }
     for (name, content) in &files {
-        let kept = std::fs::read_to_string(folder.join(name)).unwrap_or_default();
+        let kept = std::fs::read_to_string(dir.join(name)).unwrap_or_default();
         assert!(
             kept == *content,
             "events/schemas/{name} differs: run this test with UPDATE_GOLDENFILES=1 and look at it"
         );
     }
-    let mut kept: Vec<String> = std::fs::read_dir(folder)
+    let mut kept: Vec<String> = std::fs::read_dir(dir)
         .expect("events/schemas")
         .map(|entry| entry.expect("an entry").file_name().to_string_lossy().into_owned())
         .collect();

@@ -80,7 +80,7 @@ fn is_cents(text: &str) -> bool {
 }
 
 /// Facts about a file that decide whether a comma has cut its prices.
-pub(super) struct Signs {
+pub(super) struct CutEvidence {
     /// A line names the columns, and so shows that one follows the price.
     pub has_header: bool,
     /// Two lines are for the same seat.
@@ -91,7 +91,7 @@ pub(super) struct Signs {
 
 /// Rejects the lines whose price was certainly cut, and those with two readings. Names the price where a line has too
 /// many fields. Returns a note on the lines whose price was probably cut.
-pub(super) fn check(columns: &[Named], rows: &[Row], lines: &mut [Line], signs: &Signs) -> Option<String> {
+pub(super) fn check(columns: &[Named], rows: &[Row], lines: &mut [Line], signs: &CutEvidence) -> Option<String> {
     let price = columns.iter().position(|(_, column)| *column == Some(Column::Price))?;
     let (mut doubtful, mut others, mut is_habit) = (Vec::new(), Vec::new(), false);
     for (at, (row, line)) in rows.iter().zip(lines.iter_mut()).enumerate() {
@@ -124,8 +124,9 @@ pub(super) fn check(columns: &[Named], rows: &[Row], lines: &mut [Line], signs: 
     let next = if signs.has_header { next.clone() } else { format!("column {next}") };
     let are_seats_cents = *column == Some(Column::Seat) && repeat(&doubtful, signs);
     let is_everywhere = others.is_empty() && (are_seats_cents || !signs.has_header);
-    let (refused, noted): (Vec<_>, Vec<_>) = doubtful.into_iter().partition(|(_, cut)| is_everywhere || cut.is_round());
-    for (at, cut) in refused {
+    let (rejected, noted): (Vec<_>, Vec<_>) =
+        doubtful.into_iter().partition(|(_, cut)| is_everywhere || cut.is_round());
+    for (at, cut) in rejected {
         lines[at].ticket = Err(vec![cut.doubt(&next)]);
     }
     let (_, Cut { whole, rest, .. }) = noted.first().filter(|_| is_likely)?;
@@ -137,7 +138,7 @@ pub(super) fn check(columns: &[Named], rows: &[Row], lines: &mut [Line], signs: 
 }
 
 /// Returns whether the seats of all lines look like cents: one seat is there twice, or all are usual ends of prices.
-fn repeat(doubtful: &[(usize, Cut<'_>)], signs: &Signs) -> bool {
+fn repeat(doubtful: &[(usize, Cut<'_>)], signs: &CutEvidence) -> bool {
     let all = |is: fn(&str) -> bool| doubtful.iter().all(|(_, cut)| is(cut.rest));
     all(|rest| rest.len() == 2) && (signs.has_doubles || (doubtful.len() > 1 && all(|rest| CENTS.contains(&rest))))
 }

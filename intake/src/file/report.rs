@@ -40,9 +40,9 @@ pub struct Report {
 
 impl Report {
     /// Adds the response of `POST /api/tickets/bulk` for one line.
-    pub fn add(&mut self, line: u64, answer: &Value) {
-        let is = |name: &str| answer[name].as_bool() == Some(true);
-        if let Some(errors) = answer["errors"].as_array() {
+    pub fn add(&mut self, line: u64, response: &Value) {
+        let is = |name: &str| response[name].as_bool() == Some(true);
+        if let Some(errors) = response["errors"].as_array() {
             let text = |error: &Value, name: &str| error[name].as_str().unwrap_or_default().to_string();
             self.wrong.extend(errors.iter().map(|error| Wrong {
                 line,
@@ -52,8 +52,9 @@ impl Report {
             }));
             return;
         }
-        let is_known = answer["id"].is_string() && !is("created");
-        let changes: Vec<&str> = answer["changes"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+        let is_known = response["id"].is_string() && !is("created");
+        let changes: Vec<&str> =
+            response["changes"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
         match (is_known, !changes.is_empty()) {
             (false, _) => self.created += 1,
             (true, false) => self.unchanged += 1,
@@ -62,7 +63,7 @@ impl Report {
         }
         let details = changes.iter().filter(|change| DETAILS.contains(*change)).count();
         self.replaced += u64::from(is_known && changes.contains(&"title") && details > 1);
-        self.off_sale += u64::from(is_known && answer["status"] == "withdrawn");
+        self.off_sale += u64::from(is_known && response["status"] == "withdrawn");
         self.ended += u64::from(is("saleEnded"));
     }
 
@@ -157,9 +158,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_line_is_counted_by_its_answer() {
+    fn each_line_is_counted_by_its_response() {
         let mut report = Report::default();
-        for (line, answer) in [
+        for (line, response) in [
             json!({"id": "1", "created": true, "saleEnded": true}),
             json!({"checked": true}),
             json!({"id": "2", "created": false}),
@@ -171,7 +172,7 @@ mod tests {
         .iter()
         .enumerate()
         {
-            report.add(line as u64, answer);
+            report.add(line as u64, response);
         }
         let counts =
             [report.created, report.unchanged, report.off_sale, report.differing, report.changed, report.refused()];

@@ -89,7 +89,7 @@ impl Listing {
             if is_split_by_commas {
                 let has_points = options.mark == Some(DecimalMark::Point);
                 let has_doubles = !quantity::repeated_seats(&lines).is_empty();
-                let signs = cut::Signs { has_header: header > 0, has_doubles, has_points };
+                let signs = cut::CutEvidence { has_header: header > 0, has_doubles, has_points };
                 notes.extend(cut::check(&columns, rows, &mut lines, &signs));
             }
             lines = reader.expand(rows, lines, &mut budget)?;

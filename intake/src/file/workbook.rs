@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_workbook_is_refused() {
+    fn a_broken_workbook_is_rejected() {
         assert!(read(b"PK\x03\x04 and no more", Budget::new(Limits::TICKET_UPLOAD)).is_err());
     }
 }

@@ -265,7 +265,7 @@ fn a_price_that_a_comma_cut_is_seen() {
 }
 
 #[test]
-fn seats_that_repeat_like_cents_are_refused_with_both_readings() {
+fn seats_that_repeat_like_cents_are_rejected_with_both_readings() {
     let header = "title,price,seat\n";
     for lines in [
         // One seat is there twice.

@@ -5,7 +5,7 @@ use holdfast_intake::price::{self, Expected};
 use holdfast_intake::{email, password, text};
 
 #[test]
-fn a_price_is_read_whole_or_refused() {
+fn a_price_is_read_whole_or_rejected() {
     let read = |text: &str, code: &str| {
         let price = price::read(text, Expected::chosen(code.parse().expect("a currency")));
         price.map(|price| price.plain()).map_err(|unread| unread.code)

@@ -12,8 +12,8 @@ use encoding_rs::WINDOWS_1252;
 use crate::book::{BOOK, row, sheet, workbook};
 use crate::outcome::{Outcome, compare, options, read_with};
 
-fn files(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("a readable folder");
+fn files(dir: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(dir).expect("a readable folder");
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("a readable folder").path()).collect();
     files.sort();
     files
@@ -36,8 +36,8 @@ fn no_form_of_a_file_is_misread() {
         let original = files(&sample.join("same")).into_iter().find(|path| path.file_stem().unwrap() == "original");
         let original = fs::read(original.expect("an original")).expect("a readable file");
         assert_eq!(read_with(&original, &options()).unwrap().tickets().count(), 3, "{}", sample.display());
-        for (folder, is_refused) in [("same", false), ("refused", true)] {
-            for path in files(&sample.join(folder)) {
+        for (dir, is_refused) in [("same", false), ("refused", true)] {
+            for path in files(&sample.join(dir)) {
                 let form = fs::read(&path).expect("a readable file");
                 found.extend(misread(&original, &form, is_refused).map(|why| format!("{}: {why}", path.display())));
             }
@@ -80,7 +80,7 @@ fn one_evening_in_the_files_of_six_programs() {
 }
 
 #[test]
-fn a_slip_of_the_keyboard_is_refused() {
+fn a_slip_of_the_keyboard_is_rejected() {
     for (slip, form) in [
         ("a comma that cuts the price", CONCERTS.replace("45.50", "45,50")),
         ("a venue without quotation marks", CONCERTS.replace('"', "")),

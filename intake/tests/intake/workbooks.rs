@@ -133,7 +133,7 @@ fn dates_are_those_that_excel_shows() {
 }
 
 #[test]
-fn a_cell_is_its_value_or_refused_with_its_cause() {
+fn a_cell_is_its_value_or_rejected_with_its_cause() {
     let price = |cell: &str| {
         let read = listing(&[(1, &["Titel", "Preis"]), (2, &["Gala", cell])], &[]);
         let ticket = read.lines[0].ticket.as_ref();

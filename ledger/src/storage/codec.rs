@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_other_versions_leftovers_and_huge_lengths() {
+    fn rejects_other_versions_leftovers_and_huge_lengths() {
         assert_eq!(decode::<u8>(&[2, 0]), Err(CodecError::Version { found: 2 }));
         assert!(matches!(decode::<u8>(&[1, 0, 0]), Err(CodecError::Malformed(_))));
         assert!(matches!(decode::<u8>(&[]), Err(CodecError::Malformed(_))));

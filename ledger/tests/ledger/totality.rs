@@ -94,7 +94,7 @@ proptest! {
 
     /// Corrupt bytes that can still be decoded are commands like any other.
     #[test]
-    fn damaged_bytes_are_refused_or_applied(
+    fn corrupt_bytes_are_rejected_or_applied(
         policy in policy(),
         steps in walk(16),
         batch in batch(),
@@ -125,7 +125,7 @@ proptest! {
 
 /// If an entry has more commands than allowed, all are rejected, and nothing is done.
 #[test]
-fn an_oversized_entry_is_refused_as_a_whole() {
+fn an_oversized_entry_is_rejected_as_a_whole() {
     use holdfast_ledger::limits::ENTRY_COMMANDS_MAX;
     use holdfast_ledger::outcome::Refusal;
     let sign_up = |number: usize| Submitted {

@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn no_point_lies_in_more_sources_than_the_answer() {
+    fn no_point_lies_in_more_sources_than_the_response() {
         let mut state = 7u64;
         let mut random = |below: u64| {
             state = state.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);

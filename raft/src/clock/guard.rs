@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_answer_widens_the_margin() {
+    fn a_slow_response_widens_the_margin() {
         let (hands, guard) = guard();
         let asked_ms = guard.monotonic_ms();
         hands.pass(4_000);

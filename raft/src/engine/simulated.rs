@@ -404,7 +404,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_journal_without_its_image_is_damage() {
+    fn a_journal_without_its_image_is_corruption() {
         let row = Bytes::from(vec![7; JOURNAL_BYTES_MAX / 2]);
         let big = |key: &'static [u8]| TableChange::Put { table: 1, key: Bytes::from_static(key), row: row.clone() };
         let folded = SimDisk::new(1);

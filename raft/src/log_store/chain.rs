@@ -7,8 +7,8 @@ use bytes::{Buf, Bytes, BytesMut};
 use holdfast_ledger::version::Versions;
 use serde::{Deserialize, Serialize};
 
-use crate::damage::{Damage, StorageFault};
 use crate::engine::TableNumber;
+use crate::fault::{Corruption, StorageFault};
 use crate::format::{self, ENTRY_VERSION, FormatError, LogIdRecord};
 use crate::types::{Entry, LogId};
 
@@ -56,7 +56,7 @@ pub fn link(chain: u32, entry: &Entry) -> (Bytes, u32) {
 }
 
 /// Returns the chain's value that a stored row claims.
-pub fn claimed(index: u64, row: &Bytes) -> Result<u32, Damage> {
+pub fn claimed(index: u64, row: &Bytes) -> Result<u32, Corruption> {
     if row.len() < CHECKSUM_BYTES {
         return Err(unreadable(index, "it is too short"));
     }
@@ -70,7 +70,7 @@ pub fn verify(chain: u32, index: u64, row: Bytes) -> Result<(Entry, u32), Storag
     let encoded = row.slice(CHECKSUM_BYTES..);
     let expected = crc32c::crc32c_append(chain, &encoded);
     if found != expected {
-        return Err(Damage::BrokenChain { index, expected, found }.into());
+        return Err(Corruption::BrokenChain { index, expected, found }.into());
     }
     let entry = format::decode_entry(encoded).map_err(|error| match error {
         FormatError::EntryVersion { found } if found > ENTRY_VERSION => {
@@ -85,8 +85,8 @@ pub fn verify(chain: u32, index: u64, row: Bytes) -> Result<(Entry, u32), Storag
     Ok((entry, expected))
 }
 
-fn unreadable(index: u64, reason: impl ToString) -> Damage {
-    Damage::Unreadable { what: format!("entry {index}"), reason: reason.to_string() }
+fn unreadable(index: u64, reason: impl ToString) -> Corruption {
+    Corruption::Unreadable { what: format!("entry {index}"), reason: reason.to_string() }
 }
 
 #[cfg(test)]
@@ -112,14 +112,14 @@ mod tests {
             let mut flipped = first.to_vec();
             flipped[bit / 8] ^= 1 << (bit % 8);
             let broken = verify(CHAIN_START, 1, flipped.into());
-            let is_seen = matches!(broken, Err(StorageFault::Damage(Damage::BrokenChain { index: 1, .. })));
+            let is_seen = matches!(broken, Err(StorageFault::Corruption(Corruption::BrokenChain { index: 1, .. })));
             assert!(is_seen, "bit {bit}: {broken:?}");
         }
         assert!(verify(CHAIN_START, 2, second).is_err(), "an entry without the one before it");
         assert!(verify(CHAIN_START, 1, Bytes::from_static(b"abc")).is_err());
     }
     #[test]
-    fn a_newer_entry_is_not_reported_as_damaged() {
+    fn a_newer_entry_is_not_reported_as_corrupt() {
         let (row, _) = link(CHAIN_START, &entry(1, b"one"));
         let mut newer = row[CHECKSUM_BYTES..].to_vec();
         newer[0] = ENTRY_VERSION + 1;

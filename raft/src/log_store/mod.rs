@@ -21,10 +21,10 @@ use self::open::OpenedLog;
 use self::recent::Recent;
 use self::watermark::{OpenWatermark, Watermark};
 use self::writer::{Op, QUEUE_OPS_MAX, Writer};
-use crate::damage::{Fatal, StorageFault};
 use crate::disk::{Disk, SharedDisk, Watchdog};
 use crate::engine::SharedEngine;
 use crate::entry_timing::Stages;
+use crate::fault::{Fatal, StorageFault};
 use crate::runtime::{self, WatchReceiver, WatchSender, watch_channel};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
@@ -96,7 +96,7 @@ impl LogStore {
     /// Opens the log in `disk`, checks it, and starts its writer. Keeps up to `recent_bytes_max` bytes of entries in
     /// memory.
     ///
-    /// Fails at a fault of the disk, at [`Damage`](crate::damage::Damage), or at an entry of a version that is not
+    /// Fails at a fault of the disk, at [`Corruption`](crate::fault::Corruption), or at an entry of a version that is not
     /// `known`. After corruption this node must not vote.
     pub async fn open(
         disk: SharedDisk,

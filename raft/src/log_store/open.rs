@@ -15,9 +15,9 @@ use openraft::EntryPayload;
 use super::chain::{self, CHAIN_START, COMMITTED, ENTRIES, PURGED, Purged, RECORDS, VOTE};
 use super::recent::Recent;
 use super::watermark::{OpenWatermark, Watermark};
-use crate::damage::{Damage, StorageFault};
 use crate::disk::{Purpose, SharedDisk};
 use crate::engine::{Engine, EngineError, Order, SharedEngine};
+use crate::fault::{Corruption, StorageFault};
 use crate::format::{self, LogIdRecord, VoteRecord};
 use crate::types::{Entry, LogId, Payload, Vote};
 use crate::version;
@@ -52,7 +52,7 @@ impl OpenedLog {
 pub fn fault(doing: &'static str) -> impl Fn(EngineError) -> StorageFault {
     move |error| match error {
         EngineError::Io { doing: step, reason } => StorageFault::Storage { doing, reason: format!("{step}: {reason}") },
-        EngineError::Damaged(reason) => Damage::Unreadable { what: doing.to_string(), reason }.into(),
+        EngineError::Damaged(reason) => Corruption::Unreadable { what: doing.to_string(), reason }.into(),
     }
 }
 
@@ -60,7 +60,7 @@ fn record<T: serde::de::DeserializeOwned>(engine: &dyn Engine, key: &[u8]) -> Re
     let row = engine.get(RECORDS, key).map_err(fault("reading the log's records"))?;
     let decoded = row.map(|row| format::decode(&row)).transpose();
     let what = || format!("the log's record {:?}", String::from_utf8_lossy(key));
-    Ok(decoded.map_err(|error| Damage::Unreadable { what: what(), reason: error.to_string() })?)
+    Ok(decoded.map_err(|error| Corruption::Unreadable { what: what(), reason: error.to_string() })?)
 }
 
 /// Opens and checks the log in `disk`, and brings its watermark up to its content. Fails if an entry has a version that
@@ -107,7 +107,7 @@ fn check(
     };
     check_entries(&mut found, known)?;
     if watermark.is_none() && (found.last.is_some() || found.vote.is_some()) {
-        return Err(Damage::WatermarkMissing.into());
+        return Err(Corruption::WatermarkMissing.into());
     }
     check_watermark(&found, watermark.unwrap_or_default())?;
     Ok(found)
@@ -127,7 +127,7 @@ fn check_entries(found: &mut OpenedLog, known: Versions) -> Result<(), StorageFa
             // The first entry of a log that was never purged may have any index. After it there is no gap.
             let expected = next.unwrap_or(index);
             if index != expected {
-                return Err(Damage::EntryMissing { index: expected }.into());
+                return Err(Corruption::EntryMissing { index: expected }.into());
             }
             let (entry, chain) = chain::verify(found.chain, index, row)?;
             check_version(&entry, known)?;
@@ -153,22 +153,22 @@ fn check_version(entry: &Entry, known: Versions) -> Result<(), StorageFault> {
     }
 }
 
-fn check_watermark(found: &OpenedLog, said: Watermark) -> Result<(), Damage> {
+fn check_watermark(found: &OpenedLog, said: Watermark) -> Result<(), Corruption> {
     let end = found.end();
     if end < said.synced_end {
         let (last, watermark) = (end.saturating_sub(1), said.synced_end - 1);
-        return Err(Damage::LogBelowWatermark { last, watermark });
+        return Err(Corruption::LogBelowWatermark { last, watermark });
     }
     let term = found.vote.map_or(0, |vote| vote.leader_id.term);
     if term < said.vote_term {
-        return Err(Damage::VoteBelowWatermark { term, watermark: said.vote_term });
+        return Err(Corruption::VoteBelowWatermark { term, watermark: said.vote_term });
     }
     Ok(())
 }
 
 /// Decodes the index from a key of the entries' table.
-pub fn index_of(key: &Bytes) -> Result<u64, Damage> {
-    let key: [u8; 8] = key[..].try_into().map_err(|_| Damage::Unreadable {
+pub fn index_of(key: &Bytes) -> Result<u64, Corruption> {
+    let key: [u8; 8] = key[..].try_into().map_err(|_| Corruption::Unreadable {
         what: "a key of the log".to_string(),
         reason: format!("it has {} bytes", key.len()),
     })?;

@@ -16,8 +16,8 @@ use openraft_rt::OptionalSend;
 use super::chain::{self, CHAIN_START, ENTRIES};
 use super::open::{fault, index_of};
 use super::{LogStore, Shared};
-use crate::damage::{Damage, StorageFault};
 use crate::engine::Order;
+use crate::fault::{Corruption, StorageFault};
 use crate::format::entry_bytes;
 use crate::runtime;
 use crate::types::{Entry, TypeConfig, Vote};
@@ -93,7 +93,7 @@ impl LogStore {
                 Ok(entries) if !entries.is_empty() => return Ok(entries),
                 // The log was purged or truncated during the read: try again.
                 _ if !self.shared.held().has(from) => continue,
-                Ok(_) => return Err(self.shared.fatal.latch(Damage::EntryMissing { index: from }.into()).into()),
+                Ok(_) => return Err(self.shared.fatal.latch(Corruption::EntryMissing { index: from }.into()).into()),
                 Err(fault) => return Err(self.shared.fatal.latch(fault).into()),
             }
         }
@@ -211,9 +211,9 @@ mod tests {
     use openraft::type_config::TypeConfigExt;
 
     use super::*;
-    use crate::damage::Fatal;
     use crate::disk::{SharedDisk, SimDisk};
     use crate::engine::{Batch, Durability, Engine, EngineError, SharedEngine, TableChange, TableNumber};
+    use crate::fault::Fatal;
     use crate::log_store::open;
     use crate::types::LogId;
 

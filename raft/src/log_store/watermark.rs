@@ -14,8 +14,8 @@ use std::io;
 
 use serde::{Deserialize, Serialize};
 
-use crate::damage::{Damage, StorageFault};
 use crate::disk::{Disk, OpenFile, SharedDisk};
+use crate::fault::{Corruption, StorageFault};
 use crate::format;
 
 pub const FILE: &str = "watermark";
@@ -46,7 +46,7 @@ impl Watermark {
         let found = Watermark::decode(&content);
         let copy = if found.is_err() { read(COPY)? } else { None };
         let found = copy.and_then(|copy| Watermark::decode(&copy).ok()).map_or(found, Ok);
-        found.map(Some).map_err(|reason| Damage::Unreadable { what: "the watermark".to_string(), reason }.into())
+        found.map(Some).map_err(|reason| Corruption::Unreadable { what: "the watermark".to_string(), reason }.into())
     }
 
     fn decode(content: &[u8]) -> Result<Watermark, String> {
@@ -119,7 +119,7 @@ mod tests {
     use crate::disk::SimDisk;
 
     #[test]
-    fn a_manifest_survives_encoding_and_damage_is_seen() {
+    fn a_manifest_survives_encoding_and_corruption_is_seen() {
         let simulated = SimDisk::new(1);
         let disk: SharedDisk = Arc::new(simulated.clone());
         assert_eq!(Watermark::read(&disk), Ok(None));
@@ -131,7 +131,7 @@ mod tests {
         simulated.flip_bit(FILE, 6, 0).expect("is there");
         assert_eq!(Watermark::read(&disk), Ok(Some(mark)), "its copy says the same");
         simulated.flip_bit(COPY, 9, 0).expect("is there");
-        assert!(matches!(Watermark::read(&disk), Err(StorageFault::Damage(Damage::Unreadable { .. }))));
+        assert!(matches!(Watermark::read(&disk), Err(StorageFault::Corruption(Corruption::Unreadable { .. }))));
     }
 
     #[test]

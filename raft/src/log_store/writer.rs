@@ -27,9 +27,9 @@ use super::chain::{self, CHAIN_START, COMMITTED, ENTRIES, PURGED, Purged, RECORD
 use super::open::{fault, index_of};
 use super::watermark::{OpenWatermark, Watermark};
 use crate::caches;
-use crate::damage::StorageFault;
 use crate::engine::{Batch, Durability, Order, Purpose, TableChange};
 use crate::failpoint::{Point, reach};
+use crate::fault::StorageFault;
 use crate::format::{self, LogIdRecord, VoteRecord};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
@@ -380,8 +380,8 @@ mod tests {
     use openraft::storage::RaftLogStorage;
 
     use super::*;
-    use crate::damage::Fatal;
     use crate::disk::{SharedDisk, SimDisk, Watchdog};
+    use crate::fault::Fatal;
     use crate::log_store::LogStore;
 
     #[tokio::test]

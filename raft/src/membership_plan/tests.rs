@@ -168,7 +168,7 @@ fn no_learner_is_promoted_while_a_voter_is_away() {
 }
 
 #[test]
-fn a_wiped_folder_behind_a_known_address_stays_a_learner() {
+fn a_wiped_directory_behind_a_known_address_stays_a_learner() {
     assert_eq!(moved_to(view(3, 2), 3, 2).due(3, LAG_MAX), None);
 }
 
@@ -182,7 +182,7 @@ fn a_replacement_takes_a_dead_members_place() {
 }
 
 #[test]
-fn a_folder_is_known_by_its_instance() {
+fn a_directory_is_known_by_its_instance() {
     assert_eq!(view(3, 3).member_of(2).map(|(id, _)| id), Some(2));
     assert_eq!(view(3, 3).member_of(7), None);
 }

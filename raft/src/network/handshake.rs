@@ -7,7 +7,7 @@ use openraft::type_config::TypeConfigExt;
 
 use super::Links;
 use super::message::{Addresses, method};
-use crate::damage::{Damage, StorageFault};
+use crate::fault::{Corruption, StorageFault};
 use crate::format;
 use crate::session::{DurableExtent, Hello, Lane, OpenError, Session, SessionRefusal};
 use crate::types::{NodeId, NodeRecord, TypeConfig};
@@ -64,9 +64,9 @@ impl Links {
         let floor = self.floors.of(to);
         let session = match Session::open(&*self.transport, addr, hello, timeout).await {
             Ok(session) => session,
-            Err(OpenError::Refused(refused)) => {
-                self.check_rejection(&refused, own_reach).await?;
-                return Err(OpenError::Refused(refused));
+            Err(OpenError::Refused(rejected)) => {
+                self.check_rejection(&rejected, own_reach).await?;
+                return Err(OpenError::Refused(rejected));
             }
             Err(error) => return Err(error),
         };
@@ -79,12 +79,12 @@ impl Links {
     }
 
     /// Stops this node if a peer's rejection shows that it must not take part.
-    async fn check_rejection<F>(&self, refused: &SessionRefusal, own_reach: impl Fn() -> F) -> Result<(), OpenError>
+    async fn check_rejection<F>(&self, rejected: &SessionRefusal, own_reach: impl Fn() -> F) -> Result<(), OpenError>
     where
         F: Future<Output = Result<DurableExtent, SessionRefusal>>,
     {
         let own = self.member_id.node_id;
-        let (floor, known_at) = match refused {
+        let (floor, known_at) = match rejected {
             SessionRefusal::WentBack { node_id, floor, .. } if *node_id == own => (floor, None),
             SessionRefusal::WentBackAt { node_id, floor, addr, .. } if *node_id == own => (floor, Some(addr)),
             SessionRefusal::Version { node_id, version, .. }
@@ -99,7 +99,7 @@ impl Links {
         if let Some(what) = floor.missed_by(&own_reach().await.map_err(OpenError::Refused)?) {
             match known_at.filter(|addr| **addr != self.record.peer_addr) {
                 Some(addr) => self.started_twice(addr),
-                None => drop(self.fatal.latch(Damage::WentBack { what: what.into() }.into())),
+                None => drop(self.fatal.latch(Corruption::WentBack { what: what.into() }.into())),
             }
         }
         Ok(())
@@ -133,8 +133,8 @@ impl Links {
 fn is_absent(error: &OpenError) -> bool {
     use SessionRefusal::{Certificate, OtherCluster, OtherInstance, OtherNode};
     match error {
-        OpenError::Refused(refused) => {
-            matches!(refused, OtherNode { .. } | OtherCluster { .. } | OtherInstance { .. } | Certificate { .. })
+        OpenError::Refused(rejected) => {
+            matches!(rejected, OtherNode { .. } | OtherCluster { .. } | OtherInstance { .. } | Certificate { .. })
         }
         _ => true,
     }
@@ -149,7 +149,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::damage::Fatal;
+    use crate::fault::Fatal;
     use crate::format::{LogIdRecord, VoteRecord};
     use crate::identity::MemberId;
     use crate::session::{Acceptor, Admission, Handler, PeerResponse, Welcome, serve};
@@ -242,15 +242,15 @@ mod tests {
         let overtaken = Host { meanwhile: acknowledges, response: Ok(reach(7)) };
         greeted(&links, &network, overtaken, 5).await.expect("its greeting is older than its last acknowledgement");
         let went_back = Host { meanwhile: || {}, response: Ok(reach(7)) };
-        let refused = greeted(&links, &network, went_back, 5).await.err();
+        let rejected = greeted(&links, &network, went_back, 5).await.err();
         assert!(
-            matches!(refused, Some(OpenError::Refused(SessionRefusal::WentBack { node_id: 2, .. }))),
-            "{refused:?}"
+            matches!(rejected, Some(OpenError::Refused(SessionRefusal::WentBack { node_id: 2, .. }))),
+            "{rejected:?}"
         );
     }
 
     #[tokio::test]
-    async fn a_refused_node_compares_the_floor_with_its_present_data() {
+    async fn a_rejected_node_compares_the_floor_with_its_present_data() {
         let network = MemoryNetwork::default();
         let links = links(&network);
         let floor = crate::session::Floor { term: 1, log_id: Some(LogIdRecord { term: 1, index: 8 }) };

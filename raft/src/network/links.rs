@@ -14,7 +14,7 @@ use openraft_rt::WatchReceiver as _;
 use super::floors::Floors;
 use super::moved::MovedMembers;
 use super::snapshot::TransferFailures;
-use crate::damage::{Fatal, StorageFault};
+use crate::fault::{Fatal, StorageFault};
 use crate::format::{LogIdRecord, VoteRecord};
 use crate::identity::MemberId;
 use crate::session::{DurableExtent, Lane, OpenError, PeerFailure, RequestError, Session, SessionRefusal};

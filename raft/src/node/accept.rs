@@ -64,14 +64,14 @@ impl PeerAcceptor {
         let links = &self.core.links;
         let (version, own) = (links.version(), links.build());
         if !own.versions.contains(hello.version) {
-            let refused =
+            let rejected =
                 SessionRefusal::Version { node_id: links.member_id.node_id, build: own, version: hello.version };
             // The peer is a member, or the first node that reaches this joining node. This node cannot work in a
             // cluster whose version it does not know.
             if self.core.record_of(hello.node_id).is_some() || self.core.has_no_membership() {
                 links.too_old(hello.version);
             }
-            return Err(refused);
+            return Err(rejected);
         }
         if !hello.build.versions.contains(version) {
             return Err(SessionRefusal::Version { node_id: hello.node_id, build: hello.build.clone(), version });
@@ -100,16 +100,16 @@ impl Acceptor for PeerAcceptor {
         .boxed()
     }
 
-    fn log_rejection(&self, peer: &str, refused: &SessionRefusal) {
+    fn log_rejection(&self, peer: &str, rejected: &SessionRefusal) {
         // On a healthy peer this only means that its greeting was overtaken. One that has lost data reports that itself.
-        if matches!(refused, SessionRefusal::WentBack { .. } | SessionRefusal::WentBackAt { .. }) {
-            return tracing::debug!(%peer, %refused, "a peer is to check its data");
+        if matches!(rejected, SessionRefusal::WentBack { .. } | SessionRefusal::WentBackAt { .. }) {
+            return tracing::debug!(%peer, %rejected, "a peer is to check its data");
         }
-        let (reason, now_ms) = (refused.to_string(), self.core.guard.monotonic_ms());
+        let (reason, now_ms) = (rejected.to_string(), self.core.guard.monotonic_ms());
         let mut logged_ms = self.logged_ms.lock().expect("no holder of the reasons panics");
         logged_ms.retain(|_, at_ms| now_ms.saturating_sub(*at_ms) < LOG_INTERVAL_MS);
         if logged_ms.len() < LOGGED_MAX && !logged_ms.contains_key(&reason) {
-            tracing::warn!(%peer, %refused, "peer refused");
+            tracing::warn!(%peer, %rejected, "peer refused");
             logged_ms.insert(reason, now_ms);
         }
     }

@@ -6,7 +6,7 @@ use openraft::ServerState;
 use serde::{Deserialize, Serialize};
 
 use super::{Core, Node, READY_LAG_ENTRIES_MAX};
-use crate::damage::StorageFault;
+use crate::fault::StorageFault;
 use crate::types::{LogId, NodeId};
 
 /// Statistics of a node at one moment, in addition to its [`Status`](super::Status).

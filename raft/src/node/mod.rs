@@ -36,8 +36,8 @@ use openraft_rt::WatchReceiver as _;
 use serde::{Deserialize, Serialize};
 
 use crate::clock::Clock;
-use crate::damage::StorageFault;
 use crate::disk::SharedDisk;
+use crate::fault::StorageFault;
 use crate::identity::MemberId;
 use crate::membership_plan::{Change, Plan};
 use crate::network::message::ManageMessage;

@@ -12,8 +12,8 @@ use openraft::type_config::TypeConfigExt;
 
 use super::{Core, Options, Start, StartError, Unavailable, tasks};
 use crate::clock::ClockGuard;
-use crate::damage::{Damage, StorageFault};
 use crate::disk::SharedDisk;
+use crate::fault::{Corruption, StorageFault};
 use crate::identity::{Identity, MemberId};
 use crate::log_store::LogStore;
 use crate::membership_plan::Change;
@@ -154,7 +154,7 @@ async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Re
         // The log is created before the node id is written. So a directory that has a node id and no log has lost the
         // log, with its votes.
         match identity.member_id {
-            Some(_) if !LogStore::was_opened(&*disk)? => Err(Damage::LogMissing.into()),
+            Some(_) if !LogStore::was_opened(&*disk)? => Err(Corruption::LogMissing.into()),
             _ => Ok(identity),
         }
     });

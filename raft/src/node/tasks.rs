@@ -15,7 +15,7 @@ use tokio::sync::Semaphore;
 use super::accept::PeerAcceptor;
 use super::core::Core;
 use super::{addresses, commits, failover, health};
-use crate::damage::StorageFault;
+use crate::fault::StorageFault;
 use crate::format;
 use crate::network::message::method;
 use crate::proposer::batch::Group;

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn an_overloaded_node_refuses_orders_and_accepts_payments() {
+    fn an_overloaded_node_rejects_orders_and_accepts_payments() {
         let (new, payment) = (
             group(Command::JoinLine { ticket: TicketId::default() }),
             group(Command::BeginPayment { order: OrderId::default(), token: "tok_visa".into() }),

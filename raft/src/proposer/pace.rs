@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_slow_down_when_the_processors_are_busy() {
+    fn answers_slow_down_when_the_cpus_are_busy() {
         let mut in_flight = InFlight::<std::future::Ready<Duration>>::new();
         assert_eq!(in_flight.slowdown(), Duration::ZERO, "nothing is known yet");
         let ms = Duration::from_millis;

@@ -112,7 +112,7 @@ fn settings() -> Settings {
 }
 
 #[tokio::test]
-async fn proposals_that_arrive_together_share_an_entry_but_not_an_answer() {
+async fn proposals_that_arrive_together_share_an_entry_but_not_a_response() {
     let fake = Fake::leading();
     fake.gate.forget_permits(1_000_000);
     let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
@@ -206,7 +206,7 @@ async fn a_forwarded_group_that_found_no_leader_is_tried_again() {
 }
 
 #[tokio::test]
-async fn a_group_that_a_stopping_leader_refused_is_tried_again() {
+async fn a_group_that_a_stopping_leader_rejected_is_tried_again() {
     let fake = Fake::following();
     fake.forwards.lock().unwrap().push_back(Attempt::Completed(vec![Err(Unavailable::Stopping)]));
     let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
@@ -215,7 +215,7 @@ async fn a_group_that_a_stopping_leader_refused_is_tried_again() {
 }
 
 #[tokio::test]
-async fn excess_proposals_are_refused_before_anything_is_done() {
+async fn excess_proposals_are_rejected_before_anything_is_done() {
     let fake = Fake::leading();
     fake.gate.forget_permits(1_000_000);
     let settings = Settings { proposals_queued_max: 1, batches_in_flight_max: 1, entry_bytes_max: 1_000, ..settings() };
@@ -233,7 +233,7 @@ async fn excess_proposals_are_refused_before_anything_is_done() {
 }
 
 #[tokio::test]
-async fn a_node_with_an_old_backlog_refuses_new_orders_until_it_is_gone() {
+async fn a_node_with_an_old_backlog_rejects_new_orders_until_it_is_gone() {
     let fake = Fake::leading();
     fake.gate.forget_permits(1_000_000);
     let settings = Settings { batches_in_flight_max: 1, entry_commands_max: 1, ..settings() };
@@ -256,8 +256,8 @@ async fn a_node_with_an_old_backlog_refuses_new_orders_until_it_is_gone() {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     };
-    let refused = tokio::time::timeout(Duration::from_secs(5), refuses).await;
-    assert!(refused.is_ok(), "the second entry had waited, and leaves the third");
+    let rejected = tokio::time::timeout(Duration::from_secs(5), refuses).await;
+    assert!(rejected.is_ok(), "the second entry had waited, and leaves the third");
     fake.gate.add_permits(2);
     for (mark, response) in (0..).zip(proposed) {
         assert_eq!(marks(response.await.unwrap()), [mark]);
@@ -266,7 +266,7 @@ async fn a_node_with_an_old_backlog_refuses_new_orders_until_it_is_gone() {
 }
 
 #[tokio::test]
-async fn a_proposal_after_the_stop_is_refused() {
+async fn a_proposal_after_the_stop_is_rejected() {
     let stop = Stop::default();
     let proposer = Proposer::start(Fake::leading(), &settings(), stop.clone());
     stop.raise();

@@ -100,14 +100,14 @@ impl Session {
 
     async fn greet(mut connection: Connection, hello: &Hello) -> Result<Session, OpenError> {
         if let Some(other) = connection.principal.filter(|holder| !hello.is_for(holder)) {
-            let refused = SessionRefusal::Certificate { holder: other.to_string(), node_id: hello.expected_node_id };
-            return Err(OpenError::Refused(refused));
+            let rejected = SessionRefusal::Certificate { holder: other.to_string(), node_id: hello.expected_node_id };
+            return Err(OpenError::Refused(rejected));
         }
         connection.outgoing.send(wire::hello(hello)).await.map_err(|_| OpenError::Ended)?;
         let frame = connection.incoming.recv().await.ok_or(OpenError::Ended)?;
         let welcome = match wire::open(frame)? {
             Frame::Welcome(welcome) => welcome,
-            Frame::Refused(refused) => return Err(OpenError::Refused(refused)),
+            Frame::Refused(rejected) => return Err(OpenError::Refused(rejected)),
             _ => return Err(WireError::Unexpected.into()),
         };
         let calls = Calls { waiting: BTreeMap::new(), closed: false, heard: Instant::now() };

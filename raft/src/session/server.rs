@@ -24,8 +24,8 @@ pub trait Acceptor: Send + Sync + 'static {
     fn accept<'a>(&'a self, hello: &'a Hello) -> BoxFuture<'a, Admission>;
 
     /// Logs that the connection from `peer` was rejected.
-    fn log_rejection(&self, peer: &str, refused: &SessionRefusal) {
-        tracing::warn!(%peer, %refused, "peer refused");
+    fn log_rejection(&self, peer: &str, rejected: &SessionRefusal) {
+        tracing::warn!(%peer, %rejected, "peer refused");
     }
 }
 

@@ -33,7 +33,7 @@ impl Default for Host {
     }
 }
 
-struct Answers {
+struct Responder {
     asked: Arc<AtomicUsize>,
     order: Arc<Mutex<Vec<Bytes>>>,
     gate: Arc<Semaphore>,
@@ -42,7 +42,7 @@ struct Answers {
 impl Acceptor for Host {
     fn accept<'a>(&'a self, hello: &'a Hello) -> BoxFuture<'a, Admission> {
         let known = hello.node_id == 1;
-        let handler = Answers { asked: self.asked.clone(), order: self.order.clone(), gate: self.gate.clone() };
+        let handler = Responder { asked: self.asked.clone(), order: self.order.clone(), gate: self.gate.clone() };
         async move {
             if !known {
                 return Err(SessionRefusal::OtherInstance { node_id: hello.node_id });
@@ -56,7 +56,7 @@ impl Acceptor for Host {
     }
 }
 
-impl Handler for Answers {
+impl Handler for Responder {
     fn handle(&mut self, method: u8, body: Bytes) -> BoxFuture<'static, PeerResponse> {
         self.asked.fetch_add(1, Ordering::Relaxed);
         self.order.lock().unwrap().push(body.clone());
@@ -110,7 +110,7 @@ async fn open(network: &MemoryNetwork, addr: &str, hello: &Hello) -> Result<Sess
 }
 
 #[tokio::test]
-async fn an_accepted_peer_gets_an_answer_to_each_request() {
+async fn an_accepted_peer_gets_a_response_to_each_request() {
     let network = MemoryNetwork::default();
     let addr = host(&network, Host::default()).await;
     let session = open(&network, &addr, &hello(1)).await.unwrap();
@@ -120,11 +120,11 @@ async fn an_accepted_peer_gets_an_answer_to_each_request() {
 }
 
 #[tokio::test]
-async fn a_refused_peer_learns_the_reason() {
+async fn a_rejected_peer_learns_the_reason() {
     let network = MemoryNetwork::default();
     let addr = host(&network, Host::default()).await;
-    let refused = open(&network, &addr, &hello(5)).await.err().expect("refused");
-    assert!(matches!(refused, OpenError::Refused(SessionRefusal::OtherInstance { node_id: 5 })), "{refused}");
+    let rejected = open(&network, &addr, &hello(5)).await.err().expect("refused");
+    assert!(matches!(rejected, OpenError::Refused(SessionRefusal::OtherInstance { node_id: 5 })), "{rejected}");
     let nowhere = open(&network, "nowhere:1", &hello(1)).await.err().expect("nobody is there");
     assert!(matches!(nowhere, OpenError::Connect(_)), "{nowhere}");
 }
@@ -235,7 +235,7 @@ async fn a_repeated_request_is_carried_out_once() {
 }
 
 #[tokio::test]
-async fn a_damaged_frame_ends_the_session() {
+async fn a_corrupt_frame_ends_the_session() {
     let mut connection = served(Host::default()).await;
     connection.outgoing.send(wire::hello(&hello(1))).await.unwrap();
     connection.incoming.recv().await.expect("a welcome");
@@ -246,7 +246,7 @@ async fn a_damaged_frame_ends_the_session() {
 }
 
 #[tokio::test]
-async fn another_protocol_is_refused_with_the_reason() {
+async fn another_protocol_is_rejected_with_the_reason() {
     let mut connection = served(Host::default()).await;
     connection.outgoing.send(Bytes::from_static(b"GET / HTTP/1.1\r\n\r\n")).await.unwrap();
     let response = wire::open(connection.incoming.recv().await.unwrap()).unwrap();
@@ -268,7 +268,7 @@ impl Transport for Certified {
 }
 
 #[tokio::test]
-async fn a_node_with_another_nodes_certificate_is_refused() {
+async fn a_node_with_another_nodes_certificate_is_rejected() {
     let responses = |principal: Principal| async move {
         let (mut near, far) = pair("near", "far");
         let far = Connection { principal: Some(principal), ..far };
@@ -295,7 +295,7 @@ async fn a_node_with_another_nodes_certificate_is_refused() {
 }
 
 #[tokio::test]
-async fn a_session_to_an_unexpected_node_is_refused() {
+async fn a_session_to_an_unexpected_node_is_rejected() {
     let network = MemoryNetwork::default();
     let addr = host(&network, Host::default()).await;
     let open = async |who| {
@@ -304,10 +304,10 @@ async fn a_session_to_an_unexpected_node_is_refused() {
     };
     assert!(open(PrincipalKind::Node(2)).await.is_ok());
     for who in [PrincipalKind::Node(1), PrincipalKind::Instance(1), PrincipalKind::Operator] {
-        let refused = open(who).await.err().expect("a refusal");
+        let rejected = open(who).await.err().expect("a refusal");
         assert!(
-            matches!(refused, OpenError::Refused(SessionRefusal::Certificate { node_id: 2, .. })),
-            "{who:?}: {refused}"
+            matches!(rejected, OpenError::Refused(SessionRefusal::Certificate { node_id: 2, .. })),
+            "{who:?}: {rejected}"
         );
     }
 }

@@ -4,8 +4,8 @@ use std::io;
 
 use serde::{Deserialize, Serialize};
 
-use crate::damage::Damage;
 use crate::disk::Disk;
+use crate::fault::Corruption;
 use crate::format::{self, SnapshotMetaRecord};
 use crate::types::SnapshotMeta;
 
@@ -99,7 +99,7 @@ impl Manifest {
     /// Reads the manifest of a directory; `None` if there is none, an error if it is corrupt.
     pub fn read(disk: &dyn Disk, path: &str) -> io::Result<Option<Manifest>> {
         let Some(content) = disk.read(&format!("{path}/{MANIFEST_FILE}"))? else { return Ok(None) };
-        let damaged = |reason: String| Damage::Unreadable { what: format!("the manifest of {path}"), reason };
+        let damaged = |reason: String| Corruption::Unreadable { what: format!("the manifest of {path}"), reason };
         if content.len() < CHECKSUM_BYTES {
             return Err(damaged("it is too short".to_string()).into());
         }
@@ -118,7 +118,7 @@ impl Manifest {
             let found = checksum(disk, &format!("{path}/{}", file.name))?;
             if found != (file.bytes, file.crc32c) {
                 let (what, reason) = (format!("{path}/{}", file.name), "its checksum is wrong".to_string());
-                return Err(Damage::Unreadable { what, reason }.into());
+                return Err(Corruption::Unreadable { what, reason }.into());
             }
         }
         Ok(())
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn names_outside_the_folder_are_refused() {
+    fn names_outside_the_directory_are_rejected() {
         assert!(manifest(&["000012.sst", "CURRENT", "MANIFEST-000005"]).check().is_ok());
         for names in [&["../x"][..], &["a/b"], &[""], &["."], &[".."], &["b", "a"], &["a", "a"], &[MANIFEST_FILE]] {
             assert!(manifest(names).check().is_err(), "{names:?}");

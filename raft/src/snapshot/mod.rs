@@ -13,9 +13,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
 
-use crate::damage::{Damage, StorageFault};
 use crate::disk::{Purpose, SharedDisk};
 use crate::engine::EngineError;
+use crate::fault::{Corruption, StorageFault};
 use crate::runtime;
 use crate::types::SnapshotMeta;
 
@@ -95,20 +95,25 @@ impl SnapshotFiles {
     }
 
     /// Reads all files, and returns what is corrupt in them. Blocks.
-    pub(crate) fn corruption(&self) -> io::Result<Option<Damage>> {
+    pub(crate) fn corruption(&self) -> io::Result<Option<Corruption>> {
         let Err(error) = self.verify() else {
             // The manifest's checksums include a bad block that is older than the snapshot. The engine's own do not.
             return match self.disk().open_engine_read_only(self.path(), Purpose::State).and_then(|db| db.scrub()) {
                 Ok(()) => Ok(None),
-                Err(EngineError::Damaged(reason)) => Ok(Some(Damage::Unreadable { what: self.path().into(), reason })),
+                Err(EngineError::Damaged(reason)) => {
+                    Ok(Some(Corruption::Unreadable { what: self.path().into(), reason }))
+                }
                 Err(error) => Err(error.into()),
             };
         };
         if error.kind() == io::ErrorKind::NotFound {
-            return Ok(Some(Damage::Unreadable { what: self.path().to_string(), reason: "a file is missing".into() }));
+            return Ok(Some(Corruption::Unreadable {
+                what: self.path().to_string(),
+                reason: "a file is missing".into(),
+            }));
         }
         match error.get_ref().and_then(|inner| inner.downcast_ref::<StorageFault>()) {
-            Some(StorageFault::Damage(damage)) => Ok(Some(damage.clone())),
+            Some(StorageFault::Corruption(damage)) => Ok(Some(damage.clone())),
             _ => Err(error),
         }
     }

@@ -10,9 +10,9 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use holdfast_ledger::planted::{Bug, at_work};
 
 use super::{CHUNK_BYTES_MAX, Manifest, SnapshotFiles, SnapshotReceiver};
-use crate::damage::StorageFault;
 use crate::disk::SharedDisk;
 use crate::failpoint::{Point, reach};
+use crate::fault::StorageFault;
 use crate::format::{LogIdRecord, SnapshotMetaRecord};
 
 const COMPLETE: &str = "snapshots";
@@ -44,7 +44,7 @@ fn age(files: &SnapshotFiles) -> (Option<LogIdRecord>, String) {
 
 fn is_corruption(error: &io::Error) -> bool {
     let fault = error.get_ref().and_then(|inner| inner.downcast_ref::<StorageFault>());
-    matches!(fault, Some(StorageFault::Damage(_))) || error.kind() == io::ErrorKind::InvalidData
+    matches!(fault, Some(StorageFault::Corruption(_))) || error.kind() == io::ErrorKind::InvalidData
 }
 
 /// All snapshots of a data directory.

@@ -18,10 +18,10 @@ use openraft::storage::SnapshotMeta as OpenraftMeta;
 
 use super::rebuild::{self, LogSpan};
 use super::store::StateStore;
-use crate::damage::{Damage, StorageFault};
 use crate::disk::{Purpose, SharedDisk};
 use crate::engine::{ChangedRow, Engine, EngineError, SharedEngine, TableChange, TableNumber};
 use crate::failpoint::{Point, reach};
+use crate::fault::{Corruption, StorageFault};
 use crate::format::{self, SnapshotMetaRecord};
 use crate::snapshot::SnapshotStore;
 use crate::types::{LogId, SnapshotMeta, StoredMembership};
@@ -90,7 +90,7 @@ pub fn storage(doing: &'static str) -> impl Fn(std::io::Error) -> StorageFault {
 pub fn engine_fault(doing: &'static str) -> impl Fn(EngineError) -> StorageFault {
     move |error| match error {
         EngineError::Io { doing: step, reason } => StorageFault::Storage { doing, reason: format!("{step}: {reason}") },
-        EngineError::Damaged(reason) => Damage::Unreadable { what: "the state".to_string(), reason }.into(),
+        EngineError::Damaged(reason) => Corruption::Unreadable { what: "the state".to_string(), reason }.into(),
     }
 }
 
@@ -105,7 +105,7 @@ pub fn find(disk: &SharedDisk, cache_bytes_max: usize, known: Versions, log: Log
     let mut directory = named.clone().ok().flatten().unwrap_or_else(first_directory);
     let opened = match named.and_then(|_| open(disk, &directory, cache_bytes_max, known)) {
         Ok(opened) => Ok(opened),
-        Err(StorageFault::Damage(damage)) => Err(damage),
+        Err(StorageFault::Corruption(damage)) => Err(damage),
         Err(fault) => return Err(fault),
     };
     rebuild::prepare(opened.as_ref().map(|(_, _, mark)| mark.last_applied), &snapshot_store, log)?;
@@ -156,7 +156,7 @@ fn read_pointer(disk: &SharedDisk) -> Result<Option<String>, StorageFault> {
     let named = disk.read(POINTER_FILE).map_err(storage("opening the state"))?;
     match named.map(|name| String::from_utf8_lossy(&name).into_owned()) {
         Some(name) if number(&name).is_none() => {
-            Err(Damage::Unreadable { what: POINTER_FILE.to_string(), reason: format!("it names {name:?}") }.into())
+            Err(Corruption::Unreadable { what: POINTER_FILE.to_string(), reason: format!("it names {name:?}") }.into())
         }
         named => Ok(named),
     }
@@ -179,7 +179,7 @@ fn open(
 }
 
 fn unreadable(reason: impl ToString) -> StorageFault {
-    Damage::Unreadable { what: "the state".to_string(), reason: reason.to_string() }.into()
+    Corruption::Unreadable { what: "the state".to_string(), reason: reason.to_string() }.into()
 }
 
 /// Reads the position that a database holds.

@@ -18,12 +18,12 @@ use super::Shared;
 use super::database::{self, Mark, engine_fault, storage};
 use super::overlay::Overlay;
 use crate::caches;
-use crate::damage::{Damage, StorageFault};
 use crate::disk::{Purpose, SharedDisk};
 #[cfg(feature = "planted")]
 use crate::engine::{self, Batch};
 use crate::engine::{Durability, EngineError, SharedEngine};
 use crate::failpoint::{Point, reach};
+use crate::fault::{Corruption, StorageFault};
 use crate::runtime::WatchReceiver;
 use crate::snapshot::SnapshotFiles;
 use crate::types::TypeConfig;
@@ -102,7 +102,7 @@ impl Flusher {
         }
     }
 
-    /// Stops the node if its files are gone or a read has met corruption. The latter is no [`Damage`] yet: the restart
+    /// Stops the node if its files are gone or a read has met corruption. The latter is no [`Corruption`] yet: the restart
     /// finds out whether the state can be rebuilt.
     fn check_health(&self, shared: &Shared) {
         let doing = "checking the state";
@@ -204,7 +204,7 @@ impl Flusher {
         }
         if mark.record() != files.manifest().meta {
             let (what, reason) = (format!("snapshot {}", files.path()), "it holds another position".to_string());
-            return Err(Damage::Unreadable { what, reason }.into());
+            return Err(Corruption::Unreadable { what, reason }.into());
         }
         shared.accept_version(state.meta().version)?;
         reach(Point::SnapshotCopied);

@@ -24,9 +24,9 @@ use tokio::sync::oneshot;
 use super::database::storage;
 use super::flush::{FlusherOp, QUEUE_OPS_MAX};
 use super::{Held, Shared, closed};
-use crate::damage::StorageFault;
 use crate::entry_timing::Stages;
 use crate::failpoint::{Point, reach};
+use crate::fault::StorageFault;
 use crate::runtime::{self, WatchReceiver};
 use crate::snapshot::SnapshotFiles;
 use crate::types::{Entry, LogId, Payload, Response, SnapshotMeta, StoredMembership, TypeConfig};
@@ -256,8 +256,8 @@ mod tests {
     use holdfast_ledger::storage::codec;
 
     use super::*;
-    use crate::damage::Fatal;
     use crate::disk::SimDisk;
+    use crate::fault::Fatal;
     use crate::runtime::watch_channel;
     use crate::state::{self, LogLink, StateSettings};
 

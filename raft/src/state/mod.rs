@@ -25,8 +25,8 @@ use tokio::sync::{mpsc, oneshot};
 
 use self::database::Mark;
 use self::flush::{Flusher, FlusherOp, QUEUE_OPS_MAX};
-use crate::damage::{Fatal, StorageFault};
 use crate::disk::{SharedDisk, Watchdog};
+use crate::fault::{Fatal, StorageFault};
 use crate::log_store::DurableEnd;
 use crate::runtime::{self, WatchReceiver, WatchSender, watch_channel};
 use crate::snapshot::{Manifest, SnapshotReceiver, SnapshotStore};

@@ -6,7 +6,7 @@
 
 use holdfast_ledger::planted::{Bug, at_work};
 
-use crate::damage::{Damage, StorageFault};
+use crate::fault::{Corruption, StorageFault};
 use crate::snapshot::{SnapshotFiles, SnapshotStore};
 use crate::types::LogId;
 
@@ -22,7 +22,7 @@ pub struct LogSpan {
 /// snapshot if replication would install it and it is corrupt. `state` is the last entry of the state, or why the state
 /// cannot be opened. Blocks.
 pub fn prepare(
-    state: Result<Option<LogId>, &Damage>,
+    state: Result<Option<LogId>, &Corruption>,
     snapshot_store: &SnapshotStore,
     log: LogSpan,
 ) -> Result<(), StorageFault> {
@@ -40,10 +40,10 @@ pub fn prepare(
     let ends_early = state.is_err() && corruption.is_some() && log.last < snapshot;
     if held < log.purged || ends_early {
         let index = |id: Option<LogId>| id.map_or(0, |id| id.index());
-        let causes: Vec<String> = state.err().into_iter().chain(&corruption).map(Damage::to_string).collect();
+        let causes: Vec<String> = state.err().into_iter().chain(&corruption).map(Corruption::to_string).collect();
         return Err(match causes.is_empty() {
-            true => Damage::StateBehindLog { held: index(held), purged: index(log.purged) }.into(),
-            false => Damage::StateLost { causes: causes.join("; ") }.into(),
+            true => Corruption::StateBehindLog { held: index(held), purged: index(log.purged) }.into(),
+            false => Corruption::StateLost { causes: causes.join("; ") }.into(),
         });
     }
     let Some(corruption) = corruption else { return Ok(()) };

@@ -107,7 +107,7 @@ impl Transport for Grpc {
 
 /// Opens the one stream of a new connection and starts its pump.
 async fn open(endpoint: Endpoint, addr: &str, tls: Option<Tls>) -> io::Result<Connection> {
-    let refused = |error: tonic::transport::Error| io::Error::new(io::ErrorKind::ConnectionRefused, error);
+    let rejected = |error: tonic::transport::Error| io::Error::new(io::ErrorKind::ConnectionRefused, error);
     let known = Arc::new(OnceLock::new());
     let (to, learnt) = (addr.to_string(), known.clone());
     let connector = tower::service_fn(move |_: http::Uri| {
@@ -123,11 +123,11 @@ async fn open(endpoint: Endpoint, addr: &str, tls: Option<Tls>) -> io::Result<Co
             Ok::<_, io::Error>(TokioIo::new(stream))
         }
     });
-    let channel = endpoint.connect_with_connector(connector).await.map_err(refused)?;
+    let channel = endpoint.connect_with_connector(connector).await.map_err(rejected)?;
     let mut client = tonic::client::Grpc::new(channel)
         .max_decoding_message_size(FRAME_BYTES_MAX)
         .max_encoding_message_size(FRAME_BYTES_MAX);
-    client.ready().await.map_err(refused)?;
+    client.ready().await.map_err(rejected)?;
     let (near, mut far) = pair("", addr);
     let outgoing = stream::poll_fn(move |cx| far.incoming.poll_recv(cx));
     let response = client

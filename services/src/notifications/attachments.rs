@@ -5,8 +5,8 @@ use holdfast_ledger::id::TicketId;
 use holdfast_printing::{Code, calendar, pdf};
 
 use super::brand::Brand;
+use super::content::EmailContent;
 use super::format::price;
-use super::letter::Letter;
 use super::passes::Pass;
 
 #[derive(Default)]
@@ -20,7 +20,7 @@ pub(super) struct Attachments {
 impl Attachments {
     /// Renders the attachments for a letter's passes, which takes milliseconds of CPU time. A file that fails to render
     /// is logged and omitted: the letter still links to the tickets.
-    pub(super) fn of(letter: &Letter, brand: &Brand) -> Attachments {
+    pub(super) fn of(letter: &EmailContent, brand: &Brand) -> Attachments {
         let (mut files, mut pages, mut entries) = (Attachments::default(), Vec::new(), Vec::new());
         for pass in letter.passes.iter().flatten() {
             entries.extend(entry(pass));

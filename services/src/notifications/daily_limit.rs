@@ -3,7 +3,7 @@
 //! Anybody can sign up with a stranger's address, and trigger emails with text of their choice at no cost. Emails about
 //! money are never limited. The others are counted per address, across accounts, as entries in the [`SentLog`].
 
-use super::letter::{Letter, Limit};
+use super::content::{EmailContent, Limit};
 use super::sent_log::{SendState, Sending, SentLog};
 
 const DAY_S: u64 = 86_400;
@@ -24,7 +24,7 @@ impl DailyLimit {
     pub(super) fn reserve(
         self,
         sent: &SentLog,
-        letter: &Letter,
+        letter: &EmailContent,
         address: &str,
         is_confirmed: bool,
         now_s: u64,
@@ -40,7 +40,7 @@ impl DailyLimit {
 }
 
 /// Returns the group that a letter counts in. Reminders must not use up the allowance of free tickets or of warnings.
-fn group(letter: &Letter) -> Option<&'static str> {
+fn group(letter: &EmailContent) -> Option<&'static str> {
     match letter.template.limit {
         Limit::Never => None,
         Limit::Always(group) => Some(group),

@@ -9,10 +9,10 @@ use holdfast_ledger::id::UserId;
 use serde::Deserialize;
 
 use super::brand::BrandCache;
+use super::content::{EmailContent, Limit, Template};
 use super::daily_limit::{Allowance, DailyLimit};
-use super::letter::{Letter, Limit, Template};
 use super::lookup::found;
-use super::mime::{Mail, Sender};
+use super::mime::{Email, Sender};
 use super::sent_log::{SendState, Sending, SentLog};
 use super::transport::{DeliveryError, EmailTransport};
 use crate::client::Signed;
@@ -48,7 +48,7 @@ pub(super) struct Delivery {
 
 impl Delivery {
     /// Sends the letter to its recipient, once. Banned and erased users get no email.
-    pub(super) async fn send(&self, reader: UserId, letter: &Letter) -> Result<(), HandlerError> {
+    pub(super) async fn send(&self, reader: UserId, letter: &EmailContent) -> Result<(), HandlerError> {
         let Some(sending) = self.begin(letter)? else { return Ok(()) };
         let contact = self.api.get::<ContactView>(&format!("/api/services/users/{reader}/contact")).await;
         let Some(contact) = found(contact)?.filter(|contact| !contact.banned && !contact.erased) else {
@@ -66,7 +66,7 @@ impl Delivery {
     }
 
     /// Sends the letter to an address that may have no account, once and within the daily limit.
-    pub(super) async fn send_to_address(&self, address: &str, letter: &Letter) -> Result<(), HandlerError> {
+    pub(super) async fn send_to_address(&self, address: &str, letter: &EmailContent) -> Result<(), HandlerError> {
         let Some(sending) = self.begin(letter)? else { return Ok(()) };
         let mut letter = letter.clone();
         if !matches!(letter.template.limit, Limit::Always(_)) {
@@ -76,7 +76,7 @@ impl Delivery {
     }
 
     /// Claims the letter for sending. Returns `None` if it has already been sent.
-    fn begin(&self, letter: &Letter) -> Result<Option<Sending>, HandlerError> {
+    fn begin(&self, letter: &EmailContent) -> Result<Option<Sending>, HandlerError> {
         match self.sent.begin(&letter.name) {
             SendState::Sent => Ok(None),
             SendState::Busy => Err(HandlerError::Unavailable("it is being sent".into())),
@@ -87,7 +87,7 @@ impl Delivery {
     async fn post(
         &self,
         sending: Sending,
-        letter: &Letter,
+        letter: &EmailContent,
         address: &str,
         is_confirmed: bool,
     ) -> Result<(), HandlerError> {
@@ -104,11 +104,11 @@ impl Delivery {
                 return Ok(());
             }
         };
-        let Ok(mail) = Mail::write(letter, self.brand.get(&self.api).await?, &self.sender, address).await else {
+        let Ok(email) = Email::write(letter, self.brand.get(&self.api).await?, &self.sender, address).await else {
             count(letter, "no_reader");
             return Ok(());
         };
-        match self.post.deliver(&mail).await {
+        match self.post.deliver(&email).await {
             Ok(()) => count(letter, "sent"),
             // The failure is permanent, so a retry would not help.
             Err(DeliveryError::Never(why)) => {
@@ -147,7 +147,7 @@ pub(super) fn begin_counters(templates: Vec<Template>) {
     }
 }
 
-fn count(letter: &Letter, outcome: &'static str) {
+fn count(letter: &EmailContent, outcome: &'static str) {
     mails(letter.template, outcome).increment(1);
 }
 
@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refused_mails_are_tried_more_rarely_the_longer_they_wait() {
+    fn rejected_emails_are_tried_more_rarely_the_longer_they_wait() {
         let minutes = |minutes: u64| refused_pause(minutes * 60_000).as_secs();
         assert_eq!([0, 1, 10, 30, 10_000].map(minutes), [10, 10, 60, 180, 300]);
     }

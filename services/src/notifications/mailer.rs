@@ -7,8 +7,8 @@ use holdfast_events::wire::Body;
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 
+use super::content::{About, EmailContent, Purchase};
 use super::delivery::Delivery;
-use super::letter::{About, Letter, Purchase};
 use super::orders::{self, Order};
 use super::passes;
 use crate::client::Signed;
@@ -64,12 +64,12 @@ impl Mailer {
         Ok(passes.iter().flatten().map(|pass| pass.ticket_id).collect())
     }
 
-    pub(super) async fn send(&self, reader: UserId, letter: &Letter) -> Result<(), HandlerError> {
+    pub(super) async fn send(&self, reader: UserId, letter: &EmailContent) -> Result<(), HandlerError> {
         self.delivery.send(reader, letter).await
     }
 
     /// Sends a letter to an address that a user has typed. It always counts towards the daily limit.
-    pub(super) async fn send_to_address(&self, address: &str, letter: &Letter) -> Result<(), HandlerError> {
+    pub(super) async fn send_to_address(&self, address: &str, letter: &EmailContent) -> Result<(), HandlerError> {
         self.delivery.send_to_address(address, letter).await
     }
 
@@ -78,7 +78,7 @@ impl Mailer {
     pub(super) async fn send_with_tickets(
         &self,
         reader: UserId,
-        letter: Letter,
+        letter: EmailContent,
         tickets: &[TicketId],
         order: Option<OrderId>,
     ) -> Result<(), HandlerError> {
@@ -89,21 +89,21 @@ impl Mailer {
     pub(super) async fn with_tickets(
         &self,
         reader: UserId,
-        letter: Letter,
+        letter: EmailContent,
         tickets: &[TicketId],
         order: Option<OrderId>,
-    ) -> Result<Letter, HandlerError> {
+    ) -> Result<EmailContent, HandlerError> {
         let mut passes = passes::read(&self.api, reader, tickets).await?;
         if let Some((passes, order)) = passes.as_mut().zip(order) {
             passes.retain(|pass| pass.order_id == order);
         }
-        Ok(Letter { passes, ..letter })
+        Ok(EmailContent { passes, ..letter })
     }
 
     pub(super) async fn tell_buyer(
         &self,
         order: OrderId,
-        letter: impl Fn(&Order) -> Letter + Send,
+        letter: impl Fn(&Order) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let Some(order) = self.order(order).await? else { return Ok(()) };
         self.send(order.buyer, &letter(&order)).await
@@ -112,7 +112,7 @@ impl Mailer {
     pub(super) async fn tell_sellers(
         &self,
         order: OrderId,
-        letter: impl Fn(Purchase) -> Letter + Send,
+        letter: impl Fn(Purchase) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let Some(order) = self.order(order).await? else { return Ok(()) };
         self.tell_sellers_of(&order, letter).await
@@ -123,7 +123,7 @@ impl Mailer {
     pub(super) async fn tell_sellers_of(
         &self,
         order: &Order,
-        letter: impl Fn(Purchase) -> Letter + Send,
+        letter: impl Fn(Purchase) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let sales = order.sales();
         let (is_one, mut told) = (sales.len() == 1, Ok(()));

@@ -17,7 +17,7 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::attachments::Attachments;
 use super::brand::Brand;
-use super::letter::{Letter, Line};
+use super::content::{EmailContent, Line};
 
 /// The bytes of text in one encoded word, so that its line stays within 76 characters (RFC 2047, section 2).
 const ENCODED_WORD_BYTES: usize = 39;
@@ -51,7 +51,7 @@ impl std::str::FromStr for Sender {
 
 /// An encoded email, ready to be sent.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Mail {
+pub struct Email {
     name: String,
     envelope: Envelope,
     bytes: Vec<u8>,
@@ -64,7 +64,7 @@ pub(super) struct NoAddress;
 
 /// What both parts of an email are rendered from.
 struct Content<'a> {
-    letter: &'a Letter,
+    letter: &'a EmailContent,
     brand: &'a Brand,
     files: &'a Attachments,
     domain: &'a str,
@@ -140,14 +140,14 @@ fn file(attachment: Attachment, bytes: &[u8], content_type: &str) -> SinglePart 
     attachment.body(body, ContentType::parse(content_type).expect("our own content type is valid"))
 }
 
-impl Mail {
+impl Email {
     /// Encodes `letter` for the recipient at `address`. Attachments are rendered on a blocking thread.
     pub(super) async fn write(
-        letter: &Letter,
+        letter: &EmailContent,
         brand: Brand,
         sender: &Sender,
         address: &str,
-    ) -> Result<Mail, NoAddress> {
+    ) -> Result<Email, NoAddress> {
         let to = Mailbox::new(None, in_ascii(address).parse().map_err(|_| NoAddress)?);
         let mut files = Attachments::default();
         if letter.passes.as_ref().is_some_and(|passes| !passes.is_empty()) {
@@ -176,7 +176,7 @@ impl Mail {
             .raw_header(HeaderValue::new(automatic, "auto-generated".into()))
             .multipart(body)
             .map_err(|_| NoAddress)?;
-        Ok(Mail { name: letter.name.clone(), envelope: message.envelope().clone(), bytes: message.formatted() })
+        Ok(Email { name: letter.name.clone(), envelope: message.envelope().clone(), bytes: message.formatted() })
     }
 
     /// Returns the email's name, which consists of letters, digits, `.` and `-`.

@@ -1,7 +1,7 @@
 //! An email in the simulator: the letter's name, its recipient and its text, without MIME encoding.
 
 use super::brand::Brand;
-use super::letter::Letter;
+use super::content::EmailContent;
 
 /// The sender of all emails.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,7 +22,7 @@ impl std::str::FromStr for Sender {
 
 /// An email, ready to be sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Mail {
+pub struct Email {
     name: String,
     reader: String,
     text: String,
@@ -33,10 +33,15 @@ pub struct Mail {
 #[error("the reader's address is not valid")]
 pub(super) struct NoAddress;
 
-impl Mail {
+impl Email {
     /// Writes `letter` to the recipient at `address`. The brand and the codes are left out: they may change between two
     /// attempts, and the simulator compares those.
-    pub(super) async fn write(letter: &Letter, _: Brand, sender: &Sender, address: &str) -> Result<Mail, NoAddress> {
+    pub(super) async fn write(
+        letter: &EmailContent,
+        _: Brand,
+        sender: &Sender,
+        address: &str,
+    ) -> Result<Email, NoAddress> {
         if !address.contains('@') {
             return Err(NoAddress);
         }
@@ -48,7 +53,7 @@ impl Mail {
         let head = [format!("from {} at {}", sender.0, letter.time_ms), letter.subject.clone()];
         let parts = head.into_iter().chain(paragraphs).chain(lines).chain(link);
         let text = parts.chain([letter.reason.to_string()]).collect::<Vec<_>>().join("\n");
-        Ok(Mail { name: letter.name.clone(), reader: address.into(), text })
+        Ok(Email { name: letter.name.clone(), reader: address.into(), text })
     }
 
     /// Returns the name of the email.

@@ -11,11 +11,11 @@
 #[cfg(not(madsim))]
 mod attachments;
 mod brand;
+mod content;
 mod daily_limit;
 mod delivery;
 mod emails;
 mod format;
-mod letter;
 mod lookup;
 mod mailer;
 #[cfg(not(madsim))]
@@ -51,7 +51,7 @@ use transport::EmailTransport;
 #[cfg(not(madsim))]
 use webhooks::Webhooks;
 
-pub use mime::{Mail, Sender, SenderError};
+pub use mime::{Email, Sender, SenderError};
 pub use sent_log::{SentLog, SentLogError};
 
 /// The name of the consumer that the instances of this service share.

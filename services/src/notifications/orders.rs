@@ -9,8 +9,8 @@ use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
+use super::content::{Group, Line, Purchase};
 use super::format::{Details, price};
-use super::letter::{Group, Line, Purchase};
 use super::lookup::found;
 use crate::client::Signed;
 

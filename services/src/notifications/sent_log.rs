@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_record_counts_as_never_written() {
+    fn a_corrupt_record_counts_as_never_written() {
         let dir = tempfile::tempdir().expect("a folder");
         let path = dir.path().join("sent");
         let log = SentLog::open(&path, 10).expect("a new file");

@@ -20,8 +20,8 @@ pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
         })
         .collect();
     let mut wrong = Vec::new();
-    for (call, answer) in evidence.answered() {
-        let (order, is_refused) = match (&call.request, answer.status) {
+    for (call, response) in evidence.answered() {
+        let (order, is_refused) = match (&call.request, response.status) {
             (Request::AskRefund { order } | Request::Trade(Trade::AskTicketRefund { order, .. }), 201) => {
                 (order, false)
             }

@@ -77,13 +77,13 @@ pub fn seats(evidence: &Evidence) -> Vec<String> {
             wrong.push(format!("ticket {} got {place:?} at index {}, which ticket {other} has", row.entity, row.index));
         }
     }
-    for (call, answer) in evidence.answered().filter(|(_, answer)| !answer.replayed) {
+    for (call, response) in evidence.answered().filter(|(_, response)| !response.replayed) {
         let (ticket, place) = match &call.request {
             Request::ListSeat { listing } => ("", listing.place),
             Request::MoveSeat { ticket, listing } => (ticket.as_str(), listing.place),
             _ => continue,
         };
-        if let (Some("seat_taken"), Some(index)) = (answer.code.as_deref(), answer.log_index)
+        if let (Some("seat_taken"), Some(index)) = (response.code.as_deref(), response.log_index)
             && !places_at(evidence, index).iter().any(|(other, places)| *other != ticket && places.contains(&place))
         {
             wrong.push(format!("{place:?} was rejected as taken at index {index}, and was free"));
@@ -127,13 +127,13 @@ pub fn seen_seats(evidence: &Evidence) -> Vec<String> {
 
 /// Returns whether a rejected payment of the order has shown the ticket with this seat.
 fn was_shown(evidence: &Evidence, order: &str, ticket: &str, place: Place) -> bool {
-    evidence.answered().any(|(call, answer)| {
+    evidence.answered().any(|(call, response)| {
         let is_own = matches!(&call.request, Request::Pay { order: paid, .. } if paid == order);
         // A replayed rejection has a later index than the one at which it was decided.
-        let shows = |index| match answer.replayed {
+        let shows = |index| match response.replayed {
             true => moves(evidence).any(|(row, moved, to)| row.index <= index && moved == ticket && to == Some(place)),
             false => places_at(evidence, index).get(ticket).is_some_and(|places| places.contains(&place)),
         };
-        is_own && answer.code.as_deref() == Some("ticket_changed") && answer.log_index.is_some_and(shows)
+        is_own && response.code.as_deref() == Some("ticket_changed") && response.log_index.is_some_and(shows)
     })
 }

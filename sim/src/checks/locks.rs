@@ -35,23 +35,23 @@ struct Locks<'a> {
 impl<'a> Locks<'a> {
     fn of(evidence: &'a Evidence) -> Locks<'a> {
         let mut locks = Locks::default();
-        for (call, answer) in evidence.answered() {
-            let Some(index) = answer.log_index else { continue };
+        for (call, response) in evidence.answered() {
+            let Some(index) = response.log_index else { continue };
             let order = match &call.request {
-                Request::PlaceOrder { .. } | Request::PlaceTogether { .. } if answer.status == 201 => {
-                    answer.id.as_deref()
+                Request::PlaceOrder { .. } | Request::PlaceTogether { .. } if response.status == 201 => {
+                    response.id.as_deref()
                 }
-                Request::ExtendLock { order } | Request::ReadOrder { order } if answer.status == 200 => {
+                Request::ExtendLock { order } | Request::ReadOrder { order } if response.status == 200 => {
                     Some(order.as_str())
                 }
                 _ => None,
             };
-            let (Some(order), Some(expires_ms)) = (order, answer.expires_ms) else { continue };
+            let (Some(order), Some(expires_ms)) = (order, response.expires_ms) else { continue };
             locks.ends.entry(order).or_default().push((index, expires_ms));
             for (ticket, _) in call.request.wants() {
-                let Some(created_ms) = answer.created_ms else { continue };
+                let Some(created_ms) = response.created_ms else { continue };
                 let span_ns = (call.invoked_ns, call.returned_ns.unwrap_or(u64::MAX));
-                let index = began_at(answer).unwrap_or(index);
+                let index = began_at(response).unwrap_or(index);
                 locks.by_ticket.entry(ticket).or_default().push(Lock { order, index, created_ms, span_ns });
             }
         }
@@ -121,9 +121,9 @@ pub fn leases(evidence: &Evidence) -> Vec<String> {
 
 /// Returns the log index at which the lock of an order began. A repeated response shows a newer state than that, but
 /// the order's id has the index.
-fn began_at(answer: &CallResult) -> Option<u64> {
-    let id = answer.id.as_deref().filter(|_| answer.replayed);
-    id.map_or(answer.log_index, index_of)
+fn began_at(response: &CallResult) -> Option<u64> {
+    let id = response.id.as_deref().filter(|_| response.replayed);
+    id.map_or(response.log_index, index_of)
 }
 
 /// Checks that nobody else locks a ticket while it is offered to one buyer. The offer ends early if the buyer releases
@@ -148,8 +148,9 @@ pub fn offers(evidence: &Evidence) -> Vec<String> {
         if own.any(|call| call.returned_ns.is_none_or(|at_ns| at_ns > look.invoked_ns)) {
             continue;
         }
-        for (call, answer) in evidence.answered() {
-            let (201, Some(index), Some(created_ms)) = (answer.status, began_at(answer), answer.created_ms) else {
+        for (call, response) in evidence.answered() {
+            let (201, Some(index), Some(created_ms)) = (response.status, began_at(response), response.created_ms)
+            else {
                 continue;
             };
             if wants(call, ticket) && index > at && created_ms < until_ms && user(call) != user(look) {

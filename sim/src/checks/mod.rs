@@ -36,17 +36,17 @@ pub struct Check {
     pub name: &'static str,
     /// The class of its findings.
     pub class: Class,
-    pub judge: Judge,
+    pub judge: CheckFn,
 }
 
-type Judge = fn(&Evidence) -> Vec<String>;
+type CheckFn = fn(&Evidence) -> Vec<String>;
 
 impl Check {
-    const fn safety(name: &'static str, judge: Judge) -> Check {
+    const fn safety(name: &'static str, judge: CheckFn) -> Check {
         Check { name, class: Class::Safety, judge }
     }
 
-    const fn liveness(name: &'static str, judge: Judge) -> Check {
+    const fn liveness(name: &'static str, judge: CheckFn) -> Check {
         Check { name, class: Class::Liveness, judge }
     }
 }

@@ -12,15 +12,15 @@ use crate::world::bank::ChargeStatus;
 /// Checks that every acknowledged purchase exists, at the price that the buyer saw.
 pub fn purchases(evidence: &Evidence) -> Vec<String> {
     let mut seen_prices: BTreeMap<&str, u64> = BTreeMap::new();
-    for (call, answer) in evidence.answered() {
+    for (call, response) in evidence.answered() {
         let wants = call.request.wants();
-        if let (false, 201, Some(order)) = (wants.is_empty(), answer.status, &answer.id) {
+        if let (false, 201, Some(order)) = (wants.is_empty(), response.status, &response.id) {
             seen_prices.insert(order, wants.iter().map(|(_, price_minor)| price_minor).sum());
         }
     }
     let mut wrong = Vec::new();
-    for (call, answer) in evidence.answered() {
-        let (Request::Pay { order, .. }, 201) = (&call.request, answer.status) else { continue };
+    for (call, response) in evidence.answered() {
+        let (Request::Pay { order, .. }, 201) = (&call.request, response.status) else { continue };
         // A lineage that a restore has ended may have asked the provider to release the money. The order is then
         // rightly cancelled.
         let mut charges = evidence.charges.values().filter(|line| line.order == *order);
@@ -174,7 +174,7 @@ fn tickets_at_most_once(evidence: &Evidence) -> Vec<String> {
 pub fn refusals(evidence: &Evidence) -> Vec<String> {
     let sales = Model::of(evidence);
     let mut wrong = Vec::new();
-    for (call, answer) in evidence.answered() {
+    for (call, response) in evidence.answered() {
         let wants = call.request.wants();
         // A refund takes the ticket from its buyer.
         let was_sold = |ticket: &str| {
@@ -183,7 +183,7 @@ pub fn refusals(evidence: &Evidence) -> Vec<String> {
         };
         let is_sold =
             |ticket: &str| evidence.tickets.get(ticket).is_some_and(|end| end.sold_to.is_some()) || was_sold(ticket);
-        let said_so = answer.code.as_deref() == Some("ticket_sold");
+        let said_so = response.code.as_deref() == Some("ticket_sold");
         if said_so && !wants.is_empty() && !wants.iter().any(|(ticket, _)| is_sold(ticket)) {
             wrong.push(format!("one of {wants:?} was refused as sold, and none is"));
         }
@@ -194,8 +194,8 @@ pub fn refusals(evidence: &Evidence) -> Vec<String> {
 /// Checks that an order whose lock an operator has released is not complete, whatever the provider responded later.
 pub fn releases(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
-    for (call, answer) in evidence.answered() {
-        if let (Request::ReleaseLock { order }, 200) = (&call.request, answer.status)
+    for (call, response) in evidence.answered() {
+        if let (Request::ReleaseLock { order }, 200) = (&call.request, response.status)
             && evidence.orders.get(order).is_some_and(|end| end.complete || end.live)
         {
             wrong.push(format!("order {order} was released by an operator and continued"));

@@ -253,9 +253,8 @@ pub fn main() -> ExitCode {
             Bug::ALL.iter().for_each(|bug| println!("{bug}"));
             Ok(Class::Passed)
         }
-        Command::Mutants { bugs, list: false, series, seeds_max, jobs, size } => {
-            named(&bugs).and_then(|bugs| hunt(&mutants::Hunt { bugs, series, seeds_max, jobs, size: size.size() }))
-        }
+        Command::Mutants { bugs, list: false, series, seeds_max, jobs, size } => named(&bugs)
+            .and_then(|bugs| hunt(&mutants::MutantSearch { bugs, series, seeds_max, jobs, size: size.size() })),
         Command::Sensitivity { bugs, seeds, jobs, size } => named(&bugs).map(|bugs| {
             sensitivity::compare(&sensitivity::Comparison { bugs, seeds, jobs, size: size.size() });
             Class::Passed
@@ -286,7 +285,7 @@ pub fn main() -> ExitCode {
 }
 
 /// Looks for the planted bugs. Fails if one of them is not caught.
-fn hunt(hunt: &mutants::Hunt) -> Result<Class, String> {
+fn hunt(hunt: &mutants::MutantSearch) -> Result<Class, String> {
     let missed = mutants::hunt(hunt);
     let names: Vec<&str> = missed.iter().map(|bug| bug.name()).collect();
     if names.is_empty() { Ok(Class::Passed) } else { Err(format!("not caught: {}", names.join(", "))) }

@@ -18,7 +18,7 @@ use super::swarm_log::{CODE, cpu_s};
 const SERIES_APART: u64 = 1_000_000;
 
 /// The bugs to look for, and the limits.
-pub struct Hunt {
+pub struct MutantSearch {
     pub bugs: Vec<Bug>,
     pub series: u32,
     /// Seeds of one series before the bug counts as missed in it.
@@ -31,7 +31,7 @@ pub struct Hunt {
 type Found = Option<(u64, &'static str)>;
 
 /// Looks for all bugs, prints the table, and returns the bugs that were missed in every series.
-pub fn hunt(hunt: &Hunt) -> Vec<Bug> {
+pub fn hunt(hunt: &MutantSearch) -> Vec<Bug> {
     let work: Vec<(Bug, u32)> =
         hunt.bugs.iter().flat_map(|bug| (0..hunt.series).map(move |series| (*bug, series))).collect();
     let mut found: BTreeMap<Bug, Vec<Found>> = BTreeMap::new();
@@ -62,14 +62,14 @@ fn first_seed(series: u32) -> u64 {
     u64::from(series) * SERIES_APART
 }
 
-fn one_series(hunt: &Hunt, bug: Bug, series: u32) -> Found {
+fn one_series(hunt: &MutantSearch, bug: Bug, series: u32) -> Found {
     (0..hunt.seeds_max).find_map(|at| {
         let report = run(&with_bug(bug, first_seed(series) + at, hunt.size), false);
         report.findings.first().map(|finding| (at + 1, finding.source()))
     })
 }
 
-fn print_table(hunt: &Hunt, found: &BTreeMap<Bug, Vec<Found>>) {
+fn print_table(hunt: &MutantSearch, found: &BTreeMap<Bug, Vec<Found>>) {
     println!("| planted bug | caught | seeds: median (interval) | noticed by |");
     println!("|---|---|---|---|");
     for bug in &hunt.bugs {

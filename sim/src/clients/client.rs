@@ -192,17 +192,17 @@ impl Client {
             self.shared.history.attempt(number);
             if let Some(http) = self.attempt(&call, wait).await {
                 let body = serde_json::from_str(&http.body).unwrap_or(Value::Null);
-                let answer = read(&http, &body);
+                let response = read(&http, &body);
                 if call_ends(&sent, http.status) {
                     if http.retried && call.idempotency_key.is_some() {
                         self.shared.history.attempt(number);
                     }
-                    self.shared.trace.note(format_args!("c{} gets {answer:?}", self.number));
-                    self.shared.history.end(number, answer.clone(), elapsed().as_nanos() as u64);
+                    self.shared.trace.note(format_args!("c{} gets {response:?}", self.number));
+                    self.shared.history.end(number, response.clone(), elapsed().as_nanos() as u64);
                     self.token = http.token.or(self.token.take());
-                    return Some((answer, body));
+                    return Some((response, body));
                 }
-                self.shared.history.undecided(number, &answer);
+                self.shared.history.undecided(number, &response);
             }
             if keyless {
                 break;
@@ -224,10 +224,10 @@ impl Client {
         let number = self.shared.history.begin(self.number, request.clone(), elapsed().as_nanos() as u64);
         self.shared.history.attempt(number);
         let http = self.attempt(&call, READ_TIMEOUT).await.filter(|http| call_ends(&request, http.status))?;
-        let answer = read(&http, &serde_json::from_str(&http.body).unwrap_or(Value::Null));
-        self.shared.trace.note(format_args!("c{} gets {answer:?}", self.number));
-        self.shared.history.end(number, answer.clone(), elapsed().as_nanos() as u64);
-        Some(answer)
+        let response = read(&http, &serde_json::from_str(&http.body).unwrap_or(Value::Null));
+        self.shared.trace.note(format_args!("c{} gets {response:?}", self.number));
+        self.shared.history.end(number, response.clone(), elapsed().as_nanos() as u64);
+        Some(response)
     }
 
     async fn attempt(&mut self, call: &HttpCall, wait: Duration) -> Option<HttpResponse> {
@@ -236,8 +236,8 @@ impl Client {
             sleep(wait).await;
             return None;
         }
-        let answer = self.endpoint.call_timeout(address, call.clone(), wait).await.ok();
-        if self.is_lost() { None } else { answer }
+        let response = self.endpoint.call_timeout(address, call.clone(), wait).await.ok();
+        if self.is_lost() { None } else { response }
     }
 
     fn is_lost(&mut self) -> bool {

@@ -153,8 +153,8 @@ fn name(request: &Request) -> (&'static str, Value) {
 }
 
 /// Returns the value of a call with its response.
-fn completed(mut request: Value, answer: &CallResult) -> Value {
-    request["told"] = serde_json::to_value(answer).expect("an answer has a JSON form");
+fn completed(mut request: Value, response: &CallResult) -> Value {
+    request["told"] = serde_json::to_value(response).expect("an answer has a JSON form");
     request
 }
 
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_without_an_answer_continues_as_another_process() {
+    fn a_client_without_a_response_continues_as_another_process() {
         let ops = ops(&[call(1, (0, None)), call(1, (10, Some(20))), call(2, (5, Some(12)))]);
         let seen: Vec<(&str, u32, u64)> = ops.iter().map(|op| (op.kind, op.process, op.time)).collect();
         assert_eq!(

@@ -57,8 +57,8 @@ fn text(row: &Value, name: &str) -> Option<String> {
 
 async fn transfer(holder: &mut Client, work: &Workload) -> Option<()> {
     let ticket = text(&any_held(holder).await?, "ticketId")?;
-    let (answer, body) = holder.trade(Trade::OfferTransfer { ticket: ticket.clone() }).await?;
-    let (transfer, token) = answer.id.zip(text(&body, "token"))?;
+    let (response, body) = holder.trade(Trade::OfferTransfer { ticket: ticket.clone() }).await?;
+    let (transfer, token) = response.id.zip(text(&body, "token"))?;
     holder.market().links.push(Link { transfer: transfer.clone(), token });
     holder.market().traded.push(ticket);
     take_back(holder, work, Trade::CancelTransfer { transfer }).await
@@ -77,8 +77,8 @@ async fn resell(holder: &mut Client, work: &Workload) -> Option<()> {
     let (ticket, max_minor) = (text(&row, "ticketId")?, minor(&row["resalePriceMax"]).unwrap_or(500));
     let is_full = holder.rng().random_range(0..100) < FULL_PRICE_PERCENT;
     let price_minor = if is_full { max_minor } else { max_minor.div_ceil(2) };
-    let (answer, _) = holder.trade(Trade::ListResale { ticket: ticket.clone(), price_minor }).await?;
-    holder.market().offers.push(Offer { ticket: ticket.clone(), listing: answer.id?, price_minor });
+    let (response, _) = holder.trade(Trade::ListResale { ticket: ticket.clone(), price_minor }).await?;
+    holder.market().offers.push(Offer { ticket: ticket.clone(), listing: response.id?, price_minor });
     holder.market().traded.push(ticket.clone());
     take_back(holder, work, Trade::WithdrawResale { ticket }).await
 }
@@ -113,8 +113,8 @@ async fn buy_across_shows(buyer: &mut Client, work: &Workload) -> Option<()> {
 }
 
 async fn buy(buyer: &mut Client, work: &Workload, request: Request) -> Option<()> {
-    let (answer, _) = buyer.call(request).await.filter(|(answer, _)| answer.status == CREATED)?;
-    settle(buyer, work, answer.id?).await;
+    let (response, _) = buyer.call(request).await.filter(|(response, _)| response.status == CREATED)?;
+    settle(buyer, work, response.id?).await;
     Some(())
 }
 

@@ -37,7 +37,7 @@ pub async fn list_and_move(mut seller: Client, shows: Shows) {
         if tickets.is_empty() || seller.rng().random_range(0..100) < NEW_PERCENT {
             let number = NUMBERS_FROM + seller.next_seat();
             let listed = seller.call(Request::ListSeat { listing: Listing { number, place } }).await;
-            tickets.extend(listed.and_then(|(answer, _)| Some((answer.id?, number))));
+            tickets.extend(listed.and_then(|(response, _)| Some((response.id?, number))));
         } else {
             let at = seller.rng().random_range(tickets.len().saturating_sub(EDITED)..tickets.len());
             let (ticket, number) = tickets[at].clone();

@@ -46,16 +46,16 @@ fn string(value: &Value) -> Option<String> {
 
 /// Gives a show a waiting room. Returns `None` unless it certainly has one.
 pub(super) async fn open(organiser: &mut Client, show: &str) -> Option<()> {
-    organiser.call(request(show, RoomRequest::PutRoom)).await.filter(|(answer, _)| answer.status == 200)?;
+    organiser.call(request(show, RoomRequest::PutRoom)).await.filter(|(response, _)| response.status == 200)?;
     organiser.shared().rooms().shows.insert(show.into());
     Some(())
 }
 
 async fn read_status(client: &mut Client, show: &str) -> Option<Status> {
-    let (answer, body) = client.call(request(show, RoomRequest::ReadRoom)).await?;
+    let (response, body) = client.call(request(show, RoomRequest::ReadRoom)).await?;
     let status = Status {
         show: show.into(),
-        index: answer.log_index?,
+        index: response.log_index?,
         returned_ms: now_ms(),
         commitment: string(&body["commitment"])?,
         secret: string(&body["secret"]),
@@ -85,11 +85,11 @@ async fn take_token(client: &mut Client, show: &str) -> Option<Token> {
 async fn present(client: &mut Client, token: &Token) -> Entrance {
     let response = client.call(request(&token.show, RoomRequest::EnterRoom { token: token.signed.clone() })).await;
     let entrance = match response {
-        Some((answer, body)) if answer.status == CREATED => Entrance::Pass {
+        Some((reply, body)) if reply.status == CREATED => Entrance::Pass {
             rank: string(&body["rank"]).expect("a pass has a rank"),
-            index: answer.log_index.expect("a pass has a log index"),
+            index: reply.log_index.expect("a pass has a log index"),
         },
-        Some((answer, _)) if matches!(answer.code.as_deref(), Some("not_your_turn" | "room_full")) => Entrance::Waiting,
+        Some((reply, _)) if matches!(reply.code.as_deref(), Some("not_your_turn" | "room_full")) => Entrance::Waiting,
         Some(_) => Entrance::Rejected,
         None => Entrance::Unknown,
     };

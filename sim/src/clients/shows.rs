@@ -73,8 +73,8 @@ async fn open_gate(organiser: &mut Client, show: &str) -> Option<()> {
 
 /// Sends a request. If it succeeds, returns the id in the response.
 async fn succeed(client: &mut Client, request: Request) -> Option<Option<String>> {
-    let (answer, _) = client.call_with_key(request).await?;
-    (answer.status < 300).then_some(answer.id)
+    let (response, _) = client.call_with_key(request).await?;
+    (response.status < 300).then_some(response.id)
 }
 
 /// Returns rows of two segments, whose labels continue across the aisle. Some segments share a rank.
@@ -97,8 +97,8 @@ async fn watch(organiser: &mut Client, on_sale: OnSale, capacity_max: u32, tradi
     let OnSale { show, standing, .. } = on_sale;
     while !organiser.is_closing() {
         pause(organiser, WATCH_MS).await;
-        let Some((answer, body)) = organiser.call(Request::ReadShow { show: show.clone() }).await else { continue };
-        let (stands, seats): (Vec<_>, Vec<_>) = answer.stock.iter().partition(|(id, _)| *id == standing);
+        let Some((response, body)) = organiser.call(Request::ReadShow { show: show.clone() }).await else { continue };
+        let (stands, seats): (Vec<_>, Vec<_>) = response.stock.iter().partition(|(id, _)| *id == standing);
         let Some((_, stock)) = stands.first() else { return };
         let unsold_seats: u64 = seats.iter().map(|(_, stock)| stock.free + stock.locked).sum();
         if unsold_seats + u64::from(capacity_max).saturating_sub(stock.sold) < UNSOLD_MIN
@@ -142,7 +142,7 @@ pub async fn buy_as_fan(mut fan: Client, work: Workload, email: String) {
 /// Buys tickets as a guest until closing, or until the session ends. The guest never opens the emailed link, and still
 /// tries to become an account.
 pub async fn buy_as_guest(mut guest: Client, work: Workload, email: String) {
-    while guest.call(Request::BeginGuest).await.is_none_or(|(answer, _)| answer.status != CREATED) {
+    while guest.call(Request::BeginGuest).await.is_none_or(|(response, _)| response.status != CREATED) {
         pause(&mut guest, WATCH_MS).await;
         if guest.is_closing() {
             return;
@@ -180,10 +180,10 @@ async fn order(buyer: &mut Client, work: &Workload, known_seats: &mut Vec<String
         Some(ticket) => Request::PlaceOrder { ticket, price_minor: SHOW_PRICE_MINOR },
         None => Request::PlaceBest { show, category, quantity: buyer.rng().random_range(1..=PARTY_MAX) },
     };
-    let (answer, body) = buyer.call(request).await?;
-    if let (CREATED, Some(order)) = (answer.status, answer.id) {
+    let (response, body) = buyer.call(request).await?;
+    if let (CREATED, Some(order)) = (response.status, response.id) {
         known_seats.extend(body["tickets"].as_array().into_iter().flatten().filter(|_| is_seated).filter_map(id_of));
         settle(buyer, work, order).await;
     }
-    Some(answer.status)
+    Some(response.status)
 }

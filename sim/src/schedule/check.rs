@@ -88,9 +88,15 @@ impl Schedule {
             (_, Scope::Service(_, copy)) => {
                 (!(1..=COPIES).contains(&copy)).then(|| format!("there is no copy {copy}, only 1 to {COPIES}"))
             }
-            (_, Scope::Node(_) | Scope::Member(_) | Scope::Cluster | Scope::Clients | Scope::Bank | Scope::Broker) => {
-                None
-            }
+            (
+                _,
+                Scope::Node(_)
+                | Scope::Member(_)
+                | Scope::Cluster
+                | Scope::Clients
+                | Scope::SimProvider
+                | Scope::Broker,
+            ) => None,
         }
     }
 

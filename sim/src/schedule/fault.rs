@@ -207,7 +207,7 @@ pub enum Scope {
     /// All nodes, or all links.
     Cluster,
     Clients,
-    Bank,
+    SimProvider,
     Broker,
     /// One instance of a service.
     Service(Program, u32),
@@ -259,8 +259,8 @@ impl FaultKind {
             FaultKind::FullDisk { node } => ("full_disk", Scope::Node(*node)),
             FaultKind::LyingDisk { node } => ("lying_disk", Scope::Node(*node)),
             FaultKind::Transfer { node } => ("transfer", Scope::Node(*node)),
-            FaultKind::BankOutage {} => ("bank_outage", Scope::Bank),
-            FaultKind::SlowBank { .. } => ("slow_bank", Scope::Bank),
+            FaultKind::BankOutage {} => ("bank_outage", Scope::SimProvider),
+            FaultKind::SlowBank { .. } => ("slow_bank", Scope::SimProvider),
             FaultKind::BrokerAway {} => ("broker_away", Scope::Broker),
             FaultKind::BrokerWiped {} => ("broker_wiped", Scope::Broker),
             FaultKind::BrokerRestored {} => ("broker_restored", Scope::Broker),

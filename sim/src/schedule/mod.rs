@@ -303,13 +303,13 @@ what = { split = { nodes = [1, 2] } }
     }
 
     #[test]
-    fn an_unknown_fault_is_refused_with_its_line() {
+    fn an_unknown_fault_is_rejected_with_its_line() {
         let said = refusal(&FILE.replace("crash = {", "smash = {"));
         assert!(said.contains("line 29") && said.contains("unknown variant `smash`"), "{said}");
     }
 
     #[test]
-    fn an_unknown_field_is_refused_with_its_line() {
+    fn an_unknown_field_is_rejected_with_its_line() {
         let said = refusal(&FILE.replace("power = true", "powr = true"));
         assert!(said.contains("line 29") && said.contains("powr"), "{said}");
         let said = refusal(&FILE.replace("think_ms", "thinks_ms"));
@@ -317,14 +317,14 @@ what = { split = { nodes = [1, 2] } }
     }
 
     #[test]
-    fn a_node_that_does_not_exist_is_refused() {
+    fn a_node_that_does_not_exist_is_rejected() {
         assert!(refusal(&FILE.replace("[1, 2]", "[1, 9]")).contains("fault 2: there is no node 9"));
         assert!(refusal(&FILE.replace("\"leader\"", "\"n0\"")).contains("fault 1: there is no node 0"));
         assert!(refusal(&FILE.replace("\"leader\"", "\"chief\"")).contains("`chief` is no node"));
     }
 
     #[test]
-    fn a_service_that_does_not_exist_is_refused() {
+    fn a_service_that_does_not_exist_is_rejected() {
         let crash = |service: &str, copy: u32| {
             let what = format!("crash_service = {{ service = \"{service}\", copy = {copy} }}");
             FILE.replace("split = { nodes = [1, 2] }", &what)
@@ -335,7 +335,7 @@ what = { split = { nodes = [1, 2] } }
     }
 
     #[test]
-    fn invalid_values_of_a_fault_are_refused() {
+    fn invalid_values_of_a_fault_are_rejected() {
         let with = |what: &str| FILE.replace("{ split = { nodes = [1, 2] } }", what);
         for (what, says) in [
             (
@@ -381,7 +381,7 @@ what = { split = { nodes = [1, 2] } }
     }
 
     #[test]
-    fn overlapping_and_late_faults_are_refused() {
+    fn overlapping_and_late_faults_are_rejected() {
         let crash = |id: u32, at_ms: u32| {
             let what = "{ crash = { node = \"leader\", power = false } }";
             format!("\n[[faults]]\nid = {id}\nat_ms = {at_ms}\nfor_ms = 500\nwhat = {what}\n")
@@ -399,7 +399,7 @@ what = { split = { nodes = [1, 2] } }
     }
 
     #[test]
-    fn another_version_is_refused_with_its_number() {
+    fn another_version_is_rejected_with_its_number() {
         let said = refusal(&FILE.replace("version = 1", "version = 2"));
         assert_eq!(said, "version: this is a schedule of version 2, not 1");
     }

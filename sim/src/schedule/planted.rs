@@ -9,7 +9,7 @@ use super::from_seed::{Size, from_seed};
 use super::{Planted, Schedule};
 
 /// A scenario that reveals a bug.
-pub struct Trap {
+pub struct RevealingScenario {
     pub bug: Bug,
     pub scenario: &'static str,
     /// The [source](crate::finding::Finding::source) of the finding that it must cause.
@@ -20,7 +20,7 @@ pub struct Trap {
 macro_rules! traps {
     ($($bug:ident in $scenario:literal by $noticed_by:literal,)+) => {
         /// All bugs that have a scenario.
-        pub const TRAPS: &[Trap] = &[$(Trap {
+        pub const TRAPS: &[RevealingScenario] = &[$(RevealingScenario {
             bug: Bug::$bug,
             scenario: $scenario,
             noticed_by: $noticed_by,

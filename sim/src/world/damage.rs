@@ -130,7 +130,7 @@ mod tests {
     use crate::random::stream;
 
     #[test]
-    fn only_covered_bytes_are_damaged() {
+    fn only_covered_bytes_are_corrupt() {
         let disk = SimDisk::new(1);
         let mut covered = Covered::default();
         let mut rng = stream(1, "test");
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_vote_is_damaged_in_the_journal() {
+    fn the_vote_is_corrupt_in_the_journal() {
         let disk = SimDisk::new(1);
         let mut covered = Covered::default();
         disk.append(JOURNAL, b"before vote the vote's bytes, and much that comes after it").expect("written");

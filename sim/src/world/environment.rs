@@ -18,10 +18,10 @@ use holdfast_raft::transport::sim::SimNetwork;
 
 use super::archive::Archive;
 use super::backup::Backup;
-use super::bank::Bank;
+use super::bank::SimProvider;
 use super::broker::SimBroker;
 use super::clocks::SimClock;
-use super::listeners::{HeardEvents, SentMail, TicketCopy};
+use super::listeners::{HeardEvents, RecordedEmail, TicketCopy};
 use super::members::{Members, http_addr, ip, peer_addr};
 use super::network::NetworkFaults;
 use super::observer::{Observed, Stop};
@@ -90,9 +90,9 @@ pub struct Environment {
     pub settings: Settings,
     pub trace: Arc<Trace>,
     pub network: Arc<NetworkFaults>,
-    pub bank: Arc<Bank>,
+    pub bank: Arc<SimProvider>,
     pub broker: Arc<SimBroker>,
-    pub sent_mail: Arc<SentMail>,
+    pub sent_mail: Arc<RecordedEmail>,
     pub ticket_copy: TicketCopy,
     pub heard_events: HeardEvents,
     /// All events, with those that the ledger has dropped.

@@ -27,12 +27,12 @@ const SYNCS_MAX: u64 = 12;
 
 impl World {
     /// Breaks the link between a follower and the leader, which must keep leading until `ends`.
-    pub(super) fn give_false_evidence(self: &Arc<World>, number: u32, fault: u32, refused: bool, ends: Duration) {
+    pub(super) fn give_false_evidence(self: &Arc<World>, number: u32, fault: u32, rejected: bool, ends: Duration) {
         self.active_faults().false_evidence += 1;
         let Some(leader) = self.leader().filter(|leader| *leader != number) else {
             return self.env.trace.note(format_args!("fault {fault} has no target"));
         };
-        self.env.network.sever(fault, (ip(number), ip(leader)), refused);
+        self.env.network.sever(fault, (ip(number), ip(leader)), rejected);
         let is_first = {
             let faults = self.active_faults();
             faults.begun == faults.false_evidence

@@ -111,7 +111,7 @@ impl World {
             },
             Scope::Machines(_) | Scope::Cluster => "cluster",
             Scope::Clients => "client",
-            Scope::Bank => "bank",
+            Scope::SimProvider => "bank",
             Scope::Broker => "broker",
             Scope::Service(..) => "service",
         };

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_services::notifications::Mail;
+use holdfast_services::notifications::Email;
 use holdfast_services::notifications::transport::{DeliveryError, EmailTransport};
 use rand::RngExt;
 use rand::rngs::SmallRng;
@@ -60,7 +60,7 @@ impl TicketCopy {
 }
 
 /// The mail server. It is slow, and sometimes defers an email, or accepts one without a response.
-pub struct SentMail {
+pub struct RecordedEmail {
     trace: Arc<Trace>,
     inside: Mutex<Inside>,
 }
@@ -70,9 +70,9 @@ struct Inside {
     mails: Vec<SentEmail>,
 }
 
-impl SentMail {
-    pub fn new(seed: u64, trace: Arc<Trace>) -> SentMail {
-        SentMail { trace, inside: Mutex::new(Inside { rng: stream(seed, "post"), mails: Vec::new() }) }
+impl RecordedEmail {
+    pub fn new(seed: u64, trace: Arc<Trace>) -> RecordedEmail {
+        RecordedEmail { trace, inside: Mutex::new(Inside { rng: stream(seed, "post"), mails: Vec::new() }) }
     }
 
     fn inside(&self) -> MutexGuard<'_, Inside> {
@@ -90,8 +90,8 @@ fn without_guest_link(text: &str) -> String {
     text.split_inclusive(char::is_whitespace).filter(|word| !word.contains("/auth/guest?token=")).collect()
 }
 
-impl EmailTransport for SentMail {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
+impl EmailTransport for RecordedEmail {
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let (delay_ms, draw) = {
                 let rng = &mut self.inside().rng;
@@ -101,8 +101,8 @@ impl EmailTransport for SentMail {
             if draw < LATER_PERCENT {
                 return Err(DeliveryError::Later("the server is busy".into()));
             }
-            self.trace.note(format_args!("mail {} to {}", mail.name(), mail.reader()));
-            let (name, reader, text) = (mail.name().into(), mail.reader().into(), without_guest_link(mail.text()));
+            self.trace.note(format_args!("mail {} to {}", email.name(), email.reader()));
+            let (name, reader, text) = (email.name().into(), email.reader().into(), without_guest_link(email.text()));
             self.inside().mails.push(SentEmail { name, reader, text });
             if draw < LATER_PERCENT + LOST_RESPONSES_PERCENT {
                 return Err(DeliveryError::Later("the connection broke after the mail".into()));

@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn damaged_frames_differ_in_one_bit_and_slow_ones_wait() {
+    fn corrupt_frames_differ_in_one_bit_and_slow_ones_wait() {
         let Fate::Copies(copies) = &fates(FaultKind::Damaged { permille: 1_000 })[0] else { panic!("a copy") };
         let bits = copies[0].1.iter().zip(b"frame").map(|(one, other)| (one ^ other).count_ones());
         assert_eq!(bits.sum::<u32>(), 1);

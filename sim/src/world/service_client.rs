@@ -56,14 +56,14 @@ impl Api for ServiceClient {
         async move {
             let node = self.node.load(Ordering::Relaxed);
             let asked = self.endpoint.call_timeout(http_addr(node), call(&request), WAIT).await;
-            let answer = asked.map_err(|error| {
+            let reply = asked.map_err(|error| {
                 self.ask_another(node);
                 Unreachable(format!("n{node}: {error}"))
             })?;
-            if matches!(answer.status, 401 | 500..) {
+            if matches!(reply.status, 401 | 500..) {
                 self.ask_another(node);
             }
-            Ok(response(answer))
+            Ok(response(reply))
         }
         .boxed()
     }
@@ -81,10 +81,10 @@ fn call(request: &Request<Bytes>) -> HttpCall {
     }
 }
 
-fn response(answer: HttpResponse) -> Response<Bytes> {
-    let mut response = Response::builder().status(answer.status);
-    if let Some(cursor) = answer.next_cursor {
+fn response(reply: HttpResponse) -> Response<Bytes> {
+    let mut response = Response::builder().status(reply.status);
+    if let Some(cursor) = reply.next_cursor {
         response = response.header("x-next-cursor", cursor);
     }
-    response.body(Bytes::from(answer.body)).expect("a node's answer is a response")
+    response.body(Bytes::from(reply.body)).expect("a node's answer is a response")
 }

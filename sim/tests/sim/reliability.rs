@@ -27,9 +27,9 @@ fn names(line: &str) -> Vec<&str> {
     line.split('`').skip(1).step_by(2).collect()
 }
 
-/// Collects the names of all functions in the sources below `folder`.
-fn functions(folder: &Path, found: &mut BTreeSet<String>) {
-    for entry in fs::read_dir(folder).expect("a folder of sources") {
+/// Collects the names of all functions in the sources below `dir`.
+fn functions(dir: &Path, found: &mut BTreeSet<String>) {
+    for entry in fs::read_dir(dir).expect("a folder of sources") {
         let path = entry.expect("a file").path();
         if path.is_dir() {
             functions(&path, found);
@@ -53,7 +53,7 @@ fn known() -> BTreeSet<String> {
     known.extend(scenarios.filter_map(|entry| stem(entry.expect("a file"))));
     ["sim/src", "sim/tests", "raft/src", "raft/tests", "ledger/src", "cli/tests", "system-tests/tests"]
         .iter()
-        .for_each(|folder| functions(&repository().join(folder), &mut known));
+        .for_each(|dir| functions(&repository().join(dir), &mut known));
     known
 }
 

@@ -49,8 +49,8 @@ async fn both_brokers_are_killed_and_come_back() {
 /// Sends one request like a worker.
 async fn ask(stripe: &Stripe, path: &str, key: &str, form: &[(&str, &str)]) -> Result<(u16, Value), reqwest::Error> {
     let request = http(WAIT).post(format!("{}/v1/{path}", stripe.url)).bearer_auth("sk_test_holdfast").form(form);
-    let answer = request.header("idempotency-key", key).send().await?;
-    Ok((answer.status().as_u16(), answer.json().await?))
+    let response = request.header("idempotency-key", key).send().await?;
+    Ok((response.status().as_u16(), response.json().await?))
 }
 
 #[tokio::test(flavor = "multi_thread")]

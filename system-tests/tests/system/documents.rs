@@ -22,9 +22,9 @@ fn page(name: &str) -> String {
 }
 
 /// Returns the text of all sources below a directory.
-fn sources(folder: &Path) -> String {
+fn sources(dir: &Path) -> String {
     let mut text = String::new();
-    for entry in fs::read_dir(folder).expect("a folder").flatten() {
+    for entry in fs::read_dir(dir).expect("a folder").flatten() {
         let path = entry.path();
         if path.is_dir() {
             text += &sources(&path);
@@ -94,18 +94,17 @@ fn numbered_tests_have_a_row_in_the_compatibility_page() {
 
 #[test]
 fn links_between_documents_lead_somewhere() {
-    let pages = [("README.md", root()), ("deploy/README.md", root().join("deploy"))].map(|(name, folder)| {
-        (name.to_string(), folder, fs::read_to_string(root().join(name)).expect("a readable page"))
-    });
+    let pages = [("README.md", root()), ("deploy/README.md", root().join("deploy"))]
+        .map(|(name, dir)| (name.to_string(), dir, fs::read_to_string(root().join(name)).expect("a readable page")));
     let docs = fs::read_dir(root().join("docs")).expect("docs").flatten().filter_map(|entry| {
         let name = entry.file_name().into_string().ok().filter(|name| name.ends_with(".md"))?;
         let text = page(&name);
         Some((name, root().join("docs"), text))
     });
-    for (name, folder, text) in pages.into_iter().chain(docs) {
+    for (name, dir, text) in pages.into_iter().chain(docs) {
         let targets = text.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
         for target in targets.filter(|target| !target.is_empty() && !target.contains(':')) {
-            assert!(folder.join(target).exists(), "{name} links to {target}, which does not exist");
+            assert!(dir.join(target).exists(), "{name} links to {target}, which does not exist");
         }
     }
 }

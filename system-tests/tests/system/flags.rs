@@ -83,7 +83,7 @@ fn file_variables_and_flags_have_the_same_settings() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_in_use_is_refused() {
+async fn a_directory_in_use_is_rejected() {
     let dir = tempfile::tempdir().expect("a folder");
     let cluster = cluster(dir.path(), 1).await;
     let data = cluster.members[0].data.to_str().expect("a path of text");

@@ -2,7 +2,7 @@
 //! its state.
 //!
 //! A directory is made once, by the build that introduces its version: `cargo test --workspace --test cli --test system
-//! make_the_folder -- --ignored`.
+//! make_the_directory -- --ignored`.
 
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
@@ -40,7 +40,7 @@ fn state_hash(data: &Path) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "makes the folder of this version: once, when it is released"]
-async fn make_the_folder() {
+async fn make_the_directory() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut cluster = cluster(dir.path(), 1).await;
     let mut load = Load::start(&cluster, 3, 60).await;
@@ -144,7 +144,7 @@ async fn a_released_cluster_is_upgraded_under_load() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_of_the_first_version_opens_and_continues() {
+async fn a_directory_of_the_first_version_opens_and_continues() {
     let dir = tempfile::tempdir().expect("a folder");
     let data = unpack(1, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");

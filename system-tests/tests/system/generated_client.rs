@@ -10,16 +10,16 @@ use crate::support::{cluster, program, text};
 
 #[tokio::test]
 async fn a_generated_client_signs_in_pages_and_buys() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let nodes = cluster(folder.path(), 1).await;
+    let dir = tempfile::tempdir().expect("a folder");
+    let nodes = cluster(dir.path(), 1).await;
     nodes.wait_for_leader().await.expect("a leader");
     let url = nodes.urls().remove(0);
-    let document = folder.path().join("openapi.json");
-    let answer = reqwest::get(format!("{url}/api/openapi.json")).await.expect("an answer");
-    std::fs::write(&document, answer.bytes().await.expect("the document")).expect("a file");
+    let document = dir.path().join("openapi.json");
+    let response = reqwest::get(format!("{url}/api/openapi.json")).await.expect("an answer");
+    std::fs::write(&document, response.bytes().await.expect("the document")).expect("a file");
 
     let python = tools::find("openapi/bin/python", &program()).expect("the test tools");
-    let generated = folder.path().join("holdfast_client");
+    let generated = dir.path().join("holdfast_client");
     let mut generate = Command::new(python.with_file_name("openapi-python-client"));
     generate.args(["generate", "--meta", "none", "--path"]).arg(&document).arg("--output-path").arg(&generated);
     // The generator formats its code with a program in the same directory.
@@ -27,7 +27,7 @@ async fn a_generated_client_signs_in_pages_and_buys() {
         format!("{}:{}", python.parent().expect("a folder").display(), std::env::var("PATH").unwrap_or_default());
     run(generate.env("PATH", path));
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/buy.py");
-    let said = run(Command::new(python).arg(script).arg(&url).env("PYTHONPATH", folder.path()));
+    let said = run(Command::new(python).arg(script).arg(&url).env("PYTHONPATH", dir.path()));
     assert!(said.contains("bought Seat 2"), "{said}");
 }
 

@@ -105,8 +105,8 @@ fn the_address_to_ask_is_not_the_address_to_listen_on() {
     let list = format!("{gone},{operator}");
     let ask = [("HOLDFAST_OPERATOR", list.as_str())];
     for command in [&["keys", "list"][..], &["events", "status"], &["cluster", "status"]] {
-        let answer = holdfast_with(command, &ask);
-        assert!(answer.status.success(), "{command:?}: {}", text(&answer.stderr));
+        let response = holdfast_with(command, &ask);
+        assert!(response.status.success(), "{command:?}: {}", text(&response.stderr));
     }
     for variable in [list.as_str(), operator] {
         let mut command = dev(&dir.path().join(format!("dev-{}", variable.len())), any);

@@ -108,7 +108,7 @@ async fn differences(client: &Client, copy: &[Value]) -> Vec<(Value, Value)> {
 }
 
 fn example() -> PathBuf {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples/ticket-mirror");
-    assert!(folder.join("node_modules").exists(), "{}: `make tools-tests` runs npm ci there", folder.display());
-    folder
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples/ticket-mirror");
+    assert!(dir.join("node_modules").exists(), "{}: `make tools-tests` runs npm ci there", dir.display());
+    dir
 }

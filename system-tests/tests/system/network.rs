@@ -153,7 +153,7 @@ async fn a_cluster_works_with_a_round_trip_of_150_ms_and_the_doctor_measures_it(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_answer_lost_after_the_commit_is_repeated_for_its_key() {
+async fn a_response_lost_after_the_commit_is_repeated_for_its_key() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut cluster = cluster(&dir).await;
     let client = Client::new(&cluster.urls(), WAIT).expect("a client");

@@ -20,8 +20,8 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace").to_path_buf()
 }
 
-fn files(folder: &Path, extensions: &[&str], found: &mut Vec<PathBuf>) {
-    for entry in fs::read_dir(folder).expect("a readable folder") {
+fn files(dir: &Path, extensions: &[&str], found: &mut Vec<PathBuf>) {
+    for entry in fs::read_dir(dir).expect("a readable folder") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             files(&path, extensions, found);
@@ -62,8 +62,8 @@ fn measured(text: &str) -> BTreeMap<String, Kind> {
 #[test]
 fn every_metric_is_in_the_catalogue_and_is_measured() {
     let mut sources = Vec::new();
-    for folder in ["raft/src", "events/src", "api/src", "services/src", "cli/src"] {
-        files(&root().join(folder), &["rs"], &mut sources);
+    for dir in ["raft/src", "events/src", "api/src", "services/src", "cli/src"] {
+        files(&root().join(dir), &["rs"], &mut sources);
     }
     let mut written = BTreeMap::new();
     for source in sources {
@@ -238,9 +238,9 @@ async fn a_node_without_a_quorum_is_alive_and_reports_the_reason() {
     let operator = cluster.members[0].operator;
     let started = std::time::Instant::now();
     let lacks = loop {
-        let answer = reqwest::get(format!("http://{operator}/readyz?verbose")).await.expect("an answer");
-        if answer.status() == 503 {
-            break answer.json::<Value>().await.expect("JSON");
+        let response = reqwest::get(format!("http://{operator}/readyz?verbose")).await.expect("an answer");
+        if response.status() == 503 {
+            break response.json::<Value>().await.expect("JSON");
         }
         assert!(started.elapsed() < crate::support::WAIT, "it stays ready");
         tokio::time::sleep(std::time::Duration::from_millis(20)).await;
@@ -325,8 +325,8 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
     assert!(functions.iter().any(|(name, _, _)| name.contains("holdfast")), "{functions:?}");
     assert!(!functions.iter().any(|(name, own, _)| name.contains("backtrace::") && *own > 0), "{functions:?}");
     for bad in ["seconds=0", "seconds=61", "seconds=x", "minutes=1"] {
-        let refused = reqwest::get(format!("http://{operator}/debug/profile?{bad}")).await.expect("an answer");
-        assert_eq!(refused.status(), 400, "{bad}");
+        let rejected = reqwest::get(format!("http://{operator}/debug/profile?{bad}")).await.expect("an answer");
+        assert_eq!(rejected.status(), 400, "{bad}");
     }
     load.end(&cluster).await;
 }

@@ -79,16 +79,16 @@ fn with_free_ports(script: &str) -> String {
     })
 }
 
-/// Runs a script, all of whose commands must succeed, in `folder`. The directory `programs` comes first in its `PATH`.
-pub fn run(script: &str, folder: &Path, programs: &Path, variables: &[(&str, &str)]) {
+/// Runs a script, all of whose commands must succeed, in `dir`. The directory `programs` comes first in its `PATH`.
+pub fn run(script: &str, dir: &Path, programs: &Path, variables: &[(&str, &str)]) {
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
-    let log = folder.join("script.log");
+    let log = dir.join("script.log");
     let output = fs::File::create(&log).expect("a file");
     // Everything that was started in the background ends with the script.
     let whole = format!("set -euo pipefail\ntrap 'kill -9 $(jobs -p) 2>/dev/null || true' EXIT\n{script}");
     let status = Command::new("timeout")
         .args([SCRIPT_S, "bash", "-c", &whole])
-        .current_dir(folder)
+        .current_dir(dir)
         .env("PATH", path)
         .envs([("HOLDFAST_PASSWORD_MEMORY_KIB", "8"), ("HOLDFAST_PASSWORD_PASSES", "1"), ("no_proxy", "*")])
         .envs(variables.iter().copied())

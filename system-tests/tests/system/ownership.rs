@@ -12,9 +12,9 @@ const USER: u32 = 65_532;
 const OLD: &str = "mail-of-root";
 
 /// Returns everything below a directory that belongs to root.
-fn of_root(folder: &Path) -> Vec<PathBuf> {
+fn of_root(dir: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for path in fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path()) {
+    for path in fs::read_dir(dir).expect("a folder").flatten().map(|entry| entry.path()) {
         let meta = fs::symlink_metadata(&path).expect("readable");
         if meta.is_dir() {
             found.extend(of_root(&path));
@@ -32,19 +32,19 @@ fn succeeds(args: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn new_files_of_root_belong_to_their_folders_owner() {
+async fn new_files_of_root_belong_to_their_directories_owner() {
     let dir = tempfile::tempdir().expect("a folder");
     if chown(dir.path(), Some(USER), None).is_err() {
         return crate::support::skip("only root can give files to another user");
     }
     let cluster = cluster(&dir.path().join("nodes"), 1).await;
     let [store, data] = ["store", "data"].map(|name| dir.path().join(name));
-    for folder in [&store, &data] {
-        fs::create_dir(folder).expect("a folder");
-        fs::write(folder.join(OLD), "").expect("written");
-        chown(folder, Some(USER), Some(USER)).expect("its owner");
+    for directory in [&store, &data] {
+        fs::create_dir(directory).expect("a folder");
+        fs::write(directory.join(OLD), "").expect("written");
+        chown(directory, Some(USER), Some(USER)).expect("its owner");
     }
-    let [to, restored] = [&store, &data].map(|folder| folder.to_str().expect("text"));
+    let [to, restored] = [&store, &data].map(|directory| directory.to_str().expect("text"));
     succeeds(&["backup", "create", "--to", to, "--operator", &cluster.members[0].operator.to_string()]);
     assert_eq!(of_root(&store), [store.join(OLD)]);
     succeeds(&["backup", "restore", "--from", to, "--data", restored]);

@@ -87,8 +87,8 @@ async fn an_idle_connection_is_kept_for_the_time_of_its_flag() {
     connection.set_read_timeout(Some(Duration::from_secs(60))).expect("a time-out");
     let asked = Instant::now();
     connection.write_all(b"GET /livez HTTP/1.1\r\nhost: a\r\n\r\n").expect("sent");
-    let mut answer = String::new();
-    connection.read_to_string(&mut answer).expect("the node closes the connection");
-    assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+    let mut response = String::new();
+    connection.read_to_string(&mut response).expect("the node closes the connection");
+    assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     assert!(asked.elapsed() > Duration::from_secs(3), "closed after {:?}", asked.elapsed());
 }

@@ -39,9 +39,9 @@ impl Shop {
         let cluster =
             Cluster::start(Plan { flags, ..plan(dir.path(), 1) }).await.expect("the node starts all the same");
         let people = People::sign_up(&cluster).await;
-        let mail = dir.path().join("mail").display().to_string();
+        let email = dir.path().join("mail").display().to_string();
         let payments = service(dir.path(), &cluster, "payments", nats).await;
-        let told = [nats, &["--outbox", &mail]].concat();
+        let told = [nats, &["--outbox", &email]].concat();
         let notifications = service(dir.path(), &cluster, "notifications", &told).await;
         Shop { services: [payments, notifications], cluster, broker, people, dir }
     }
@@ -89,11 +89,11 @@ impl Shop {
     /// has printed the password.
     async fn catches_up(self, bought: Locked) {
         self.until("the relay has caught up", |relay| relay["phase"] == "relaying" && relay["waiting"] == 0).await;
-        let mail = self.dir.path().join("mail");
+        let email = self.dir.path().join("mail");
         let started = Instant::now();
         let (order, confirmed) = (bought.order.as_str(), format!("confirmed.{}.", bought.order));
-        while !std::fs::read_dir(&mail).is_ok_and(|mut mails| {
-            mails.any(|mail| mail.is_ok_and(|mail| mail.file_name().to_string_lossy().contains(&confirmed)))
+        while !std::fs::read_dir(&email).is_ok_and(|mut emails| {
+            emails.any(|email| email.is_ok_and(|email| email.file_name().to_string_lossy().contains(&confirmed)))
         }) {
             assert!(started.elapsed() < WAIT, "no mail about order {order}: {}", self.log("notifications"));
             tokio::time::sleep(LOOK_INTERVAL).await;
@@ -112,11 +112,11 @@ impl Shop {
         let started = Instant::now();
         for (_, url) in &self.services {
             loop {
-                let answer = get(&format!("{url}/readyz")).await;
-                if answer == (status, said.to_string()) {
+                let response = get(&format!("{url}/readyz")).await;
+                if response == (status, said.to_string()) {
                     break;
                 }
-                assert!(started.elapsed() < WAIT, "{url}: {answer:?}");
+                assert!(started.elapsed() < WAIT, "{url}: {response:?}");
                 tokio::time::sleep(LOOK_INTERVAL).await;
             }
         }
@@ -161,8 +161,8 @@ async fn service(dir: &Path, cluster: &Cluster, name: &str, flags: &[&str]) -> (
 
 async fn get(url: &str) -> (u16, String) {
     let http = http(PATIENCE);
-    let answer = http.get(url).send().await.expect("an answer");
-    (answer.status().as_u16(), answer.text().await.expect("text"))
+    let response = http.get(url).send().await.expect("an answer");
+    (response.status().as_u16(), response.text().await.expect("text"))
 }
 
 async fn broker(dir: &TempDir) -> NatsServer {
@@ -190,7 +190,7 @@ async fn a_missing_broker_delays_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_broker_that_refuses_the_password_delays_nobody() {
+async fn a_broker_that_rejects_the_password_delays_nobody() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut guarded = broker(&dir).await;
     restart(&mut guarded, &["--user", "relay", "--pass", "another"]).await;
@@ -273,6 +273,6 @@ fn jetstream(broker: SocketAddr, subject: &str, body: &str) -> Value {
         format!("CONNECT {{\"verbose\":false}}\r\nSUB answer 1\r\nPUB $JS.API.{subject} answer {length}\r\n{body}\r\n");
     stream.write_all(asked.as_bytes()).expect("sent");
     let lines = BufReader::new(stream).lines().map(|line| line.expect("a line"));
-    let answer = lines.skip_while(|line| !line.starts_with("MSG answer")).nth(1).expect("an answer");
-    serde_json::from_str(&answer).expect("JSON")
+    let response = lines.skip_while(|line| !line.starts_with("MSG answer")).nth(1).expect("an answer");
+    serde_json::from_str(&response).expect("JSON")
 }

@@ -55,8 +55,8 @@ async fn rush(client: &Client, users: &[Arc<Account>], ticket: &str, round: usiz
         });
     }
     let mut statuses = BTreeMap::new();
-    for answer in asking.join_all().await {
-        *statuses.entry(answer).or_default() += 1;
+    for response in asking.join_all().await {
+        *statuses.entry(response).or_default() += 1;
     }
     statuses
 }

@@ -18,8 +18,8 @@ const NEEDS: [&str; 9] =
 /// Reads the systems in `systems/`. Each has a file with the lines of its `/etc/os-release`, an empty line, and
 /// packages that it has.
 fn systems() -> Vec<(String, String, Vec<String>)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/systems");
-    let mut all: Vec<_> = fs::read_dir(folder)
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/systems");
+    let mut all: Vec<_> = fs::read_dir(dir)
         .expect("the folder")
         .map(|file| {
             let path = file.expect("a file").path();
@@ -64,8 +64,8 @@ fn packages_have_the_names_that_each_system_gives_them() {
 
 /// Makes a directory with the programs of this machine except `left_out`, to be used as `PATH`.
 fn programs_without(dir: &Path, left_out: &[&str]) -> PathBuf {
-    let folder = dir.join("programs");
-    fs::create_dir(&folder).expect("a folder");
+    let directory = dir.join("programs");
+    fs::create_dir(&directory).expect("a folder");
     for from in ["/bin", "/usr/bin"] {
         for file in fs::read_dir(from).expect("programs") {
             let path = file.expect("a program").path();
@@ -74,15 +74,15 @@ fn programs_without(dir: &Path, left_out: &[&str]) -> PathBuf {
                 .iter()
                 .any(|gone| name == *gone || (gone.ends_with('*') && name.starts_with(gone.trim_end_matches('*'))))
             {
-                let _ = symlink(&path, folder.join(name));
+                let _ = symlink(&path, directory.join(name));
             }
         }
     }
-    folder
+    directory
 }
 
-fn fake(folder: &Path, name: &str, script: &str) {
-    let path = folder.join(name);
+fn fake(dir: &Path, name: &str, script: &str) {
+    let path = dir.join(name);
     let _ = fs::remove_file(&path);
     fs::write(&path, format!("#!/bin/sh\n{script}\n")).expect("written");
     fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("executable");
@@ -126,7 +126,7 @@ fn a_libclang_without_headers_does_not_count() {
 }
 
 #[test]
-fn a_target_folder_that_cannot_be_written_is_named() {
+fn a_target_directory_that_cannot_be_written_is_named() {
     let dir = TempDir::new().expect("a folder");
     fs::write(dir.path().join("a target"), "a file, not a folder").expect("written");
     let programs = programs_without(dir.path(), &[]);

@@ -125,7 +125,7 @@ async fn ends(cluster: &Cluster, authority: &Authority, index: usize) -> f64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn foreign_certificates_are_refused() {
+async fn foreign_certificates_are_rejected() {
     let dir = tempfile::tempdir().expect("a folder");
     let authority = Authority::new(&dir.path().join("ours"));
     let other = Authority::new(&dir.path().join("others"));

@@ -55,8 +55,8 @@ async fn rolling_upgrade_and_rollback_under_load() {
     exchange(&mut cluster, 2, true).await;
     exchange(&mut cluster, 1, false).await;
     exchange(&mut cluster, 1, true).await;
-    let (_, answer) = ask(&cluster, 0, &["raise", "--to", &NEXT.to_string(), "--dry-run"]);
-    assert_eq!(answer["error"]["code"], "too_old", "one node is old: {answer}");
+    let (_, response) = ask(&cluster, 0, &["raise", "--to", &NEXT.to_string(), "--dry-run"]);
+    assert_eq!(response["error"]["code"], "too_old", "one node is old: {response}");
     let early = ask_next(&cluster, 1).await;
     assert_eq!(early["code"], "version", "{early}");
     exchange(&mut cluster, 0, true).await;
@@ -159,8 +159,8 @@ fn serve(data: &std::path::Path, more: &[&str]) -> (Option<i32>, String) {
 fn contents(data: &std::path::Path) -> Vec<(String, Vec<u8>)> {
     let mut files = Vec::new();
     let mut folders = vec![data.to_path_buf()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder).expect("a folder") {
+    while let Some(dir) = folders.pop() {
+        for entry in fs::read_dir(dir).expect("a folder") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
                 folders.push(path);
@@ -182,7 +182,7 @@ fn refuses_to_start(data: &std::path::Path, words: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_of_a_future_version_is_not_opened_and_not_changed() {
+async fn a_directory_of_a_future_version_is_not_opened_and_not_changed() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut cluster = cluster(dir.path(), 1).await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));

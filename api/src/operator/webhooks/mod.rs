@@ -28,7 +28,7 @@ use crate::extract::idempotency;
 use crate::extract::precondition;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
 
@@ -138,18 +138,17 @@ impl Members for WebhookBody<'_> {
 impl WebhookBody<'_> {
     /// Returns the URL and the event types.
     fn read(&self) -> Result<(String, Vec<EventType>), ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let url = fields::text(self.url).map(|url| url.trim().to_string());
-        let url = complaints.require(url, "url", "Must be a URL such as https://example.com/hook");
+        let url = errors.require(url, "url", "Must be a URL such as https://example.com/hook");
         let url = url.and_then(|url| {
             let has_scheme = url.starts_with("https://") || url.starts_with("http://");
-            complaints.require(has_scheme.then_some(url), "url", "Must begin with https:// or http://")
+            errors.require(has_scheme.then_some(url), "url", "Must begin with https:// or http://")
         });
         let by_name = |name: &String| EventType::ALL.iter().copied().find(|known| known.name() == name);
         let event_types: Option<Vec<EventType>> = self.event_types.iter().map(by_name).collect();
-        let event_types =
-            complaints.require(event_types, "eventTypes", "Must be names of events such as order:completed");
-        complaints.settle(url.zip(event_types))
+        let event_types = errors.require(event_types, "eventTypes", "Must be names of events such as order:completed");
+        errors.settle(url.zip(event_types))
     }
 }
 

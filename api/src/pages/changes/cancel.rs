@@ -9,7 +9,7 @@ use serde_json::json;
 use super::shared::{DryRun, alert, home, is_own, managed, to_progress};
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::views::{Closed, Show};
 use crate::pages::visit::Visit;
 
@@ -21,11 +21,11 @@ struct CancelPage {
     home: String,
     is_own: bool,
     dry_run: DryRun,
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
 }
 
-async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: Sheet) -> Result<Response, PageError> {
+async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
     if show.closed == Some(Closed::Cancelled) {
         return Ok(to_progress(&show.id));
     }
@@ -37,7 +37,7 @@ async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: Sheet) -> 
 
 /// `GET /sell/shows/{id}/cancel`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    render(&visit, managed(&visit, &id).await?, StatusCode::OK, Sheet::default()).await
+    render(&visit, managed(&visit, &id).await?, StatusCode::OK, FormState::default()).await
 }
 
 /// `POST /sell/shows/{id}/cancel`
@@ -50,7 +50,7 @@ pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     };
     match cancelled {
         Ok(_) => Ok(to_progress(&id)),
-        Err(error) if error.is_mendable() && !error.is_out_of_date() => {
+        Err(error) if error.is_correctable() && !error.is_out_of_date() => {
             render(&visit, show, error.status, form.refused(&error)).await
         }
         Err(error) => Err(error),

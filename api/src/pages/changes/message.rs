@@ -11,7 +11,7 @@ use super::progress::{Kind, Progress};
 use super::shared::{alert, to_progress};
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::selling::show::own;
 use crate::pages::views::{Closed, Show};
 use crate::pages::visit::Visit;
@@ -23,12 +23,12 @@ struct MessagePage {
     show: Show,
     /// The number of messages that may still be sent.
     left: usize,
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
     key: String,
 }
 
-async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: Sheet) -> Result<Response, PageError> {
+async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
     if show.closed == Some(Closed::Cancelled) {
         return Ok(to_progress(&show.id));
     }
@@ -39,7 +39,7 @@ async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: Sheet) -> 
 
 /// `GET /sell/shows/{id}/message`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    render(&visit, own(&visit, &id).await?, StatusCode::OK, Sheet::default()).await
+    render(&visit, own(&visit, &id).await?, StatusCode::OK, FormState::default()).await
 }
 
 /// `POST /sell/shows/{id}/message`
@@ -48,7 +48,7 @@ pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     let (body, key) = (json!({ "message": form.get("message") }), form.key_for(&["message"]));
     match visit.api.post(format!("/api{}/messages", show.path()), body).once(&key).send().await {
         Ok(_) => Ok(to_progress(&id)),
-        Err(error) if error.is_mendable() => render(&visit, show, error.status, form.refused(&error)).await,
+        Err(error) if error.is_correctable() => render(&visit, show, error.status, form.refused(&error)).await,
         Err(error) => Err(error),
     }
 }

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::shared::{DryRun, alert, to_progress};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::selling::show::own;
 use crate::pages::time_field;
 use crate::pages::views::{Closed, Show};
@@ -24,7 +24,7 @@ const FIELDS: [&str; 6] = ["startsAt", "venue", "city", "timeZone", "refundsUnti
 struct MovePage {
     chrome: Chrome,
     show: Show,
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
     key: String,
     review: Option<Review>,
@@ -40,7 +40,7 @@ struct Review {
 }
 
 impl MovePage {
-    fn new(visit: &Visit, show: Show, sheet: Sheet) -> MovePage {
+    fn new(visit: &Visit, show: Show, sheet: FormState) -> MovePage {
         let (alert, key) = (alert(&sheet, &FIELDS), sheet.value("key").to_string());
         MovePage { chrome: Chrome::new(visit, "sell"), show, sheet, alert, key, review: None }
     }
@@ -89,7 +89,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     }
     let zone = show.as_seat().zone();
     let starts = show.starts_at.ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
-    let sheet = Sheet::of(&[
+    let sheet = FormState::of(&[
         ("key", &fresh_key()),
         ("startsAt", &starts),
         ("venue", &show.venue),
@@ -117,7 +117,7 @@ pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     match move_or_review(&visit, &show, &form).await {
         Ok(None) => Ok(to_progress(&id)),
         Ok(review) => page(StatusCode::OK, &MovePage { review, ..MovePage::new(&visit, show, form.sheet()) }),
-        Err(error) if error.is_mendable() => page(error.status, &MovePage::new(&visit, show, form.refused(&error))),
+        Err(error) if error.is_correctable() => page(error.status, &MovePage::new(&visit, show, form.refused(&error))),
         Err(error) => Err(error),
     }
 }

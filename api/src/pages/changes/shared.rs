@@ -5,7 +5,7 @@ use serde::Deserialize;
 
 use crate::pages::api::encoded;
 use crate::pages::error::PageError;
-use crate::pages::form::Sheet;
+use crate::pages::form::FormState;
 use crate::pages::money::{Count, of_minor};
 use crate::pages::views::Show;
 use crate::pages::visit::{Visit, go};
@@ -32,7 +32,7 @@ pub fn to_progress(id: &str) -> Response {
 }
 
 /// Returns the first complaint that has no field on the page; empty if there is none.
-pub fn alert(sheet: &Sheet, fields: &[&str]) -> String {
+pub fn alert(sheet: &FormState, fields: &[&str]) -> String {
     sheet.errors_beside(fields).first().map(|message| message.to_string()).unwrap_or_default()
 }
 

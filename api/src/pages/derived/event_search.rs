@@ -4,7 +4,7 @@
 //! The API finds tickets by word prefixes. This also finds events by their date, by the initials of a name, and despite
 //! typos.
 
-use super::evening::Evening;
+use super::grouped_event::GroupedEvent;
 
 /// Stop words, which say nothing about an event.
 const FILLERS: [&str; 14] =
@@ -36,7 +36,7 @@ const TYPO_LETTERS_MIN: usize = 4;
 const INITIALS_MAX: usize = 3;
 
 /// Returns whether every word of a search matches the event. Stop words are skipped.
-pub fn finds(search: &str, evening: &Evening) -> bool {
+pub fn finds(search: &str, evening: &GroupedEvent) -> bool {
     let wanted: Vec<String> = words(search).into_iter().filter(|word| !FILLERS.contains(&word.as_str())).collect();
     let Some(card) = evening.card() else { return false };
     let names = [words(&card.name), words(&card.venue)].concat();
@@ -107,7 +107,7 @@ mod tests {
             "eventName": "Cubs at Dodgers", "venue": "Dodger Stadium, Los Angeles", "startsAt": "2031-06-27T02:10:00.000Z",
         });
         let ticket: Ticket = serde_json::from_value(ticket).unwrap();
-        let evenings = Evening::all([&ticket].into_iter());
+        let evenings = GroupedEvent::all([&ticket].into_iter());
         let evening = &evenings[0];
         for search in [
             "cubs june 26",

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::evening::Evening;
+use super::grouped_event::GroupedEvent;
 use crate::pages::api::{Api, read_or_stale};
 use crate::pages::error::PageError;
 use crate::pages::views::Ticket;
@@ -18,7 +18,7 @@ const GONE_MAX: usize = 100;
 
 /// Events and tickets that can be bought.
 pub struct Front {
-    evenings: Vec<Evening>,
+    evenings: Vec<GroupedEvent>,
     tickets: Vec<Ticket>,
     /// The list is complete.
     is_whole: bool,
@@ -30,11 +30,11 @@ impl Front {
     /// Reads the list that follows `before`. `now_ms` is the wall clock.
     pub async fn read(api: Api, before: Option<Arc<Front>>, now_ms: u64) -> Result<Front, PageError> {
         // This read shows whether the cluster is available. Later reads see this state or a newer one.
-        let (answer, paused) = read_or_stale(&api, "/api/tickets", &[("limit", "1")]).await;
-        answer?;
+        let (response, paused) = read_or_stale(&api, "/api/tickets", &[("limit", "1")]).await;
+        response?;
         let stale = [("consistency", "stale")];
         let (mut tickets, is_whole) = api.rows::<Ticket>("/api/tickets", &stale, PAGES_MAX).await?;
-        let evenings = Evening::all(tickets.iter());
+        let evenings = GroupedEvent::all(tickets.iter());
         tickets.retain(|ticket| !ticket.has_event());
         let mut front = Front { evenings, tickets, is_whole, paused };
         if let Some(before) = before {
@@ -49,21 +49,22 @@ impl Front {
         if !self.is_whole {
             return;
         }
-        let known: BTreeSet<&(String, String)> = self.evenings.iter().map(Evening::key).collect();
+        let known: BTreeSet<&(String, String)> = self.evenings.iter().map(GroupedEvent::key).collect();
         let gone = before.evenings.iter().filter(|evening| !known.contains(evening.key()));
-        let gone: Vec<Evening> = gone.filter_map(|evening| evening.without_tickets(now_ms)).take(GONE_MAX).collect();
+        let gone: Vec<GroupedEvent> =
+            gone.filter_map(|evening| evening.without_tickets(now_ms)).take(GONE_MAX).collect();
         self.evenings.extend(gone);
         self.evenings.sort_by(|one, other| one.key().cmp(other.key()));
     }
 
     /// Returns at most `max` rows after the first `after` ones.
-    pub fn rows(&self, after: usize, max: usize) -> (&[Evening], &[Ticket]) {
+    pub fn rows(&self, after: usize, max: usize) -> (&[GroupedEvent], &[Ticket]) {
         let evenings = part(&self.evenings, after, max);
         let tickets = part(&self.tickets, after.saturating_sub(self.evenings.len()), max - evenings.len());
         (evenings, tickets)
     }
 
-    pub fn evenings(&self) -> &[Evening] {
+    pub fn evenings(&self) -> &[GroupedEvent] {
         &self.evenings
     }
 

@@ -3,8 +3,8 @@
 //!
 //! This directory can be deleted when version 6 is the oldest that a build supports.
 
-pub mod evening;
 pub mod event;
 pub mod event_search;
 pub mod front;
+pub mod grouped_event;
 pub mod overview;

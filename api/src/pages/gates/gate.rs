@@ -94,7 +94,7 @@ impl Staff {
         let status = result.as_ref().map_or_else(|error| error.status, |_| StatusCode::OK);
         match result {
             Ok(value) => show(&mut shown, value),
-            Err(error) if error.is_mendable() => shown.alert = error.message().into(),
+            Err(error) if error.is_correctable() => shown.alert = error.message().into(),
             Err(error) => return Err(error),
         }
         page(status, &shown)

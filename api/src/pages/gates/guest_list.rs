@@ -68,7 +68,7 @@ async fn respond<T>(
     let mut shown = read(visit, id, form.get("q"), "").await?;
     match result {
         Ok(value) => show(&mut shown, value),
-        Err(error) if error.is_mendable() => shown.alert = error.message().into(),
+        Err(error) if error.is_correctable() => shown.alert = error.message().into(),
         Err(error) => return Err(error),
     }
     page(status, &shown)

@@ -13,7 +13,7 @@ use super::views::{Conflict, Door};
 use crate::pages::api::{cursor_of, encoded};
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::money::Count;
 use crate::pages::visit::{Visit, go};
 
@@ -43,17 +43,17 @@ struct GatesPage {
     /// The cursor of older conflicts.
     next: Option<String>,
     key: String,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 /// Returns the page. `rejected` is the form of a gate that was not added.
-async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<Sheet>) -> Result<GatesPage, PageError> {
+async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<FormState>) -> Result<GatesPage, PageError> {
     visit.signed_in()?;
     let door = Door::read(&visit.api, id).await?;
     // Without `limit`, the list has all gates that a door can have.
     let gates: Vec<Gate> = visit.api.get(door.route("gates")).json().await?;
     let (conflicts, next) = door.page(&visit.api, "conflicts", &[("cursor", cursor)]).await?;
-    let sheet = rejected.unwrap_or_else(|| Sheet::of(&[("name", &format!("Door {}", gates.len() + 1))]));
+    let sheet = rejected.unwrap_or_else(|| FormState::of(&[("name", &format!("Door {}", gates.len() + 1))]));
     Ok(GatesPage { chrome: Chrome::new(visit, "sell"), door, gates, conflicts, next, key: fresh_key(), sheet })
 }
 
@@ -61,7 +61,7 @@ async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<Sheet>) 
 async fn finish<T>(visit: &Visit, id: &str, form: &Form, sent: Result<T, PageError>) -> Result<Response, PageError> {
     match sent {
         Ok(_) => Ok(go(&format!("/sell/shows/{}/gates", encoded(id)))),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             page(error.status, &render(visit, id, "", Some(form.refused(&error))).await?)
         }
         Err(error) => Err(error),

@@ -28,7 +28,7 @@ use serde_json::Value;
 use self::preview::{ColumnShown, Preview, preview_of};
 use super::chrome::{Chrome, ok, page};
 use super::error::PageError;
-use super::form::{FILE, Form, Sheet, fresh_key};
+use super::form::{FILE, Form, FormState, fresh_key};
 use super::state::Pages;
 use super::visit::{Visit, go};
 
@@ -67,7 +67,7 @@ struct ImportPage {
     /// The result of the import; empty before it.
     notice: String,
     notes: Vec<String>,
-    sheet: Sheet,
+    sheet: FormState,
     /// The line that names the columns; 0 if none does.
     header: u64,
     /// The first line with several values.
@@ -261,12 +261,12 @@ pub async fn preview(State(pages): State<Pages>, visit: Visit, form: ImportForm)
         Ok(upload) => upload,
         Err(rejected) => return page(rejected.0, &rejected.1),
     };
-    let mut answers = Vec::new();
-    match send(&visit, batches, "check=true", "", &mut answers).await {
-        Err(error) if error.is_mendable() => return refused(&visit, &form, &error),
+    let mut responses = Vec::new();
+    match send(&visit, batches, "check=true", "", &mut responses).await {
+        Err(error) if error.is_correctable() => return refused(&visit, &form, &error),
         sent => sent?,
     }
-    let preview = preview_of(&listing, &answers);
+    let preview = preview_of(&listing, &responses);
     let recognised = listing.recognised(&preview.report);
     listing.notes.extend(recognised.map(str::to_string));
     listing.notes.extend(preview.report.warning());
@@ -281,21 +281,21 @@ pub async fn confirm(State(pages): State<Pages>, visit: Visit, form: ImportForm)
         Err(rejected) => return page(rejected.0, &rejected.1),
     };
     let query = if form.get("update").is_empty() { "update=false" } else { "update=true" };
-    let mut answers = Vec::new();
-    match send(&visit, batches, query, form.get("key"), &mut answers).await {
-        Err(error) if !answers.is_empty() => {
-            let (done, reason) = (answers.len(), error.message().trim_end_matches('.'));
+    let mut responses = Vec::new();
+    match send(&visit, batches, query, form.get("key"), &mut responses).await {
+        Err(error) if !responses.is_empty() => {
+            let (done, reason) = (responses.len(), error.message().trim_end_matches('.'));
             let alert =
                 format!("The import stopped after {done} tickets: {reason}. Send the file again to add the rest.");
             return page(error.status, &ImportPage::new(&visit, &form, alert));
         }
-        Err(error) if error.is_mendable() => return refused(&visit, &form, &error),
+        Err(error) if error.is_correctable() => return refused(&visit, &form, &error),
         sent => sent?,
     }
     // The seller knows the lines that the preview has rejected.
     let mut done = Report::default();
-    for ((line, _), answer) in listing.tickets().zip(&answers) {
-        done.add(line, answer);
+    for ((line, _), response) in listing.tickets().zip(&responses) {
+        done.add(line, response);
     }
     if done.wrong.is_empty() {
         let known = done.unchanged + done.differing;

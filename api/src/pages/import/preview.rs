@@ -93,23 +93,23 @@ impl Sum {
     }
 }
 
-fn report(listing: &Listing, answers: &[Value]) -> Report {
+fn report(listing: &Listing, responses: &[Value]) -> Report {
     let mut report = Report { wrong: listing.wrong().collect(), ..Report::default() };
-    for ((line, _), answer) in listing.tickets().zip(answers) {
-        report.add(line, answer);
+    for ((line, _), response) in listing.tickets().zip(responses) {
+        report.add(line, response);
     }
     report
 }
 
-pub fn preview_of(listing: &Listing, answers: &[Value]) -> Preview {
+pub fn preview_of(listing: &Listing, responses: &[Value]) -> Preview {
     let has_ranges = listing.lines.windows(2).any(|pair| pair[0].number == pair[1].number);
     let unit = if has_ranges { "tickets" } else { "lines" };
     let mut preview =
-        Preview { all: listing.lines.len(), unit, report: report(listing, answers), ..Preview::default() };
+        Preview { all: listing.lines.len(), unit, report: report(listing, responses), ..Preview::default() };
     let (mut all, mut events) = (Sum::default(), Vec::<(String, Sum)>::new());
-    for ((number, ticket), answer) in listing.tickets().zip(answers) {
+    for ((number, ticket), response) in listing.tickets().zip(responses) {
         let mut alone = Report::default();
-        alone.add(number, answer);
+        alone.add(number, response);
         let becomes = match (alone.created, alone.unchanged, alone.differing) {
             (1, ..) => "New",
             (_, 1, _) if alone.off_sale == 1 => "Known, and stays off sale",

@@ -74,7 +74,7 @@ struct GonePage {
 /// URL under which it is saved.
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     #[derive(Default, Deserialize)]
-    struct Asked {
+    struct PageQuery {
         page: usize,
     }
     let wallet = Wallet::read(&visit).await?;
@@ -93,7 +93,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         Some(_) => named.iter().filter(|ticket| ticket.key() == id).collect::<Vec<_>>(),
         None => named.iter().collect(),
     };
-    let Query(Asked { page }) = Query::try_from_uri(&uri).unwrap_or_default();
+    let Query(PageQuery { page }) = Query::try_from_uri(&uri).unwrap_or_default();
     render(&visit, &id, &tickets, page, wallet.paused).await
 }
 

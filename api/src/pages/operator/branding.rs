@@ -6,11 +6,11 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::desk::{Desk, done};
+use super::desk::{OperatorLayout, done};
 use crate::pages::brand::Brand;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::upload::{PictureForm, picked};
 use crate::pages::visit::Visit;
 
@@ -27,16 +27,17 @@ struct Saved {
 #[template(path = "operator_branding.html")]
 struct BrandingPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     saved: Saved,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 impl BrandingPage {
     async fn read(visit: &Visit, uri: &Uri) -> Result<BrandingPage, PageError> {
-        let (chrome, desk) = Desk::new(visit, "branding", uri)?;
+        let (chrome, desk) = OperatorLayout::new(visit, "branding", uri)?;
         let saved: Saved = visit.api.get("/api/branding").json().await?;
-        let sheet = Sheet::of(&[("name", &saved.brand.name), ("colour", saved.colour.as_deref().unwrap_or_default())]);
+        let sheet =
+            FormState::of(&[("name", &saved.brand.name), ("colour", saved.colour.as_deref().unwrap_or_default())]);
         Ok(BrandingPage { chrome, desk, saved, sheet })
     }
 
@@ -67,7 +68,7 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
     visit.pages.caches.brand.expire().await;
     match saved {
         Ok(_) => done("/operator/branding", "saved"),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let sheet = form.only(&["name", "colour"]).refused(&error);
             page(error.status, &BrandingPage { sheet, ..BrandingPage::read(&visit, &uri).await? })
         }

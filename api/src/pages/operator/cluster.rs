@@ -5,7 +5,7 @@ use axum::response::Response;
 use http::Uri;
 use serde::Deserialize;
 
-use super::desk::Desk;
+use super::desk::OperatorLayout;
 use crate::pages::chrome::{Chrome, ok};
 use crate::pages::error::PageError;
 use crate::pages::money::Count;
@@ -57,7 +57,7 @@ pub struct Ledger {
 #[template(path = "operator_cluster.html")]
 struct ClusterPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     cluster: Cluster,
 }
 
@@ -109,7 +109,7 @@ fn nodes(members: &[Member]) -> String {
 
 /// `GET /operator/system`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "cluster", &uri)?;
+    let (chrome, desk) = OperatorLayout::new(&visit, "cluster", &uri)?;
     ok(&ClusterPage { chrome, desk, cluster: visit.api.get("/api/operator/cluster").json().await? })
 }
 

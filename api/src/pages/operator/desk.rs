@@ -12,7 +12,7 @@ use crate::pages::visit::{Viewer, Visit, go};
 /// Rows of one page.
 pub const ROWS: &str = "50";
 
-/// A page: its name in [`Desk::tab`], its label and its path.
+/// A page: its name in [`OperatorLayout::tab`], its label and its path.
 type Entry = (&'static str, &'static str, &'static str);
 
 /// The tabs with their pages. A tab leads to its first page.
@@ -50,7 +50,7 @@ pub struct Tab {
 }
 
 /// The data that all pages of operators share.
-pub struct Desk {
+pub struct OperatorLayout {
     /// Which of the pages this is.
     pub tab: &'static str,
     /// The visitor may act, not only read.
@@ -62,14 +62,14 @@ pub struct Desk {
     pub opens_refund: bool,
 }
 
-impl Desk {
+impl OperatorLayout {
     /// Fails for callers who are not operators: they are sent to sign in, or rejected.
-    pub fn new(visit: &Visit, tab: &'static str, uri: &Uri) -> Result<(Chrome, Desk), PageError> {
+    pub fn new(visit: &Visit, tab: &'static str, uri: &Uri) -> Result<(Chrome, OperatorLayout), PageError> {
         let viewer = visit.signed_in()?;
         if !viewer.is_operator() {
             return Err(PageError::forbidden());
         }
-        let asked = Asked::of(uri);
+        let asked = ListQuery::of(uri);
         let notice = match asked.done.as_str() {
             "claimed" => "This account now runs the service.",
             "released" => "The lock is released.",
@@ -87,7 +87,7 @@ impl Desk {
             _ => "",
         };
         let is_admin = visit.viewer.as_ref().is_some_and(Viewer::is_admin);
-        let desk = Desk { tab, is_admin, alert: String::new(), notice, opens_refund: asked.open == "refund" };
+        let desk = OperatorLayout { tab, is_admin, alert: String::new(), notice, opens_refund: asked.open == "refund" };
         Ok((Chrome::new(visit, "operator"), desk))
     }
 
@@ -118,7 +118,7 @@ impl Desk {
 /// The parameters of links between these pages.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub struct Asked {
+pub struct ListQuery {
     pub q: String,
     pub status: String,
     pub cursor: String,
@@ -126,9 +126,9 @@ pub struct Asked {
     pub open: String,
 }
 
-impl Asked {
-    pub fn of(uri: &Uri) -> Asked {
-        Query::<Asked>::try_from_uri(uri).map(|Query(asked)| asked).unwrap_or_default()
+impl ListQuery {
+    pub fn of(uri: &Uri) -> ListQuery {
+        Query::<ListQuery>::try_from_uri(uri).map(|Query(asked)| asked).unwrap_or_default()
     }
 
     pub fn has_status(&self, status: &str) -> bool {

@@ -6,7 +6,7 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::desk::{Asked, Desk, ROWS, done};
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use crate::pages::api::query;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
@@ -106,14 +106,14 @@ struct Consumer {
 #[template(path = "operator_outbox.html")]
 struct OutboxPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     outbox: Outbox,
     events: Events,
 }
 
 /// `GET /operator/outbox`: returns the progress of the events, and their consumers.
 pub async fn outbox(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "outbox", &uri)?;
+    let (chrome, desk) = OperatorLayout::new(&visit, "outbox", &uri)?;
     let outbox = visit.api.get("/api/operator/outbox").json().await?;
     let events = visit.api.get("/api/operator/events").json().await?;
     ok(&OutboxPage { chrome, desk, outbox, events })
@@ -140,23 +140,23 @@ struct Check {
 #[template(path = "operator_invariants.html")]
 struct InvariantsPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     invariants: Invariants,
 }
 
 /// `GET /operator/invariants`
 pub async fn invariants(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "invariants", &uri)?;
+    let (chrome, desk) = OperatorLayout::new(&visit, "invariants", &uri)?;
     let invariants = visit.api.get("/api/operator/invariants").json().await?;
     ok(&InvariantsPage { chrome, desk, invariants })
 }
 
 /// `POST /operator/invariants`: a full scan, while the node keeps serving.
 pub async fn check(visit: Visit, uri: Uri, _: Form) -> Result<Response, PageError> {
-    let (chrome, mut desk) = Desk::new(&visit, "invariants", &uri)?;
+    let (chrome, mut desk) = OperatorLayout::new(&visit, "invariants", &uri)?;
     match visit.api.post("/api/operator/invariants", json!({})).send().await {
         Ok(_) => done("/operator/invariants", "check"),
-        Err(error) if error.code() != "rate_limited" && error.status.as_u16() == 429 || error.is_mendable() => {
+        Err(error) if error.code() != "rate_limited" && error.status.as_u16() == 429 || error.is_correctable() => {
             desk.alert(&error);
             let invariants = visit.api.get("/api/operator/invariants").json().await?;
             page(error.status, &InvariantsPage { chrome, desk, invariants })
@@ -208,19 +208,19 @@ fn short(hash: &str) -> &str {
 #[template(path = "operator_audit.html")]
 struct AuditPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     rows: Vec<AuditRow>,
     next: Option<String>,
 }
 
 /// `GET /operator/audit`: newest first.
 pub async fn audit(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "audit", &uri)?;
-    let cursor = Asked::of(&uri).cursor;
-    let answer =
+    let (chrome, desk) = OperatorLayout::new(&visit, "audit", &uri)?;
+    let cursor = ListQuery::of(&uri).cursor;
+    let response =
         visit.api.get(format!("/api/operator/audit{}", query(&[("limit", ROWS), ("cursor", &cursor)]))).send().await?;
-    let next = answer.next_cursor().map(|cursor| format!("/operator/audit{}", query(&[("cursor", &cursor)])));
-    ok(&AuditPage { chrome, desk, rows: answer.json()?, next })
+    let next = response.next_cursor().map(|cursor| format!("/operator/audit{}", query(&[("cursor", &cursor)])));
+    ok(&AuditPage { chrome, desk, rows: response.json()?, next })
 }
 
 #[cfg(test)]

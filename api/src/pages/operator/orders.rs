@@ -8,13 +8,13 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::desk::{Asked, Desk, ROWS, done};
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use super::payments::Payment;
 use super::search::{self, Found, OrderRow};
 use crate::pages::api::{encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::views::Order;
 use crate::pages::visit::Visit;
 
@@ -31,8 +31,8 @@ const STATUSES: [(&str, &str); 5] = [
 #[template(path = "operator_orders.html")]
 struct OrdersPage {
     chrome: Chrome,
-    desk: Desk,
-    asked: Asked,
+    desk: OperatorLayout,
+    asked: ListQuery,
     orders: Vec<OrderRow>,
     next: Option<String>,
     statuses: &'static [(&'static str, &'static str)],
@@ -40,12 +40,12 @@ struct OrdersPage {
 
 /// `GET /operator/locks`: soonest deadline first.
 pub async fn locks(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "locks", &uri)?;
-    let asked = Asked::of(&uri);
+    let (chrome, desk) = OperatorLayout::new(&visit, "locks", &uri)?;
+    let asked = ListQuery::of(&uri);
     let path = format!("/api/operator/locks{}", query(&[("limit", ROWS), ("cursor", &asked.cursor)]));
-    let answer = visit.api.get(path).send().await?;
-    let next = answer.next_cursor().map(|cursor| format!("/operator/locks{}", query(&[("cursor", &cursor)])));
-    let orders = OrderRow::all(&visit.api, answer.json()?).await;
+    let response = visit.api.get(path).send().await?;
+    let next = response.next_cursor().map(|cursor| format!("/operator/locks{}", query(&[("cursor", &cursor)])));
+    let orders = OrderRow::all(&visit.api, response.json()?).await;
     ok(&OrdersPage { chrome, desk, asked, orders, next, statuses: &STATUSES })
 }
 
@@ -53,18 +53,18 @@ pub async fn locks(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 #[template(path = "operator_refunds.html")]
 struct RefundsPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     orders: Vec<OrderRow>,
     next: Option<String>,
 }
 
 /// `GET /operator/refunds`: the undecided refund requests, oldest first.
 pub async fn refund_requests(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "refunds", &uri)?;
-    let asked = query(&[("limit", ROWS), ("cursor", &Asked::of(&uri).cursor)]);
-    let answer = visit.api.get(format!("/api/operator/refund-requests{asked}")).send().await?;
-    let next = answer.next_cursor().map(|cursor| format!("/operator/refunds{}", query(&[("cursor", &cursor)])));
-    let orders = OrderRow::all(&visit.api, answer.json()?).await;
+    let (chrome, desk) = OperatorLayout::new(&visit, "refunds", &uri)?;
+    let asked = query(&[("limit", ROWS), ("cursor", &ListQuery::of(&uri).cursor)]);
+    let response = visit.api.get(format!("/api/operator/refund-requests{asked}")).send().await?;
+    let next = response.next_cursor().map(|cursor| format!("/operator/refunds{}", query(&[("cursor", &cursor)])));
+    let orders = OrderRow::all(&visit.api, response.json()?).await;
     ok(&RefundsPage { chrome, desk, orders, next })
 }
 
@@ -76,10 +76,10 @@ struct Buyer {
 
 /// `GET /operator/orders`: by number, by id of order, ticket or user, by any part of an address, or by status.
 pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, mut desk) = Desk::new(&visit, "orders", &uri)?;
-    let asked = Asked::of(&uri);
+    let (chrome, mut desk) = OperatorLayout::new(&visit, "orders", &uri)?;
+    let asked = ListQuery::of(&uri);
     let Found { rows: orders, next } = match search::orders(&visit.api, &asked).await {
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             desk.alert(&error);
             Found { rows: Vec::new(), next: None }
         }
@@ -92,14 +92,14 @@ pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 #[template(path = "operator_order.html")]
 struct OrderPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     order: Order,
     /// The buyer's address, or their id where it is not known.
     buyer: String,
     /// The order's last payment.
     payment: Option<Payment>,
     /// The form that refuses a refund request, if it has to be corrected.
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 impl OrderPage {
@@ -118,7 +118,7 @@ impl OrderPage {
 }
 
 async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageError> {
-    let (chrome, desk) = Desk::new(visit, "orders", uri)?;
+    let (chrome, desk) = OperatorLayout::new(visit, "orders", uri)?;
     let order: Order = visit.api.get(format!("/api/operator/orders/{}", encoded(id))).json().await?;
     let payment = match &order.payment_id {
         Some(payment) => visit.api.get(format!("/api/operator/payments/{}", encoded(payment))).json().await.ok(),
@@ -127,7 +127,7 @@ async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageErro
     // The page works without the email address.
     let buyer = visit.api.get(format!("/api/operator/users/{}", encoded(&order.user_id))).json::<Buyer>().await;
     let buyer = buyer.ok().and_then(|buyer| buyer.email).unwrap_or_else(|| order.user_id.clone());
-    Ok(OrderPage { chrome, desk, order, buyer, payment, sheet: Sheet::default() })
+    Ok(OrderPage { chrome, desk, order, buyer, payment, sheet: FormState::default() })
 }
 
 /// `GET /operator/orders/{id}`
@@ -176,7 +176,7 @@ pub(super) async fn show_result(
 ) -> Result<Response, PageError> {
     match result {
         Ok(()) => done(&format!("/operator/orders/{}", encoded(id)), what),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut order = found(visit, id, uri).await?;
             order.desk.alert(&error);
             order.sheet = form.map(|form| form.refused(&error)).unwrap_or_default();

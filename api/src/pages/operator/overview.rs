@@ -6,7 +6,7 @@ use http::Uri;
 use serde::de::IgnoredAny;
 
 use super::cluster::Cluster;
-use super::desk::Desk;
+use super::desk::OperatorLayout;
 use super::health::Outbox;
 use crate::pages::api::Api;
 use crate::pages::chrome::{Chrome, ok};
@@ -30,7 +30,7 @@ struct Task {
 #[template(path = "operator_overview.html")]
 struct OverviewPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     cluster: Cluster,
     /// Since midnight UTC, by currency. `None` if the cluster has no such figures yet.
     today: Option<Vec<Takings>>,
@@ -85,7 +85,7 @@ async fn tasks(api: &Api) -> Vec<Task> {
 
 /// `GET /operator`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "overview", &uri)?;
+    let (chrome, desk) = OperatorLayout::new(&visit, "overview", &uri)?;
     let cluster = visit.api.get("/api/operator/cluster").json().await?;
     let today = visit.api.get("/api/operator/takings?consistency=stale").uncounted().json().await.ok();
     ok(&OverviewPage { chrome, desk, cluster, today, tasks: tasks(&visit.api).await })

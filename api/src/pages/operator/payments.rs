@@ -8,9 +8,9 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::desk::{Asked, Desk, ROWS, done};
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use super::lost_charges::LostCharges;
-use crate::pages::api::{Answer, encoded, query};
+use crate::pages::api::{ApiResponse, encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
 use crate::pages::form::Form;
@@ -41,17 +41,17 @@ pub struct Payment {
 }
 
 /// Something that is wrong with a payment.
-pub struct Trouble<'a> {
+pub struct PaymentProblem<'a> {
     pub what: &'static str,
     /// The provider's code, or our own reason. Empty if there is none.
     pub reason: &'a str,
     pub advice: &'static str,
     /// The button that may help.
-    pub remedy: Option<Remedy>,
+    pub remedy: Option<RetryForm>,
 }
 
 /// A form that retries a step.
-pub struct Remedy {
+pub struct RetryForm {
     pub action: String,
     pub words: &'static str,
 }
@@ -100,17 +100,17 @@ impl Payment {
     }
 
     /// Returns everything that is wrong with the payment, each with its remedy.
-    pub fn troubles(&self) -> Vec<Trouble<'_>> {
+    pub fn troubles(&self) -> Vec<PaymentProblem<'_>> {
         let mut troubles = Vec::new();
         if let Some(fault) = self.fault.as_ref().filter(|fault| PRICE_FAULTS.contains(&fault.as_str())) {
-            troubles.push(Trouble {
+            troubles.push(PaymentProblem {
                 what: "No card can be charged this price",
                 reason: fault,
                 advice: "The order ends by itself, and nothing is charged. Only its seller can change the price.",
                 remedy: None,
             });
         } else if let Some(fault) = &self.fault {
-            troubles.push(Trouble {
+            troubles.push(PaymentProblem {
                 what: "The payment provider rejects our requests",
                 reason: fault,
                 advice: "Fix the settings of holdfast payments, or of the provider account. The payment then continues automatically.",
@@ -119,17 +119,17 @@ impl Payment {
         }
         if self.status == PaymentStatus::CaptureFailed {
             let action = format!("/operator/payments/{}/capture", self.id);
-            troubles.push(Trouble {
+            troubles.push(PaymentProblem {
                 what: "The money could not be taken",
                 reason: self.failure.as_deref().unwrap_or_default(),
                 advice: "The buyer has the tickets. We ask again by ourselves, more and more rarely, while the bank holds the money.",
-                remedy: Some(Remedy { action, words: "Take the money now" }),
+                remedy: Some(RetryForm { action, words: "Take the money now" }),
             });
         }
         if self.has_failed_refund() {
             let action = format!("/operator/orders/{}/retry-refunds", self.order_id);
-            let remedy = Remedy { action, words: self.refund_words() };
-            troubles.push(Trouble {
+            let remedy = RetryForm { action, words: self.refund_words() };
+            troubles.push(PaymentProblem {
                 what: "A refund did not reach the buyer",
                 reason: self.refund_failure.as_deref().unwrap_or_default(),
                 advice: "Refund again. If that fails too, the card may be closed: pay the buyer back in another way.",
@@ -137,7 +137,7 @@ impl Payment {
             });
         }
         if self.dispute == Some(DisputeStatus::Opened) {
-            troubles.push(Trouble {
+            troubles.push(PaymentProblem {
                 what: "The buyer disputes the payment at their bank",
                 reason: "",
                 advice: "Answer the dispute at the payment provider before its deadline. The tickets stay valid meanwhile.",
@@ -152,7 +152,7 @@ impl Payment {
 #[template(path = "operator_payments.html")]
 struct PaymentsPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     /// The oldest payments that need an operator.
     troubled: Vec<Payment>,
     /// There are more of them.
@@ -163,8 +163,8 @@ struct PaymentsPage {
 }
 
 async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
-    let (chrome, desk) = Desk::new(visit, "payments", uri)?;
-    let cursor = Asked::of(uri).cursor;
+    let (chrome, desk) = OperatorLayout::new(visit, "payments", uri)?;
+    let cursor = ListQuery::of(uri).cursor;
     let troubled = list(visit, ("state", "troubled"), "").await?;
     let stuck = list(visit, ("openForSeconds", "60"), &cursor).await?;
     let has_more = troubled.next_cursor().is_some();
@@ -173,7 +173,7 @@ async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
     Ok(PaymentsPage { chrome, desk, troubled: troubled.json()?, has_more, lost, stuck: stuck.json()?, next })
 }
 
-async fn list(visit: &Visit, filter: (&str, &str), cursor: &str) -> Result<Answer, PageError> {
+async fn list(visit: &Visit, filter: (&str, &str), cursor: &str) -> Result<ApiResponse, PageError> {
     let asked = query(&[filter, ("limit", ROWS), ("cursor", cursor)]);
     visit.api.get(format!("/api/operator/payments{asked}")).send().await
 }
@@ -206,7 +206,7 @@ async fn act(visit: &Visit, uri: &Uri, path: String, what: &str) -> Result<Respo
     visit.signed_in()?;
     match visit.api.post(path, json!({})).send().await {
         Ok(_) => done("/operator/payments", what),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut payments = found(visit, uri).await?;
             payments.desk.alert(&error);
             page(error.status, &payments)

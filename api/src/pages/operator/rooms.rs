@@ -6,11 +6,11 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::desk::{Asked, Desk, ROWS, done};
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use crate::pages::api::query;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::room::view::Room;
 use crate::pages::visit::Visit;
 
@@ -28,22 +28,22 @@ struct Ceiling {
 #[template(path = "operator_rooms.html")]
 struct RoomsPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     rooms: Vec<Room>,
     /// The cursor of further rooms.
     next: Option<String>,
     ceiling: Ceiling,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 impl RoomsPage {
     async fn read(visit: &Visit, uri: &Uri) -> Result<RoomsPage, PageError> {
-        let (chrome, desk) = Desk::new(visit, "rooms", uri)?;
-        let asked = query(&[("limit", ROWS), ("cursor", &Asked::of(uri).cursor)]);
+        let (chrome, desk) = OperatorLayout::new(visit, "rooms", uri)?;
+        let asked = query(&[("limit", ROWS), ("cursor", &ListQuery::of(uri).cursor)]);
         let listed = visit.api.get(format!("/api/operator/rooms{asked}")).send().await?;
         let ceiling: Ceiling = visit.api.get(CEILING).json().await?;
         let own = if ceiling.source == "operator" { ceiling.passes_per_second.to_string() } else { String::new() };
-        let sheet = Sheet::of(&[(FIELD, &own)]);
+        let sheet = FormState::of(&[(FIELD, &own)]);
         Ok(RoomsPage { chrome, desk, rooms: listed.json()?, next: listed.next_cursor(), ceiling, sheet })
     }
 }
@@ -63,7 +63,7 @@ pub async fn set_ceiling(visit: Visit, uri: Uri, form: Form) -> Result<Response,
     };
     match request.send().await {
         Ok(_) => done("/operator/rooms", "saved"),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             page(error.status, &RoomsPage { sheet: form.refused(&error), ..RoomsPage::read(&visit, &uri).await? })
         }
         Err(error) => Err(error),

@@ -9,7 +9,7 @@ use holdfast_ledger::id::Id;
 use http::Uri;
 use serde::de::DeserializeOwned;
 
-use super::desk::{Asked, Desk, ROWS};
+use super::desk::{ListQuery, OperatorLayout, ROWS};
 use super::users::User;
 use crate::pages::api::{Api, encoded, query};
 use crate::pages::chrome::{Chrome, ok};
@@ -32,7 +32,7 @@ pub struct Found<T> {
 pub async fn find<T: DeserializeOwned>(
     api: &Api,
     list: &str,
-    asked: &Asked,
+    asked: &ListQuery,
     limit: &str,
 ) -> Result<Found<T>, PageError> {
     let (text, mut cursor) = (asked.q.trim(), asked.cursor.clone());
@@ -71,7 +71,7 @@ impl OrderRow {
 
 /// Returns orders by number, by the id of an order, a ticket or a user, or by any part of an address. The cursor of the
 /// result is the URL of the next page.
-pub async fn orders(api: &Api, asked: &Asked) -> Result<Found<OrderRow>, PageError> {
+pub async fn orders(api: &Api, asked: &ListQuery) -> Result<Found<OrderRow>, PageError> {
     let Found { mut rows, next } = find::<Order>(api, "orders", asked, ROWS).await?;
     // An address may look like a number, so both are found.
     if let Some(id) = order_id(asked.q.trim()).filter(|_| asked.cursor.is_empty())
@@ -89,8 +89,8 @@ pub async fn orders(api: &Api, asked: &Asked) -> Result<Found<OrderRow>, PageErr
 #[template(path = "operator_search.html")]
 struct SearchPage {
     chrome: Chrome,
-    desk: Desk,
-    asked: Asked,
+    desk: OperatorLayout,
+    asked: ListQuery,
     orders: Vec<OrderRow>,
     next: Option<String>,
     users: Vec<User>,
@@ -101,8 +101,8 @@ struct SearchPage {
 
 /// `GET /operator/search`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "overview", &uri)?;
-    let asked = Asked { q: Asked::of(&uri).q.trim().to_string(), ..Asked::default() };
+    let (chrome, desk) = OperatorLayout::new(&visit, "overview", &uri)?;
+    let asked = ListQuery { q: ListQuery::of(&uri).q.trim().to_string(), ..ListQuery::default() };
     let Found { rows: orders, next } = orders(&visit.api, &asked).await?;
     let users = find(&visit.api, "users", &asked, OTHERS).await?;
     // Shows that are over are found too, since their refunds come later.

@@ -7,12 +7,12 @@ use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::desk::{Asked, Desk, ROWS, done};
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use super::search::{Found, find};
 use crate::pages::api::{encoded, query};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::visit::Visit;
 use crate::pages::when::Moment;
 
@@ -64,16 +64,16 @@ impl User {
 #[template(path = "operator_users.html")]
 struct UsersPage {
     chrome: Chrome,
-    desk: Desk,
-    asked: Asked,
+    desk: OperatorLayout,
+    asked: ListQuery,
     users: Vec<User>,
     next: Option<String>,
 }
 
 /// `GET /operator/users`: returns all accounts by address, or the accounts and guests that match a search.
 pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    let (chrome, desk) = Desk::new(&visit, "users", &uri)?;
-    let asked = Asked::of(&uri);
+    let (chrome, desk) = OperatorLayout::new(&visit, "users", &uri)?;
+    let asked = ListQuery::of(&uri);
     let Found { rows: users, next } = find(&visit.api, "users", &asked, ROWS).await?;
     let next = next.map(|cursor| format!("/operator/users{}", query(&[("q", asked.q.trim()), ("cursor", &cursor)])));
     ok(&UsersPage { chrome, desk, asked, users, next })
@@ -83,17 +83,17 @@ pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 #[template(path = "operator_user.html")]
 struct UserPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     user: User,
     roles: &'static [(&'static str, &'static str)],
     /// The form for the address.
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<UserPage, PageError> {
-    let (chrome, desk) = Desk::new(visit, "users", uri)?;
+    let (chrome, desk) = OperatorLayout::new(visit, "users", uri)?;
     let user = visit.api.get(format!("/api/operator/users/{}", encoded(id))).json().await?;
-    Ok(UserPage { chrome, desk, user, roles: &ROLES, sheet: Sheet::default() })
+    Ok(UserPage { chrome, desk, user, roles: &ROLES, sheet: FormState::default() })
 }
 
 /// `GET /operator/users/{id}`
@@ -104,15 +104,15 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 /// `POST /operator/users/{id}/ban`
 pub async fn ban(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let answer = visit.api.post(format!("/api/operator/users/{}/ban", encoded(&id)), json!({})).send().await;
-    settled(&visit, &id, &uri, answer.map(|_| "banned")).await
+    let response = visit.api.post(format!("/api/operator/users/{}/ban", encoded(&id)), json!({})).send().await;
+    settled(&visit, &id, &uri, response.map(|_| "banned")).await
 }
 
 /// `POST /operator/users/{id}/unban`
 pub async fn unban(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let answer = visit.api.post(format!("/api/operator/users/{}/unban", encoded(&id)), json!({})).send().await;
-    settled(&visit, &id, &uri, answer.map(|_| "unbanned")).await
+    let response = visit.api.post(format!("/api/operator/users/{}/unban", encoded(&id)), json!({})).send().await;
+    settled(&visit, &id, &uri, response.map(|_| "unbanned")).await
 }
 
 /// `POST /operator/users/{id}/roles`
@@ -121,13 +121,13 @@ pub async fn roles(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -
     let chosen: Vec<&str> = ROLES.iter().map(|(role, _)| *role).filter(|role| !form.get(role).is_empty()).collect();
     let path = format!("/api/operator/users/{}/roles", encoded(&id));
     match visit.api.put(path, json!({ "roles": chosen })).send().await {
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut user = found(&visit, &id, &uri).await?;
             user.desk.alert(&error);
             user.user.roles = chosen.into_iter().map(str::to_string).collect();
             page(error.status, &user)
         }
-        answer => settled(&visit, &id, &uri, answer.map(|_| "roles")).await,
+        response => settled(&visit, &id, &uri, response.map(|_| "roles")).await,
     }
 }
 
@@ -136,19 +136,19 @@ pub async fn correct_email(visit: Visit, Path(id): Path<String>, uri: Uri, form:
     visit.signed_in()?;
     let path = format!("/api/operator/users/{}/email", encoded(&id));
     match visit.api.put(path, json!({ "email": form.get("email") })).send().await {
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut user = found(&visit, &id, &uri).await?;
             user.sheet = form.refused(&error);
             page(error.status, &user)
         }
-        answer => settled(&visit, &id, &uri, answer.map(|_| "email")).await,
+        response => settled(&visit, &id, &uri, response.map(|_| "email")).await,
     }
 }
 
 async fn settled(visit: &Visit, id: &str, uri: &Uri, what: Result<&str, PageError>) -> Result<Response, PageError> {
     match what {
         Ok(what) => done(&format!("/operator/users/{}", encoded(id)), what),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut user = found(visit, id, uri).await?;
             user.desk.alert(&error);
             page(error.status, &user)

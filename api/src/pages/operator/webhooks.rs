@@ -7,11 +7,11 @@ use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::desk::{Asked, Desk, done};
+use super::desk::{ListQuery, OperatorLayout, done};
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::money::Count;
 use crate::pages::visit::Visit;
 use crate::pages::when::Moment;
@@ -27,20 +27,20 @@ struct Webhook {
     disabled_at: Option<Moment>,
     disabled_reason: Option<String>,
     former_secret_until: Option<Moment>,
-    last_answer: Option<Answer>,
+    last_answer: Option<LastResponse>,
     waiting: Option<Count>,
     missed: Option<u64>,
 }
 
 /// The last response of a receiver.
 #[derive(Deserialize)]
-struct Answer {
+struct LastResponse {
     at: Moment,
     status: Option<u16>,
     error: Option<String>,
 }
 
-impl Answer {
+impl LastResponse {
     fn is_good(&self) -> bool {
         self.status.is_some_and(|status| (200..300).contains(&status))
     }
@@ -74,22 +74,22 @@ impl Webhook {
 #[template(path = "operator_webhooks.html")]
 struct WebhooksPage {
     chrome: Chrome,
-    desk: Desk,
+    desk: OperatorLayout,
     webhooks: Vec<Webhook>,
     /// The webhook with a new secret.
     signed: Option<Webhook>,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 async fn found(visit: &Visit, uri: &Uri) -> Result<WebhooksPage, PageError> {
-    let (chrome, mut desk) = Desk::new(visit, "webhooks", uri)?;
-    match Asked::of(uri).done.as_str() {
+    let (chrome, mut desk) = OperatorLayout::new(visit, "webhooks", uri)?;
+    match ListQuery::of(uri).done.as_str() {
         "enabled" => desk.notice = "Events are posted there again, beginning with those that were missed.",
         "resent" => desk.notice = "The missed events are on their way.",
         _ => {}
     }
     let webhooks = visit.api.get("/api/operator/webhooks").json().await?;
-    Ok(WebhooksPage { chrome, desk, webhooks, signed: None, sheet: Sheet::default() })
+    Ok(WebhooksPage { chrome, desk, webhooks, signed: None, sheet: FormState::default() })
 }
 
 /// `GET /operator/webhooks`
@@ -110,7 +110,7 @@ pub async fn add(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageErr
             webhooks.signed = Some(added);
             page(StatusCode::CREATED, &webhooks)
         }
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let mut webhooks = found(&visit, &uri).await?;
             webhooks.sheet = form.refused(&error);
             page(error.status, &webhooks)
@@ -140,8 +140,8 @@ pub async fn replace_secret(visit: Visit, Path(id): Path<String>, uri: Uri, _: F
 /// `POST /operator/webhooks/{id}/enable`
 pub async fn enable(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let answer = visit.api.post(format!("/api/operator/webhooks/{}/enable", encoded(&id)), json!({})).send().await;
-    match answer {
+    let response = visit.api.post(format!("/api/operator/webhooks/{}/enable", encoded(&id)), json!({})).send().await;
+    match response {
         Ok(_) => done("/operator/webhooks", "enabled"),
         Err(error) => refused(&visit, &uri, error).await,
     }
@@ -150,8 +150,8 @@ pub async fn enable(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> 
 /// `POST /operator/webhooks/{id}/resend`
 pub async fn resend(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let answer = visit.api.post(format!("/api/operator/webhooks/{}/resend", encoded(&id)), json!({})).send().await;
-    match answer {
+    let response = visit.api.post(format!("/api/operator/webhooks/{}/resend", encoded(&id)), json!({})).send().await;
+    match response {
         Ok(_) => done("/operator/webhooks", "resent"),
         Err(error) => refused(&visit, &uri, error).await,
     }
@@ -168,7 +168,7 @@ pub async fn remove(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> 
 
 /// Returns the page again with the reason why nothing was done.
 async fn refused(visit: &Visit, uri: &Uri, error: PageError) -> Result<Response, PageError> {
-    if !error.is_mendable() && error.code() != "broker_away" {
+    if !error.is_correctable() && error.code() != "broker_away" {
         return Err(error);
     }
     let mut webhooks = found(visit, uri).await?;

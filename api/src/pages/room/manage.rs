@@ -10,7 +10,7 @@ use super::view::{Room, route};
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::time_field;
 use crate::pages::views::Show;
 use crate::pages::visit::{Visit, go};
@@ -26,7 +26,7 @@ struct ManagePage {
     is_organiser: bool,
     /// Operators without the right to make changes only watch.
     may_change: bool,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 impl ManagePage {
@@ -40,10 +40,10 @@ impl ManagePage {
         let room = Room::read(&visit.api, id).await?;
         let may_change = (is_organiser || viewer.is_admin()) && !show.is_cancelled();
         let chrome = Chrome::new(visit, "sell");
-        let mut shown = ManagePage { chrome, show, room, is_organiser, may_change, sheet: Sheet::default() };
+        let mut shown = ManagePage { chrome, show, room, is_organiser, may_change, sheet: FormState::default() };
         let cut_off = shown.cut_off_ms().zip(shown.zone()).and_then(|(ms, zone)| zone.field(ms)).unwrap_or_default();
         let mode = shown.room.as_ref().map_or("anonymous", |room| room.mode.as_str());
-        shown.sheet = Sheet::of(&[("mode", mode), (CUT_OFF, &cut_off)]);
+        shown.sheet = FormState::of(&[("mode", mode), (CUT_OFF, &cut_off)]);
         Ok(shown)
     }
 
@@ -59,7 +59,7 @@ impl ManagePage {
     fn finish(self, form: &Form, sent: Result<(), PageError>) -> Result<Response, PageError> {
         match sent {
             Ok(()) => Ok(go(&format!("/sell/shows/{}/room", encoded(&self.show.id)))),
-            Err(error) if error.is_mendable() => {
+            Err(error) if error.is_correctable() => {
                 page(error.status, &ManagePage { sheet: form.refused(&error), ..self })
             }
             Err(error) => Err(error),

@@ -120,7 +120,7 @@ async fn render(
 /// Explains a rejection on the room's page, if it is about the room or the account.
 async fn rejected(visit: &Visit, id: &str, token: Option<&str>, error: PageError) -> Result<Response, PageError> {
     let is_spent = SPENT.contains(&error.code());
-    if !(is_spent || error.is_mendable() || ["account_too_new", "room_not_found"].contains(&error.code())) {
+    if !(is_spent || error.is_correctable() || ["account_too_new", "room_not_found"].contains(&error.code())) {
         return Err(error);
     }
     render(visit, id, token.filter(|_| !is_spent), Some(&error)).await

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::show::{back, own};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::tickets::refusal_words;
 use crate::pages::views::{Category, Show};
 use crate::pages::visit::Visit;
@@ -31,13 +31,13 @@ struct CategoryPage {
     show: Show,
     /// The category that is changed; `None` for a new one.
     category: Option<Category>,
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
     key: String,
 }
 
 impl CategoryPage {
-    fn new(visit: &Visit, show: Show, category: Option<Category>, sheet: Sheet) -> CategoryPage {
+    fn new(visit: &Visit, show: Show, category: Option<Category>, sheet: FormState) -> CategoryPage {
         CategoryPage {
             chrome: Chrome::new(visit, "sell"),
             show,
@@ -61,7 +61,7 @@ impl CategoryPage {
     }
 }
 
-fn sheet_of(show: &Show, category: &Category) -> Sheet {
+fn sheet_of(show: &Show, category: &Category) -> FormState {
     let mut values = vec![
         ("name".to_string(), category.name.clone()),
         ("price".into(), category.price.plain(&show.currency)),
@@ -73,7 +73,7 @@ fn sheet_of(show: &Show, category: &Category) -> Sheet {
         let (name, price) = price_fields(number);
         values.extend([(name, named.name.clone()), (price, named.price.plain(&show.currency))]);
     }
-    Sheet::of(&values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect::<Vec<_>>())
+    FormState::of(&values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect::<Vec<_>>())
 }
 
 /// Reads a price of a show that sells in `currency`. It may be 0.
@@ -124,7 +124,7 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
     };
     let error = match saved {
         Ok(_) => return Ok(back(&show.id, "saved")),
-        Err(error) if error.is_mendable() => error,
+        Err(error) if error.is_correctable() => error,
         Err(error) => return Err(error),
     };
     let mut shown = CategoryPage::new(visit, show, category, form.refused(&error));
@@ -145,7 +145,7 @@ async fn own_category(visit: &Visit, show: &str, id: &str) -> Result<(Show, Cate
 
 /// `GET /sell/shows/{id}/categories/new`
 pub async fn new(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    ok(&CategoryPage::new(&visit, own(&visit, &id).await?, None, Sheet::of(&[("kind", "standing")])))
+    ok(&CategoryPage::new(&visit, own(&visit, &id).await?, None, FormState::of(&[("kind", "standing")])))
 }
 
 /// `POST /sell/shows/{id}/categories/new`

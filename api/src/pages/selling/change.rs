@@ -5,7 +5,7 @@ use holdfast_ledger::money::{Currency, Decimal, PRICE_MINOR_MAX};
 
 use crate::pages::error::PageError;
 use crate::pages::money;
-use crate::pages::price::Said;
+use crate::pages::price::PriceText;
 use crate::pages::views::Ticket;
 
 /// A whole price in hundredths of a percent.
@@ -147,7 +147,7 @@ impl Preview {
         let (tickets, prices) = (self.tickets(), self.prices());
         match self.change {
             _ if self.is_empty() => "Nothing changes".into(),
-            Change::Price(price) => format!("{tickets} will cost {}", Said::of(price).words),
+            Change::Price(price) => format!("{tickets} will cost {}", PriceText::of(price).words),
             Change::Part(_) => format!("{tickets} will cost {prices}"),
             Change::OffSale => format!("{tickets} will go off sale"),
             Change::OnSale => format!("{tickets} will go on sale again for {prices}"),

@@ -1,7 +1,7 @@
 //! Deadlines that an organiser chooses by their distance to the start, so that one choice serves all dates.
 
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 
 const MINUTE_MS: u64 = 60_000;
 /// The choice of a deadline that has always passed. It is stored as the Unix epoch.
@@ -56,7 +56,7 @@ pub fn choice(deadline_ms: Option<u64>, starts_ms: u64) -> String {
 
 impl Deadline {
     /// Returns the options. A deadline that was set through the API is one more.
-    pub fn options<'a>(&self, sheet: &'a Sheet) -> Vec<(&'a str, &'static str)> {
+    pub fn options<'a>(&self, sheet: &'a FormState) -> Vec<(&'a str, &'static str)> {
         let (mut options, chosen) = (self.options.to_vec(), sheet.value(self.field));
         if options.iter().all(|(value, _)| *value != chosen) {
             options.push((chosen, "As it is set now"));

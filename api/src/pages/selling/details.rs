@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::deadline::{self, Deadline};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::time_field;
 
 const TEXTS: [&str; 7] = ["name", "venue", "city", "organiserName", "currency", "description", "refundRule"];
@@ -21,7 +21,7 @@ pub fn fields() -> Vec<&'static str> {
 }
 
 /// Returns whether a form uses the fields that are folded away.
-pub fn has_options(sheet: &Sheet) -> bool {
+pub fn has_options(sheet: &FormState) -> bool {
     let is_used = |name: &&str| !sheet.is(name, "") || !sheet.error(name).is_empty();
     ["saleEndsAt", LIMIT, VERIFIED, NO_RESALE, deadline::TRANSFERS.field].iter().any(is_used)
 }
@@ -40,7 +40,7 @@ impl Details {
     }
 
     /// Returns the form as it is saved. An additional date leaves the times empty.
-    pub fn sheet(&self, with_times: bool) -> Sheet {
+    pub fn sheet(&self, with_times: bool) -> FormState {
         let zone = Zone::read(self.text("timeZone")).unwrap_or_else(|_| Zone::utc());
         let time = |name| self.ms(name).filter(|_| with_times).and_then(|ms| zone.field(ms)).unwrap_or_default();
         let ticked = |is_ticked: bool| if is_ticked { "yes" } else { "" }.to_string();
@@ -54,7 +54,7 @@ impl Details {
         values.extend(TIMES.map(|name| (name, time(name))));
         let starts_ms = self.ms(STARTS).unwrap_or_default();
         values.extend(DEADLINES.map(|it| (it.field, deadline::choice(self.ms(it.member), starts_ms))));
-        Sheet::of(&values.iter().map(|(name, value)| (*name, value.as_str())).collect::<Vec<_>>())
+        FormState::of(&values.iter().map(|(name, value)| (*name, value.as_str())).collect::<Vec<_>>())
     }
 
     /// Reads a form. It leaves out times that are as `saved`, so that doors and the end of the sale follow a new start.

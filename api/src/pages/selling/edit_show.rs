@@ -9,7 +9,7 @@ use super::details::{Details, fields};
 use super::show::{back, own};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::tickets::refusal_words;
 use crate::pages::views::Show;
 use crate::pages::visit::{Visit, go, sign_in_to};
@@ -19,7 +19,7 @@ use crate::pages::visit::{Visit, go, sign_in_to};
 struct EditPage {
     chrome: Chrome,
     show: Show,
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
 }
 
@@ -33,7 +33,7 @@ pub async fn saved(visit: &Visit, id: &str) -> Result<(Show, Details), PageError
 /// `GET /sell/shows/{id}/edit`
 pub async fn edit(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let (show, details) = saved(&visit, &id).await?;
-    let sheet = Sheet::carried(&uri).unwrap_or_else(|| details.sheet(true));
+    let sheet = FormState::carried(&uri).unwrap_or_else(|| details.sheet(true));
     ok(&EditPage { chrome: Chrome::new(&visit, "sell"), show, sheet, alert: String::new() })
 }
 
@@ -49,7 +49,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     };
     match result {
         Ok(_) => Ok(back(&id, "saved")),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let sheet = form.refused(&error);
             let alert = if sheet.errors_beside(&fields()).is_empty() { String::new() } else { refusal_words(&error) };
             page(error.status, &EditPage { chrome: Chrome::new(&visit, "sell"), show, sheet, alert })

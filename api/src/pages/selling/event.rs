@@ -18,7 +18,7 @@ use crate::pages::api::{Api, encoded};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::derived::event;
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::money;
 use crate::pages::tickets::refusal_words;
 use crate::pages::views::{Seat, Show, ShowList, Ticket};
@@ -51,7 +51,7 @@ struct EventPage {
     from: usize,
     /// The same for the next page, if there is one.
     next: Option<usize>,
-    sheet: Sheet,
+    sheet: FormState,
     /// The ids of the ticked tickets: at first, all.
     ticked: BTreeSet<String>,
     alert: String,
@@ -76,7 +76,7 @@ impl ChangeResult {
 
 impl EventPage {
     /// Returns the page with what the seller has typed and ticked.
-    fn filled_in(mut self, sheet: Sheet) -> EventPage {
+    fn filled_in(mut self, sheet: FormState) -> EventPage {
         self.ticked = sheet.all("ticket").map(str::to_string).collect();
         self.sheet = sheet;
         self
@@ -179,7 +179,7 @@ async fn found(visit: &Visit, address: &Address, from: usize) -> Result<EventPag
         sections: sections.into_iter().take(SECTIONS_MAX).collect(),
         from,
         next,
-        sheet: Sheet::default(),
+        sheet: FormState::default(),
         alert: String::new(),
         preview: None,
         done: ChangeResult::default(),
@@ -193,15 +193,15 @@ fn from_of(form: &Form) -> usize {
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Asked {
+struct PageQuery {
     from: usize,
 }
 
 /// `GET /sell/shows/{id}/tickets`, and `GET /sell/events/{name}/{start}` with the same forms below it
 pub async fn show(visit: Visit, Path(address): Path<Address>, uri: Uri) -> Result<Response, PageError> {
-    let Query(asked) = Query::<Asked>::try_from_uri(&uri).unwrap_or_default();
+    let Query(asked) = Query::<PageQuery>::try_from_uri(&uri).unwrap_or_default();
     let shown = found(&visit, &address, asked.from).await?;
-    match Sheet::carried(&uri) {
+    match FormState::carried(&uri) {
         Some(sheet) => ok(&shown.filled_in(sheet)),
         None => ok(&shown),
     }

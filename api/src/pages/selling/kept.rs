@@ -15,7 +15,7 @@ use super::show::own;
 use crate::pages::api::Api;
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::views::{Show, Ticket, seat_words};
 use crate::pages::visit::Visit;
 
@@ -50,12 +50,12 @@ struct KeptPage {
     /// Each row with its kept seats.
     rows: Vec<(String, String)>,
     is_whole: bool,
-    sheet: Sheet,
+    sheet: FormState,
     notice: String,
 }
 
 impl KeptPage {
-    async fn read(visit: &Visit, id: &str, sheet: Sheet, notice: String) -> Result<KeptPage, PageError> {
+    async fn read(visit: &Visit, id: &str, sheet: FormState, notice: String) -> Result<KeptPage, PageError> {
         let show = own(visit, id).await?;
         let path = format!("/api{}/tickets", show.path());
         let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
@@ -71,7 +71,7 @@ impl KeptPage {
 
 /// `GET /sell/shows/{id}/kept`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    ok(&KeptPage::read(&visit, &id, Sheet::default(), String::new()).await?)
+    ok(&KeptPage::read(&visit, &id, FormState::default(), String::new()).await?)
 }
 
 /// Returns the labels in a field, in the form in which they are compared. An empty field has none.
@@ -145,7 +145,7 @@ pub async fn change(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     };
     match result {
         Ok(notice) => ok(&KeptPage::read(&visit, &id, form.sheet(), notice).await?),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             page(error.status, &KeptPage::read(&visit, &id, form.refused(&error), String::new()).await?)
         }
         Err(error) => Err(error),

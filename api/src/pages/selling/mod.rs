@@ -35,7 +35,7 @@ use super::api::{cursor_of, encoded, query, read_or_stale};
 use super::chrome::{Chrome, ok};
 use super::error::PageError;
 use super::form::{Form, fresh_key};
-use super::price::{self, Said};
+use super::price::{self, PriceText};
 use super::state::Pages;
 use super::tickets::{asked_price, refused_price, settled};
 use super::views::Ticket;
@@ -108,11 +108,11 @@ pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);
     let asked = [("seller", "me"), ("show", "none"), ("limit", ROWS), ("cursor", &cursor)];
-    let (answer, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
-    let answer = answer?;
-    let next = answer.next_cursor().map(|cursor| format!("/sell{}", query(&[("cursor", &cursor)])));
+    let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
+    let response = response?;
+    let next = response.next_cursor().map(|cursor| format!("/sell{}", query(&[("cursor", &cursor)])));
     let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.words()).unwrap_or_default();
-    let (tickets, further): (Vec<Ticket>, bool) = (answer.json()?, !cursor.is_empty());
+    let (tickets, further): (Vec<Ticket>, bool) = (response.json()?, !cursor.is_empty());
     let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
     let tickets = if listed.is_further { Vec::new() } else { tickets };
     let chrome = Chrome::new(&visit, "sell").paused(paused);
@@ -130,7 +130,7 @@ async fn price_of(visit: &Visit, id: &str, form: &Form) -> Result<Result<Value, 
         Ok(price) => price,
         Err(error) => return refused_price(visit, id, form, &error).await.map(Err),
     };
-    match Said::question(form, price).filter(|_| !visit.api.is_barred()) {
+    match PriceText::question(form, price).filter(|_| !visit.api.is_barred()) {
         Some(said) => asked_price(visit, id, form, said).await.map(Err),
         None => Ok(Ok(json!(price.plain()))),
     }
@@ -141,11 +141,11 @@ pub async fn schedule(visit: Visit, Path(id): Path<String>, form: Form) -> Resul
     visit.signed_in()?;
     let price = match price_of(&visit, &id, &form).await? {
         Ok(price) => price,
-        Err(answer) => return Ok(answer),
+        Err(response) => return Ok(response),
     };
     let body = json!({ "price": price });
     match visit.api.put(format!("/api/tickets/{}/next-price", encoded(&id)), body).send().await {
-        Err(error) if error.is_mendable() => refused_price(&visit, &id, &form, &error).await,
+        Err(error) if error.is_correctable() => refused_price(&visit, &id, &form, &error).await,
         done => settled(&visit, &id, done.map(|_| "price")).await,
     }
 }
@@ -155,7 +155,7 @@ pub async fn relist(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     visit.signed_in()?;
     let price = match price_of(&visit, &id, &form).await? {
         Ok(price) => price,
-        Err(answer) => return Ok(answer),
+        Err(response) => return Ok(response),
     };
     let body = json!({ "price": price });
     let path = format!("/api/tickets/{}/relist", encoded(&id));

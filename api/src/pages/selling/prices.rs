@@ -13,7 +13,7 @@ use super::change::Change;
 use super::show::{back, own, with_alert};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::money::{self, Amount};
 use crate::pages::tickets::refusal_words;
 use crate::pages::views::{Category, Show};
@@ -56,7 +56,7 @@ struct PricesPage {
     chrome: Chrome,
     show: Show,
     fields: Vec<PriceField>,
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
 }
 
@@ -88,7 +88,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     };
     let values: Vec<String> = fields.iter().map(|field| money::digits(proposed(field), &show.currency)).collect();
     let pairs: Vec<(&str, &str)> = fields.iter().zip(&values).map(|(it, value)| (&*it.name, &**value)).collect();
-    let sheet = Sheet::of(&pairs);
+    let sheet = FormState::of(&pairs);
     ok(&PricesPage { chrome: Chrome::new(&visit, "sell"), show, fields, sheet, alert: String::new() })
 }
 
@@ -129,7 +129,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     };
     match saved.await {
         Ok(()) => Ok(back(&id, "prices")),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let (chrome, show) = (Chrome::new(&visit, "sell"), own(&visit, &id).await?);
             let (fields, sheet) = (price_fields(&show), form.refused(&error));
             page(error.status, &PricesPage { chrome, show, fields, sheet, alert })

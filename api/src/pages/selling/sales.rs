@@ -274,9 +274,9 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);
     let asked = query(&[("limit", ROWS), ("cursor", &cursor)]);
-    let answer = visit.api.get(format!("/api/sales{asked}")).send().await?;
-    let next = answer.next_cursor().map(|cursor| format!("/sell/sales{}", query(&[("cursor", &cursor)])));
-    let sales: Vec<Sale> = answer.json()?;
+    let response = visit.api.get(format!("/api/sales{asked}")).send().await?;
+    let next = response.next_cursor().map(|cursor| format!("/sell/sales{}", query(&[("cursor", &cursor)])));
+    let sales: Vec<Sale> = response.json()?;
     let totals = match cursor.is_empty() {
         true => match Totals::read(&visit.api).await {
             Err(error) if error.code() == "sales_not_recorded" => added_up(&visit.api).await?,

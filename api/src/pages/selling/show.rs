@@ -7,7 +7,7 @@ use http::{StatusCode, Uri};
 use serde_json::json;
 
 use super::figures::Figures;
-use crate::pages::api::{Answer, encoded};
+use crate::pages::api::{ApiResponse, encoded};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
 use crate::pages::form::Form;
@@ -106,12 +106,12 @@ pub async fn with_alert(visit: &Visit, id: &str, status: StatusCode, alert: Stri
 async fn settled(
     visit: &Visit,
     id: &str,
-    result: Result<Answer, PageError>,
+    result: Result<ApiResponse, PageError>,
     done: &str,
 ) -> Result<Response, PageError> {
     match result {
         Ok(_) => Ok(back(id, done)),
-        Err(error) if error.is_mendable() => with_alert(visit, id, error.status, refusal_words(&error)).await,
+        Err(error) if error.is_correctable() => with_alert(visit, id, error.status, refusal_words(&error)).await,
         Err(error) => Err(error),
     }
 }

@@ -13,9 +13,9 @@ pub use super::known_events::form_for;
 use super::known_events::{self, FOR_EVENT, KnownEvents};
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, ok, page};
-use crate::pages::error::{Complaint, PageError};
-use crate::pages::form::{Form, KEPT, Sheet, TYPED, fresh_key};
-use crate::pages::price::{self, Said};
+use crate::pages::error::{FieldError, PageError};
+use crate::pages::form::{Form, FormState, KEPT, TYPED, fresh_key};
+use crate::pages::price::{self, PriceText};
 use crate::pages::tickets::refusal_words;
 use crate::pages::time_field;
 use crate::pages::views::Ticket;
@@ -49,7 +49,7 @@ const SEAT_FIELDS: [&str; 4] = ["section", "row", "seat", "price"];
 #[template(path = "ticket_form.html")]
 struct TicketFormPage {
     chrome: Chrome,
-    sheet: Sheet,
+    sheet: FormState,
     key: String,
     /// The ticket that is edited; `None` for a new one.
     ticket: Option<Ticket>,
@@ -58,21 +58,21 @@ struct TicketFormPage {
     alerts: Vec<String>,
     /// The visitor had to sign in between typing and sending.
     kept: bool,
-    said: Said,
+    said: PriceText,
     known: KnownEvents,
     /// The cheapest tickets of the known event.
     others: Vec<Ticket>,
 }
 
 impl TicketFormPage {
-    fn new(visit: &Visit, sheet: Sheet, ticket: Option<Ticket>) -> TicketFormPage {
+    fn new(visit: &Visit, sheet: FormState, ticket: Option<Ticket>) -> TicketFormPage {
         let shown: &[&str] = if sheet.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
         let alerts = sheet.errors_beside(shown).into_iter().map(str::to_string).collect();
         let version = ticket.as_ref().map(|ticket| ticket.version.to_string()).unwrap_or_default();
         let chrome = Chrome::new(visit, if ticket.is_some() { "sell" } else { "new" });
         // The price that a ticket has needs no words.
         let saved = ticket.as_ref().and_then(|ticket| ticket.price.exact(&ticket.currency));
-        let said = saved.map(Said::of).unwrap_or_default();
+        let said = saved.map(PriceText::of).unwrap_or_default();
         TicketFormPage {
             chrome,
             sheet,
@@ -94,7 +94,7 @@ impl TicketFormPage {
 
     /// Returns the form again, with the complaints. A price that the seller has read in words is not asked about again.
     fn refused(visit: &Visit, form: &Form, error: &PageError, ticket: Option<Ticket>) -> TicketFormPage {
-        let said = Said::again(form, form.get("currency"));
+        let said = PriceText::again(form, form.get("currency"));
         let mut page = TicketFormPage::new(visit, form.refused(error), ticket);
         for alert in page.alerts.iter_mut().filter(|alert| alert.as_str() == error.message()) {
             *alert = refusal_words(error);
@@ -130,7 +130,7 @@ struct Search {
 /// after typing them.
 pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let sheet = Sheet::carried(&uri).unwrap_or_else(|| Sheet::of(&[("currency", "USD")]));
+    let sheet = FormState::carried(&uri).unwrap_or_else(|| FormState::of(&[("currency", "USD")]));
     let kept = sheet.is(KEPT, TYPED);
     let Query(Search { q }) = Query::try_from_uri(&uri).unwrap_or_default();
     // The form works without the events.
@@ -148,13 +148,15 @@ pub async fn create(visit: Visit, form: Form) -> Result<Response, PageError> {
         Ok(typed) => typed,
         Err(error) => return page(error.status, &TicketFormPage::refused(&visit, &form, &error, None)),
     };
-    if let Some(said) = Said::question(&form, price).filter(|_| !visit.api.is_barred()) {
+    if let Some(said) = PriceText::question(&form, price).filter(|_| !visit.api.is_barred()) {
         return ok(&TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), None) });
     }
     body.insert("currency".into(), json!(form.get("currency")));
     match list(&visit, &form, body).await {
         Ok(next) => Ok(go(&next)),
-        Err(error) if error.is_mendable() => page(error.status, &TicketFormPage::refused(&visit, &form, &error, None)),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &TicketFormPage::refused(&visit, &form, &error, None))
+        }
         Err(error) => Err(error),
     }
 }
@@ -197,7 +199,7 @@ struct BulkLine {
     /// Of the ticket, once it is listed.
     id: Option<String>,
     #[serde(default)]
-    errors: Vec<Complaint>,
+    errors: Vec<FieldError>,
 }
 
 /// Returns the price, and the members that new and edited tickets share. An empty field removes the value that the
@@ -251,19 +253,19 @@ async fn own(visit: &Visit, id: &str) -> Result<Ticket, PageError> {
 /// `GET /tickets/{id}/edit`
 pub async fn edit(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let ticket = own(&visit, &id).await?;
-    let carried = Sheet::carried(&uri);
+    let carried = FormState::carried(&uri);
     let kept = carried.is_some();
     let sheet = carried.unwrap_or_else(|| sheet_of(&ticket));
     ok(&TicketFormPage { kept, ..TicketFormPage::new(&visit, sheet, Some(ticket)) })
 }
 
 /// Returns the form of a ticket as it is saved.
-fn sheet_of(ticket: &Ticket) -> Sheet {
+fn sheet_of(ticket: &Ticket) -> FormState {
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
     let (seat, zone) = (&ticket.seat, ticket.seat.zone());
     let time = |time: &Option<Moment>| time.as_ref().and_then(|time| zone.field(time.ms()?)).unwrap_or_default();
     let is_timed = seat.starts_at.is_some() || ticket.sale_ends_at.is_some();
-    Sheet::of(&[
+    FormState::of(&[
         ("title", &ticket.title),
         ("price", &ticket.price.plain(&ticket.currency)),
         ("currency", &ticket.currency),
@@ -292,7 +294,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
             return page(error.status, &shown);
         }
     };
-    if let Some(said) = Said::question(&form, price).filter(|_| !visit.api.is_barred()) {
+    if let Some(said) = PriceText::question(&form, price).filter(|_| !visit.api.is_barred()) {
         return ok(
             &TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), Some(ticket)) }.at(form.get("version"))
         );
@@ -302,7 +304,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         visit.api.put(path, Value::Object(body)).matching(form.get("version")).once(form.get("key")).send().await;
     match saved {
         Ok(_) => Ok(go(&format!("/tickets/{}?done=saved", encoded(&id)))),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let ticket = own(&visit, &id).await?;
             let saved = sheet_of(&ticket);
             let mut shown = TicketFormPage::refused(&visit, &form, &error, Some(ticket));

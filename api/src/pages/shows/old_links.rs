@@ -10,15 +10,15 @@ use http::Uri;
 
 use super::heading::Heading;
 use super::held::Held;
-use super::open::{self, Asked, Listing};
+use super::open::{self, Listing, PageQuery};
 use super::stock::Stock;
 use crate::pages::chrome::{Chrome, ok};
-use crate::pages::derived::evening::Evening;
 use crate::pages::derived::event;
+use crate::pages::derived::grouped_event::GroupedEvent;
 use crate::pages::error::PageError;
 use crate::pages::form::Form;
 use crate::pages::money::Count;
-use crate::pages::sign::{self, Origin, Wish};
+use crate::pages::sign::{self, Origin, PendingAction};
 use crate::pages::views::{Card, Show, ShowList};
 use crate::pages::visit::{Visit, go};
 
@@ -44,7 +44,7 @@ pub async fn shows_at(visit: &Visit, name: &str, start: &str) -> Result<Option<V
         Ok(Some(list)) => list.shows,
         Ok(None) => return Ok(None),
         // The start is not a valid time.
-        Err(error) if error.is_mendable() => return Err(PageError::no_page()),
+        Err(error) if error.is_correctable() => return Err(PageError::no_page()),
         Err(error) => return Err(error),
     };
     // A deserted show matters only if nothing else is there: it leads to where its tickets went.
@@ -65,7 +65,7 @@ pub async fn show(visit: Visit, Path((name, start)): Path<(String, String)>, uri
         Some(shows) => (true, shows.iter().map(Card::of).collect()),
         None => match derived(&visit, &name, &start).await? {
             Ok(listing) => {
-                let Query(asked) = Query::<Asked>::try_from_uri(&uri).unwrap_or_default();
+                let Query(asked) = Query::<PageQuery>::try_from_uri(&uri).unwrap_or_default();
                 return ok(&open::page_of(&visit, listing, &asked));
             }
             Err(other_dates) => (false, other_dates),
@@ -88,11 +88,11 @@ async fn other_dates(visit: &Visit, name: &str) -> Result<Vec<Card>, PageError> 
 /// held.
 async fn derived(visit: &Visit, name: &str, start: &str) -> Result<Result<Listing, Vec<Card>>, PageError> {
     let event::Named { tickets, other_dates, is_cut, paused } = event::on_sale(&visit.api, name, start).await?;
-    let dates: Vec<Card> = Evening::all(other_dates.iter()).iter().filter_map(Evening::card).collect();
+    let dates: Vec<Card> = GroupedEvent::all(other_dates.iter()).iter().filter_map(GroupedEvent::card).collect();
     let can_buy = tickets.iter().any(|ticket| !visit.is(&ticket.user_id));
     let held = if can_buy { Vec::new() } else { event::held(&visit.api, name, start).await };
     let Some(first) = tickets.iter().chain(&held).next().cloned() else { return Ok(Err(dates)) };
-    let price = Evening::all(tickets.iter()).first().map(Evening::price);
+    let price = GroupedEvent::all(tickets.iter()).first().map(GroupedEvent::price);
     let card = Card::of_seat(&first.seat, price).ok_or_else(PageError::no_page)?;
     let all_held = Count(held.len() as u64);
     Ok(Ok(Listing {
@@ -112,13 +112,13 @@ pub async fn hold(
     Path((name, start)): Path<(String, String)>,
     form: Form,
 ) -> Result<Response, PageError> {
-    let asked = Asked::of(&form);
+    let asked = PageQuery::of(&form);
     if visit.is_anonymous() {
         let next = format!("{}{}", visit.page(), asked.query());
-        return sign::before(&visit, &next, Wish::new(Origin::Event { name, start }, &form));
+        return sign::before(&visit, &next, PendingAction::new(Origin::Event { name, start }, &form));
     }
     let error = match open::lock(&visit, form.get("seats"), &form.key_for(&["seats"])).await {
-        Err(error) if error.is_mendable() => error,
+        Err(error) if error.is_correctable() => error,
         result => return result,
     };
     match derived(&visit, &name, &start).await? {

@@ -19,7 +19,7 @@ use super::stock::{GROUPS_MAX, Stock, TOGETHER_MAX};
 use crate::pages::api::{encoded, query};
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::guest;
 use crate::pages::money::Count;
 use crate::pages::selling::ticket_form::form_for;
@@ -75,7 +75,7 @@ impl Listing {
 /// The visitor's choice, in the page's URL.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Asked {
+pub struct PageQuery {
     /// 0 until they have chosen.
     pub tickets: usize,
     section: String,
@@ -85,10 +85,10 @@ pub struct Asked {
     moved: bool,
 }
 
-impl Asked {
+impl PageQuery {
     /// Reads the choice from the form of the groups.
-    pub fn of(form: &Form) -> Asked {
-        Asked {
+    pub fn of(form: &Form) -> PageQuery {
+        PageQuery {
             tickets: form.get("tickets").parse().unwrap_or_default(),
             section: form.get("section").to_string(),
             max_price: form.get("maxPrice").to_string(),
@@ -126,7 +126,7 @@ pub struct OpenPage {
     stock: Arc<Stock>,
     wanted: usize,
     /// The filters, as they were typed.
-    sheet: Sheet,
+    sheet: FormState,
     groups: Vec<Group>,
     notice: &'static str,
     /// The reason why a group was not locked.
@@ -190,11 +190,11 @@ impl OpenPage {
     }
 }
 
-pub fn page_of(visit: &Visit, listing: Listing, asked: &Asked) -> OpenPage {
+pub fn page_of(visit: &Visit, listing: Listing, asked: &PageQuery) -> OpenPage {
     let own = listing.own(visit);
     let Listing { heading, seat, currency, stock, free, held, paused } = listing;
     let section = asked.section.trim();
-    let mut sheet = Sheet::of(&[("section", section), ("maxPrice", asked.max_price.trim())]);
+    let mut sheet = FormState::of(&[("section", section), ("maxPrice", asked.max_price.trim())]);
     let highest = asked.highest(&currency).map_err(|error| sheet.complain(&error)).unwrap_or_default();
     let is_wanted = |ticket: &Ticket| {
         let is_within = |highest: Price| ticket.currency == currency && price_minor(ticket) <= highest.minor;
@@ -247,7 +247,7 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
 }
 
 async fn hold_group(visit: Visit, id: String, form: Form) -> Result<Response, PageError> {
-    let asked = Asked::of(&form);
+    let asked = PageQuery::of(&form);
     if visit.is_anonymous() {
         return Ok(go(&sign_in_to(&format!("{}{}", visit.page(), asked.query()))));
     }
@@ -262,7 +262,7 @@ async fn hold_group(visit: Visit, id: String, form: Form) -> Result<Response, Pa
                 }
                 return Ok(response);
             }
-            Err(error) if error.is_mendable() => error,
+            Err(error) if error.is_correctable() => error,
             Err(error) => return Err(error),
         };
         let (show, paused) = Show::read(&visit.api, &id).await?;

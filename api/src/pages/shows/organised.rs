@@ -16,7 +16,7 @@ use super::seat_map::hold_ticked;
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::guest;
 use crate::pages::money;
 use crate::pages::tickets::refusal_words;
@@ -48,7 +48,7 @@ pub struct OrganisedPage {
     /// The time until the sale starts, in seconds.
     opens_in_s: Option<u64>,
     /// The form, as it was sent.
-    sheet: Sheet,
+    sheet: FormState,
     alert: String,
     key: String,
 }
@@ -168,7 +168,7 @@ pub async fn page_of(visit: &Visit, show: Show, paused: bool, tickets: usize) ->
         needs_pass: crate::pages::room::view::needs_pass(visit, &show).await,
         opens_in_s: opens_ms.map(|ms| ms.saturating_sub(visit.now_ms()) / 1_000 + 1),
         show,
-        sheet: Sheet::default(),
+        sheet: FormState::default(),
         alert: String::new(),
         key: fresh_key(),
     };
@@ -193,7 +193,7 @@ fn category_id(form: &Form) -> &str {
 
 /// Responds with the show's page and the reason why its form was rejected.
 async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Result<Response, PageError> {
-    if !error.is_mendable() {
+    if !error.is_correctable() {
         return Err(error);
     }
     let (show, paused) = Show::read(&visit.api, id).await?;

@@ -4,7 +4,7 @@ use axum::extract::{Path, Query};
 use axum::response::Response;
 use http::Uri;
 
-use super::open::{self, Asked, Listing};
+use super::open::{self, Listing, PageQuery};
 use super::organised;
 use crate::pages::chrome::ok;
 use crate::pages::error::PageError;
@@ -16,7 +16,7 @@ const MOVES_MAX: usize = 8;
 
 /// `GET /shows/{id}`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
-    let Query(asked) = Query::<Asked>::try_from_uri(&uri).unwrap_or_default();
+    let Query(asked) = Query::<PageQuery>::try_from_uri(&uri).unwrap_or_default();
     let (show, paused) = Show::read(&visit.api, &id).await?;
     if show.is_organised() {
         return ok(&organised::page_of(&visit, show, paused, asked.tickets).await);

@@ -83,7 +83,7 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
         false => lock(&visit, &seats, &form.key_for(&["seat"])).await,
     };
     let error = match locked {
-        Err(error) if error.is_mendable() => error,
+        Err(error) if error.is_correctable() => error,
         result => return result,
     };
     let lost = error.member("ticketId").unwrap_or_default();

@@ -12,7 +12,7 @@ use super::views::Transfer;
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 use crate::pages::guest;
 use crate::pages::visit::{Visit, go, sign_in_to};
 use crate::routes::transfers::{Role, Status};
@@ -24,7 +24,7 @@ struct AcceptPage {
     token: String,
     /// `None` if the link is incomplete or forged.
     transfer: Option<Transfer>,
-    sheet: Sheet,
+    sheet: FormState,
 }
 
 impl AcceptPage {
@@ -51,11 +51,16 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         token: String,
     }
     let Query(Link { token }) = Query::try_from_uri(&uri).unwrap_or_default();
-    shown(&visit, token, None, Sheet::default()).await
+    shown(&visit, token, None, FormState::default()).await
 }
 
 /// Shows the transfer, with `status` after a rejected form. Its sender and its recipient are led to their own pages.
-async fn shown(visit: &Visit, token: String, status: Option<StatusCode>, sheet: Sheet) -> Result<Response, PageError> {
+async fn shown(
+    visit: &Visit,
+    token: String,
+    status: Option<StatusCode>,
+    sheet: FormState,
+) -> Result<Response, PageError> {
     // A visitor whose form is out of date may send no POST, and this one only reads.
     let api = if visit.api.is_barred() { visit.public_api() } else { visit.api.clone() };
     let transfer = match api.post("/api/transfers/preview", json!({ "token": token })).json::<Transfer>().await {
@@ -89,7 +94,7 @@ async fn take(visit: Visit, form: Form) -> Result<Response, PageError> {
     }
     match visit.api.post("/api/transfers/accept", body).json::<Transfer>().await {
         Ok(transfer) => Ok(go(&transfer.tickets_page())),
-        Err(error) if error.is_mendable() || error.code() == "transfer_not_found" => {
+        Err(error) if error.is_correctable() || error.code() == "transfer_not_found" => {
             shown(&visit, token, Some(error.status), form.refused(&error)).await
         }
         Err(error) => Err(error),

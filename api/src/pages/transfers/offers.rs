@@ -87,7 +87,7 @@ async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageErro
     };
     match locked {
         Ok(order) => Ok(go(&format!("/orders/{}", order.id))),
-        Err(error) if error.is_mendable() => {
+        Err(error) if error.is_correctable() => {
             let (chrome, resale) = (Chrome::new(&visit, "home"), read(&visit, &id, &[("limit", ON_OWN_PAGE)]).await?);
             page(
                 error.status,

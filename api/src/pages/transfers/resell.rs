@@ -10,7 +10,7 @@ use super::views::Held;
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::visit::{Visit, go};
 
 #[derive(Template)]
@@ -20,7 +20,7 @@ struct ResellPage {
     /// `None` once the ticket is resold.
     held: Option<Held>,
     is_withdrawn: bool,
-    sheet: Sheet,
+    sheet: FormState,
     key: String,
 }
 
@@ -33,7 +33,7 @@ pub async fn form(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let held = Held::read(&visit, &id).await?;
     let paid = held.as_ref().and_then(|it| Some(it.actions.resale_price_max.as_ref()?.plain(&it.currency)));
     let (sheet, is_withdrawn) =
-        (Sheet::of(&[("price", &paid.unwrap_or_default())]), uri.query() == Some("done=withdrawn"));
+        (FormState::of(&[("price", &paid.unwrap_or_default())]), uri.query() == Some("done=withdrawn"));
     let status = if held.is_some() { StatusCode::OK } else { StatusCode::NOT_FOUND };
     page(status, &ResellPage { chrome: Chrome::new(&visit, "tickets"), held, is_withdrawn, sheet, key: fresh_key() })
 }
@@ -59,7 +59,7 @@ pub async fn withdraw(visit: Visit, Path(id): Path<String>, form: Form) -> Resul
 }
 
 async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Result<Response, PageError> {
-    if !error.is_mendable() {
+    if !error.is_correctable() {
         return Err(error);
     }
     let (chrome, held, sheet) = (Chrome::new(visit, "tickets"), Held::read(visit, id).await?, form.refused(&error));

@@ -10,7 +10,7 @@ use super::views::{Held, Named, Transfer};
 use crate::pages::api::encoded;
 use crate::pages::chrome::{Chrome, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::visit::{Visit, go};
 use crate::routes::transfers::Status;
 
@@ -21,7 +21,7 @@ struct SendPage {
     held: Held,
     /// The tickets that can be sent together.
     companions: Vec<Named>,
-    sheet: Sheet,
+    sheet: FormState,
     key: String,
 }
 
@@ -33,10 +33,10 @@ impl SendPage {
 
 /// `GET /my/tickets/{id}/send`
 pub async fn form(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    shown(&visit, &id, StatusCode::OK, Sheet::of(&[("ticket", &id)])).await
+    shown(&visit, &id, StatusCode::OK, FormState::of(&[("ticket", &id)])).await
 }
 
-async fn shown(visit: &Visit, id: &str, status: StatusCode, sheet: Sheet) -> Result<Response, PageError> {
+async fn shown(visit: &Visit, id: &str, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
     let Some(held) = Held::read(visit, id).await? else { return Ok(go("/my/tickets")) };
     if let Some(transfer) = &held.actions.transfer_id {
         return Ok(go(&format!("/transfers/{transfer}")));
@@ -60,7 +60,7 @@ pub async fn offer(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
     };
     match offered {
         Ok(transfer) => Ok(go(&format!("/transfers/{}", transfer.id))),
-        Err(error) if error.is_mendable() => shown(&visit, &id, error.status, form.refused(&error)).await,
+        Err(error) if error.is_correctable() => shown(&visit, &id, error.status, form.refused(&error)).await,
         Err(error) => Err(error),
     }
 }
@@ -89,7 +89,7 @@ pub async fn take_back(visit: Visit, Path(id): Path<String>, _form: Form) -> Res
     visit.buyer()?;
     match visit.api.delete(format!("/api/transfers/{}", encoded(&id))).send().await {
         Ok(_) => Ok(go(&format!("/transfers/{}", encoded(&id)))),
-        Err(error) if error.is_mendable() => transfer_page(&visit, &id, error.status, error.message().into()).await,
+        Err(error) if error.is_correctable() => transfer_page(&visit, &id, error.status, error.message().into()).await,
         Err(error) => Err(error),
     }
 }

@@ -114,7 +114,7 @@ impl Order {
         let is_refused = |line: &Line| {
             self.refund_request.as_ref().is_some_and(|request| match request.refused_ticket_ids.as_slice() {
                 [] => request.is_refused(),
-                refused => refused.contains(&line.id) && !line.changed_after_sale,
+                rejected => rejected.contains(&line.id) && !line.changed_after_sale,
             })
         };
         let is_gone = |line: &Line| matches!(line.money_back.custody.as_deref(), Some("transferred" | "resold"));

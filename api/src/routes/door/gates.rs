@@ -20,7 +20,7 @@ use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, idempotency, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
 
@@ -94,9 +94,9 @@ pub async fn create(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let mut complaints = Complaints::default();
-    let name = complaints.line(body.parse_known::<GateBody>()?.name, "name", GATE_LETTERS_MAX);
-    let (name, show): (String, ShowId) = (complaints.settle(name)?, path_id(&id, "id")?);
+    let mut errors = FieldErrors::default();
+    let name = errors.line(body.parse_known::<GateBody>()?.name, "name", GATE_LETTERS_MAX);
+    let (name, show): (String, ShowId) = (errors.settle(name)?, path_id(&id, "id")?);
     precondition::check_untagged(&headers)?;
     // A retry generates another secret, so the secret is not part of the request's hash.
     let key = idempotency::key(&headers, format!("gate {show} {name}").as_bytes())?;

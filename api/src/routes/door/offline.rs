@@ -23,7 +23,7 @@ use crate::extract::{PageQuery, PathText};
 use crate::routes::signed_ticket::check::Rejection;
 use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, Time};
 
@@ -68,10 +68,10 @@ impl Members for OfflineScanBody<'_> {
     const KNOWN: &'static [&'static str] = &["scanId", "ticketId", "orderId", "issue", "scannedAt"];
 }
 
-fn read_scan(sent: OfflineScanBody, complaints: &mut Complaints) -> Option<OfflineScan> {
-    let id = scan_id(complaints, sent.scan_id);
-    let code = listed_code(complaints, [sent.ticket_id, sent.order_id, sent.issue]);
-    let scanned_ms = complaints.require(fields::time_ms(sent.scanned_at), "scannedAt", "Must be an RFC 3339 time");
+fn read_scan(sent: OfflineScanBody, errors: &mut FieldErrors) -> Option<OfflineScan> {
+    let id = scan_id(errors, sent.scan_id);
+    let code = listed_code(errors, [sent.ticket_id, sent.order_id, sent.issue]);
+    let scanned_ms = errors.require(fields::time_ms(sent.scanned_at), "scannedAt", "Must be an RFC 3339 time");
     Some(OfflineScan { id: id?, code: code?, scanned_ms: scanned_ms? })
 }
 
@@ -80,10 +80,10 @@ impl UploadBody<'_> {
         let rows = fields::array(self.scans, SCANS_PER_UPLOAD_MAX);
         let message = || format!("Must be a list of at most {SCANS_PER_UPLOAD_MAX} scans");
         let rows = rows.ok_or_else(|| ApiError::bad_field("scans", "invalid", message()))?;
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let scans: Vec<_> =
-            rows.into_iter().enumerate().map(|(at, raw)| complaints.element("scans", at, raw, read_scan)).collect();
-        complaints.settle(scans.into_iter().collect())
+            rows.into_iter().enumerate().map(|(at, raw)| errors.element("scans", at, raw, read_scan)).collect();
+        errors.settle(scans.into_iter().collect())
     }
 }
 

@@ -25,7 +25,7 @@ use crate::extract::PathText;
 use crate::extract::body::JsonBody;
 use crate::routes::signed_ticket::check::{self, Rejection};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{EntityId, Problem, Time};
 
@@ -33,15 +33,15 @@ use crate::wire::shapes::{EntityId, Problem, Time};
 const SCAN_ID_CHARACTERS_MAX: usize = 64;
 
 /// Reads the id of a scan. The ledger stores its hash, and compares it only with the last scan of the same ticket.
-pub fn scan_id(complaints: &mut Complaints, raw: Raw<'_>) -> Option<u64> {
-    complaints.line(raw, "scanId", SCAN_ID_CHARACTERS_MAX).map(|id| xxh3_64(id.as_bytes()))
+pub fn scan_id(errors: &mut FieldErrors, raw: Raw<'_>) -> Option<u64> {
+    errors.line(raw, "scanId", SCAN_ID_CHARACTERS_MAX).map(|id| xxh3_64(id.as_bytes()))
 }
 
 /// Reads `ticketId`, `orderId` and `issue`, which is 0 if it is left out.
-pub fn listed_code(complaints: &mut Complaints, [ticket, order, issue]: [Raw<'_>; 3]) -> Option<Code> {
-    let ticket = complaints.require(fields::id(ticket), "ticketId", "Must be the id of a ticket");
-    let order = complaints.require(fields::id(order), "orderId", "Must be the id of its order");
-    let issue = issue.map_or(Some(0), |_| complaints.number(issue, "issue", 0..=u32::MAX));
+pub fn listed_code(errors: &mut FieldErrors, [ticket, order, issue]: [Raw<'_>; 3]) -> Option<Code> {
+    let ticket = errors.require(fields::id(ticket), "ticketId", "Must be the id of a ticket");
+    let order = errors.require(fields::id(order), "orderId", "Must be the id of its order");
+    let issue = issue.map_or(Some(0), |_| errors.number(issue, "issue", 0..=u32::MAX));
     Some(Code { ticket: ticket?, order: order?, issue: issue? })
 }
 
@@ -86,18 +86,18 @@ enum Shown {
 impl ScanBody<'_> {
     /// Returns what was shown, the scan's id, and `anyDay`.
     fn read(&self) -> Result<(Shown, u64, bool), ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let shown = if self.code.is_none() && self.ticket_id.is_some() {
-            listed_code(&mut complaints, [self.ticket_id, self.order_id, self.issue]).map(Shown::Listed)
+            listed_code(&mut errors, [self.ticket_id, self.order_id, self.issue]).map(Shown::Listed)
         } else {
             if self.ticket_id.or(self.order_id).or(self.issue).is_some() {
-                complaints.add("code", "ambiguous", "Send either code, or ticketId with orderId");
+                errors.add("code", "ambiguous", "Send either code, or ticketId with orderId");
             }
-            let text = complaints.require(fields::text(self.code), "code", "Send the text of the code");
+            let text = errors.require(fields::text(self.code), "code", "Send the text of the code");
             text.map(|text| Shown::Text(text.into_owned()))
         };
-        let (id, any_day) = (scan_id(&mut complaints, self.scan_id), complaints.flag(self.any_day, "anyDay"));
-        complaints.settle(shown.zip(id).map(|(shown, id)| (shown, id, any_day)))
+        let (id, any_day) = (scan_id(&mut errors, self.scan_id), errors.flag(self.any_day, "anyDay"));
+        errors.settle(shown.zip(id).map(|(shown, id)| (shown, id, any_day)))
     }
 }
 
@@ -163,9 +163,9 @@ async fn admit(
     let command = Command::AdmitIssue { scanner: staff.scanner(), code, scan: Some(scan) };
     match app.propose(staff.actor.clone(), None, command).await? {
         Ok(done) => Ok((None, done.index)),
-        Err(refused) => match Rejection::of(&refused.refusal) {
-            Some(reason) => Ok((Some(reason), refused.decided_at)),
-            None => Err(refused.into()),
+        Err(rejected) => match Rejection::of(&rejected.refusal) {
+            Some(reason) => Ok((Some(reason), rejected.decided_at)),
+            None => Err(rejected.into()),
         },
     }
 }
@@ -217,10 +217,10 @@ impl Members for UndoBody<'_> {
 
 impl UndoBody<'_> {
     fn read(&self) -> Result<(TicketId, Option<u64>), ApiError> {
-        let mut complaints = Complaints::default();
-        let ticket = complaints.require(fields::id(self.ticket_id), "ticketId", "Must be the id of a ticket");
-        let scan = self.scan_id.and_then(|_| scan_id(&mut complaints, self.scan_id));
-        Ok((complaints.settle(ticket)?, scan))
+        let mut errors = FieldErrors::default();
+        let ticket = errors.require(fields::id(self.ticket_id), "ticketId", "Must be the id of a ticket");
+        let scan = self.scan_id.and_then(|_| scan_id(&mut errors, self.scan_id));
+        Ok((errors.settle(ticket)?, scan))
     }
 }
 

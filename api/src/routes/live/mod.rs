@@ -192,7 +192,7 @@ struct Running<W> {
 }
 
 /// The reason why a wait ended.
-enum Woken {
+enum WakeReason {
     Look,
     Stopping,
 }
@@ -224,14 +224,14 @@ impl<W: Watched> Running<W> {
                 return Some(self.say(Bytes::from_static(b": still here\n\n")));
             }
             match self.wait(index).await {
-                Woken::Look => sleep(self.watched.rest().max(self.app.streams.rest())).await,
-                Woken::Stopping => return Some(self.end("stopping")),
+                WakeReason::Look => sleep(self.watched.rest().max(self.app.streams.rest())).await,
+                WakeReason::Stopping => return Some(self.end("stopping")),
             }
         }
     }
 
     /// Waits until the node has applied more than `index`, the next poll or keep-alive is due, or the server stops.
-    async fn wait(&mut self, index: u64) -> Woken {
+    async fn wait(&mut self, index: u64) -> WakeReason {
         let silent = KEEP_ALIVE.saturating_sub(self.said_at.elapsed());
         let applied = timeout(silent.min(self.watched.poll_interval()), self.app.node.applied_beyond(index));
         let stopping = async {
@@ -243,9 +243,9 @@ impl<W: Watched> Running<W> {
         };
         tokio::select! {
             biased;
-            () = stopping => Woken::Stopping,
-            _ = applied => Woken::Look,
-            () = self.app.removed() => Woken::Look,
+            () = stopping => WakeReason::Stopping,
+            _ = applied => WakeReason::Look,
+            () = self.app.removed() => WakeReason::Look,
         }
     }
 

@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::{Amount, EntityId};
 
 /// The original application's message.
@@ -82,24 +82,24 @@ impl PlaceLine<'_> {
         serde_json::from_str(line.get()).map_err(malformed)
     }
 
-    fn wanted(&self, complaints: &mut Complaints) -> Option<WantedSeat> {
-        let ticket = complaints.require(fields::id(self.ticket_id), "ticketId", BAD_TICKET_ID);
-        let seen = self.seen(complaints);
-        let price_name = complaints.optional(self.price_name, fields::text, "priceName", "Must be a string");
+    fn wanted(&self, errors: &mut FieldErrors) -> Option<WantedSeat> {
+        let ticket = errors.require(fields::id(self.ticket_id), "ticketId", BAD_TICKET_ID);
+        let seen = self.seen(errors);
+        let price_name = errors.optional(self.price_name, fields::text, "priceName", "Must be a string");
         Some(WantedSeat { wanted: Wanted { ticket: ticket?, seen: seen? }, price_name: price_name.map(String::from) })
     }
 
-    fn seen(&self, complaints: &mut Complaints) -> Option<Seen> {
+    fn seen(&self, errors: &mut FieldErrors) -> Option<Seen> {
         match (self.price, self.max_price, self.version) {
             (None, None, None) => Some(Seen::Nothing),
-            (Some(_), None, None) => seen_price(self.price, "price", complaints).map(Seen::Price),
-            (None, Some(_), None) => seen_price(self.max_price, "max_price", complaints).map(Seen::PriceMax),
+            (Some(_), None, None) => seen_price(self.price, "price", errors).map(Seen::Price),
+            (None, Some(_), None) => seen_price(self.max_price, "max_price", errors).map(Seen::PriceMax),
             (None, None, Some(_)) => {
                 let version = fields::unsigned(self.version);
-                complaints.require(version, "version", "Must be a ticket's version").map(Seen::Version)
+                errors.require(version, "version", "Must be a ticket's version").map(Seen::Version)
             }
             _ => {
-                complaints.add("price", "ambiguous", "Give one of price, max_price and version");
+                errors.add("price", "ambiguous", "Give one of price, max_price and version");
                 None
             }
         }
@@ -107,14 +107,14 @@ impl PlaceLine<'_> {
 }
 
 /// Parses the price that the buyer saw: a number, or a string in an everyday notation such as `45,50`.
-pub fn seen_price(raw: Raw, field: &'static str, complaints: &mut Complaints) -> Option<Decimal> {
+pub fn seen_price(raw: Raw, field: &'static str, errors: &mut FieldErrors) -> Option<Decimal> {
     if let Some(price) = fields::decimal(raw) {
         return Some(price);
     }
     match fields::text(raw).map(|text| price::amount(&text)) {
         Some(Ok(price)) => return Some(price),
-        Some(Err(unread)) if unread.code != "invalid" => complaints.add(field, unread.code, unread.message),
-        _ => complaints.add(field, "invalid", "Must be an amount such as 20.00"),
+        Some(Err(unread)) if unread.code != "invalid" => errors.add(field, unread.code, unread.message),
+        _ => errors.add(field, "invalid", "Must be an amount such as 20.00"),
     }
     None
 }
@@ -131,21 +131,21 @@ impl<'a> PlaceBody<'a> {
     }
 
     fn wanted(self) -> Result<Vec<WantedSeat>, ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let PlaceBody { ticket_id, price, max_price, version, price_name, tickets } = self;
         let Some(lines) = tickets else {
             let line = PlaceLine { ticket_id, price, max_price, version, price_name };
-            let wanted = line.wanted(&mut complaints);
-            return complaints.settle(wanted.map(|wanted| vec![wanted]));
+            let wanted = line.wanted(&mut errors);
+            return errors.settle(wanted.map(|wanted| vec![wanted]));
         };
         if [ticket_id, price, max_price, version, price_name].iter().any(Option::is_some) {
-            complaints.add("tickets", "ambiguous", "Give either ticketId or tickets");
+            errors.add("tickets", "ambiguous", "Give either ticketId or tickets");
         }
         if !(1..=ORDER_TICKETS_MAX).contains(&lines.len()) {
-            complaints.add("tickets", "invalid", format!("Give 1 to {ORDER_TICKETS_MAX} tickets"));
+            errors.add("tickets", "invalid", format!("Give 1 to {ORDER_TICKETS_MAX} tickets"));
         }
         let lines = lines.into_iter().take(ORDER_TICKETS_MAX).map(PlaceLine::read).collect::<Result<Vec<_>, _>>()?;
-        let wanted: Option<Vec<WantedSeat>> = lines.iter().map(|line| line.wanted(&mut complaints)).collect();
-        complaints.settle(wanted)
+        let wanted: Option<Vec<WantedSeat>> = lines.iter().map(|line| line.wanted(&mut errors)).collect();
+        errors.settle(wanted)
     }
 }

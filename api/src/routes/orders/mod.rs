@@ -160,9 +160,9 @@ pub async fn cancel(
     let command = Command::CancelOrder { order: path_id(&id, "orderId")?, version: if_match(&headers)? };
     let (decided_at, replayed) = match idempotency::once(&app, &caller, &headers, command).await? {
         Ok(done) => (done.decided_at, done.replayed),
-        Err(refused) => match refused.refusal {
-            Refusal::OrderCancelled { .. } | Refusal::OrderExpired { .. } => (refused.decided_at, refused.replayed),
-            _ => return Err(refused.into()),
+        Err(rejected) => match rejected.refusal {
+            Refusal::OrderCancelled { .. } | Refusal::OrderExpired { .. } => (rejected.decided_at, rejected.replayed),
+            _ => return Err(rejected.into()),
         },
     };
     Ok(marked(no_content(decided_at), replayed))

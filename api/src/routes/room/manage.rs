@@ -15,7 +15,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{IfMatchParam, Time};
 
@@ -38,18 +38,18 @@ impl Members for RoomBody<'_> {
 
 impl RoomBody<'_> {
     fn mode(&self) -> Result<RoomMode, ApiError> {
-        let mut complaints = Complaints::default();
-        let created_before_ms = complaints.time_ms(self.accounts_created_before, "accountsCreatedBefore", None);
+        let mut errors = FieldErrors::default();
+        let created_before_ms = errors.time_ms(self.accounts_created_before, "accountsCreatedBefore", None);
         let mode = match fields::text(self.mode).as_deref() {
             Some("anonymous") => Some(RoomMode::Anonymous),
             Some("account") => Some(RoomMode::Account { created_before_ms }),
             _ => None,
         };
         if mode == Some(RoomMode::Anonymous) && created_before_ms.is_some() {
-            complaints.add("accountsCreatedBefore", "ambiguous", "A cut-off for accounts needs the mode account");
+            errors.add("accountsCreatedBefore", "ambiguous", "A cut-off for accounts needs the mode account");
         }
-        let mode = complaints.require(mode, "mode", "mode is anonymous or account");
-        complaints.settle(mode)
+        let mode = errors.require(mode, "mode", "mode is anonymous or account");
+        errors.settle(mode)
     }
 }
 

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw, filled};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
 use crate::wire::shapes::{CurrencyCode, Time};
 
 /// The maximum of the per-buyer ticket limit.
@@ -116,35 +116,35 @@ impl Members for ShowBody<'_> {
 impl ShowBody<'_> {
     /// Returns the details and the currency of a new show.
     pub fn new_show(&self) -> Result<(ShowDetails, Currency), ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let required =
             [(self.name, "name"), (self.venue, "venue"), (self.time_zone, "timeZone"), (self.starts_at, "startsAt")];
         for (raw, field) in required {
-            complaints.require(raw, field, "A new show needs this field");
+            errors.require(raw, field, "A new show needs this field");
         }
-        let currency = complaints.require(self.currency(), "currency", "Currency must be an ISO 4217 code such as USD");
-        let details = self.applied(ShowDetails::default(), &mut complaints);
-        complaints.settle(currency.map(|currency| (details, currency)))
+        let currency = errors.require(self.currency(), "currency", "Currency must be an ISO 4217 code such as USD");
+        let details = self.applied(ShowDetails::default(), &mut errors);
+        errors.settle(currency.map(|currency| (details, currency)))
     }
 
     /// Returns the details of a show after this change.
     pub fn revised(&self, details: ShowDetails, currency: Currency) -> Result<ShowDetails, ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         if self.currency.is_some() && self.currency() != Some(currency) {
-            complaints.add("currency", "currency_differs", "A show keeps its currency");
+            errors.add("currency", "currency_differs", "A show keeps its currency");
         }
-        let details = self.applied(details, &mut complaints);
-        complaints.settle(Some(details))
+        let details = self.applied(details, &mut errors);
+        errors.settle(Some(details))
     }
 
     fn currency(&self) -> Option<Currency> {
         fields::text(self.currency)?.parse().ok()
     }
 
-    fn applied(&self, mut details: ShowDetails, complaints: &mut Complaints) -> ShowDetails {
+    fn applied(&self, mut details: ShowDetails, errors: &mut FieldErrors) -> ShowDetails {
         for (raw, field, text) in [(self.name, "name", &mut details.name), (self.venue, "venue", &mut details.venue)] {
             if raw.is_some() {
-                *text = complaints.line(raw, field, TEXT_LETTERS_MAX).unwrap_or_default();
+                *text = errors.line(raw, field, TEXT_LETTERS_MAX).unwrap_or_default();
             }
         }
         let short_texts = [
@@ -152,50 +152,49 @@ impl ShowBody<'_> {
             (self.organiser_name, "organiserName", &mut details.organiser_name),
         ];
         for (raw, field, text) in short_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
-            *text =
-                tidy(&complaints.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default());
-            complaints.check_length(text, field, TEXT_LETTERS_MAX);
+            *text = tidy(&errors.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default());
+            errors.check_length(text, field, TEXT_LETTERS_MAX);
         }
         let long_texts = [
             (self.description, "description", DESCRIPTION_LETTERS_MAX, &mut details.description),
             (self.refund_rule, "refundRule", REFUND_RULE_LETTERS_MAX, &mut details.refund_rule),
         ];
         for (raw, field, characters_max, text) in long_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
-            let sent = complaints.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default();
+            let sent = errors.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default();
             *text = sent.lines().map(tidy).collect::<Vec<_>>().join("\n").trim().to_string();
-            complaints.check_length(text, field, characters_max);
+            errors.check_length(text, field, characters_max);
         }
         if self.tickets_per_buyer_max.is_some() {
             let (raw, bounds) = (filled(self.tickets_per_buyer_max), 1..=TICKETS_PER_BUYER_MAX);
-            details.tickets_per_buyer_max = raw.and_then(|_| complaints.number(raw, "ticketsPerBuyerMax", bounds));
+            details.tickets_per_buyer_max = raw.and_then(|_| errors.number(raw, "ticketsPerBuyerMax", bounds));
         }
         if self.requires_verified_account.is_some() {
-            details.verified_only = complaints.flag(filled(self.requires_verified_account), "requiresVerifiedAccount");
+            details.verified_only = errors.flag(filled(self.requires_verified_account), "requiresVerifiedAccount");
         }
         if self.resale_allowed.is_some() {
             let raw = filled(self.resale_allowed);
-            details.resale_forbidden = raw.is_some() && !complaints.flag(raw, "resaleAllowed");
+            details.resale_forbidden = raw.is_some() && !errors.flag(raw, "resaleAllowed");
         }
-        self.apply_times(&mut details, complaints);
+        self.apply_times(&mut details, errors);
         details
     }
 
-    fn apply_times(&self, details: &mut ShowDetails, complaints: &mut Complaints) {
+    fn apply_times(&self, details: &mut ShowDetails, errors: &mut FieldErrors) {
         let zone = match self.time_zone {
             None => details.zone.as_deref().and_then(|name| Zone::read(name).ok()),
             raw => {
                 let zone = Zone::read(&fields::text(raw).unwrap_or_default());
-                zone.map_err(|error| complaints.add("timeZone", error.code, error.message)).ok()
+                zone.map_err(|error| errors.add("timeZone", error.code, error.message)).ok()
             }
         };
         details.zone = zone.as_ref().map(|zone| zone.name().to_string());
         let old_start_ms = details.starts_ms;
-        details.starts_ms = complaints.time_ms(self.starts_at, "startsAt", zone.as_ref()).unwrap_or(old_start_ms);
+        details.starts_ms = errors.time_ms(self.starts_at, "startsAt", zone.as_ref()).unwrap_or(old_start_ms);
         let start_ms = details.starts_ms;
         let shifted = |ms: Option<u64>| ms.map(|ms| (ms + start_ms).saturating_sub(old_start_ms));
         let mut time = |raw: Raw<'_>, field, kept| match raw {
             None => kept,
-            Some(_) => complaints.time_ms(filled(raw), field, zone.as_ref()),
+            Some(_) => errors.time_ms(filled(raw), field, zone.as_ref()),
         };
         details.doors_ms = time(self.doors_at, "doorsAt", shifted(details.doors_ms));
         details.sale_ends_ms = time(self.sale_ends_at, "saleEndsAt", shifted(details.sale_ends_ms));

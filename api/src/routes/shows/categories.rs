@@ -21,7 +21,7 @@ use crate::extract::session::Caller;
 use crate::extract::{PathText, PathTexts, idempotency};
 use crate::routes::tickets::price_or_free;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{Amount, IdempotencyParam};
 
@@ -74,28 +74,22 @@ impl Members for NamedPriceBody<'_> {
 
 impl CategoryBody<'_> {
     fn read(&self, app: &App, currency: Currency) -> Result<NewCategory, ApiError> {
-        let mut complaints = Complaints::default();
-        let name = complaints.line(self.name, "name", CATEGORY_NAME_LETTERS_MAX);
-        let price = price_or_free(app, self.price, currency, &mut complaints);
-        let capacity = self.capacity.and_then(|_| complaints.number(self.capacity, "capacity", 0..=CAPACITY_MAX));
-        let by_name_only = complaints.flag(self.by_name_only, "byNameOnly");
+        let mut errors = FieldErrors::default();
+        let name = errors.line(self.name, "name", CATEGORY_NAME_LETTERS_MAX);
+        let price = price_or_free(app, self.price, currency, &mut errors);
+        let capacity = self.capacity.and_then(|_| errors.number(self.capacity, "capacity", 0..=CAPACITY_MAX));
+        let by_name_only = errors.flag(self.by_name_only, "byNameOnly");
         let sent = self.prices.as_deref().unwrap_or_default();
         if sent.len() > NAMED_PRICES_MAX {
-            complaints.add("prices", "invalid", format!("A category has at most {NAMED_PRICES_MAX} named prices"));
+            errors.add("prices", "invalid", format!("A category has at most {NAMED_PRICES_MAX} named prices"));
         }
-        let named = |price: NamedPriceBody, complaints: &mut Complaints| -> Option<(String, Decimal)> {
-            let name = complaints.line(price.name, "name", PRICE_NAME_LETTERS_MAX);
-            name.zip(price_or_free(app, price.price, currency, complaints))
+        let named = |price: NamedPriceBody, errors: &mut FieldErrors| -> Option<(String, Decimal)> {
+            let name = errors.line(price.name, "name", PRICE_NAME_LETTERS_MAX);
+            name.zip(price_or_free(app, price.price, currency, errors))
         };
         let prices = sent.iter().take(NAMED_PRICES_MAX).enumerate();
-        let prices = prices.filter_map(|(at, price)| complaints.element("prices", at, price, named)).collect();
-        complaints.settle(name.zip(price).map(|(name, price)| NewCategory {
-            name,
-            price,
-            prices,
-            capacity,
-            by_name_only,
-        }))
+        let prices = prices.filter_map(|(at, price)| errors.element("prices", at, price, named)).collect();
+        errors.settle(name.zip(price).map(|(name, price)| NewCategory { name, price, prices, capacity, by_name_only }))
     }
 }
 

@@ -27,7 +27,7 @@ use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, idempotency};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, Complaints, Members, Raw, filled, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id};
 use crate::wire::headers::json;
 use crate::wire::shapes::{IdempotencyParam, Problem, Time};
 
@@ -116,10 +116,10 @@ impl Members for MessageBody<'_> {
 }
 
 /// Reads an optional message of several lines.
-fn message(raw: Raw<'_>, complaints: &mut Complaints) -> String {
-    let sent = complaints.optional(filled(raw), fields::text, "message", "Must be a string").unwrap_or_default();
+fn message(raw: Raw<'_>, errors: &mut FieldErrors) -> String {
+    let sent = errors.optional(filled(raw), fields::text, "message", "Must be a string").unwrap_or_default();
     let message = sent.lines().map(tidy).collect::<Vec<_>>().join("\n").trim().to_string();
-    complaints.check_length(&message, "message", MESSAGE_LETTERS_MAX);
+    errors.check_length(&message, "message", MESSAGE_LETTERS_MAX);
     message
 }
 
@@ -157,9 +157,9 @@ pub async fn cancel(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (sent, id, mut complaints) = (body.parse_known::<CancelBody>()?, path_id(&id, "id")?, Complaints::default());
-    let read = (message(sent.message, &mut complaints), complaints.flag(sent.dry_run, "dryRun"));
-    let (message, is_dry_run) = complaints.settle(Some(read))?;
+    let (sent, id, mut errors) = (body.parse_known::<CancelBody>()?, path_id(&id, "id")?, FieldErrors::default());
+    let read = (message(sent.message, &mut errors), errors.flag(sent.dry_run, "dryRun"));
+    let (message, is_dry_run) = errors.settle(Some(read))?;
     let show = jobs::managed_show(&app, &caller, id, Role::Change).await?;
     if is_dry_run || query.dry_run == Some(true) {
         check_published(id, &show)?;
@@ -197,14 +197,14 @@ pub async fn relocate(
     let show = own_show(&app, &caller, id).await?;
     check_published(id, &show)?;
     let details = body.parse::<ShowBody>()?.revised(show.details.clone(), show.currency)?;
-    let (now_ms, mut complaints) = (app.now_s() * 1_000, Complaints::default());
+    let (now_ms, mut errors) = (app.now_s() * 1_000, FieldErrors::default());
     if details.starts_ms != show.details.starts_ms && details.starts_ms <= now_ms {
-        complaints.add("startsAt", "invalid", "The new start is in the past");
+        errors.add("startsAt", "invalid", "The new start is in the past");
     }
     let zone = details.zone.as_deref().and_then(|name| Zone::read(name).ok());
-    let refunds_end_ms = complaints.time_ms(filled(sent.refunds_until), "refundsUntil", zone.as_ref());
-    let read = (message(sent.message, &mut complaints), complaints.flag(sent.dry_run, "dryRun"));
-    let (message, is_dry_run) = complaints.settle(Some(read))?;
+    let refunds_end_ms = errors.time_ms(filled(sent.refunds_until), "refundsUntil", zone.as_ref());
+    let read = (message(sent.message, &mut errors), errors.flag(sent.dry_run, "dryRun"));
+    let (message, is_dry_run) = errors.settle(Some(read))?;
     if is_dry_run || query.dry_run == Some(true) {
         let refunds_end_at = Some(rfc3339(checked_deadline_ms(&show, &details, refunds_end_ms, now_ms)?));
         let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Move).await?;
@@ -252,12 +252,12 @@ pub async fn send_message(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (sent, id, mut complaints) = (body.parse_known::<MessageBody>()?, path_id(&id, "id")?, Complaints::default());
-    let message = message(sent.message, &mut complaints);
-    if message.is_empty() && complaints.is_empty() {
-        complaints.add("message", "required", "Write a message");
+    let (sent, id, mut errors) = (body.parse_known::<MessageBody>()?, path_id(&id, "id")?, FieldErrors::default());
+    let message = message(sent.message, &mut errors);
+    if message.is_empty() && errors.is_empty() {
+        errors.add("message", "required", "Write a message");
     }
-    let message = complaints.settle(Some(message))?;
+    let message = errors.settle(Some(message))?;
     own_show(&app, &caller, id).await?;
     let done = idempotency::once(&app, &caller, &headers, Command::MessageBuyers { show: id, message }).await??;
     jobs::accepted(&app, id, &done).await

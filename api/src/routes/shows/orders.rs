@@ -16,7 +16,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText};
 use crate::routes::orders::{OrderView, lock, seen_price};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
 /// A party that wants to sit or stand together. Give at most one of `categoryId`, `categoryIds` and `prefer`.
@@ -59,16 +59,16 @@ impl Members for PartyBody<'_> {
 
 impl PartyBody<'_> {
     fn read(&self, show: ShowId) -> Result<Party, ApiError> {
-        let mut complaints = Complaints::default();
-        let quantity = complaints.number(self.quantity, "quantity", 1..=PARTY_MAX as u32);
-        let preference = self.preference(&mut complaints);
-        let price_max = self.max_price.and_then(|_| seen_price(self.max_price, "maxPrice", &mut complaints));
-        let price_names = self.price_names(quantity.map_or(PARTY_MAX, |quantity| quantity as usize), &mut complaints);
-        let (quantity, preference) = complaints.settle(quantity.zip(preference))?;
+        let mut errors = FieldErrors::default();
+        let quantity = errors.number(self.quantity, "quantity", 1..=PARTY_MAX as u32);
+        let preference = self.preference(&mut errors);
+        let price_max = self.max_price.and_then(|_| seen_price(self.max_price, "maxPrice", &mut errors));
+        let price_names = self.price_names(quantity.map_or(PARTY_MAX, |quantity| quantity as usize), &mut errors);
+        let (quantity, preference) = errors.settle(quantity.zip(preference))?;
         Ok(Party { show, quantity, preference, price_max, price_names })
     }
 
-    fn preference(&self, complaints: &mut Complaints) -> Option<Preference> {
+    fn preference(&self, errors: &mut FieldErrors) -> Option<Preference> {
         match (self.category_id, self.category_ids, self.prefer) {
             (None, None, None) => Some(Preference::Best),
             (None, None, prefer) => {
@@ -77,39 +77,37 @@ impl PartyBody<'_> {
                     Some("cheapest") => Some(Preference::Cheapest),
                     _ => None,
                 };
-                complaints.require(preference, "prefer", "prefer must be best or cheapest")
+                errors.require(preference, "prefer", "prefer must be best or cheapest")
             }
             (one, None, None) => {
-                let id = complaints.require(fields::id(one), "categoryId", "Must be the id of a category");
+                let id = errors.require(fields::id(one), "categoryId", "Must be the id of a category");
                 id.map(|id| Preference::Categories(vec![id]))
             }
             (None, several, None) => {
                 let sent = fields::array(several, PREFERRED_CATEGORIES_MAX).filter(|ids| !ids.is_empty());
                 let ids: Option<Vec<CategoryId>> =
                     sent.and_then(|ids| ids.into_iter().map(|id| fields::id(Some(id))).collect());
-                complaints.require(ids, "categoryIds", "Must be 1 to 8 ids of categories").map(Preference::Categories)
+                errors.require(ids, "categoryIds", "Must be 1 to 8 ids of categories").map(Preference::Categories)
             }
             _ => {
-                complaints.add("categoryId", "ambiguous", "Give one of categoryId, categoryIds and prefer");
+                errors.add("categoryId", "ambiguous", "Give one of categoryId, categoryIds and prefer");
                 None
             }
         }
     }
 
-    fn price_names(&self, quantity: usize, complaints: &mut Complaints) -> Vec<String> {
+    fn price_names(&self, quantity: usize, errors: &mut FieldErrors) -> Vec<String> {
         let name = |raw: Raw<'_>| fields::text(raw).map(|name| name.into_owned());
         let names = match (self.price_name, self.price_names) {
             (None, None) => None,
-            (one, None) => {
-                complaints.require(name(one), "priceName", "Must be a string").map(|one| vec![one; quantity])
-            }
+            (one, None) => errors.require(name(one), "priceName", "Must be a string").map(|one| vec![one; quantity]),
             (None, several) => {
                 let names =
                     fields::array(several, quantity).and_then(|it| it.into_iter().map(|raw| name(Some(raw))).collect());
-                complaints.require(names, "priceNames", "Must be at most one name for each ticket")
+                errors.require(names, "priceNames", "Must be at most one name for each ticket")
             }
             _ => {
-                complaints.add("priceName", "ambiguous", "Give either priceName or priceNames");
+                errors.add("priceName", "ambiguous", "Give either priceName or priceNames");
                 None
             }
         };

@@ -25,8 +25,8 @@ use crate::app::App;
 use crate::extract::body::{BODY_BYTES_MAX, BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
-use crate::wire::error::{ApiError, Complaint};
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::error::{ApiError, FieldError};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
 
@@ -78,26 +78,22 @@ impl Members for SegmentBody<'_> {
 
 impl SegmentBody<'_> {
     /// `seated`: the categories that a segment may name.
-    fn read(&self, seated: &[CategoryId], complaints: &mut Complaints) -> Option<NewSegment> {
+    fn read(&self, seated: &[CategoryId], errors: &mut FieldErrors) -> Option<NewSegment> {
         let category = fields::id(self.category_id).filter(|id| seated.contains(id));
-        let category = complaints.require(category, "categoryId", "Must be a seated category of this show");
+        let category = errors.require(category, "categoryId", "Must be a seated category of this show");
         let mut label = |raw: Raw<'_>, field| {
-            let label = complaints.optional(raw, fields::scalar, field, "Must be a string").map(|label| tidy(&label));
-            label.inspect(|label| complaints.check_length(label, field, LABEL_LETTERS_MAX)).unwrap_or_default()
+            let label = errors.optional(raw, fields::scalar, field, "Must be a string").map(|label| tidy(&label));
+            label.inspect(|label| errors.check_length(label, field, LABEL_LETTERS_MAX)).unwrap_or_default()
         };
         let (section, row) = (label(self.section, "section"), label(self.row, "row"));
         let sent = fields::array(self.seats, SEGMENT_SEATS_MAX).unwrap_or_default();
         let seats: Vec<String> = sent.into_iter().map(|seat| label(Some(seat), "seats")).collect();
         if seats.is_empty() || seats.iter().any(String::is_empty) {
-            complaints.add(
-                "seats",
-                "invalid",
-                format!("A segment has 1 to {SEGMENT_SEATS_MAX} seats, each with a label"),
-            );
+            errors.add("seats", "invalid", format!("A segment has 1 to {SEGMENT_SEATS_MAX} seats, each with a label"));
         }
-        let rank = self.rank.and_then(|_| complaints.number(self.rank, "rank", 0..=u32::MAX - 1));
+        let rank = self.rank.and_then(|_| errors.number(self.rank, "rank", 0..=u32::MAX - 1));
         let last = seats.len().saturating_sub(1) as u32;
-        let best = self.best.and_then(|_| complaints.number(self.best, "best", 0..=last));
+        let best = self.best.and_then(|_| errors.number(self.best, "best", 0..=last));
         Some(NewSegment { category: category?, section, row, seats, rank, best })
     }
 }
@@ -111,16 +107,15 @@ fn segments_of(body: &JsonBody<BULK_BODY_BYTES_MAX>, seated: &[CategoryId]) -> R
     for (at, sent) in
         sent.filter(|sent: &Vec<&RawValue>| !sent.is_empty()).ok_or_else(too_many)?.into_iter().enumerate()
     {
-        let mut complaints = Complaints::default();
-        let segment =
-            complaints.element("segments", at, sent, |it: SegmentBody, complaints| it.read(seated, complaints));
-        let segment = complaints.settle(segment)?;
+        let mut errors = FieldErrors::default();
+        let segment = errors.element("segments", at, sent, |it: SegmentBody, errors| it.read(seated, errors));
+        let segment = errors.settle(segment)?;
         let NewSegment { section, row, seats, .. } = &segment;
         let place = (normalised(section), normalised(row));
         if let Some(seat) = seats.iter().find(|seat| !named.insert((place.clone(), normalised(seat)))) {
             let message = format!("The request has section “{section}”, row “{row}”, seat “{seat}” twice").into();
-            let twice = Complaint { message, field: Some(format!("segments[{at}].seats").into()), code: "seat_taken" };
-            return Err(Complaints::one(twice).into_error());
+            let twice = FieldError { message, field: Some(format!("segments[{at}].seats").into()), code: "seat_taken" };
+            return Err(FieldErrors::one(twice).into_error());
         }
         if named.len() > SEATS_PER_SHOW_MAX as usize {
             return Err(too_many());
@@ -154,11 +149,11 @@ pub async fn add_seats(app: &App, caller: &Caller, show: ShowId, segments: Vec<N
         let count = segments.len() as u32;
         let decided = app.propose(caller.actor(), None, Command::AddSeats { show, segments }).await;
         let done = decided.and_then(|decided| {
-            decided.map_err(|mut refused| {
-                if let Refusal::InvalidSegment { at, .. } = &mut refused.refusal {
+            decided.map_err(|mut rejected| {
+                if let Refusal::InvalidSegment { at, .. } = &mut rejected.refusal {
                     *at += sent;
                 }
-                refused.into()
+                rejected.into()
             })
         });
         let done = done.map_err(|error| error.member("added", &total.added))?;

@@ -21,7 +21,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency, precondition};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
 
@@ -99,12 +99,12 @@ pub async fn join(
         Ok(Some((query::categories(state, &show)?, show.details.name)))
     };
     let (categories, show_name) = found(app.read(Consistency::Linearizable, read).await?)?.value;
-    let mut complaints = Complaints::default();
-    let quantity = complaints.number(sent.quantity, "quantity", 1..=PARTY_MAX as u32);
+    let mut errors = FieldErrors::default();
+    let quantity = errors.number(sent.quantity, "quantity", 1..=PARTY_MAX as u32);
     let is_only = sent.category_id.is_none() && categories.len() == 1;
     let category = categories.into_iter().find(|(id, _)| is_only || fields::id(sent.category_id) == Some(*id));
-    let category = complaints.require(category, "categoryId", "Must be a category of this show");
-    let (quantity, (category_id, category)) = complaints.settle(quantity.zip(category))?;
+    let category = errors.require(category, "categoryId", "Must be a category of this show");
+    let (quantity, (category_id, category)) = errors.settle(quantity.zip(category))?;
     let command = Command::JoinWaitingList { category: category_id, quantity };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let seen =
@@ -135,8 +135,8 @@ pub async fn leave(
         index =
             match app.propose(caller.actor(), None, Command::LeaveWaitingList { category: party.category_id }).await? {
                 Ok(done) => done.index,
-                Err(refused) if refused.refusal == Refusal::PlaceNotFound => refused.decided_at,
-                Err(refused) => return Err(refused.into()),
+                Err(rejected) if rejected.refusal == Refusal::PlaceNotFound => rejected.decided_at,
+                Err(rejected) => return Err(rejected.into()),
             };
     }
     Ok(no_content(index))

@@ -26,7 +26,7 @@ use crate::extract::session;
 use crate::routes::admission;
 use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Raw};
+use crate::wire::fields::{self, FieldErrors, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, Time};
 
@@ -170,9 +170,9 @@ pub async fn verify(State(app): State<App>, QueryOf(query): QueryOf<VerifyQuery>
 pub async fn verify_sent(State(app): State<App>, body: JsonBody) -> Result<Response, ApiError> {
     let token = {
         let body: VerifyBody = body.parse()?;
-        let mut complaints = Complaints::default();
-        let token = complaints.require(fields::text(body.token), "token", NO_TOKEN);
-        complaints.settle(token.map(|token| token.trim().to_string()))?
+        let mut errors = FieldErrors::default();
+        let token = errors.require(fields::text(body.token), "token", NO_TOKEN);
+        errors.settle(token.map(|token| token.trim().to_string()))?
     };
     check(&app, &token).await
 }

@@ -27,6 +27,7 @@ use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
 use holdfast_ledger::version::Feature;
+#[cfg(not(madsim))]
 use holdfast_printing::Code as QrCode;
 use holdfast_raft::node::Consistency;
 use http::{HeaderValue, header};
@@ -46,6 +47,7 @@ use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
 
 /// The minimum side length of a QR code, in pixels.
+#[cfg(not(madsim))]
 const QR_PIXELS_MIN: usize = 320;
 
 pub fn routes() -> OpenApiRouter<App> {
@@ -138,6 +140,7 @@ async fn file(State(app): State<App>, caller: Caller, PathTexts(id, file): PathT
     let token = || order.completion.token(&app, held);
     let attachment = format!("attachment; filename=\"ticket-{ticket}.jws\"");
     let (content_type, disposition, body) = match kind {
+        #[cfg(not(madsim))]
         "svg" => ("image/svg+xml", "inline".to_string(), svg(&app, &code(&app, held.code).unwrap_or_else(token))?),
         "jws" => ("application/jose", attachment, token()),
         _ => return Err(ApiError::not_found("file_not_found")),
@@ -152,6 +155,7 @@ async fn file(State(app): State<App>, caller: Caller, PathTexts(id, file): PathT
 }
 
 /// Returns the image of a ticket's QR code.
+#[cfg(not(madsim))]
 fn svg(app: &App, code: &str) -> Result<String, ApiError> {
     let qr = QrCode::of_ticket(&app.settings.public_url, code)
         .map_err(|_| ApiError::undone("qr_too_long", "The address of this server is too long for a QR code"))?;

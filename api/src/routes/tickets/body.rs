@@ -10,7 +10,7 @@ use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE};
 use super::timing::{RequestedTiming, TimeMembers};
-use crate::wire::fields::{self, Complaints, Members, Raw, filled};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
 use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
 const BAD_TITLE: &str = "Title is required";
@@ -112,50 +112,45 @@ impl Members for TicketBody<'_> {
 }
 
 impl TicketBody<'_> {
-    pub fn title(&self, complaints: &mut Complaints) -> Option<String> {
+    pub fn title(&self, errors: &mut FieldErrors) -> Option<String> {
         let title = fields::text(self.title).map(|title| tidy(&title)).filter(|title| !title.is_empty());
-        let title = complaints.require(title, "title", BAD_TITLE)?;
+        let title = errors.require(title, "title", BAD_TITLE)?;
         if title.chars().count() > TITLE_LETTERS_MAX {
-            complaints.add("title", "too_long", format!("Title may have at most {TITLE_LETTERS_MAX} characters"));
+            errors.add("title", "too_long", format!("Title may have at most {TITLE_LETTERS_MAX} characters"));
             return None;
         }
         Some(title)
     }
 
     /// Reads a price above zero. If the currency is known here, the price must fit it.
-    pub fn price(
-        &self,
-        currency: Option<Currency>,
-        words: &'static str,
-        complaints: &mut Complaints,
-    ) -> Option<Decimal> {
-        price::read(self.price, currency, words, complaints)
+    pub fn price(&self, currency: Option<Currency>, words: &'static str, errors: &mut FieldErrors) -> Option<Decimal> {
+        price::read(self.price, currency, words, errors)
     }
 
-    pub fn currency(&self, complaints: &mut Complaints) -> Option<Currency> {
+    pub fn currency(&self, errors: &mut FieldErrors) -> Option<Currency> {
         if self.currency.is_none() {
             return Some(Currency::USD);
         }
         let currency = fields::text(self.currency).and_then(|code| code.parse().ok());
-        complaints.require(currency, "currency", "Currency must be an ISO 4217 code such as USD")
+        errors.require(currency, "currency", "Currency must be an ISO 4217 code such as USD")
     }
 
     /// Returns the details if the request has at least one. Those that are `null` or missing are then removed.
-    pub fn details(&self, complaints: &mut Complaints) -> Option<TicketDetails> {
+    pub fn details(&self, errors: &mut FieldErrors) -> Option<TicketDetails> {
         let members =
             [self.event_name, self.venue, self.section, self.row, self.seat, self.starts_at, self.sale_ends_at];
         members.iter().any(Option::is_some).then(|| {
-            let mut text = |raw, field| short_text(complaints, filled(raw), field);
+            let mut text = |raw, field| short_text(errors, filled(raw), field);
             let (event_name, venue) = (text(self.event_name, "eventName"), text(self.venue, "venue"));
             let (section, row, seat) = (text(self.section, "section"), text(self.row, "row"), text(self.seat, "seat"));
-            let mut time = |raw, field| self.time_members().time_ms(filled(raw), field, complaints);
+            let mut time = |raw, field| self.time_members().time_ms(filled(raw), field, errors);
             let (starts_ms, sale_ends_ms) = (time(self.starts_at, "startsAt"), time(self.sale_ends_at, "saleEndsAt"));
             TicketDetails { event_name, venue, section, row, seat, starts_ms, sale_ends_ms }
         })
     }
 
-    pub fn timing(&self, complaints: &mut Complaints) -> RequestedTiming {
-        self.time_members().timing(complaints)
+    pub fn timing(&self, errors: &mut FieldErrors) -> RequestedTiming {
+        self.time_members().timing(errors)
     }
 
     fn time_members(&self) -> TimeMembers<'_> {
@@ -163,18 +158,18 @@ impl TicketBody<'_> {
         TimeMembers { venue, time_zone, starts_at, sells_after_start }
     }
 
-    pub fn new_listing(&self) -> Result<NewListing, Complaints> {
-        let mut complaints = Complaints::default();
-        let title = self.title(&mut complaints);
-        let currency = self.currency(&mut complaints);
-        let price = self.price(currency, BAD_PRICE, &mut complaints);
-        let external_id = external_id(&mut complaints, self.external_id);
-        let (details, timing) = (self.details(&mut complaints).unwrap_or_default(), self.timing(&mut complaints));
+    pub fn new_listing(&self) -> Result<NewListing, FieldErrors> {
+        let mut errors = FieldErrors::default();
+        let title = self.title(&mut errors);
+        let currency = self.currency(&mut errors);
+        let price = self.price(currency, BAD_PRICE, &mut errors);
+        let external_id = external_id(&mut errors, self.external_id);
+        let (details, timing) = (self.details(&mut errors).unwrap_or_default(), self.timing(&mut errors));
         match (title, price, currency) {
-            (Some(title), Some(price), Some(currency)) if complaints.is_empty() => {
+            (Some(title), Some(price), Some(currency)) if errors.is_empty() => {
                 Ok(NewListing { new: NewTicket { title, price, currency, external_id, details }, timing })
             }
-            _ => Err(complaints),
+            _ => Err(errors),
         }
     }
 }
@@ -182,17 +177,17 @@ impl TicketBody<'_> {
 const BAD_TEXT: &str = "Must be a string, neither empty nor too long";
 
 /// Reads an optional human-readable string.
-fn short_text(complaints: &mut Complaints, raw: Raw, field: &'static str) -> Option<String> {
+fn short_text(errors: &mut FieldErrors, raw: Raw, field: &'static str) -> Option<String> {
     let fits = |text: &String| (1..=TEXT_LETTERS_MAX).contains(&text.chars().count());
-    complaints.optional(raw, |raw| fields::text(raw).map(|text| tidy(&text)).filter(fits), field, BAD_TEXT)
+    errors.optional(raw, |raw| fields::text(raw).map(|text| tidy(&text)).filter(fits), field, BAD_TEXT)
 }
 
 /// Reads the seller's own id. It is compared byte by byte, so it is not normalised.
-fn external_id(complaints: &mut Complaints, raw: Raw) -> Option<String> {
+fn external_id(errors: &mut FieldErrors, raw: Raw) -> Option<String> {
     let read = |raw| fields::text(raw).map(|text| text.into_owned()).filter(|text| !text.is_empty());
-    let id = complaints.optional(raw, read, "externalId", BAD_TEXT)?;
+    let id = errors.optional(raw, read, "externalId", BAD_TEXT)?;
     if id.chars().count() > EXTERNAL_ID_LETTERS_MAX {
-        complaints.add("externalId", "invalid", format!("Use at most {EXTERNAL_ID_LETTERS_MAX} characters"));
+        errors.add("externalId", "invalid", format!("Use at most {EXTERNAL_ID_LETTERS_MAX} characters"));
         return None;
     }
     Some(id)

@@ -30,8 +30,8 @@ use crate::app::{App, Ledger};
 use crate::extract::body::{BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, QueryOf};
-use crate::wire::error::{ApiError, Complaint, complaint};
-use crate::wire::fields::{Complaints, unknown_members};
+use crate::wire::error::{ApiError, FieldError, complaint};
+use crate::wire::fields::{FieldErrors, unknown_members};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam};
 use crate::wire::statuses;
@@ -66,7 +66,7 @@ enum Line {
         sale_ended: Option<bool>,
     },
     Refused {
-        errors: Vec<Complaint>,
+        errors: Vec<FieldError>,
     },
     /// The ticket was only validated, and is valid.
     Good {
@@ -117,7 +117,7 @@ pub async fn create_many(
         return Err(ApiError::bad_field("tickets", "too_many_tickets", message));
     };
     limited.bulk_rows(&app, &caller, rows.len().max(body.bytes().len() / BYTES_PER_ROW))?;
-    let read: Vec<Result<NewListing, Complaints>> =
+    let read: Vec<Result<NewListing, FieldErrors>> =
         rows.iter().map(|row| listing_of(row).and_then(|listing| chargeable::new_listing(&app, listing))).collect();
     let good: Vec<NewListing> = read.iter().filter_map(|listing| listing.as_ref().ok().cloned()).collect();
     let BulkResults { lines, index, replayed } = if query.check == Some(true) {
@@ -130,7 +130,7 @@ pub async fn create_many(
     };
     let mut lines = lines.into_iter();
     let lines = read.into_iter().map(|listing| match listing {
-        Err(complaints) => Line::Refused { errors: complaints.into_vec() },
+        Err(field_errors) => Line::Refused { errors: field_errors.into_vec() },
         Ok(_) => lines.next().expect("every good ticket has a result"),
     });
     Ok(marked(json(StatusCode::OK, &lines.collect::<Vec<_>>(), index), replayed))
@@ -144,10 +144,10 @@ struct BulkResults {
     replayed: bool,
 }
 
-fn listing_of(row: &RawValue) -> Result<NewListing, Complaints> {
+fn listing_of(row: &RawValue) -> Result<NewListing, FieldErrors> {
     let body = row.get().starts_with('{').then(|| serde_json::from_str::<TicketBody>(row.get()).ok()).flatten();
     let body =
-        body.ok_or_else(|| Complaints::one(Complaint::new("malformed_json", "A ticket must be a JSON object")))?;
+        body.ok_or_else(|| FieldErrors::one(FieldError::new("malformed_json", "A ticket must be a JSON object")))?;
     let unknown = unknown_members::<TicketBody>(row.get().as_bytes());
     if unknown.is_empty() { body.new_listing() } else { Err(unknown) }
 }
@@ -276,7 +276,7 @@ impl Update<'_> {
         }
         if listing.new.currency != ticket.currency {
             let message = "A ticket keeps its currency. Take it off sale and sell it under another id";
-            return (Line::Refused { errors: vec![Complaint::on("currency", "currency_differs", message)] }, 0);
+            return (Line::Refused { errors: vec![FieldError::on("currency", "currency_differs", message)] }, 0);
         }
         if let Some(complaint) = outdated_sale_end(&ticket.details, &wanted.details, &wanted.timing) {
             return (Line::Refused { errors: vec![complaint] }, 0);
@@ -287,7 +287,7 @@ impl Update<'_> {
             Ok(Ok(done)) => {
                 (Line::Created { id, created: false, changes, updated: Some(true), status, sale_ended }, done.index)
             }
-            Ok(Err(refused)) => (Line::Refused { errors: vec![complaint(&refused.refusal)] }, 0),
+            Ok(Err(rejected)) => (Line::Refused { errors: vec![complaint(&rejected.refusal)] }, 0),
             Err(unavailable) => (Line::Refused { errors: vec![unavailable.first().clone()] }, 0),
         }
     }

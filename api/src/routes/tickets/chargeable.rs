@@ -10,13 +10,13 @@ use holdfast_raft::node::Consistency;
 
 use super::body::NewListing;
 use crate::app::App;
-use crate::wire::error::{ApiError, Complaint};
-use crate::wire::fields::Complaints;
+use crate::wire::error::{ApiError, FieldError};
+use crate::wire::fields::FieldErrors;
 
 /// Rejects a new ticket whose price cards cannot be charged.
-pub(super) fn new_listing(app: &App, listing: NewListing) -> Result<NewListing, Complaints> {
+pub(super) fn new_listing(app: &App, listing: NewListing) -> Result<NewListing, FieldErrors> {
     match complaint(app, listing.new.price, listing.new.currency) {
-        Some(complaint) => Err(Complaints::one(complaint)),
+        Some(complaint) => Err(FieldErrors::one(complaint)),
         None => Ok(listing),
     }
 }
@@ -27,13 +27,13 @@ pub(super) async fn new_price(app: &App, ticket: TicketId, price: Option<Decimal
     let seen = app.read(Consistency::Stale, |state| query::ticket(state, ticket)).await?;
     // The ledger rejects a ticket that does not exist.
     let complaint = seen.value.and_then(|ticket| complaint(app, price, ticket.currency));
-    complaint.map_or(Ok(()), |complaint| Err(Complaints::one(complaint).into_error()))
+    complaint.map_or(Ok(()), |complaint| Err(FieldErrors::one(complaint).into_error()))
 }
 
-pub fn complaint(app: &App, price: Decimal, currency: Currency) -> Option<Complaint> {
+pub fn complaint(app: &App, price: Decimal, currency: Currency) -> Option<FieldError> {
     // The ledger rejects a price that its currency cannot represent.
     let minor = price.to_minor(currency).ok().filter(|_| app.settings.charges_cards)?;
     let reason = card_amounts::check(currency, minor).err()?;
     let field = if matches!(reason, card_amounts::NotChargeable::Currency(_)) { "currency" } else { "price" };
-    Some(Complaint::on(field, reason.code(), reason.to_string()))
+    Some(FieldError::on(field, reason.code(), reason.to_string()))
 }

@@ -9,7 +9,7 @@ use super::body::TicketBody;
 use super::price::BAD_PRICE_EDIT;
 use super::timing::{RequestedTiming, outdated_sale_end};
 use crate::wire::error::ApiError;
-use crate::wire::fields::Complaints;
+use crate::wire::fields::FieldErrors;
 
 /// An edit of a ticket, as the request has it.
 pub struct Edit {
@@ -23,19 +23,19 @@ pub struct Edit {
 impl Edit {
     /// `currency` is that of the ticket.
     pub fn read(body: &TicketBody, currency: Option<Currency>, version: Option<u64>) -> Result<Edit, ApiError> {
-        let mut complaints = Complaints::default();
-        let title = body.title(&mut complaints);
-        let price = body.price(currency, BAD_PRICE_EDIT, &mut complaints);
-        let (details, timing) = (body.details(&mut complaints), body.timing(&mut complaints));
-        let (title, price) = complaints.settle(title.zip(price))?;
+        let mut errors = FieldErrors::default();
+        let title = body.title(&mut errors);
+        let price = body.price(currency, BAD_PRICE_EDIT, &mut errors);
+        let (details, timing) = (body.details(&mut errors), body.timing(&mut errors));
+        let (title, price) = errors.settle(title.zip(price))?;
         Ok(Edit { title, price, details, timing, version })
     }
 
     /// Returns 400 if the edit moves the event to before the unchanged end of the sale.
     pub fn check_sale_end(&self, ticket: &Ticket) -> Result<(), ApiError> {
         let timing = self.timing.applied(&ticket.timing, false);
-        let complaint = self.details.as_ref().and_then(|details| outdated_sale_end(&ticket.details, details, &timing));
-        complaint.map_or(Ok(()), |complaint| Err(Complaints::one(complaint).into_error()))
+        let error = self.details.as_ref().and_then(|details| outdated_sale_end(&ticket.details, details, &timing));
+        error.map_or(Ok(()), |error| Err(FieldErrors::one(error).into_error()))
     }
 
     /// Returns the command that every cluster version supports.

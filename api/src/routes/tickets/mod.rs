@@ -49,7 +49,7 @@ use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{Complaints, path_id};
+use crate::wire::fields::{FieldErrors, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, NextPrice, Problem};
 
@@ -81,7 +81,7 @@ pub async fn create(
 ) -> Result<Response, ApiError> {
     let listing = body.parse_known::<TicketBody>()?.new_listing();
     let listing = listing.and_then(|listing| chargeable::new_listing(&app, listing));
-    let NewListing { new, timing: asked } = listing.map_err(Complaints::into_error)?;
+    let NewListing { new, timing: asked } = listing.map_err(FieldErrors::into_error)?;
     let timing = asked.applied(&Timing::default(), false);
     let second = (timing != Timing::default()).then(|| Command::ListTicket { new: new.clone(), timing });
     let request =
@@ -175,12 +175,12 @@ pub async fn schedule_price(
         let members: BTreeMap<String, IgnoredAny> = body.parse()?;
         let names_price = members.is_empty() || members.contains_key("price");
         let body: TicketBody = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let price = body.price.is_some().then(|| body.price(currency, BAD_PRICE, &mut complaints)).flatten();
+        let mut errors = FieldErrors::default();
+        let price = body.price.is_some().then(|| body.price(currency, BAD_PRICE, &mut errors)).flatten();
         if !names_price {
-            complaints.add("price", "invalid", BAD_PRICE_EDIT);
+            errors.add("price", "invalid", BAD_PRICE_EDIT);
         }
-        complaints.settle(Some(price))?
+        errors.settle(Some(price))?
     };
     let ticket = path_id(&id, "id")?;
     chargeable::new_price(&app, ticket, price).await?;

@@ -8,7 +8,7 @@ use utoipa::ToSchema;
 use super::chargeable;
 use crate::app::App;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::Amount;
 
 /// The original application's messages, which differ between creating and editing.
@@ -20,31 +20,26 @@ pub fn read(
     raw: Raw<'_>,
     currency: Option<Currency>,
     words: &'static str,
-    complaints: &mut Complaints,
+    errors: &mut FieldErrors,
 ) -> Option<Decimal> {
-    let price = amount(raw, currency, words, complaints)?;
-    complaints.require(Some(price).filter(|price| price.digits > 0), "price", words)
+    let price = amount(raw, currency, words, errors)?;
+    errors.require(Some(price).filter(|price| price.digits > 0), "price", words)
 }
 
 /// Reads the price of a show's category. It is 0, or cards can be charged with it.
-pub fn price_or_free(app: &App, raw: Raw<'_>, currency: Currency, complaints: &mut Complaints) -> Option<Decimal> {
-    let price = amount(raw, Some(currency), "Price must be 0 or more", complaints)?;
+pub fn price_or_free(app: &App, raw: Raw<'_>, currency: Currency, errors: &mut FieldErrors) -> Option<Decimal> {
+    let price = amount(raw, Some(currency), "Price must be 0 or more", errors)?;
     if let Some(complaint) = chargeable::complaint(app, price, currency).filter(|_| price.digits > 0) {
-        complaints.add("price", complaint.code, complaint.message);
+        errors.add("price", complaint.code, complaint.message);
     }
     Some(price)
 }
 
 /// Reads a price that may be 0.
-fn amount(
-    raw: Raw<'_>,
-    currency: Option<Currency>,
-    words: &'static str,
-    complaints: &mut Complaints,
-) -> Option<Decimal> {
+fn amount(raw: Raw<'_>, currency: Option<Currency>, words: &'static str, errors: &mut FieldErrors) -> Option<Decimal> {
     let plain = fields::decimal(raw);
     if let Some(error) = fields::out_of_range(raw) {
-        complain(error, complaints);
+        complain(error, errors);
         return None;
     }
     let fits = |price: Decimal| currency.is_some_and(|currency| price.to_minor(currency).is_ok());
@@ -55,26 +50,26 @@ fn amount(
         Some(Ok(price)) => Some(price),
         Some(Err(unread)) if unread.code == "invalid" => None,
         Some(Err(unread)) => {
-            complaints.add("price", unread.code, unread.message);
+            errors.add("price", unread.code, unread.message);
             return None;
         }
     };
-    let price = complaints.require(price, "price", words)?;
+    let price = errors.require(price, "price", words)?;
     match currency.map_or(Ok(0), |currency| price.to_minor(currency)) {
         Ok(minor) if minor <= PRICE_MINOR_MAX => Some(price),
         minor => {
-            complain(minor.err().unwrap_or(MoneyError::TooLarge), complaints);
+            complain(minor.err().unwrap_or(MoneyError::TooLarge), errors);
             None
         }
     }
 }
 
-fn complain(error: MoneyError, complaints: &mut Complaints) {
+fn complain(error: MoneyError, errors: &mut FieldErrors) {
     match error {
         MoneyError::TooManyDecimals => {
-            complaints.add("price", "too_many_decimals", "Price has more decimals than its currency");
+            errors.add("price", "too_many_decimals", "Price has more decimals than its currency");
         }
-        _ => complaints.add("price", "too_large", "Price is too large"),
+        _ => errors.add("price", "too_large", "Price is too large"),
     }
 }
 
@@ -135,9 +130,9 @@ impl Members for RelistBody<'_> {
 impl RelistBody<'_> {
     /// Returns the price, if there is one. `currency` is that of the ticket.
     pub fn price(&self, currency: Option<Currency>) -> Result<Option<Decimal>, ApiError> {
-        let mut complaints = Complaints::default();
-        let price = self.price.and_then(|price| read(Some(price), currency, BAD_PRICE, &mut complaints));
-        complaints.settle(Some(price))
+        let mut errors = FieldErrors::default();
+        let price = self.price.and_then(|price| read(Some(price), currency, BAD_PRICE, &mut errors));
+        errors.settle(Some(price))
     }
 }
 
@@ -153,7 +148,7 @@ mod tests {
         let raw = |json: &str| RawValue::from_string(json.to_string()).unwrap();
         let euro = "EUR".parse().unwrap();
         for (written, number) in [("\"20.00\"", "20"), ("\"12.50\"", "12.5"), ("\"12,50 €\"", "12.50")] {
-            let read = read(Some(&raw(written)), Some(euro), BAD_PRICE, &mut Complaints::default());
+            let read = read(Some(&raw(written)), Some(euro), BAD_PRICE, &mut FieldErrors::default());
             assert_eq!(read, fields::decimal(Some(&raw(number))), "{written}");
         }
     }

@@ -18,7 +18,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Members, Raw, path_id};
+use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
@@ -53,9 +53,9 @@ pub(super) async fn list_resale(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (ticket, currency): (TicketId, _) = (path_id(&id, "id")?, currency_of(&app, &id).await?);
-    let mut complaints = Complaints::default();
-    let price = price::read(body.parse_known::<NewResale>()?.price, currency, BAD_PRICE, &mut complaints);
-    let price = complaints.settle(price)?;
+    let mut errors = FieldErrors::default();
+    let price = price::read(body.parse_known::<NewResale>()?.price, currency, BAD_PRICE, &mut errors);
+    let price = errors.settle(price)?;
     chargeable::new_price(&app, ticket, Some(price)).await?;
     let done = idempotency::once(&app, &caller, &headers, Command::ListResale { ticket, price }).await??;
     let Reply::Ticket { ticket: listing, .. } = done.reply else { unreachable!("a resale replies with its listing") };

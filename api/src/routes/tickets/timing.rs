@@ -7,8 +7,8 @@ use holdfast_ledger::entities::{TicketDetails, Timing};
 use holdfast_ledger::storage::codec;
 use serde::Serialize;
 
-use crate::wire::error::Complaint;
-use crate::wire::fields::{self, Complaints, Raw};
+use crate::wire::error::FieldError;
+use crate::wire::fields::{self, FieldErrors, Raw};
 
 /// The members of a request that concern the time at a venue.
 #[derive(Clone, Copy)]
@@ -21,17 +21,17 @@ pub struct TimeMembers<'a> {
 
 impl TimeMembers<'_> {
     /// Reads a time: RFC 3339, or an everyday notation in the venue's time zone.
-    pub fn time_ms(&self, raw: Raw<'_>, field: &'static str, complaints: &mut Complaints) -> Option<u64> {
+    pub fn time_ms(&self, raw: Raw<'_>, field: &'static str, errors: &mut FieldErrors) -> Option<u64> {
         // Looking up the zone costs more than all the rest of a ticket.
         if let Some(ms) = fields::time_ms(Some(raw?)) {
             return Some(ms);
         }
         let named = fields::text(self.time_zone).and_then(|name| Zone::read(&name).ok());
-        complaints.time_ms(raw, field, named.or_else(|| self.zone_of_venue()).as_ref())
+        errors.time_ms(raw, field, named.or_else(|| self.zone_of_venue()).as_ref())
     }
 
-    pub fn timing(&self, complaints: &mut Complaints) -> RequestedTiming {
-        let mut keep = |field, unread: ParseError| complaints.add(field, unread.code, unread.message);
+    pub fn timing(&self, errors: &mut FieldErrors) -> RequestedTiming {
+        let mut keep = |field, unread: ParseError| errors.add(field, unread.code, unread.message);
         let no_text = |what: &str| ParseError { code: "invalid", message: format!("Must be {what}") };
         let zone = self.time_zone.map(|raw| match (raw.get(), fields::text(Some(raw))) {
             ("null", _) => Ok(None),
@@ -98,14 +98,14 @@ impl RequestedTiming {
 
 /// Reports an error if the event is moved to before the unchanged end of its sale, which was no later than the old
 /// start. Otherwise tickets would be sold for an event that is over.
-pub fn outdated_sale_end(old: &TicketDetails, new: &TicketDetails, timing: &Timing) -> Option<Complaint> {
+pub fn outdated_sale_end(old: &TicketDetails, new: &TicketDetails, timing: &Timing) -> Option<FieldError> {
     let (old_start, old_end, start, end) = (old.starts_ms?, old.sale_ends_ms?, new.starts_ms?, new.sale_ends_ms?);
     // A form sends an untouched time back without its seconds.
     let is_kept = old_end.abs_diff(end) < 60_000;
     let message =
         "The sale would end after the new start. Move its end too, or keep the ticket on sale after the start";
     (old_end <= old_start && start < old_start && start < end && is_kept && !timing.sells_after_start)
-        .then(|| Complaint::on("saleEndsAt", "sale_ends_after_start", message))
+        .then(|| FieldError::on("saleEndsAt", "sale_ends_after_start", message))
 }
 
 #[cfg(test)]

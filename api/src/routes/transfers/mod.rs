@@ -23,7 +23,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
 use crate::routes::users;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
@@ -53,14 +53,14 @@ impl Members for NewTransfer<'_> {
 
 impl NewTransfer<'_> {
     fn command(&self) -> Result<Command, ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let ids = fields::array(self.ticket_ids, TRANSFER_TICKETS_MAX).unwrap_or_default();
         let tickets: Option<Vec<TicketId>> = ids.into_iter().map(|id| fields::id(Some(id))).collect();
         let is_set = |ids: &Vec<TicketId>| (0..ids.len()).all(|at| !ids[..at].contains(&ids[at]));
         let tickets = tickets.filter(|ids| (1..=TRANSFER_TICKETS_MAX).contains(&ids.len()) && is_set(ids));
-        let tickets = complaints.require(tickets, "ticketIds", "Name 1 to 20 different tickets");
-        let email = self.email.and_then(|raw| users::new_email(Some(raw), &mut complaints));
-        Ok(Command::OfferTransfer { tickets: complaints.settle(tickets)?, email })
+        let tickets = errors.require(tickets, "ticketIds", "Name 1 to 20 different tickets");
+        let email = self.email.and_then(|raw| users::new_email(Some(raw), &mut errors));
+        Ok(Command::OfferTransfer { tickets: errors.settle(tickets)?, email })
     }
 }
 
@@ -141,8 +141,8 @@ impl Members for OpenedTransferLink<'_> {
     const KNOWN: &'static [&'static str] = &["token"];
 }
 
-fn token(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
-    complaints.require(fields::text(raw), "token", "Send the token of the transfer's link").map(String::from)
+fn token(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
+    errors.require(fields::text(raw), "token", "Send the token of the transfer's link").map(String::from)
 }
 
 /// `POST /api/transfers/preview`: returns the transfer that a token identifies, whatever its status. It changes
@@ -160,9 +160,9 @@ async fn preview(
     caller: Result<Caller, ApiError>,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let mut complaints = Complaints::default();
-    let token = token(body.parse_known::<OpenedTransferLink>()?.token, &mut complaints);
-    let id = named_by(&app, &complaints.settle(token)?).await?;
+    let mut errors = FieldErrors::default();
+    let token = token(body.parse_known::<OpenedTransferLink>()?.token, &mut errors);
+    let id = named_by(&app, &errors.settle(token)?).await?;
     let seen = app.read(Consistency::Linearizable, |state| Found::read(state, id)).await?;
     let found = seen.value.ok_or_else(|| not_found(seen.index))?;
     let reader = caller.ok().map(|caller| caller.signed_in.user);
@@ -204,10 +204,10 @@ async fn accept(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (token, email) = {
-        let (sent, mut complaints) = (body.parse_known::<TransferAcceptance>()?, Complaints::default());
-        let token = token(sent.token, &mut complaints);
-        let email = sent.email.and_then(|raw| users::new_email(Some(raw), &mut complaints));
-        (complaints.settle(token)?, email)
+        let (sent, mut errors) = (body.parse_known::<TransferAcceptance>()?, FieldErrors::default());
+        let token = token(sent.token, &mut errors);
+        let email = sent.email.and_then(|raw| users::new_email(Some(raw), &mut errors));
+        (errors.settle(token)?, email)
     };
     let transfer = named_by(&app, &token).await?;
     if let Some(email) = email {

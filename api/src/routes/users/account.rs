@@ -26,7 +26,7 @@ use crate::extract::idempotency;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{Complaints, Members, Raw};
+use crate::wire::fields::{FieldErrors, Members, Raw};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, IfNoneMatchParam, Time};
 
@@ -127,10 +127,10 @@ pub async fn change_email(
 ) -> Result<Response, ApiError> {
     let (email, password) = {
         let change: EmailChange = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let email = new_email(change.email, &mut complaints);
-        let password = present_password(change.password, &mut complaints);
-        complaints.settle(email.zip(password))?
+        let mut errors = FieldErrors::default();
+        let email = new_email(change.email, &mut errors);
+        let password = present_password(change.password, &mut errors);
+        errors.settle(email.zip(password))?
     };
     let command = Command::ChangeEmail { email: email.clone() };
     precondition::check(&app, &caller, &headers, None, &command).await?;
@@ -178,10 +178,10 @@ pub async fn change_password(
     };
     let (password, chosen) = {
         let change: PasswordChange = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let password = present_password(change.password, &mut complaints);
-        let chosen = new_password(change.new_password, "newPassword", &mut complaints);
-        complaints.settle(password.zip(chosen))?
+        let mut errors = FieldErrors::default();
+        let password = present_password(change.password, &mut errors);
+        let chosen = new_password(change.new_password, "newPassword", &mut errors);
+        errors.settle(password.zip(chosen))?
     };
     if !is_password(&app, &caller, password).await? {
         let is_repeat = key.is_some() && is_password(&app, &caller, chosen.clone()).await?;
@@ -253,9 +253,9 @@ pub async fn erase(
 ) -> Result<Response, ApiError> {
     let password = {
         let erasure: Erasure = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let password = present_password(erasure.password, &mut complaints);
-        complaints.settle(password)?
+        let mut errors = FieldErrors::default();
+        let password = present_password(erasure.password, &mut errors);
+        errors.settle(password)?
     };
     let command = Command::EraseUser { user: caller.signed_in.user };
     precondition::check(&app, &caller, &headers, None, &command).await?;

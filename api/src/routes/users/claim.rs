@@ -18,7 +18,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::Caller;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::IfMatchParam;
 
 /// Random bytes of a token.
@@ -63,10 +63,10 @@ pub async fn claim_operator(
 ) -> Result<Response, ApiError> {
     let token = {
         let claim: Claim = body.parse_known()?;
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let token = fields::text(claim.token).map(|text| text.trim().to_string()).filter(|text| !text.is_empty());
-        let token = complaints.require(token, "token", BAD_TOKEN);
-        complaints.settle(token)?
+        let token = errors.require(token, "token", BAD_TOKEN);
+        errors.settle(token)?
     };
     AttemptOwner::Session(caller.signed_in.user).count(&app, "operator token")?;
     let command = Command::ClaimOperator { token_hash: hash_of(&token) };
@@ -79,6 +79,6 @@ pub async fn claim_operator(
         Err(RefusedCommand { refusal: Refusal::BootstrapRefused, .. }) => {
             Err(ApiError::bad_field("token", "bootstrap_refused", BAD_TOKEN))
         }
-        Err(refused) => Err(refused.into()),
+        Err(rejected) => Err(rejected.into()),
     }
 }

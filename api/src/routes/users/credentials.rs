@@ -15,7 +15,7 @@ use super::guesses::AttemptOwner;
 use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, Complaints, Raw};
+use crate::wire::fields::{self, FieldErrors, Raw};
 
 /// The bounds of a password, in characters after trimming.
 const PASSWORD_CHARACTERS_MIN: usize = 4;
@@ -62,16 +62,16 @@ pub(super) async fn is_password(app: &App, caller: &Caller, password: String) ->
 }
 
 /// Reads the caller's current password, which the body must have.
-pub(super) fn present_password(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
-    complaints.require(password(raw).filter(|password| !password.is_empty()), "password", NO_PASSWORD)
+pub(super) fn present_password(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
+    errors.require(password(raw).filter(|password| !password.is_empty()), "password", NO_PASSWORD)
 }
 
 /// Reads a new password, in the form in which it is stored.
-pub(super) fn new_password(raw: Raw<'_>, field: &'static str, complaints: &mut Complaints) -> Option<String> {
+pub(super) fn new_password(raw: Raw<'_>, field: &'static str, errors: &mut FieldErrors) -> Option<String> {
     let in_bounds =
         |password: &String| (PASSWORD_CHARACTERS_MIN..=PASSWORD_CHARACTERS_MAX).contains(&password.chars().count());
     let chosen = password(raw).map(|password| intake::password::stored(&password));
-    complaints.require(chosen.filter(in_bounds), field, BAD_PASSWORD)
+    errors.require(chosen.filter(in_bounds), field, BAD_PASSWORD)
 }
 
 /// Reads a password and trims it, like the original application.
@@ -81,23 +81,23 @@ fn password(raw: Raw<'_>) -> Option<String> {
 
 /// Reads an address for an account, which every mail server must accept. If the address is rejected, the complaint has
 /// the reason.
-pub fn new_email(raw: Raw<'_>, complaints: &mut Complaints) -> Option<String> {
+pub fn new_email(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
     let read = intake::email::read(&fields::text(raw).unwrap_or_default());
     let reason = match read {
         Ok(email) => return Some(email),
         Err(unread) if unread.code == "invalid" => BAD_EMAIL.to_string(),
         Err(unread) => format!("{BAD_EMAIL}. {unread}"),
     };
-    complaints.add("email", "invalid", reason);
+    errors.add("email", "invalid", reason);
     None
 }
 
 /// Returns the normalised forms under which the account of an address may be stored. Older accounts can have one that
 /// is now rejected.
-pub(super) fn known_email(raw: Raw<'_>, complaints: &mut Complaints) -> Option<Vec<String>> {
+pub(super) fn known_email(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<Vec<String>> {
     let forms = intake::email::stored(&fields::text(raw).unwrap_or_default());
     let has_domain = |form: &String| form.len() <= EMAIL_BYTES_MAX && form.split('@').all(|part| !part.is_empty());
-    complaints.require(Some(forms).filter(|forms| forms.first().is_some_and(has_domain)), "email", BAD_EMAIL)
+    errors.require(Some(forms).filter(|forms| forms.first().is_some_and(has_domain)), "email", BAD_EMAIL)
 }
 
 /// Returns the account with one of these forms of an address.

@@ -24,7 +24,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::IfMatchParam;
 
@@ -82,9 +82,9 @@ pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: Jso
     precondition::check_untagged(&headers)?;
     let forms = {
         let lost: LostPassword = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let forms = known_email(lost.email, &mut complaints);
-        complaints.settle(forms)?
+        let mut errors = FieldErrors::default();
+        let forms = known_email(lost.email, &mut errors);
+        errors.settle(forms)?
     };
     let account = app.read(Consistency::Linearizable, |state| account_at(state, &forms)).await?.value;
     let user = account.map(|(user, _, _)| user);
@@ -119,10 +119,10 @@ impl Members for NewPassword<'_> {
 pub async fn reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     let (token, password) = {
         let chosen: NewPassword = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let token = complaints.require(token(chosen.token), "token", BAD_LINK);
-        let password = new_password(chosen.password, "password", &mut complaints);
-        complaints.settle(token.zip(password))?
+        let mut errors = FieldErrors::default();
+        let token = errors.require(token(chosen.token), "token", BAD_LINK);
+        let password = new_password(chosen.password, "password", &mut errors);
+        errors.settle(token.zip(password))?
     };
     let link: Option<Link> = session::read_token(&app, Purpose::Reset, &token).await?;
     let Link { sub: user, request } = link.ok_or_else(bad_link)?;
@@ -166,9 +166,9 @@ impl Members for Verification<'_> {
 pub async fn verify(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     let token = {
         let verification: Verification = body.parse_known()?;
-        let mut complaints = Complaints::default();
-        let token = complaints.require(token(verification.token), "token", BAD_LINK);
-        complaints.settle(token)?
+        let mut errors = FieldErrors::default();
+        let token = errors.require(token(verification.token), "token", BAD_LINK);
+        errors.settle(token)?
     };
     let link: Option<Link> = session::read_token(&app, Purpose::Verification, &token).await?;
     let Link { sub: user, request } = link.ok_or_else(bad_link)?;
@@ -195,7 +195,7 @@ fn used(settled: Result<Done, RefusedCommand>) -> Result<Response, ApiError> {
         Err(RefusedCommand { refusal: Refusal::RequestNotFound | Refusal::UserNotFound | Refusal::Banned, .. }) => {
             Err(bad_link())
         }
-        Err(refused) => Err(refused.into()),
+        Err(rejected) => Err(rejected.into()),
     }
 }
 

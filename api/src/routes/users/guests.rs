@@ -29,7 +29,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{Complaints, Members, Raw};
+use crate::wire::fields::{FieldErrors, Members, Raw};
 use crate::wire::shapes::{IfMatchParam, Problem};
 
 /// The lifetime of an emailed link, in seconds. Tickets go on sale up to two years before their show.
@@ -157,9 +157,9 @@ pub async fn claim(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (sent, mut complaints) = (body.parse_known::<GuestClaim>()?, Complaints::default());
-    let password = sent.password.and_then(|raw| new_password(Some(raw), "password", &mut complaints));
-    let password = complaints.settle(Some(password))?;
+    let (sent, mut errors) = (body.parse_known::<GuestClaim>()?, FieldErrors::default());
+    let password = sent.password.and_then(|raw| new_password(Some(raw), "password", &mut errors));
+    let password = errors.settle(Some(password))?;
     let seen = app.read(Consistency::Linearizable, |state| account_of(state, caller.signed_in.user)).await?;
     let (user, personal) = seen.value.ok_or_else(ApiError::not_signed_in)?;
     let Some(guest) = user.guest else {

@@ -22,7 +22,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{Caller, api_key};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{self, Complaints, Members, Raw, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem, Time};
 
@@ -79,15 +79,15 @@ impl Members for NewKey<'_> {
 impl NewKey<'_> {
     /// Returns the name and scopes, and the password if there is one.
     fn read(&self) -> Result<((String, Scopes), Option<String>), ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let name = fields::text(self.name).map(|name| tidy(&name)).filter(|name| !name.is_empty());
-        let name = complaints.require(name, "name", "Give the key a name");
+        let name = errors.require(name, "name", "Give the key a name");
         let is_known = !self.scopes.is_empty() && self.scopes.iter().all(|scope| SCOPES.contains(&scope.as_str()));
         let [read, sell, buy] = SCOPES.map(|name| self.scopes.iter().any(|scope| scope == name));
         let scopes = is_known.then_some(Scopes { read, sell, buy });
-        let scopes = complaints.require(scopes, "scopes", "Choose at least one of read, sell and buy");
-        let password = self.password.and_then(|raw| present_password(Some(raw), &mut complaints));
-        Ok((complaints.settle(name.zip(scopes))?, password))
+        let scopes = errors.require(scopes, "scopes", "Choose at least one of read, sell and buy");
+        let password = self.password.and_then(|raw| present_password(Some(raw), &mut errors));
+        Ok((errors.settle(name.zip(scopes))?, password))
     }
 }
 

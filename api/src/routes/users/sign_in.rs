@@ -23,7 +23,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Identity};
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Complaints, Raw};
+use crate::wire::fields::{FieldErrors, Raw};
 use crate::wire::headers::json;
 use crate::wire::shapes::{EntityId, IfMatchParam, Problem};
 
@@ -89,10 +89,10 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
     precondition::check_untagged(&headers)?;
     let (email, password, with_token) = {
         let credentials: Credentials = body.parse()?;
-        let mut complaints = Complaints::default();
-        let email = new_email(credentials.email, &mut complaints);
-        let password = new_password(credentials.password, "password", &mut complaints);
-        let (email, password) = complaints.settle(email.zip(password))?;
+        let mut errors = FieldErrors::default();
+        let email = new_email(credentials.email, &mut errors);
+        let password = new_password(credentials.password, "password", &mut errors);
+        let (email, password) = errors.settle(email.zip(password))?;
         (email, password, credentials.with_token)
     };
     check_older_forms(&app, &email).await?;
@@ -103,7 +103,7 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
         Err(RefusedCommand { refusal: Refusal::Invalid { field: Field::Email }, .. }) => {
             Err(ApiError::bad_field("email", "invalid", BAD_EMAIL))
         }
-        Err(refused) => Err(refused.into()),
+        Err(rejected) => Err(rejected.into()),
     }
 }
 
@@ -120,10 +120,10 @@ pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody)
     precondition::check_untagged(&headers)?;
     let (forms, password, with_token) = {
         let credentials: Credentials = body.parse()?;
-        let mut complaints = Complaints::default();
-        let forms = known_email(credentials.email, &mut complaints);
-        let password = present_password(credentials.password, &mut complaints);
-        let (forms, password) = complaints.settle(forms.zip(password))?;
+        let mut errors = FieldErrors::default();
+        let forms = known_email(credentials.email, &mut errors);
+        let password = present_password(credentials.password, &mut errors);
+        let (forms, password) = errors.settle(forms.zip(password))?;
         (forms, password, credentials.with_token)
     };
     let account = app.read(Consistency::Linearizable, |state| account_at(state, &forms)).await?.value;
@@ -143,7 +143,7 @@ pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody)
         Err(RefusedCommand { refusal: Refusal::NotSignedIn | Refusal::UserNotFound, .. }) => {
             Err(ApiError::invalid_credentials())
         }
-        Err(refused) => Err(refused.into()),
+        Err(rejected) => Err(rejected.into()),
     }
 }
 

@@ -31,20 +31,21 @@ const NOT_FOUND: &str = "Not Found";
 
 /// One error in a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
-pub struct Complaint {
+#[schema(as = Complaint)]
+pub struct FieldError {
     pub message: Cow<'static, str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field: Option<Cow<'static, str>>,
     pub code: &'static str,
 }
 
-impl Complaint {
-    pub fn new(code: &'static str, message: impl Into<Cow<'static, str>>) -> Complaint {
-        Complaint { message: message.into(), field: None, code }
+impl FieldError {
+    pub fn new(code: &'static str, message: impl Into<Cow<'static, str>>) -> FieldError {
+        FieldError { message: message.into(), field: None, code }
     }
 
-    pub fn on(field: &'static str, code: &'static str, message: impl Into<Cow<'static, str>>) -> Complaint {
-        Complaint { message: message.into(), field: Some(field.into()), code }
+    pub fn on(field: &'static str, code: &'static str, message: impl Into<Cow<'static, str>>) -> FieldError {
+        FieldError { message: message.into(), field: Some(field.into()), code }
     }
 }
 
@@ -55,7 +56,7 @@ pub struct ApiError(Box<ErrorResponse>);
 #[derive(Debug, Clone)]
 struct ErrorResponse {
     status: StatusCode,
-    complaints: Vec<Complaint>,
+    complaints: Vec<FieldError>,
     detail: Option<Cow<'static, str>>,
     /// Additional members of the body.
     members: Vec<(&'static str, Box<RawValue>)>,
@@ -68,7 +69,7 @@ struct ErrorResponse {
 }
 
 /// The parts of the request that an error response depends on.
-pub struct Asked<'a> {
+pub struct RequestFacts<'a> {
     pub path: &'a str,
     pub request_id: &'a str,
     /// Whether the client prefers `application/problem+json`.
@@ -77,7 +78,7 @@ pub struct Asked<'a> {
 
 impl ApiError {
     /// Creates an error with several complaints. The first one's message is the summary.
-    pub fn new(status: StatusCode, complaints: Vec<Complaint>) -> ApiError {
+    pub fn new(status: StatusCode, complaints: Vec<FieldError>) -> ApiError {
         assert!(!complaints.is_empty(), "an error has at least one complaint");
         ApiError(Box::new(ErrorResponse {
             status,
@@ -93,12 +94,12 @@ impl ApiError {
     }
 
     fn one(status: StatusCode, code: &'static str, message: impl Into<Cow<'static, str>>) -> ApiError {
-        ApiError::new(status, vec![Complaint::new(code, message)])
+        ApiError::new(status, vec![FieldError::new(code, message)])
     }
 
     /// Returns 400 with a complaint about one field.
     pub fn bad_field(field: &'static str, code: &'static str, message: impl Into<Cow<'static, str>>) -> ApiError {
-        ApiError::new(StatusCode::BAD_REQUEST, vec![Complaint::on(field, code, message)])
+        ApiError::new(StatusCode::BAD_REQUEST, vec![FieldError::on(field, code, message)])
     }
 
     /// Returns 400 for a malformed id in the path or query. The message is the original application's, and the field is
@@ -253,12 +254,12 @@ impl ApiError {
     }
 
     /// Returns the first complaint, which names the error.
-    pub fn first(&self) -> &Complaint {
+    pub fn first(&self) -> &FieldError {
         &self.0.complaints[0]
     }
 
     /// Renders the error as the response to a request.
-    pub fn render(self, asked: &Asked) -> Response {
+    pub fn render(self, asked: &RequestFacts) -> Response {
         let problem = *self.0;
         let body = body(&problem, asked);
         let mut response = Response::new(body.into());
@@ -285,7 +286,7 @@ impl ApiError {
 }
 
 /// Serialises the problem: members in a fixed order, extension members last.
-fn body(problem: &ErrorResponse, asked: &Asked) -> Vec<u8> {
+fn body(problem: &ErrorResponse, asked: &RequestFacts) -> Vec<u8> {
     #[derive(Serialize)]
     struct Body<'a> {
         r#type: String,
@@ -293,7 +294,7 @@ fn body(problem: &ErrorResponse, asked: &Asked) -> Vec<u8> {
         status: u16,
         detail: &'a str,
         instance: &'a str,
-        errors: &'a [Complaint],
+        errors: &'a [FieldError],
         #[serde(rename = "requestId")]
         request_id: &'a str,
         #[serde(flatten, serialize_with = "members")]
@@ -367,7 +368,7 @@ mod tests {
     #[test]
     fn a_503_tells_whether_anything_was_done() {
         let done = |error: ApiError| {
-            let asked = Asked { path: "/api/orders", request_id: "r1", wants_problem_json: false };
+            let asked = RequestFacts { path: "/api/orders", request_id: "r1", wants_problem_json: false };
             let body: serde_json::Value = serde_json::from_slice(&body(&error.0, &asked)).unwrap();
             (error.first().code, body["done"].as_bool())
         };
@@ -390,7 +391,7 @@ mod tests {
         };
         let error = refused(&refusal, 0);
         assert_eq!(error.status(), StatusCode::CONFLICT);
-        let asked = Asked { path: "/api/orders", request_id: "r1", wants_problem_json: false };
+        let asked = RequestFacts { path: "/api/orders", request_id: "r1", wants_problem_json: false };
         let body = String::from_utf8(body(&error.0, &asked)).unwrap();
         assert_eq!(
             body,

@@ -5,7 +5,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::outcome::{Bound, Closed, Field, Refusal};
 use http::StatusCode;
 
-use super::{ApiError, Complaint, NOT_AUTHORIZED, NOT_FOUND, show_refusals as shows};
+use super::{ApiError, FieldError, NOT_AUTHORIZED, NOT_FOUND, show_refusals as shows};
 
 /// Returns the status and message of a refusal. Routes of the original application keep its statuses. These are 400 for
 /// its conflicts, 404, and 401 both for a caller who is not signed in and for another user.
@@ -192,7 +192,7 @@ fn field_name(field: Field) -> &'static str {
 }
 
 /// Converts a refusal to a complaint, for an error or for one line of a bulk response.
-pub fn complaint(refusal: &Refusal) -> Complaint {
+pub fn complaint(refusal: &Refusal) -> FieldError {
     let field = match refusal {
         Refusal::Invalid { field } => Some(field_name(*field).into()),
         Refusal::InvalidSegment { at, fault } => Some(shows::segment_field(*at, fault).into()),
@@ -204,7 +204,7 @@ pub fn complaint(refusal: &Refusal) -> Complaint {
         _ => None,
     };
     let message = shows::message(refusal).unwrap_or_else(|| words(refusal).1.into());
-    Complaint { message: message.into(), field, code: refusal.code() }
+    FieldError { message: message.into(), field, code: refusal.code() }
 }
 
 /// Converts a refusal to an error, with the values that the caller needs next: the retry time, the order, both prices.
@@ -281,7 +281,7 @@ pub fn payment_refused(refusal: &Refusal, now_ms: u64) -> ApiError {
     match refusal {
         Refusal::OrderCancelled { order } | Refusal::OrderExpired { order } => ApiError::new(
             StatusCode::BAD_REQUEST,
-            vec![Complaint::new(refusal.code(), "Cannot pay for an cancelled order")],
+            vec![FieldError::new(refusal.code(), "Cannot pay for an cancelled order")],
         )
         .member("orderId", order),
         _ => refused(refusal, now_ms),

@@ -3,7 +3,7 @@
 //! Members are borrowed as raw JSON text. So numbers never pass through a float, and a value of the wrong type is a
 //! complaint about that member, not about the whole body.
 
-mod complaints;
+mod errors;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -16,9 +16,9 @@ use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
-pub use self::complaints::Complaints;
+pub use self::errors::FieldErrors;
 use crate::wire::cards;
-use crate::wire::error::{ApiError, Complaint};
+use crate::wire::error::{ApiError, FieldError};
 
 /// The raw text of a member; `null` is treated as missing.
 pub type Raw<'a> = Option<&'a RawValue>;
@@ -144,11 +144,11 @@ const UNKNOWN_MAX: usize = 10;
 const NAME_BYTES_MAX: usize = 64;
 
 /// Reports each member of a JSON object that `T` does not have.
-pub fn unknown_members<T: Members>(object: &[u8]) -> Complaints {
+pub fn unknown_members<T: Members>(object: &[u8]) -> FieldErrors {
     let mut json = serde_json::Deserializer::from_slice(object);
     // Malformed JSON has no members.
     let unknown = json.deserialize_map(UnknownNames(T::KNOWN)).and_then(|unknown| json.end().map(|()| unknown));
-    let complaint = |name: String| {
+    let error = |name: String| {
         let meant = T::KNOWN.iter().find(|known| known.eq_ignore_ascii_case(&name.replace(['_', '-'], "")));
         let message = match meant {
             Some(meant) => format!("There is no such field; {meant} may be meant"),
@@ -156,9 +156,9 @@ pub fn unknown_members<T: Members>(object: &[u8]) -> Complaints {
         };
         let is_shown = name.len() <= NAME_BYTES_MAX && !cards::has_number(&name);
         let field = is_shown.then(|| name.into());
-        Complaint { message: message.into(), field, code: "unknown_field" }
+        FieldError { message: message.into(), field, code: "unknown_field" }
     };
-    Complaints(unknown.unwrap_or_default().into_iter().map(complaint).collect())
+    FieldErrors(unknown.unwrap_or_default().into_iter().map(error).collect())
 }
 
 /// Collects the first [`UNKNOWN_MAX`] names of an object that are not among the known ones.

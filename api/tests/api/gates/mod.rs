@@ -69,11 +69,11 @@ impl Gate {
         format!("{}/{}", self.show.replace("/api/shows", "/gates"), self.token)
     }
 
-    async fn get(&self, route: &str) -> crate::client::Answer {
+    async fn get(&self, route: &str) -> crate::client::TestResponse {
         self.client.clone().get(&format!("{}/{route}", self.show)).await
     }
 
-    async fn post(&self, route: &str, body: Value) -> crate::client::Answer {
+    async fn post(&self, route: &str, body: Value) -> crate::client::TestResponse {
         self.client.clone().post(&format!("{}/{route}", self.show), body).await
     }
 

@@ -8,8 +8,8 @@ async fn an_account_is_changed_and_erased_by_forms() {
     let (browser, email) = Browser::signed_up().await;
     browser.get("/account").await.is(200).has(&email).has("This device").has("Address not confirmed");
     let wrong = [("email", "other@test.com"), ("password", "not the password")];
-    let refused = browser.submit("/account", "/account/email", &wrong).await.is(400);
-    refused.has("value=\"other@test.com\"").has("id=\"email-password-error\"");
+    let rejected = browser.submit("/account", "/account/email", &wrong).await.is(400);
+    rejected.has("value=\"other@test.com\"").has("id=\"email-password-error\"");
     let other = new_email();
     let right = [("email", other.as_str()), ("password", PASSWORD)];
     browser.submit("/account", "/account/email", &right).await.is(303);
@@ -29,18 +29,18 @@ async fn mailed_links_that_are_not_good_say_so() {
     asked.has("If there is an account");
     let fields = [("token", "forged"), ("password", "long enough")];
     let form = browser.get("/auth/reset?token=forged").await.is(200).form("/auth/reset");
-    let refused = browser.post("/auth/reset", &[fields[0], fields[1], ("csrf", &form["csrf"])]).await.is(400);
-    refused.has("This link is no longer valid");
-    let refused = browser.submit("/auth/verify?token=forged", "/auth/verify", &[]).await.is(400);
-    refused.has("This link is no longer valid");
+    let rejected = browser.post("/auth/reset", &[fields[0], fields[1], ("csrf", &form["csrf"])]).await.is(400);
+    rejected.has("This link is no longer valid");
+    let rejected = browser.submit("/auth/verify?token=forged", "/auth/verify", &[]).await.is(400);
+    rejected.has("This link is no longer valid");
 }
 
 #[tokio::test]
 async fn a_second_sign_up_leads_to_the_sign_in() {
     let (_, email) = Browser::signed_up().await;
     let fields = [("email", email.as_str()), ("password", PASSWORD)];
-    let refused = Browser::new().submit("/auth/signup?next=/sell", "/auth/signup", &fields).await.is(400);
-    refused.has("There is an account with this address already").has("href=\"/auth/signin?next=%2Fsell\">Sign in</a>");
+    let rejected = Browser::new().submit("/auth/signup?next=/sell", "/auth/signup", &fields).await.is(400);
+    rejected.has("There is an account with this address already").has("href=\"/auth/signin?next=%2Fsell\">Sign in</a>");
 }
 
 #[tokio::test]

@@ -44,7 +44,7 @@ async fn a_decline_is_told_with_its_reason() {
 }
 
 #[tokio::test]
-async fn a_form_without_an_answer_takes_another_card() {
+async fn a_form_without_a_response_takes_another_card() {
     let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() });
     let ticket = Client::signed_up(&world.url).await.ticket("20").await;
     let here = format!("/tickets/{ticket}");
@@ -66,8 +66,8 @@ async fn a_raw_card_number_comes_back_as_an_error_and_is_not_shown() {
     let here = format!("/tickets/{ticket}");
     let order = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     let card = [("token", "4242424242424242")];
-    let refused = browser.submit(&order, &format!("{order}/pay"), &card).await.is(400);
-    refused.has("never a card number").has_not("4242424242424242");
+    let rejected = browser.submit(&order, &format!("{order}/pay"), &card).await.is(400);
+    rejected.has("never a card number").has_not("4242424242424242");
 }
 
 #[tokio::test]
@@ -190,7 +190,7 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
     let refuse = async {
         let mut operator = Client::operator().await;
         let desk = format!("/api/operator{order}");
-        let begun = operator.until(&desk, |answer| answer.body["paymentId"].is_string()).await;
+        let begun = operator.until(&desk, |response| response.body["paymentId"].is_string()).await;
         let id = begun.body["paymentId"].as_str().unwrap();
         let mut payment = json!({});
         // The payment's next change clears the fault.
@@ -201,8 +201,8 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
         }
     };
     let (pay, card) = (format!("{order}/pay"), [("token", "tok_3ds")]);
-    let (answer, ()) = join(browser.submit(&order, &pay, &card), refuse).await;
-    answer.is(303);
+    let (response, ()) = join(browser.submit(&order, &pay, &card), refuse).await;
+    response.is(303);
     let told = browser.get(&order).await.is(200).has("This price cannot be paid by card");
     told.has("below the least that a card can be charged").has_not("Waiting for your bank");
 }

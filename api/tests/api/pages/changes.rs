@@ -51,11 +51,11 @@ async fn all_prices_of_an_event_change_after_one_look() {
     let all = press(&seller, nothing.has("Tick the tickets"), &here, ("all", "yes"), "45.50").await.is(200);
     assert_eq!(ticked(&all).len(), 3);
     let all = all.has("value=\"45.50\"");
-    let refused = press(&seller, all, &here, ("do", "price"), "cheap").await.is(400);
-    let refused = refused.has("id=\"price-error\"").has("value=\"cheap\"");
-    assert_eq!(ticked(&refused).len(), 3);
+    let rejected = press(&seller, all, &here, ("do", "price"), "cheap").await.is(400);
+    let rejected = rejected.has("id=\"price-error\"").has("value=\"cheap\"");
+    assert_eq!(ticked(&rejected).len(), 3);
 
-    let preview = press(&seller, refused, &here, ("do", "price"), "45.50").await.is(200);
+    let preview = press(&seller, rejected, &here, ("do", "price"), "45.50").await.is(200);
     let preview = preview.has("3 tickets will cost $45.50: forty-five dollars and fifty cents");
     seller.get("/sell").await.is(200).has("$20.00").has_not("$45.50");
     let confirm = format!("{here}/confirm");

@@ -11,18 +11,18 @@ use crate::server::{World, settings};
 async fn forms_keep_the_input_and_mark_wrong_fields() {
     let browser = Browser::new();
     let fields = [("email", "nobody@nowhere"), ("password", "x")];
-    let refused = browser.submit("/auth/signup", "/auth/signup", &fields).await.is(400);
-    let refused = refused.has("id=\"email-error\">Email must be valid").has("value=\"nobody@nowhere\"");
-    refused.has("id=\"password-error\"").has("aria-invalid=\"true\"").has_not("value=\"x\"");
+    let rejected = browser.submit("/auth/signup", "/auth/signup", &fields).await.is(400);
+    let rejected = rejected.has("id=\"email-error\">Email must be valid").has("value=\"nobody@nowhere\"");
+    rejected.has("id=\"password-error\"").has("aria-invalid=\"true\"").has_not("value=\"x\"");
     let unknown = [("email", "nobody@test.com"), ("password", "wrong-password")];
-    let refused = browser.submit("/auth/signin", "/auth/signin", &unknown).await.is(400);
-    refused.has("Invalid credentials").has("value=\"nobody@test.com\"").has_not("wrong-password");
+    let rejected = browser.submit("/auth/signin", "/auth/signin", &unknown).await.is(400);
+    rejected.has("Invalid credentials").has("value=\"nobody@test.com\"").has_not("wrong-password");
 
     let (seller, _) = Browser::signed_up().await;
     let fields = [("title", "Front row"), ("price", "1.999"), ("currency", "USD"), ("venue", "Hall \"A\" <1>")];
-    let refused = seller.submit("/tickets/new", "/tickets/new", &fields).await.is(400);
-    let refused = refused.has("id=\"price-error\"").has("value=\"Front row\"").has("value=\"1.999\"");
-    refused.has("Hall &#34;A&#34; &#60;1&#62;");
+    let rejected = seller.submit("/tickets/new", "/tickets/new", &fields).await.is(400);
+    let rejected = rejected.has("id=\"price-error\"").has("value=\"Front row\"").has("value=\"1.999\"");
+    rejected.has("Hall &#34;A&#34; &#60;1&#62;");
 }
 
 #[tokio::test]
@@ -31,11 +31,11 @@ async fn expired_forms_keep_the_input_and_can_be_resent() {
     let (seller, _) = Browser::signed_up().await;
     let ticket = [("title", "Late \"show\""), ("price", "12.50"), ("currency", "EUR"), ("venue", "Old Hall")];
     let form = seller.get("/tickets/new").await.form("/tickets/new");
-    let refused = seller.post("/tickets/new", &filled(&form, &[&ticket[..], &[OLD]].concat())).await.is(403);
-    let refused = refused.has("open for too long").has("Late &#34;show&#34;").has("value=\"12.50\"");
-    let refused = refused.has("value=\"Old Hall\"").has("<option selected>EUR");
+    let rejected = seller.post("/tickets/new", &filled(&form, &[&ticket[..], &[OLD]].concat())).await.is(403);
+    let rejected = rejected.has("open for too long").has("Late &#34;show&#34;").has("value=\"12.50\"");
+    let rejected = rejected.has("value=\"Old Hall\"").has("<option selected>EUR");
     seller.get("/sell").await.is(200).has("You sell nothing yet");
-    let again = refused.form("/tickets/new");
+    let again = rejected.form("/tickets/new");
     seller.post("/tickets/new", &filled(&again, &ticket)).await.is(303);
     seller.get("/sell").await.is(200).has("€12.50");
 
@@ -49,8 +49,8 @@ async fn expired_forms_keep_the_input_and_can_be_resent() {
     stranger.get("/auth/signin").await.is(200);
     let typed = [OLD, ("email", "late@test.com"), ("password", PASSWORD)];
     for action in ["/auth/signup", "/auth/signin"] {
-        let refused = stranger.post(action, &typed).await.is(403).has("open for too long");
-        refused.has("value=\"late@test.com\"").has_not(PASSWORD);
+        let rejected = stranger.post(action, &typed).await.is(403).has("open for too long");
+        rejected.has("value=\"late@test.com\"").has_not(PASSWORD);
     }
     stranger.post("/auth/forgot", &typed).await.is(403).has("value=\"late@test.com\"");
 }
@@ -59,8 +59,8 @@ async fn expired_forms_keep_the_input_and_can_be_resent() {
 async fn a_browser_without_cookies_is_told_what_it_lacks() {
     let form = Browser::new().get("/auth/signin").await.form("/auth/signin");
     let fields = [("email", "private@test.com"), ("password", PASSWORD)];
-    let refused = Browser::new().post("/auth/signin", &filled(&form, &fields)).await.is(403);
-    refused.has("allow cookies for this site").has("value=\"private@test.com\"");
+    let rejected = Browser::new().post("/auth/signin", &filled(&form, &fields)).await.is(403);
+    rejected.has("allow cookies for this site").has("value=\"private@test.com\"");
 }
 
 #[tokio::test]
@@ -103,8 +103,8 @@ async fn a_form_at_another_address_than_the_public_one_names_it() {
     let settings = Settings { public_url: "https://tickets.example".into(), ..settings() };
     let mut browser = Client::anonymous(&World::shared().with(settings)).with("accept", "text/html");
     let form = Some(("application/x-www-form-urlencoded", b"email=a%40b.de&password=passw0rd&csrf=x".to_vec()));
-    let answer = browser.send_raw("POST", "/auth/signin", form).await;
-    assert!(answer.text.contains("This service is to be reached at https://tickets.example"), "{answer:?}");
+    let response = browser.send_raw("POST", "/auth/signin", form).await;
+    assert!(response.text.contains("This service is to be reached at https://tickets.example"), "{response:?}");
 }
 
 #[tokio::test]
@@ -114,8 +114,8 @@ async fn a_form_that_was_carried_out_says_so_when_it_comes_changed() {
     let first = [("title", "Sent before"), ("price", "10"), ("said", "USD 10.00"), ("currency", "USD")];
     seller.post("/tickets/new", &filled(&form, &first)).await.is(303);
     let changed = [("title", "Sent before"), ("price", "12"), ("said", "USD 12.00"), ("currency", "USD")];
-    let refused = seller.post("/tickets/new", &filled(&form, &changed)).await.is(422);
-    refused.has("We have carried this form out already").has("value=\"12\"");
+    let rejected = seller.post("/tickets/new", &filled(&form, &changed)).await.is(422);
+    rejected.has("We have carried this form out already").has("value=\"12\"");
 }
 
 #[tokio::test]

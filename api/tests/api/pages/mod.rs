@@ -69,7 +69,7 @@ async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     // A completed check is shown to every operator.
     let mut api = Client::operator().await;
     api.post("/api/operator/invariants", json!({})).await;
-    api.until("/api/operator/invariants", |answer| answer.body["last"].is_object()).await;
+    api.until("/api/operator/invariants", |response| response.body["last"].is_object()).await;
     operator.get("/operator/invariants").await.is(200).has("All hold");
     let (buyer, email) = Browser::signed_up().await;
     let ticket = a_ticket("operated").await;

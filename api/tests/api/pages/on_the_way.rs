@@ -29,8 +29,8 @@ async fn a_wrong_password_keeps_the_purchase() {
     let button = browser.get(&here).await.is(200).form(&buy);
     let asked = browser.post(&buy, &filled(&button, &[])).await.is(200).has("Then you continue to the checkout");
     let wrong = [("email", email.as_str()), ("password", "not the password")];
-    let refused = browser.answer(asked, SIGN_IN, &wrong).await.is(400).has("Invalid credentials");
-    let form = refused.form(SIGN_IN);
+    let rejected = browser.answer(asked, SIGN_IN, &wrong).await.is(400).has("Invalid credentials");
+    let form = rejected.form(SIGN_IN);
     assert_eq!((&form["key"], &form["price"]), (&button["key"], &button["price"]));
     // The address is taken, so the sign-up leads to the sign-in, with the purchase.
     let taken =

@@ -21,7 +21,7 @@ async fn everybody_sees_a_refund_at_once() {
     let id = order.trim_start_matches("/orders/");
     World::shared().refund(id).await;
     let mut anybody = Client::new().await;
-    anybody.until(&format!("/api/tickets/{ticket}"), |answer| answer.body["status"] == "withdrawn").await;
+    anybody.until(&format!("/api/tickets/{ticket}"), |response| response.body["status"] == "withdrawn").await;
 
     let shown = buyer.get(&order).await.is(200).has("<h2>Refunded</h2>").has("$20.00 went back to the card");
     shown.has_not("class=\"qr\"").has_not("Ask for your money back").has_not("tickets.pdf");
@@ -42,8 +42,8 @@ async fn money_is_asked_back_at_the_order_and_answered_there() {
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     let ask = format!("{order}/refund-request");
     let card = [("reason", "Back to 4242 4242 4242 4242")];
-    let refused = buyer.submit(&order, &ask, &card).await.is(400).has_not("4242");
-    refused.has("id=\"reason-error\">Leave the card number out");
+    let rejected = buyer.submit(&order, &ask, &card).await.is(400).has_not("4242");
+    rejected.has("id=\"reason-error\">Leave the card number out");
     assert_eq!(buyer.submit(&order, &ask, &[("reason", "I fell <ill>")]).await.is(303).location, order);
     buyer
         .get(&order)

@@ -26,7 +26,7 @@ async fn totals_and_file_omit_refunds() {
     }
     let (ticket, order) = &bought[1];
     World::shared().refund(order).await;
-    buyer.until(&format!("/api/tickets/{ticket}"), |answer| answer.body["status"] == "withdrawn").await;
+    buyer.until(&format!("/api/tickets/{ticket}"), |response| response.body["status"] == "withdrawn").await;
 
     let sales = seller.get("/sell/sales").await.is(200).has("<dt>Earned</dt><dd>$20.00</dd>");
     let sales = sales.has("<dt>Refunded, not counted</dt><dd>$30.00</dd>").has("1 sold, $30.00 refunded");

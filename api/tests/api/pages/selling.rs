@@ -40,12 +40,12 @@ async fn prices_are_read_as_people_write_them() {
         seller.get(&made).await.is(200).has(shown);
     }
     let fields = [("title", "Front row"), ("price", "1.250"), ("currency", "EUR")];
-    let refused = seller.submit("/tickets/new", "/tickets/new", &fields).await.is(400);
-    refused.has("id=\"price-error\"").has("1250").has("1.25").has("value=\"1.250\"");
+    let rejected = seller.submit("/tickets/new", "/tickets/new", &fields).await.is(400);
+    rejected.has("id=\"price-error\"").has("1250").has("1.25").has("value=\"1.250\"");
 }
 
 #[tokio::test]
-async fn edits_of_an_old_version_are_refused() {
+async fn edits_of_an_old_version_are_rejected() {
     let (seller, _) = Browser::signed_up().await;
     let fields = [("title", "once"), ("price", "5"), ("currency", "USD")];
     let made = seller.submit("/tickets/new", "/tickets/new", &fields).await.is(303).location;
@@ -54,11 +54,11 @@ async fn edits_of_an_old_version_are_refused() {
     seller.submit(&edit, &edit, &[("title", "twice"), ("price", "6")]).await.is(303);
     let mut fields: Vec<(&str, &str)> = old.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
     fields.extend([("title", "thrice"), ("price", "7")]);
-    let refused = seller.post(&edit, &fields).await.is(412).has("value=\"thrice\"").has("It has changed");
-    let refused =
-        refused.has("id=\"title-error\">Saved meanwhile: twice").has("id=\"price-error\">Saved meanwhile: 6.00");
+    let rejected = seller.post(&edit, &fields).await.is(412).has("value=\"thrice\"").has("It has changed");
+    let rejected =
+        rejected.has("id=\"title-error\">Saved meanwhile: twice").has("id=\"price-error\">Saved meanwhile: 6.00");
     // A seller who has seen the other values and saves again means it.
-    let again = refused.form(&edit);
+    let again = rejected.form(&edit);
     let mut fields: Vec<(&str, &str)> = again.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
     fields.extend([("title", "thrice"), ("price", "7")]);
     seller.post(&edit, &fields).await.is(303);
@@ -84,8 +84,8 @@ async fn a_next_price_that_is_none_is_said_beside_its_field() {
     let made = seller.submit("/tickets/new", "/tickets/new", &fields).await.is(303).location;
     let here = made.split('?').next().unwrap();
     Client::new().await.order(here.trim_start_matches("/tickets/")).await;
-    let refused = seller.submit(here, &format!("{here}/price"), &[("price", "cheap")]).await.is(400);
-    refused.has("id=\"next-price-error\"").has("value=\"cheap\"").has("<details class=\"more\" open>");
+    let rejected = seller.submit(here, &format!("{here}/price"), &[("price", "cheap")]).await.is(400);
+    rejected.has("id=\"next-price-error\"").has("value=\"cheap\"").has("<details class=\"more\" open>");
 }
 
 #[tokio::test]
@@ -101,8 +101,8 @@ async fn an_import_shows_errors_by_line_before_anything_is_created() {
     fields.push(("csv", csv));
     let done = seller.post("/sell/import/confirm", &fields).await.is(303).location;
     seller.get(&done).await.is(200).has("Tickets put on sale: 2").has("Also good").has("€7.50");
-    let refused = seller.submit("/sell/import", "/sell/import", &[("csv", "name,cost\na,1")]).await.is(400);
-    refused.has("no column “price”").has("name,cost");
+    let rejected = seller.submit("/sell/import", "/sell/import", &[("csv", "name,cost\na,1")]).await.is(400);
+    rejected.has("no column “price”").has("name,cost");
 }
 
 #[tokio::test]

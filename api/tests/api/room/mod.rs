@@ -7,7 +7,7 @@ mod waiting;
 
 use serde_json::{Value, json};
 
-use crate::client::{Answer, Client};
+use crate::client::{Client, TestResponse};
 use crate::server::World;
 use crate::shows::Show;
 
@@ -41,7 +41,7 @@ impl Sale {
     }
 
     /// Requests a token. The client keeps its session's cookie.
-    async fn join(&self, client: &Client) -> Answer {
+    async fn join(&self, client: &Client) -> TestResponse {
         client.clone().send("POST", &self.show.path("/room/tokens"), None).await
     }
 
@@ -49,12 +49,12 @@ impl Sale {
         self.join(client).await.is(201).body["token"].clone()
     }
 
-    async fn request_pass(&self, client: &mut Client, token: &Value) -> Answer {
+    async fn request_pass(&self, client: &mut Client, token: &Value) -> TestResponse {
         client.post(&self.show.path("/room/passes"), json!({ "token": token })).await
     }
 
     /// Requests a pass until the response is not to wait.
-    async fn enter(&self, client: &mut Client, token: &Value) -> Answer {
+    async fn enter(&self, client: &mut Client, token: &Value) -> TestResponse {
         for _ in 0..600 {
             let response = self.request_pass(client, token).await;
             if !["not_your_turn", "room_full"].contains(&response.code()) {

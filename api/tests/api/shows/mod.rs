@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use serde_json::{Value, json};
 
-use crate::client::{Answer, Client};
+use crate::client::{Client, TestResponse};
 
 pub const START: &str = "2099-06-27T02:10:00.000Z";
 
@@ -50,7 +50,7 @@ impl Show {
         format!("/api/shows/{}{rest}", self.id)
     }
 
-    pub async fn send(&mut self, method: &str, rest: &str, body: Value) -> Answer {
+    pub async fn send(&mut self, method: &str, rest: &str, body: Value) -> TestResponse {
         let path = self.path(rest);
         self.organiser.send(method, &path, Some(body).filter(|body| !body.is_null())).await
     }
@@ -69,7 +69,7 @@ impl Show {
         ["free", "locked", "sold"].map(|class| show[class].as_u64().unwrap())
     }
 
-    pub async fn order(&self, buyer: &Client, party: Value) -> Answer {
+    pub async fn order(&self, buyer: &Client, party: Value) -> TestResponse {
         buyer.clone().post(&self.path("/orders"), party).await
     }
 }
@@ -100,7 +100,7 @@ pub async fn all_pages(client: &Client, path: &str) -> Value {
 
 /// Asserts the status, the code and the field of a rejection.
 #[track_caller]
-pub fn rejected(answer: &Answer, status: u16, code: &str, field: Option<&str>) {
-    let found = (answer.status, answer.code(), answer.body["errors"][0]["field"].as_str());
-    assert_eq!(found, (status, code, field), "{answer:?}");
+pub fn rejected(response: &TestResponse, status: u16, code: &str, field: Option<&str>) {
+    let found = (response.status, response.code(), response.body["errors"][0]["field"].as_str());
+    assert_eq!(found, (status, code, field), "{response:?}");
 }

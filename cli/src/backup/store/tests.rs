@@ -67,7 +67,7 @@ async fn keeps_a_long_file(store: &Store) {
 }
 
 #[tokio::test]
-async fn a_folder_keeps_a_long_file() {
+async fn a_directory_keeps_a_long_file() {
     let dir = tempfile::tempdir().unwrap();
     keeps_a_long_file(&Store::open(dir.path().to_str().unwrap(), true).await.unwrap()).await;
 }

@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn folders_of_interrupted_drills_are_removed() {
+    fn directories_of_interrupted_drills_are_removed() {
         let data = tempfile::tempdir().unwrap();
         for dir in ["drill-0001/state", "log"] {
             std::fs::create_dir_all(data.path().join(dir)).unwrap();

@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_lost_answer_ends_the_connection() {
+    async fn a_lost_response_ends_the_connection() {
         let (net, door) = echo().await;
         let mut stream = TcpStream::connect(door).await.unwrap();
         net.set(End::Node(0), End::Outside, Flow::Lost);

@@ -30,7 +30,7 @@ fn a_database_without_one_of_its_files_never_loses_rows_silently() {
         let entries = std::fs::read_dir(root.path().join(path)).expect("lists").map(|entry| entry.expect("reads"));
         entries.map(|entry| entry.file_name().into_string().expect("text")).collect()
     };
-    let mut refused = Vec::new();
+    let mut rejected = Vec::new();
     for gone in names("db") {
         let copy = format!("without-{gone}");
         std::fs::create_dir(root.path().join(&copy)).expect("made");
@@ -44,14 +44,14 @@ fn a_database_without_one_of_its_files_never_loses_rows_silently() {
                 let is_whole = rows.iter().zip(0..).all(|((key, _), number)| key[..] == [number]);
                 assert!(is_whole && rows.len() == 3, "{gone} was missing, and {rows:?} were left");
             }
-            Err(EngineError::Damaged(_)) => refused.push(gone),
+            Err(EngineError::Damaged(_)) => rejected.push(gone),
             Err(error) => panic!("{gone} was missing, and the error was {error}"),
         }
     }
     let are_noticed =
-        |start: &str, end: &str| refused.iter().filter(|name| name.starts_with(start) && name.ends_with(end)).count();
-    assert!(are_noticed("", ".sst") >= 3, "not every missing table was noticed: {refused:?}");
-    assert_eq!((are_noticed("MANIFEST-", ""), are_noticed("CURRENT", "")), (1, 1), "{refused:?}");
+        |start: &str, end: &str| rejected.iter().filter(|name| name.starts_with(start) && name.ends_with(end)).count();
+    assert!(are_noticed("", ".sst") >= 3, "not every missing table was noticed: {rejected:?}");
+    assert_eq!((are_noticed("MANIFEST-", ""), are_noticed("CURRENT", "")), (1, 1), "{rejected:?}");
 }
 
 #[test]

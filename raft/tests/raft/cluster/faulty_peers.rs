@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use holdfast_ledger::version::Versions;
-use holdfast_raft::damage::StorageFault;
+use holdfast_raft::fault::StorageFault;
 use holdfast_raft::membership_plan::ChangeRefusal;
 use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Start};
 use holdfast_raft::session::Lane;

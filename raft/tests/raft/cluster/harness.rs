@@ -310,8 +310,8 @@ pub fn sign_up(name: &str) -> Submitted {
 
 /// Returns whether the response belongs to a completed sign-up, which was made now or by an earlier attempt whose
 /// response was lost.
-pub fn signed_up(answer: &CommandResponse) -> bool {
-    matches!(answer.outcome.settled, Ok(Reply::SignedIn { .. }) | Err(Refusal::EmailInUse))
+pub fn signed_up(response: &CommandResponse) -> bool {
+    matches!(response.outcome.settled, Ok(Reply::SignedIn { .. }) | Err(Refusal::EmailInUse))
 }
 
 /// Signs `name` up. If the outcome is unknown because the leader changed, retries. Then the sign-up may already
@@ -320,10 +320,10 @@ pub async fn put(node: &Node, name: &str) -> CommandResponse {
     let mut in_doubt = false;
     loop {
         match node.propose(sign_up(name)).await {
-            Ok(answer) => {
-                let new = matches!(answer.outcome.settled, Ok(Reply::SignedIn { .. }));
-                assert!(new || in_doubt && signed_up(&answer), "{name}: {answer:?}");
-                return answer;
+            Ok(response) => {
+                let new = matches!(response.outcome.settled, Ok(Reply::SignedIn { .. }));
+                assert!(new || in_doubt && signed_up(&response), "{name}: {response:?}");
+                return response;
             }
             Err(Unavailable::Unknown) => in_doubt = true,
             Err(error) => panic!("{name}: {error}"),

@@ -13,7 +13,7 @@ fn request(instance: u128) -> JoinRequest {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_folder_gets_one_id_that_no_other_folder_gets() {
+async fn each_directory_gets_one_id_that_no_other_directory_gets() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0);
     let first = node.admit(request(7)).await.unwrap();
@@ -144,7 +144,7 @@ async fn changes_made_at_once_wait_for_each_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_change_planned_on_an_outdated_membership_is_refused() {
+async fn a_change_planned_on_an_outdated_membership_is_rejected() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let leader = cluster.leader().await;
     let basis = cluster.node(leader).plan(None).await.unwrap().basis;

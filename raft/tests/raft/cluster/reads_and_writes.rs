@@ -106,16 +106,16 @@ async fn proposals_at_all_nodes_share_entries_and_get_their_own_answers() {
 async fn commands_proposed_together_are_one_entry_in_their_order() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let together = vec![sign_up("anna"), sign_up("anna"), sign_up("ben")];
-    let answers = cluster.node(0).propose_many(together).await.unwrap();
-    assert!(answers.iter().all(|answer| answer.index == answers[0].index));
-    assert!(answers[0].outcome.settled.is_ok());
-    assert_eq!(answers[1].outcome.settled, Err(Refusal::EmailInUse));
-    assert!(answers[2].outcome.settled.is_ok());
+    let responses = cluster.node(0).propose_many(together).await.unwrap();
+    assert!(responses.iter().all(|response| response.index == responses[0].index));
+    assert!(responses[0].outcome.settled.is_ok());
+    assert_eq!(responses[1].outcome.settled, Err(Refusal::EmailInUse));
+    assert!(responses[2].outcome.settled.is_ok());
     assert_eq!(cluster.node(0).propose_many(Vec::new()).await, Ok(Vec::new()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn commands_too_large_for_an_entry_are_refused() {
+async fn commands_too_large_for_an_entry_are_rejected() {
     let settings = Settings { entry_bytes_max: 10_000, ..quick() };
     let cluster = Cluster::alone(Environment::simulated(), settings).await;
     let many = vec![sign_up("anna"); 1_000];
@@ -130,8 +130,8 @@ async fn waiting_for_an_index_ends_when_it_is_applied() {
     let index = put(node, "anna").await.index;
     assert!(node.applied_beyond(index - 1).await >= index);
     let waiting = node.applied_beyond(index);
-    let (reached, answer) = tokio::join!(waiting, put(node, "ben"));
-    assert!(reached > index && reached <= answer.index);
+    let (reached, response) = tokio::join!(waiting, put(node, "ben"));
+    assert!(reached > index && reached <= response.index);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use holdfast_ledger::version::Versions;
-use holdfast_raft::damage::{Damage, StorageFault};
+use holdfast_raft::fault::{Corruption, StorageFault};
 use holdfast_raft::format::{LogIdRecord, VoteRecord};
 use holdfast_raft::identity::{Identity, MemberId};
 use holdfast_raft::node::{Start, Unavailable};
@@ -35,7 +35,7 @@ async fn refusal(cluster: &Cluster, hello: Hello) -> Option<SessionRefusal> {
     let transport = cluster.environment.transport();
     match Session::open(&*transport, cluster.node(0).peer_addr(), &hello, TIMEOUT).await {
         Ok(_) => None,
-        Err(OpenError::Refused(refused)) => Some(refused),
+        Err(OpenError::Refused(rejected)) => Some(rejected),
         Err(error) => panic!("neither accepted nor refused: {error}"),
     }
 }
@@ -73,12 +73,12 @@ async fn only_a_lone_founder_stops_serving_when_another_cluster_looks_for_a_memb
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn strangers_are_refused_over_http() {
+async fn strangers_are_rejected_over_http() {
     strangers_are_refused(Environment::real()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn strangers_are_refused_in_memory() {
+async fn strangers_are_rejected_in_memory() {
     strangers_are_refused(Environment::simulated()).await;
 }
 
@@ -95,9 +95,9 @@ async fn an_old_node_learns_the_clusters_version(environment: Environment) {
     })
     .await;
     let old = hello(&cluster);
-    let refused = SessionRefusal::Version { node_id: old.node_id, build: old.build.clone(), version: next().max };
-    assert_eq!(refusal(&cluster, old.clone()).await, Some(refused.clone()));
-    assert!(refused.to_string().contains("start it with a build that knows it"), "{refused}");
+    let rejected = SessionRefusal::Version { node_id: old.node_id, build: old.build.clone(), version: next().max };
+    assert_eq!(refusal(&cluster, old.clone()).await, Some(rejected.clone()));
+    assert!(rejected.to_string().contains("start it with a build that knows it"), "{rejected}");
     let not_there_yet = Hello { build: Build::of(next()), ..old };
     assert_eq!(refusal(&cluster, not_there_yet.clone()).await, None);
     assert_eq!(refusal(&cluster, Hello { version: next().max, ..not_there_yet }).await, None);
@@ -120,9 +120,9 @@ async fn an_old_node_stops_when_a_newer_member_greets_it() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let raised = Hello { build: Build::of(next()), version: next().max, ..hello(&cluster) };
     let own = cluster.node(0).status();
-    let refused =
+    let rejected =
         SessionRefusal::Version { node_id: own.node_id, build: Build::of(Versions::SHIPPED), version: next().max };
-    assert_eq!(refusal(&cluster, raised.clone()).await, Some(refused.clone()));
+    assert_eq!(refusal(&cluster, raised.clone()).await, Some(rejected.clone()));
     assert_eq!(cluster.node(0).fatal().now_or_never(), None, "a stranger stops nobody");
     let (node_id, record, _) = own.members.into_iter().find(|(id, _, _)| *id != own.node_id).expect("a peer");
     // It reports as much as it had acknowledged, because it would otherwise be rejected for that.
@@ -131,7 +131,7 @@ async fn an_old_node_stops_when_a_newer_member_greets_it() {
         last_log_id: Some(LogIdRecord { term: u64::MAX, index: u64::MAX }),
     };
     let member = Hello { node_id, instance: record.instance, reach, ..raised };
-    assert_eq!(refusal(&cluster, member).await, Some(refused));
+    assert_eq!(refusal(&cluster, member).await, Some(rejected));
     let fault = tokio::time::timeout(TIMEOUT, cluster.node(0).fatal()).await;
     let known = Versions::SHIPPED;
     assert_eq!(fault, Ok(StorageFault::Version { what: "the cluster".into(), found: next().max, known }));
@@ -164,8 +164,8 @@ async fn an_old_newcomer_without_members_stops_at_a_newer_greeting() {
     let mistaken = Hello { cluster_id: 6, ..stranger.clone() };
     assert_eq!(refusal(&cluster, mistaken).await, Some(SessionRefusal::OtherCluster { found: 5 }));
     assert_eq!(cluster.node(newcomer).fatal().now_or_never(), None, "another cluster stops nobody");
-    let refused = SessionRefusal::Version { node_id: 9, build: Build::of(Versions::SHIPPED), version: next().max };
-    assert_eq!(refusal(&cluster, stranger).await, Some(refused));
+    let rejected = SessionRefusal::Version { node_id: 9, build: Build::of(Versions::SHIPPED), version: next().max };
+    assert_eq!(refusal(&cluster, stranger).await, Some(rejected));
     let fault = tokio::time::timeout(TIMEOUT, cluster.node(newcomer).fatal()).await;
     let known = Versions::SHIPPED;
     assert_eq!(fault, Ok(StorageFault::Version { what: "the cluster".into(), found: next().max, known }));
@@ -178,7 +178,7 @@ fn next() -> Versions {
 
 /// A follower whose disk was replaced comes back under its old id. Neither its leader nor any other node talks to it.
 #[tokio::test(flavor = "multi_thread")]
-async fn another_folder_under_a_known_id_takes_no_part() {
+async fn another_directory_under_a_known_id_takes_no_part() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     put(cluster.node(0), "anna").await;
     let follower = cluster.follower().await;
@@ -198,7 +198,7 @@ async fn another_folder_under_a_known_id_takes_no_part() {
 
 /// A follower comes back with an older state of its own disk: the same directory, but less than it had acknowledged.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_that_went_back_stops_when_a_peer_remembers_more() {
+async fn a_directory_that_went_back_stops_when_a_peer_remembers_more() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let follower = cluster.follower().await;
     put(cluster.node(follower), "anna").await;
@@ -211,12 +211,12 @@ async fn a_folder_that_went_back_stops_when_a_peer_remembers_more() {
     disk.restore(&copy);
     cluster.restart(follower).await;
     let fault = tokio::time::timeout(TIMEOUT, cluster.node(follower).fatal()).await;
-    assert_eq!(fault, Ok(StorageFault::Damage(Damage::WentBack { what: "log".into() })));
+    assert_eq!(fault, Ok(StorageFault::Corruption(Corruption::WentBack { what: "log".into() })));
 }
 
 /// A follower comes back with nothing but its identity. It could vote a second time.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_with_nothing_but_its_identity_does_not_start() {
+async fn a_directory_with_nothing_but_its_identity_does_not_start() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let follower = cluster.follower().await;
     put(cluster.node(follower), "anna").await;
@@ -228,6 +228,6 @@ async fn a_folder_with_nothing_but_its_identity_does_not_start() {
             disks[follower].lose(&path);
         }
     }
-    let refused = cluster.start(follower, Start::Continue).await.unwrap_err().to_string();
-    assert!(refused.contains("its log is gone"), "{refused}");
+    let rejected = cluster.start(follower, Start::Continue).await.unwrap_err().to_string();
+    assert!(rejected.contains("its log is gone"), "{rejected}");
 }

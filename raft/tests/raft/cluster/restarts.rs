@@ -37,7 +37,7 @@ async fn a_stopped_node_continues_on_a_simulated_disk() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_without_a_cluster_does_not_start_by_itself() {
+async fn a_directory_without_a_cluster_does_not_start_by_itself() {
     let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let at = cluster.add();
     let options = cluster.options(at, Start::Continue);
@@ -45,7 +45,7 @@ async fn a_folder_without_a_cluster_does_not_start_by_itself() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_was_shut_down_refuses_requests() {
+async fn a_node_that_was_shut_down_rejects_requests() {
     let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0).clone();
     cluster.stop(0).await;
@@ -69,8 +69,8 @@ async fn acknowledged_writes_survive_a_change_of_leader(environment: Environment
                 while !done.load(Ordering::Relaxed) {
                     let name = format!("writer-{writer}-{n}");
                     match nodes[(writer + n) % 3].propose(sign_up(&name)).await {
-                        Ok(answer) => {
-                            assert!(signed_up(&answer), "{answer:?}");
+                        Ok(response) => {
+                            assert!(signed_up(&response), "{response:?}");
                             acknowledged.push(name);
                             sum.fetch_add(1, Ordering::Relaxed);
                         }

@@ -7,9 +7,9 @@ use holdfast_ledger::id::{Id, UserId};
 use holdfast_ledger::storage::store::{Order, Read};
 use holdfast_ledger::storage::tables::Table;
 use holdfast_ledger::version::Versions;
-use holdfast_raft::damage::{Damage, StorageFault};
 use holdfast_raft::disk::{Disk, Latency, Purpose, SimDisk};
 use holdfast_raft::engine::{Durability, TableChange};
+use holdfast_raft::fault::{Corruption, StorageFault};
 use holdfast_raft::storage::{Storage, StorageSettings};
 use holdfast_raft::types::{Entry, Payload, Vote};
 use openraft::EntryPayload;
@@ -44,7 +44,7 @@ async fn a_log_that_lost_its_end_is_below_its_watermark() {
     disk.flip_bit("log/journal", bytes / 2, 0).expect("flipped");
     let found = fault(&disk).await;
     assert!(
-        matches!(found, StorageFault::Damage(Damage::LogBelowWatermark { watermark: 9, last }) if last < 9),
+        matches!(found, StorageFault::Corruption(Corruption::LogBelowWatermark { watermark: 9, last }) if last < 9),
         "{found}"
     );
 }
@@ -53,7 +53,7 @@ async fn a_log_that_lost_its_end_is_below_its_watermark() {
 async fn a_missing_log_is_below_its_watermark() {
     let disk = ten_entries().await;
     disk.lose("log");
-    assert_eq!(fault(&disk).await, StorageFault::Damage(Damage::LogBelowWatermark { last: 0, watermark: 9 }));
+    assert_eq!(fault(&disk).await, StorageFault::Corruption(Corruption::LogBelowWatermark { last: 0, watermark: 9 }));
 }
 
 #[tokio::test]
@@ -63,20 +63,20 @@ async fn a_missing_vote_is_noticed() {
     storage.log.clone().save_vote(&Vote::new(5, 2)).await.expect("saved");
     drive::close(storage).await;
     disk.lose("log");
-    assert_eq!(fault(&disk).await, StorageFault::Damage(Damage::VoteBelowWatermark { term: 0, watermark: 5 }));
+    assert_eq!(fault(&disk).await, StorageFault::Corruption(Corruption::VoteBelowWatermark { term: 0, watermark: 5 }));
 }
 
 #[tokio::test]
-async fn a_missing_or_damaged_watermark_is_damage() {
+async fn a_missing_or_corrupt_watermark_is_corruption() {
     let disk = ten_entries().await;
     disk.flip_bit("watermark", 7, 2).expect("flipped");
     drive::close(Storage::open(drive::shared(&disk), drive::small()).await.expect("its copy is sound")).await;
     for file in ["watermark", "watermark-copy"] {
         disk.flip_bit(file, 7, 2).expect("flipped");
     }
-    assert!(matches!(fault(&disk).await, StorageFault::Damage(Damage::Unreadable { .. })));
+    assert!(matches!(fault(&disk).await, StorageFault::Corruption(Corruption::Unreadable { .. })));
     disk.lose("watermark");
-    assert_eq!(fault(&disk).await, StorageFault::Damage(Damage::WatermarkMissing));
+    assert_eq!(fault(&disk).await, StorageFault::Corruption(Corruption::WatermarkMissing));
 }
 
 /// The database itself is sound here, but its content differs from the written data.
@@ -92,7 +92,10 @@ async fn a_changed_entry_breaks_the_chain() {
         let change = TableChange::Put { table: ENTRIES, key, row: row.into() };
         engine.write(vec![change], Durability::Synced).expect("written");
         let found = fault(&disk).await;
-        assert!(matches!(found, StorageFault::Damage(Damage::BrokenChain { index, .. }) if index == entry), "{found}");
+        assert!(
+            matches!(found, StorageFault::Corruption(Corruption::BrokenChain { index, .. }) if index == entry),
+            "{found}"
+        );
     }
 }
 
@@ -103,12 +106,12 @@ async fn a_missing_entry_is_named() {
     let engine = disk.open_engine("log", Purpose::Log).expect("opens");
     let key = bytes::Bytes::copy_from_slice(&6u64.to_be_bytes());
     engine.write(vec![TableChange::Delete { table: ENTRIES, key }], Durability::Synced).expect("written");
-    assert_eq!(fault(&disk).await, StorageFault::Damage(Damage::EntryMissing { index: 6 }));
+    assert_eq!(fault(&disk).await, StorageFault::Corruption(Corruption::EntryMissing { index: 6 }));
 }
 
 /// Entries that memory no longer keeps are read from the database, and checked again.
 #[tokio::test]
-async fn later_damage_is_found_when_it_is_read() {
+async fn later_corruption_is_found_when_it_is_read() {
     let disk = SimDisk::new(1);
     let mut storage = drive::open(&disk).await;
     for index in 0..100 {
@@ -206,7 +209,7 @@ async fn an_entry_that_cannot_be_decoded_stops_at_its_index() {
 
 /// Only the entry itself shows its version, because the data directory's version file was lost.
 #[tokio::test]
-async fn a_newer_entry_is_refused_when_the_log_is_opened() {
+async fn a_newer_entry_is_rejected_when_the_log_is_opened() {
     let newer = Versions { max: Versions::SHIPPED.max + 1, ..Versions::SHIPPED };
     let mut settings = drive::small();
     settings.state.versions = newer;
@@ -218,8 +221,8 @@ async fn a_newer_entry_is_refused_when_the_log_is_opened() {
     let entries = vec![drive::filler(1, 0, 10), drive::filler(1, 1, 10), of_next];
     drive::append(&mut storage, entries.clone()).await.expect("appended");
     drive::close(storage).await;
-    let refused = StorageFault::Version { what: "entry 2".into(), found: newer.max, known: Versions::SHIPPED };
-    assert_eq!(fault(&disk).await, refused);
+    let rejected = StorageFault::Version { what: "entry 2".into(), found: newer.max, known: Versions::SHIPPED };
+    assert_eq!(fault(&disk).await, rejected);
     let mut storage = Storage::open(drive::shared(&disk), settings).await.unwrap_or_else(|_| panic!("it opens"));
     assert_eq!(drive::log(&mut storage).await, entries, "a build that knows it goes on");
     drive::close(storage).await;

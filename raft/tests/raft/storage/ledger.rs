@@ -79,8 +79,8 @@ impl Write for Flushing {
 }
 
 fn tell_all(new_engine: impl Fn(usize) -> SharedEngine) {
-    let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../ledger/tests/ledger/stories"));
-    let stories = story::stories(folder).expect("the folder of the stories");
+    let dir = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../ledger/tests/ledger/stories"));
+    let stories = story::stories(dir).expect("the folder of the stories");
     assert!(stories.len() >= 40, "only {} stories found", stories.len());
     for (number, path) in stories.iter().enumerate() {
         let store = Flushing::new(new_engine(number), 1 + number % 7);

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use holdfast_raft::damage::{Damage, StorageFault};
 use holdfast_raft::disk::{FsDisk, SharedDisk};
+use holdfast_raft::fault::{Corruption, StorageFault};
 use holdfast_raft::inspect::Inspection;
 use holdfast_raft::storage::Storage;
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftStateMachine};
@@ -72,7 +72,7 @@ async fn a_life_with_restarts() {
 }
 
 #[tokio::test]
-async fn a_snapshot_travels_to_another_folder() {
+async fn a_snapshot_travels_to_another_directory() {
     let (here, there) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
     let mut leader = open(here.path()).await;
     let script = script::write(12, 40);
@@ -121,7 +121,7 @@ async fn a_corrupt_write_ahead_log_is_noticed_and_left_as_it_is() {
     content[middle] ^= 4;
     fs::write(&path, &content).expect("written");
     let found = fault(root.path()).await;
-    assert!(matches!(found, StorageFault::Damage(_)), "{found}");
+    assert!(matches!(found, StorageFault::Corruption(_)), "{found}");
     assert_eq!(Inspection::open(folder(root.path())).await.err(), Some(found));
 
     // What follows the corrupt record is still there.
@@ -141,7 +141,7 @@ async fn a_write_ahead_log_cut_short_is_noticed() {
     let content = fs::read(&path).expect("reads");
     fs::write(&path, &content[..content.len() / 3]).expect("written");
     let found = fault(root.path()).await;
-    assert!(matches!(found, StorageFault::Damage(Damage::LogBelowWatermark { watermark: 49, .. })), "{found}");
+    assert!(matches!(found, StorageFault::Corruption(Corruption::LogBelowWatermark { watermark: 49, .. })), "{found}");
 }
 
 #[tokio::test]
@@ -150,7 +150,7 @@ async fn a_missing_write_ahead_log_is_noticed() {
     filled(root.path()).await;
     fs::remove_file(log_file(root.path(), ".log")).expect("removed");
     let found = fault(root.path()).await;
-    assert!(matches!(found, StorageFault::Damage(_)), "{found}");
+    assert!(matches!(found, StorageFault::Corruption(_)), "{found}");
 }
 
 /// The missing file is the list of a database's files, or the file that names that list.
@@ -169,13 +169,13 @@ async fn a_missing_manifest_damages_the_log_and_rebuilds_the_state() {
         drive::close(open(root.path()).await).await;
         lose("log");
         let found = fault(root.path()).await;
-        let StorageFault::Damage(Damage::Unreadable { reason, .. }) = &found else { panic!("{gone}: {found}") };
+        let StorageFault::Corruption(Corruption::Unreadable { reason, .. }) = &found else { panic!("{gone}: {found}") };
         assert!(reason.contains(gone) && reason.contains("is missing"), "{found}");
     }
 }
 
 #[tokio::test]
-async fn a_damaged_table_file_is_noticed() {
+async fn a_corrupt_table_file_is_noticed() {
     let root = tempfile::tempdir().expect("a folder");
     filled(root.path()).await;
     // Opening a database writes the rows of its write-ahead log to a table.
@@ -186,7 +186,7 @@ async fn a_damaged_table_file_is_noticed() {
     content[middle] ^= 4;
     fs::write(&path, content).expect("written");
     let found = fault(root.path()).await;
-    assert!(matches!(found, StorageFault::Damage(_)), "{found}");
+    assert!(matches!(found, StorageFault::Corruption(_)), "{found}");
 }
 
 #[tokio::test]

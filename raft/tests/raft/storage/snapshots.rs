@@ -4,8 +4,8 @@ use std::io;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use holdfast_raft::damage::{Damage, Fatal, StorageFault};
 use holdfast_raft::disk::{Disk, SimDisk};
+use holdfast_raft::fault::{Corruption, Fatal, StorageFault};
 use holdfast_raft::log_store::DurableEnd;
 use holdfast_raft::runtime::watch_channel;
 use holdfast_raft::snapshot::SnapshotFiles;
@@ -65,7 +65,7 @@ async fn installed(disk: &SimDisk) -> (LogId, u128) {
 }
 
 #[tokio::test]
-async fn a_damaged_state_is_rebuilt_from_the_snapshot() {
+async fn a_corrupt_state_is_rebuilt_from_the_snapshot() {
     let disk = SimDisk::new(2);
     let (at, hash) = installed(&disk).await;
     let rows = disk.paths().into_iter().find(|path| path.starts_with("state-") && path.ends_with("/rows"));
@@ -82,7 +82,7 @@ async fn a_damaged_state_is_rebuilt_from_the_snapshot() {
 }
 
 #[tokio::test]
-async fn a_state_that_neither_snapshot_nor_log_can_fill_is_damage() {
+async fn a_state_that_neither_snapshot_nor_log_can_fill_is_corruption() {
     let disk = SimDisk::new(2);
     let (at, _) = installed(&disk).await;
     disk.lose("state-1");
@@ -90,7 +90,7 @@ async fn a_state_that_neither_snapshot_nor_log_can_fill_is_damage() {
     disk.paths().iter().filter(|path| path.starts_with("snapshots/")).for_each(|path| disk.lose(path));
     let opened = Storage::open(drive::shared(&disk), drive::small()).await;
     let fault = opened.err().expect("it does not open");
-    assert_eq!(fault, StorageFault::Damage(Damage::StateBehindLog { held: 0, purged: at.index() }));
+    assert_eq!(fault, StorageFault::Corruption(Corruption::StateBehindLog { held: 0, purged: at.index() }));
 }
 
 /// Corrupts the files of the state and of the snapshot, as one bad block does where they are hard links.
@@ -123,7 +123,7 @@ async fn a_corrupt_state_and_snapshot_stay_if_the_log_was_purged() {
     let before = disk.paths();
     for _ in 0..2 {
         let fault = Storage::open(drive::shared(&disk), drive::small()).await.err().expect("it does not open");
-        assert!(matches!(fault, StorageFault::Damage(Damage::StateLost { .. })), "{fault}");
+        assert!(matches!(fault, StorageFault::Corruption(Corruption::StateLost { .. })), "{fault}");
         assert_eq!(disk.paths(), before);
     }
 }
@@ -222,7 +222,7 @@ async fn a_snapshot_travels_and_is_installed() {
 }
 
 #[tokio::test]
-async fn a_snapshot_damaged_in_transit_is_refused() {
+async fn a_snapshot_corrupt_in_transit_is_rejected() {
     let script = script::write(4, 20);
     let mut leader = lived(&SimDisk::new(1), &script).await;
     let (_, files) = drive::snapshot(&mut leader).await.expect("made");

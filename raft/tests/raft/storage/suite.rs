@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use holdfast_raft::damage::Fatal;
 use holdfast_raft::disk::{SharedDisk, SimDisk, Watchdog};
+use holdfast_raft::fault::Fatal;
 use holdfast_raft::log_store::LogStore;
 use holdfast_raft::runtime::{WatchReceiver, WatchSender, watch_channel};
 use holdfast_raft::state::{self, StateMachine};
@@ -43,7 +43,7 @@ impl<D> Drop for Guard<D> {
 
 impl<D: Send + Sync + 'static> StoreBuilder<TypeConfig, LogStore, StateMachine, Guard<D>> for Builder<D> {
     async fn build(&self) -> Result<(Guard<D>, LogStore, StateMachine), StorageError<TypeConfig>> {
-        let (folder, disk) = (self.new_disk)();
+        let (dir, disk) = (self.new_disk)();
         let settings = drive::small();
         let unbounded = state::unbounded_durable_end();
         let (bytes_max, known) = (settings.recent_bytes_max, settings.state.versions);
@@ -56,7 +56,7 @@ impl<D: Send + Sync + 'static> StoreBuilder<TypeConfig, LogStore, StateMachine, 
             state::open(disk, settings.state, Fatal::default(), state::LogLink::empty(synced_end, unbounded)).await;
         let (machine, handle) = opened.expect("a new folder opens");
         let released = [log.released(), handle.released()].into_iter().flatten().collect();
-        Ok((Guard { released, _all_synced: all_synced, _folder: folder }, log, machine))
+        Ok((Guard { released, _all_synced: all_synced, _folder: dir }, log, machine))
     }
 }
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use holdfast_ledger::command::Batch;
 use holdfast_ledger::version::Versions;
-use holdfast_raft::damage::Fatal;
 use holdfast_raft::disk::{Latency, SimDisk, Watchdog};
+use holdfast_raft::fault::Fatal;
 use holdfast_raft::log_store::LogStore;
 use holdfast_raft::runtime::watch_channel;
 use holdfast_raft::state::{self, StateSettings};
@@ -28,22 +28,22 @@ async fn waiting_appends_share_a_sync_and_are_answered_in_order() {
     // The other appends queue up during the slow first sync.
     disk.set_latency(Latency { synced_us: 20_000..20_001, unsynced_us: 0..0 });
     let before = disk.changes();
-    let mut answers = Vec::new();
+    let mut responses = Vec::new();
     for index in 0..100 {
         let (done, flushed) = TypeConfig::oneshot();
         let entries = vec![drive::filler(1, index, 10)];
         storage.log.clone().append(entries, IOFlushed::signal(done)).await.expect("queued");
-        answers.push(flushed);
+        responses.push(flushed);
     }
     assert_eq!(storage.log.clone().try_get_log_entries(..).await.expect("reads").len(), 100, "readable at once");
     // When one append is acknowledged, all earlier ones have been.
     for at in [50, 99] {
-        let (earlier, this) = answers.split_at_mut(at);
+        let (earlier, this) = responses.split_at_mut(at);
         (&mut this[0]).await.expect("answered").expect("durable");
         if at == 50 {
-            assert!(earlier.iter_mut().all(|answer| answer.now_or_never().is_some()));
+            assert!(earlier.iter_mut().all(|response| response.now_or_never().is_some()));
         } else {
-            assert!(earlier.iter_mut().skip(51).all(|answer| answer.now_or_never().is_some()));
+            assert!(earlier.iter_mut().skip(51).all(|response| response.now_or_never().is_some()));
         }
     }
     let changes = disk.changes() - before;

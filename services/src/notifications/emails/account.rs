@@ -42,10 +42,10 @@ async fn send_link(mailer: &Mailer, about: About<'_>, user: UserId, request: Req
     };
     let span = duration(link.expires_at.ms.saturating_sub(about.time_ms));
     let letter = match link.purpose.as_str() {
-        "reset" => Letter::new(RESET, about, "Choose a new password".into(), REQUESTED)
+        "reset" => EmailContent::new(RESET, about, "Choose a new password".into(), REQUESTED)
             .says(format!("With this link you can choose a new password. It works once, and for {span}."))
             .leads("Choose a new password", link.url),
-        "verify" => Letter::new(VERIFICATION, about, "Is this your address?".into(), REQUESTED)
+        "verify" => EmailContent::new(VERIFICATION, about, "Is this your address?".into(), REQUESTED)
             .says(format!("With this link you confirm that this is your address. It works once, and for {span}."))
             .leads("Confirm the address", link.url),
         other => return Err(HandlerError::Failed(format!("no letter is known for a link of the purpose {other:?}"))),
@@ -53,9 +53,9 @@ async fn send_link(mailer: &Mailer, about: About<'_>, user: UserId, request: Req
     mailer.send(user, &letter).await
 }
 
-fn key_created(about: About<'_>) -> Letter {
+fn key_created(about: About<'_>) -> EmailContent {
     let reason = "You receive this because your account has this address.";
-    Letter::new(KEY_CREATED, about, "A new API key for your account".into(), reason)
+    EmailContent::new(KEY_CREATED, about, "A new API key for your account".into(), reason)
         .says("An API key was created for your account. A program that has it can act in your name.")
         .says("If you did not create it, revoke it and change your password.")
         .leads("Show your keys", format!("{}/account", about.site))

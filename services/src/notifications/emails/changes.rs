@@ -23,10 +23,10 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 
 /// Its name follows from the tickets' current state, so the events of all tickets of an order lead to one email. The
 /// revision distinguishes a return to earlier details from a redelivery.
-fn corrected(about: About<'_>, order: &Order) -> Letter {
+fn corrected(about: About<'_>, order: &Order) -> EmailContent {
     let state = xxh3_64(order.description().as_bytes()).wrapping_add(order.revision());
     let purchase = order.purchase();
-    Letter::new(CORRECTED, about, format!("Changed: {}", purchase.event), BUYER)
+    EmailContent::new(CORRECTED, about, format!("Changed: {}", purchase.event), BUYER)
         .says("The seller has changed the date, the place or the seats of your tickets. This is how they are now.")
         .about_order(about, "Show your tickets", purchase)
         .named(format!("corrected.{}.{state:016x}", order.id))

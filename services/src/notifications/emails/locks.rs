@@ -46,7 +46,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     let (purchase, span) = (order.purchase(), duration(end_ms.saturating_sub(about.time_ms)));
     let label = if purchase.is_free { "Confirm now" } else { "Pay now" };
     let reason = "You receive this because you joined the waiting list for this event.";
-    let letter = Letter::new(TURN, about, format!("It is your turn: {}", purchase.event), reason)
+    let letter = EmailContent::new(TURN, about, format!("It is your turn: {}", purchase.event), reason)
         .says(format!("Tickets have become free, and are held for you for {span}."))
         .says("After that they go to the next on the waiting list.")
         .about_order(about, label, purchase);
@@ -99,8 +99,8 @@ impl Handler for Unpaid {
     }
 }
 
-fn locked(about: About<'_>, purchase: Purchase, span: &str) -> Letter {
-    let letter = Letter::new(LOCKED, about, format!("Held for {span}: {}", purchase.event), BUYER);
+fn locked(about: About<'_>, purchase: Purchase, span: &str) -> EmailContent {
+    let letter = EmailContent::new(LOCKED, about, format!("Held for {span}: {}", purchase.event), BUYER);
     if purchase.is_free {
         return letter
             .says(format!("These free tickets are held for you for another {span}."))

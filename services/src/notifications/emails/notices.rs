@@ -18,8 +18,8 @@ use tokio::time::Instant;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::prelude::*;
+use crate::notifications::content::Group;
 use crate::notifications::format::Details;
-use crate::notifications::letter::Group;
 
 // Each kind has its own daily allowance, so that messages cannot use up that of a move or of the cancellation.
 pub(super) const CANCELLED: Template = Template::limited_if_free("show-cancelled", "free-cancellations");
@@ -134,18 +134,18 @@ impl Handler for Notices {
     }
 }
 
-fn begin(template: Template, about: About<'_>, notice: &Notice, title: &str, listed: &Purchase) -> Letter {
+fn begin(template: Template, about: About<'_>, notice: &Notice, title: &str, listed: &Purchase) -> EmailContent {
     let reason = if notice.order_id.is_some() { BUYER } else { HOLDER };
-    Letter::new(template, about, format!("{title}: {}", listed.event), reason)
+    EmailContent::new(template, about, format!("{title}: {}", listed.event), reason)
 }
 
 /// Adds the organiser's message, if there is one.
-fn with_message(letter: Letter, show: &Announcement) -> Letter {
+fn with_message(letter: EmailContent, show: &Announcement) -> EmailContent {
     if show.message.is_empty() { letter } else { letter.quotes(&show.message) }
 }
 
 /// Adds the list, and links a holder to their tickets and anybody else to their order.
-fn finish(letter: Letter, about: About<'_>, notice: &Notice, listed: Purchase) -> Letter {
+fn finish(letter: EmailContent, about: About<'_>, notice: &Notice, listed: Purchase) -> EmailContent {
     let shown = listed.groups.iter().map(|group| group.lines.len()).sum::<usize>() as u32;
     let letter = letter.lists(listed);
     let has_more = shown > 0 && notice.tickets_held as usize > notice.ticket_ids.len();
@@ -160,7 +160,7 @@ fn finish(letter: Letter, about: About<'_>, notice: &Notice, listed: Purchase) -
     }
 }
 
-fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> Letter {
+fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
     let letter = begin(CANCELLED, about, notice, "Cancelled", &listed)
         .says("This event is cancelled, and its tickets are no longer valid.");
     let sums: Vec<String> = notice.refunds.iter().map(|sum| money(sum.amount, sum.currency)).collect();
@@ -176,7 +176,7 @@ fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Pur
     finish(with_message(letter, show), about, notice, listed)
 }
 
-fn moved(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase, now_ms: u64) -> Letter {
+fn moved(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase, now_ms: u64) -> EmailContent {
     let letter = begin(MOVED, about, notice, "Moved", &listed).says(format!(
         "This event now takes place on {}, at {}. All tickets stay valid.",
         show.time(show.starts_at),
@@ -198,12 +198,12 @@ fn moved(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchas
     }
 }
 
-fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> Letter {
+fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
     let letter = begin(MESSAGE, about, notice, "From the organiser", &listed);
     finish(with_message(letter, show), about, notice, listed)
 }
 
-fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> Letter {
+fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
     let letter = begin(REMINDER, about, notice, "Reminder", &listed)
         .says(format!("This event starts on {}. Show your code at the door.", show.time(show.starts_at)));
     let letter = match show.doors_at {

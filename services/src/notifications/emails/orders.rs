@@ -51,7 +51,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
     let purchase = order.purchase();
     let thanks = if purchase.is_free { "Thank you for your order." } else { "Thank you for your payment." };
-    let letter = Letter::new(CONFIRMED, about, format!("Your tickets: {}", purchase.event), BUYER)
+    let letter = EmailContent::new(CONFIRMED, about, format!("Your tickets: {}", purchase.event), BUYER)
         .says(thanks)
         .about_order(about, "Show your tickets", purchase);
     let letter = mailer.with_tickets(order.buyer, letter, &order.ticket_ids(), Some(order.id)).await?;
@@ -63,7 +63,7 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
     if letter.passes.as_ref().is_some_and(Vec::is_empty) && show?.is_some_and(|show| show.status == "cancelled") {
         return Ok(());
     }
-    let letter = Letter { picture_url, ..letter };
+    let letter = EmailContent { picture_url, ..letter };
     mailer.send(order.buyer, &letter).await
 }
 
@@ -73,19 +73,19 @@ async fn show_of(mailer: &Mailer, order: &Order) -> Result<Option<ShowView>, Han
     found(mailer.api.get::<ShowView>(&format!("/api/shows/{show}")).await)
 }
 
-fn sale(about: About<'_>, purchase: Purchase) -> Letter {
+fn sale(about: About<'_>, purchase: Purchase) -> EmailContent {
     let state = if purchase.is_free { "taken, free of charge" } else { "sold and paid for" };
     let reason = "You receive this because you sell tickets with this address. In your account you can choose one \
         summary a day instead.";
-    let letter = Letter::new(SALE, about, format!("Sold: {}", purchase.event), reason)
+    let letter = EmailContent::new(SALE, about, format!("Sold: {}", purchase.event), reason)
         .says(format!("These tickets of yours are {state}."))
         .lists(purchase)
         .leads("Show your sales", format!("{}/sell/sales", about.site));
-    Letter { is_in_summary: true, unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
+    EmailContent { is_in_summary: true, unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
 }
 
-fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> Letter {
-    let letter = Letter::new(EXPIRED, about, format!("No longer held: {}", purchase.event), BUYER);
+fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
+    let letter = EmailContent::new(EXPIRED, about, format!("No longer held: {}", purchase.event), BUYER);
     let letter = match (purchase.is_free, is_restored) {
         (true, _) => letter.says("Your time to confirm has run out, so others can have these tickets."),
         (false, false) => letter
@@ -99,8 +99,8 @@ fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> Letter {
 }
 
 /// Returns the email about a lock that has ended with its seller's account or listing.
-fn unavailable(about: About<'_>, purchase: Purchase, is_restored: bool) -> Letter {
-    let letter = Letter::new(UNAVAILABLE, about, format!("No longer available: {}", purchase.event), BUYER)
+fn unavailable(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
+    let letter = EmailContent::new(UNAVAILABLE, about, format!("No longer available: {}", purchase.event), BUYER)
         .says("Tickets of this order are no longer for sale, so the order is cancelled.");
     let letter = match (purchase.is_free, is_restored) {
         (true, _) => letter,

@@ -148,7 +148,7 @@ async fn tell_sellers_of(
     mailer: &Mailer,
     order: &Order,
     tickets: &[TicketId],
-    letter: impl Fn(Purchase) -> Letter + Send,
+    letter: impl Fn(Purchase) -> EmailContent + Send,
 ) -> Result<(), HandlerError> {
     let (sales, mut told) = (order.sales(), Ok(()));
     for (seller, sold) in &sales {
@@ -165,7 +165,7 @@ async fn tell_sellers_of(
 }
 
 /// `has_others`: the order has further tickets.
-fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others: bool) -> Letter {
+fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others: bool) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
     let (template, heading, tickets) = match refund.reason {
         RefundReason::Amount => (PARTLY_REFUNDED, "Partly refunded", "This refund does not affect your tickets."),
@@ -178,15 +178,15 @@ fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others
         true => "We have taken these tickets back. No money is left to refund for them.".to_string(),
         false => format!("We have given back {amount}. Your bank may take a few days to show it."),
     };
-    Letter::new(template, about, format!("{heading}: {}", purchase.event), BUYER)
+    EmailContent::new(template, about, format!("{heading}: {}", purchase.event), BUYER)
         .says(money)
         .says(tickets)
         .about_order(about, "Show the order", purchase)
         .line("Refund", amount)
 }
 
-fn refund_asked(about: About<'_>, purchase: Purchase, reason: Option<&str>) -> Letter {
-    let mut letter = Letter::new(REFUND_ASKED, about, format!("Refund request: {}", purchase.event), SELLER)
+fn refund_asked(about: About<'_>, purchase: Purchase, reason: Option<&str>) -> EmailContent {
+    let mut letter = EmailContent::new(REFUND_ASKED, about, format!("Refund request: {}", purchase.event), SELLER)
         .says("The buyer of these tickets asks for the money back, and waits for your answer.");
     if let Some(reason) = reason {
         letter = letter.says("Their reason:").quotes(reason);
@@ -196,7 +196,7 @@ fn refund_asked(about: About<'_>, purchase: Purchase, reason: Option<&str>) -> L
 
 /// A dispute changes the payment again after its refund, and the buyer already has an email about that. Once the seller
 /// has won the dispute, a refund is reported.
-fn of_payment(payment: &types::Payment) -> Option<fn(About<'_>, Purchase) -> Letter> {
+fn of_payment(payment: &types::Payment) -> Option<fn(About<'_>, Purchase) -> EmailContent> {
     match (payment.status, payment.refund, payment.dispute) {
         (PaymentStatus::Refunded, _, None | Some(DisputeStatus::Won)) => Some(refunded),
         // A part that was refunded before is recorded again after the failure.
@@ -207,24 +207,24 @@ fn of_payment(payment: &types::Payment) -> Option<fn(About<'_>, Purchase) -> Let
     }
 }
 
-fn refunded(about: About<'_>, purchase: Purchase) -> Letter {
-    Letter::new(REFUNDED, about, format!("Refunded: {}", purchase.event), BUYER)
+fn refunded(about: About<'_>, purchase: Purchase) -> EmailContent {
+    EmailContent::new(REFUNDED, about, format!("Refunded: {}", purchase.event), BUYER)
         .says(format!("We have given back {}. Your bank may take a few days to show it.", purchase.total))
         .says("These tickets are no longer valid.")
         .about_order(about, "Show the order", purchase)
 }
 
 /// `sum`: all refunds so far.
-fn partly_refunded(about: About<'_>, order: &Order, sum: Price) -> Letter {
+fn partly_refunded(about: About<'_>, order: &Order, sum: Price) -> EmailContent {
     let (purchase, sum) = (order.purchase(), money(sum, order.currency));
-    Letter::new(PARTLY_REFUNDED, about, format!("Partly refunded: {}", purchase.event), BUYER)
+    EmailContent::new(PARTLY_REFUNDED, about, format!("Partly refunded: {}", purchase.event), BUYER)
         .says(format!("We have given back {sum} of {}. Your bank may take a few days to show it.", purchase.total))
         .says("Your tickets stay valid.")
         .about_order(about, "Show the order", purchase)
 }
 
-fn refund_failed(about: About<'_>, purchase: Purchase) -> Letter {
-    Letter::new(REFUND_FAILED, about, format!("Your refund is delayed: {}", purchase.event), BUYER)
+fn refund_failed(about: About<'_>, purchase: Purchase) -> EmailContent {
+    EmailContent::new(REFUND_FAILED, about, format!("Your refund is delayed: {}", purchase.event), BUYER)
         .says("We tried to give your money back, and your bank did not take it.")
         .says("We know about it and will try again. You do not have to do anything.")
         .about_order(about, "Show the order", purchase)
@@ -232,8 +232,8 @@ fn refund_failed(about: About<'_>, purchase: Purchase) -> Letter {
 
 /// Returns the email about a dispute that the buyer has won. Its name has no version, because later changes of the
 /// payment need no further email.
-fn charged_back(about: About<'_>, purchase: Purchase) -> Letter {
-    Letter::new(CHARGED_BACK, about, format!("Money back from your bank: {}", purchase.event), BUYER)
+fn charged_back(about: About<'_>, purchase: Purchase) -> EmailContent {
+    EmailContent::new(CHARGED_BACK, about, format!("Money back from your bank: {}", purchase.event), BUYER)
         .says("You disputed this payment, and your bank has given you the money back.")
         .says("These tickets are no longer valid.")
         .about_order(about, "Show the order", purchase)
@@ -241,19 +241,19 @@ fn charged_back(about: About<'_>, purchase: Purchase) -> Letter {
 }
 
 /// Without `tickets`, the refund of the whole order was rejected.
-fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> Letter {
+fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> EmailContent {
     let purchase = if tickets.is_empty() { order.purchase() } else { order.purchase_of(tickets) };
-    let refused = if tickets.is_empty() { "this order" } else { "these tickets" };
-    let mut letter = Letter::new(REFUND_REFUSED, about, format!("No refund: {}", purchase.event), BUYER)
-        .says(format!("You have asked for your money back. We cannot refund {refused}."));
+    let rejected = if tickets.is_empty() { "this order" } else { "these tickets" };
+    let mut letter = EmailContent::new(REFUND_REFUSED, about, format!("No refund: {}", purchase.event), BUYER)
+        .says(format!("You have asked for your money back. We cannot refund {rejected}."));
     if let Some(reason) = &order.refusal {
         letter = letter.says("The reason:").quotes(reason);
     }
     letter.says("Your tickets stay valid.").about_order(about, "Show the order", purchase)
 }
 
-fn sale_refunded(about: About<'_>, purchase: Purchase) -> Letter {
-    Letter::new(SALE_REFUNDED, about, format!("Sale refunded: {}", purchase.event), SELLER)
+fn sale_refunded(about: About<'_>, purchase: Purchase) -> EmailContent {
+    EmailContent::new(SALE_REFUNDED, about, format!("Sale refunded: {}", purchase.event), SELLER)
         .says("The buyer of these tickets has got the money back.")
         .says("The tickets are off sale. You can put them on sale again.")
         .lists(purchase)

@@ -56,17 +56,17 @@ fn total(lines: &[LineView]) -> String {
     sums.collect::<Vec<_>>().join(" and ")
 }
 
-fn letter(about: About<'_>, SummaryView { from, lines }: SummaryView) -> Letter {
+fn letter(about: About<'_>, SummaryView { from, lines }: SummaryView) -> EmailContent {
     let (sold, total) = (tickets(lines.iter().map(|line| line.tickets).sum()), total(&lines));
     let since = Zone::utc().show(from.ms).map(|shown| shown.to_string()).unwrap_or_default();
     let reason = "You receive this because you chose one summary a day. You can change that in your account.";
-    let mut letter = Letter::new(SALES_SUMMARY, about, format!("Your sales: {sold} for {total}"), reason)
+    let mut letter = EmailContent::new(SALES_SUMMARY, about, format!("Your sales: {sold} for {total}"), reason)
         .says(format!("These are your sales since {since}, before refunds."));
     for LineView { name, starts_at, time_zone, tickets: count, amount, currency } in lines {
         let show = Details { title: name.unwrap_or("Other events".into()), starts_at, time_zone, ..Details::default() };
         letter = letter.line(format!("{} · {}", show.event_and_day(), tickets(count)), money(amount, currency));
     }
-    Letter { unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
+    EmailContent { unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
         .line("Total", total)
         .leads("Show your sales", format!("{}/sell/sales", about.site))
 }

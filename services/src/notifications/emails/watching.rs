@@ -32,7 +32,7 @@ async fn tell_watchers(
 ) -> Result<(), HandlerError> {
     let ticket = TicketId(about.entity);
     let path = format!("/api/services/tickets/{ticket}/watchers");
-    let (mut cursor, mut letter, mut told) = (None::<String>, None::<Letter>, Ok(()));
+    let (mut cursor, mut letter, mut told) = (None::<String>, None::<EmailContent>, Ok(()));
     loop {
         let page = found(mailer.api.page::<UserId>(&path, cursor.as_deref()).await)?;
         let Some((watchers, next)) = page else { return Ok(()) };
@@ -55,11 +55,11 @@ async fn tell_watchers(
     }
 }
 
-fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> Letter {
+fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> EmailContent {
     let subject = format!("Now {}: {}", money(view.price, view.currency), view.details.event_and_day());
     let reason = "You receive this because you watch this ticket. You can stop that on its page.";
-    let letter =
-        Letter::new(PRICE_CHANGED, about, subject, reason).says("The price of a ticket that you watch has changed.");
+    let letter = EmailContent::new(PRICE_CHANGED, about, subject, reason)
+        .says("The price of a ticket that you watch has changed.");
     about_ticket(letter, "Show the ticket", ticket, view)
 }
 
@@ -70,14 +70,14 @@ async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Resul
     let Some(view) = TicketView::read(&mailer.api, place.ticket_id).await? else { return Ok(()) };
     let span = duration(until.ms.saturating_sub(about.time_ms));
     let reason = "You receive this because you are in the line for this ticket. You can leave the line on its page.";
-    let letter = Letter::new(OFFER, about, format!("It is your turn: {}", view.details.event_and_day()), reason)
+    let letter = EmailContent::new(OFFER, about, format!("It is your turn: {}", view.details.event_and_day()), reason)
         .says(format!("The ticket that you are waiting for is free again. It is kept for you for {span}."))
         .says("After that it is offered to the next in line.");
     mailer.send(place.user_id, &about_ticket(letter, "Buy it", place.ticket_id, &view)).await
 }
 
 /// Ends the letter with a ticket and a link to its page, where the recipient can also stop such emails.
-fn about_ticket(letter: Letter, label: &'static str, ticket: TicketId, view: &TicketView) -> Letter {
+fn about_ticket(letter: EmailContent, label: &'static str, ticket: TicketId, view: &TicketView) -> EmailContent {
     let url = format!("{}/tickets/{ticket}", letter.site);
-    Letter { unsubscribe: Some(url.clone()), ..letter }.lists(view.on_sale(ticket)).leads(label, url)
+    EmailContent { unsubscribe: Some(url.clone()), ..letter }.lists(view.on_sale(ticket)).leads(label, url)
 }

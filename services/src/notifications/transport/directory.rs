@@ -12,7 +12,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
 use super::{DeliveryError, EmailTransport};
-use crate::notifications::mime::Mail;
+use crate::notifications::mime::Email;
 
 /// A directory for emails.
 pub struct DirectoryTransport {
@@ -56,8 +56,8 @@ fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
 }
 
 impl EmailTransport for DirectoryTransport {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        let (place, name, bytes) = (self.place.clone(), mail.name().to_string(), mail.bytes().to_vec());
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
+        let (place, name, bytes) = (self.place.clone(), email.name().to_string(), email.bytes().to_vec());
         async move {
             let written = tokio::task::spawn_blocking(move || place.put(&name, &bytes)).await;
             match written {

@@ -7,7 +7,7 @@ mod smtp;
 
 use futures_util::future::BoxFuture;
 
-use super::mime::Mail;
+use super::mime::Email;
 
 #[cfg(not(madsim))]
 pub use directory::DirectoryTransport;
@@ -30,5 +30,5 @@ pub enum DeliveryError {
 
 /// Delivers emails.
 pub trait EmailTransport: Send + Sync + 'static {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>>;
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>>;
 }

@@ -96,7 +96,7 @@ mod tests {
 
     #[test]
     fn only_public_addresses_are_targets() {
-        let refused = [
+        let rejected = [
             "127.0.0.1",
             "10.1.2.3",
             "172.16.0.1",
@@ -123,7 +123,7 @@ mod tests {
             "2001:db8::1",
             "2001:0:7f00:1::",
         ];
-        for text in refused {
+        for text in rejected {
             assert!(!is_public(text.parse().expect("an address")), "{text}");
         }
         for text in ["8.8.8.8", "172.32.0.1", "100.128.0.1", "192.0.1.1", "2606:4700::1111", "2001:4860:4860::8888"] {
@@ -132,8 +132,8 @@ mod tests {
     }
 
     #[test]
-    fn a_url_that_hides_an_address_is_refused() {
-        let refused = [
+    fn a_url_that_hides_an_address_is_rejected() {
+        let rejected = [
             "http://127.0.0.1/",
             "http://127.1:80/",
             "http://2130706433/",
@@ -144,7 +144,7 @@ mod tests {
             "gopher://example.org/",
             "nothing",
         ];
-        for url in refused {
+        for url in rejected {
             assert!(refusal(url, false).is_some(), "{url}");
         }
         assert_eq!(refusal("https://example.org/hooks?a=b", false), None);

@@ -325,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_token_is_refused_before_anything_is_begun() {
+    fn an_unknown_token_is_rejected_before_anything_is_begun() {
         let sandbox = Sandbox::default();
         let rejection = now(sandbox.create_intent("o1:1:intent:key", &charge("tok_nonsense")));
         assert_eq!(rejection, Err(ProviderError::Declined("resource_missing".into())));

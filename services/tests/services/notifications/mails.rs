@@ -18,12 +18,12 @@ fn link(purpose: &str) -> Value {
 
 /// Compares every email with the one in the repository. `UPDATE_GOLDENFILES=1` writes them again.
 #[tokio::test]
-async fn every_mail_reads_as_agreed() {
+async fn every_email_reads_as_agreed() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
     let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
     routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
-    let folder = tempfile::tempdir().expect("a folder");
-    let post = Arc::new(DirectoryTransport::new(folder.path()).expect("a folder"));
+    let dir = tempfile::tempdir().expect("a folder");
+    let post = Arc::new(DirectoryTransport::new(dir.path()).expect("a folder"));
     let mut running = Running::start(&routes, post, SentLog::memory(100), false).await;
     let link_path = format!("POST /api/services/users/{}/link", buyer());
     let events = [
@@ -49,7 +49,7 @@ async fn every_mail_reads_as_agreed() {
     let golden = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/services/mails"));
     let mut differ = Vec::new();
     let mail = |name: &str| {
-        let files = std::fs::read_dir(folder.path()).expect("the folder").map(|file| file.expect("a file").path());
+        let files = std::fs::read_dir(dir.path()).expect("the folder").map(|file| file.expect("a file").path());
         let begins = |path: &std::path::PathBuf| {
             let file = path.file_name().and_then(|file| file.to_str()).unwrap_or_default();
             file.starts_with(&format!("{name}.")) && file.ends_with(".eml")
@@ -72,15 +72,15 @@ async fn every_mail_reads_as_agreed() {
     }
     assert!(differ.is_empty(), "these mails differ: {differ:?}");
     running.end().await;
-    let left = std::fs::read_dir(folder.path()).expect("the folder").count();
+    let left = std::fs::read_dir(dir.path()).expect("the folder").count();
     assert_eq!(left, expected, "one file for each mail, and nothing unfinished");
 }
 
 /// A seller who moves an event corrects each of its tickets.
 #[tokio::test]
-async fn a_moved_event_is_one_mail_for_each_order() {
+async fn a_moved_event_is_one_email_for_each_order() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     for version in 5..8 {
         running.publish(&corrected(version)).await;
@@ -98,7 +98,7 @@ async fn a_moved_event_is_one_mail_for_each_order() {
 #[tokio::test]
 async fn a_refund_after_a_dispute_is_mailed_once() {
     let routes = Routes::with_buyer("Floor");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     for (version, dispute) in [(6, Dispute::Opened), (7, Dispute::Won)] {
         let more = More::Payment { refunded_minor: 1999, refund: None, dispute: Some(dispute), fault: None };
@@ -113,7 +113,7 @@ async fn a_refund_after_a_dispute_is_mailed_once() {
 #[tokio::test]
 async fn a_failed_refund_is_mailed_once() {
     let routes = Routes::with_buyer("Floor");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&refund_failed()).await;
     let refund = Some(Refund::Failed { reason: "charge_disputed".into() });
@@ -131,7 +131,7 @@ async fn a_failed_refund_is_mailed_once() {
 #[tokio::test]
 async fn a_lost_dispute_is_mailed_once() {
     let routes = Routes::with_buyer("Floor");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&charged_back(6)).await;
     running.publish(&charged_back(7)).await;
@@ -146,7 +146,7 @@ async fn a_lost_dispute_is_mailed_once() {
 
 /// Each seller of an order learns of their own tickets only.
 #[tokio::test]
-async fn sellers_of_one_order_get_separate_mails() {
+async fn sellers_of_one_order_get_separate_emails() {
     let routes = Routes::with_buyer("Floor");
     let (other_ticket, other_seller) = (TicketId(id(12)), UserId(id(19)));
     let line = |id: TicketId, title: &str| json!({ "id": id, "title": title, "price": 10, "version": 1 });
@@ -159,16 +159,16 @@ async fn sellers_of_one_order_get_separate_mails() {
         let contact = json!({ "email": format!("{user}@example.org"), "banned": false, "erased": false });
         routes.set(format!("GET /api/services/users/{user}/contact"), 200, contact);
     }
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&confirmed()).await;
     until("all three mails", || post.names().len() >= 3).await;
     running.end().await;
-    let mails = post.0.lock().unwrap().clone();
+    let emails = post.0.lock().unwrap().clone();
     let sale = |user: UserId| {
         let name = format!("sale.{}.2.{user}", order());
-        let mail = mails.iter().find(|mail| mail.name() == name).unwrap_or_else(|| panic!("no mail {name}"));
-        String::from_utf8_lossy(mail.bytes()).into_owned()
+        let email = emails.iter().find(|email| email.name() == name).unwrap_or_else(|| panic!("no mail {name}"));
+        String::from_utf8_lossy(email.bytes()).into_owned()
     };
     assert!(sale(seller()).contains("Floor") && !sale(seller()).contains("Balcony"));
     assert!(sale(other_seller).contains("Balcony") && !sale(other_seller).contains("Floor"));
@@ -179,15 +179,15 @@ async fn sellers_of_one_order_get_separate_mails() {
 async fn a_title_is_no_markup_and_no_header() {
     let title = "<script>alert(1)</script>\r\nBcc: all@example.org\r\n\r\n<img>";
     let routes = Routes::with_buyer(title);
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&price_changed(title, 1, 1)).await;
     until("the mail", || post.names().len() == 1).await;
-    let mail = post.0.lock().unwrap()[0].clone();
-    let text = String::from_utf8(mail.bytes().to_vec()).expect("ASCII").replace("=\r\n", "");
+    let email = post.0.lock().unwrap()[0].clone();
+    let text = String::from_utf8(email.bytes().to_vec()).expect("ASCII").replace("=\r\n", "");
     let (headers, body) = text.split_once("\r\n\r\n").expect("headers and body");
     assert!(!headers.lines().any(|line| line.to_lowercase().starts_with("bcc")), "{headers}");
-    assert_eq!(mail.envelope().to().len(), 1);
+    assert_eq!(email.envelope().to().len(), 1);
     let html = &body[body.find("text/html").expect("an HTML part")..];
     assert!(!html.contains("<script") && !html.contains("<img"), "{html}");
     assert!(html.contains("script&#62;") || html.contains("script&gt;"), "{html}");
@@ -201,7 +201,7 @@ async fn a_title_is_no_markup_and_no_header() {
 #[tokio::test]
 async fn only_the_refusal_of_a_refund_is_mailed() {
     let routes = Routes::with_buyer("Floor");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&refund_asked(3, None)).await;
     running.publish(&refund_asked(4, Some(RefundAnswer::Granted))).await;
@@ -209,15 +209,15 @@ async fn only_the_refusal_of_a_refund_is_mailed() {
     until("the mail", || !post.names().is_empty()).await;
     running.end().await;
     assert_eq!(post.names(), [format!("refund-refused.{}.5", order())]);
-    let mail = post.0.lock().unwrap()[0].clone();
-    let text = String::from_utf8_lossy(mail.bytes()).replace("=\r\n", "");
+    let email = post.0.lock().unwrap()[0].clone();
+    let text = String::from_utf8_lossy(email.bytes()).replace("=\r\n", "");
     assert!(text.contains(REFUSAL), "{text}");
 }
 
 #[tokio::test]
 async fn changes_that_keep_the_price_are_not_mailed() {
     let routes = Routes::with_buyer("Floor");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&price_changed("Floor", 5, 4)).await;
     running.publish(&locked()).await;
@@ -228,7 +228,7 @@ async fn changes_that_keep_the_price_are_not_mailed() {
 
 /// The service may start long after the nodes, and the mail server may have been down for hours.
 #[tokio::test]
-async fn mails_about_locks_and_offers_that_are_over_are_not_sent() {
+async fn emails_about_locks_and_offers_that_are_over_are_not_sent() {
     let routes = Routes::with_buyer("Floor");
     let order_path = format!("GET /api/services/orders/{}", order());
     let mut paid = routes.0.lock().unwrap()[&order_path].1.clone();
@@ -238,7 +238,7 @@ async fn mails_about_locks_and_offers_that_are_over_are_not_sent() {
     if let EventBody::Place { status, .. } = &mut over.body {
         *status = PlaceStatus::Offered { deadline_ms: TIME_MS };
     }
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&over).await;
     running.publish(&locked()).await;
@@ -253,7 +253,7 @@ async fn mails_about_locks_and_offers_that_are_over_are_not_sent() {
 #[tokio::test]
 async fn events_that_are_delivered_twice_are_mailed_once() {
     let routes = Routes::with_buyer("Floor");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(1_000), false).await;
     let faults = Faults { delivery_twice_permille: 500, delivery_reordered_permille: 500, ..Faults::default() };
     running.broker.set_faults(faults);
@@ -274,17 +274,17 @@ async fn events_that_are_delivered_twice_are_mailed_once() {
 }
 
 #[tokio::test]
-async fn mails_from_before_a_restart_are_not_repeated() {
+async fn emails_from_before_a_restart_are_not_repeated() {
     let routes = Routes::with_buyer("Floor");
-    let folder = tempfile::tempdir().expect("a folder");
-    let sent = || SentLog::open(&folder.path().join("sent"), 100).expect("a file");
-    let first = SentMails::default();
+    let dir = tempfile::tempdir().expect("a folder");
+    let sent = || SentLog::open(&dir.path().join("sent"), 100).expect("a file");
+    let first = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(first.clone()), sent(), false).await;
     running.publish(&locked()).await;
     until("the first mail", || first.names().len() == 1).await;
     running.end().await;
     // A broker that has forgotten what was acknowledged delivers everything again.
-    let second = SentMails::default();
+    let second = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(second.clone()), sent(), false).await;
     running.publish(&locked()).await;
     running.publish(&expired()).await;
@@ -294,7 +294,7 @@ async fn mails_from_before_a_restart_are_not_repeated() {
 }
 
 #[tokio::test]
-async fn banned_and_erased_users_get_no_mail() {
+async fn banned_and_erased_users_get_no_email() {
     for contact in [
         json!({ "email": "a@example.org", "verified": true, "banned": true, "erased": false }),
         json!({ "email": null, "verified": true, "banned": false, "erased": true }),
@@ -303,7 +303,7 @@ async fn banned_and_erased_users_get_no_mail() {
         let routes = Routes::with_buyer("Floor");
         let contact_path = format!("GET /api/services/users/{}/contact", buyer());
         routes.set(contact_path.clone(), 200, contact);
-        let post = SentMails::default();
+        let post = SentEmails::default();
         let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
         running.publish(&locked()).await;
         until("the address is asked for", || routes.asked().contains(&contact_path)).await;
@@ -319,22 +319,22 @@ async fn banned_and_erased_users_get_no_mail() {
 }
 
 /// Accepts all emails but those about expired locks, which it rejects temporarily.
-struct Choosy(SentMails);
+struct Choosy(SentEmails);
 
 impl EmailTransport for Choosy {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        if mail.name().starts_with("expired.") {
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
+        if email.name().starts_with("expired.") {
             return std::future::ready(Err(DeliveryError::Refused("its policy".into()))).boxed();
         }
-        self.0.deliver(mail)
+        self.0.deliver(email)
     }
 }
 
 /// A large email provider may reject its recipients for hours.
 #[tokio::test]
-async fn mails_that_wait_hold_up_no_others() {
+async fn emails_that_wait_hold_up_no_others() {
     let routes = Routes::with_buyer("Floor");
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let choosy = Arc::new(Choosy(post.clone()));
     let mut running = Running::start(&routes, choosy, SentLog::memory(100), false).await;
     for version in 0..520 {
@@ -349,17 +349,17 @@ async fn mails_that_wait_hold_up_no_others() {
 
 /// No email is lost while the cluster is unavailable.
 #[tokio::test]
-async fn a_mail_waits_for_a_cluster_that_is_away() {
+async fn an_email_waits_for_a_cluster_that_is_away() {
     let routes = Routes::with_buyer("Floor");
     let order_path = format!("GET /api/services/orders/{}", order());
-    let answer = routes.0.lock().unwrap()[&order_path].1.clone();
+    let response = routes.0.lock().unwrap()[&order_path].1.clone();
     routes.set(order_path.clone(), 503, json!({ "errors": [] }));
-    let post = SentMails::default();
+    let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&expired()).await;
     until("it is asked twice", || routes.asked().iter().filter(|asked| **asked == order_path).count() >= 2).await;
     assert!(post.names().is_empty());
-    routes.set(order_path, 200, answer);
+    routes.set(order_path, 200, response);
     until("the mail", || post.names().len() == 1).await;
     running.end().await;
 }

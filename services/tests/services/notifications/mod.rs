@@ -29,7 +29,7 @@ use holdfast_ledger::money::Currency;
 use holdfast_services::client::{Api, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::notifications::transport::{DeliveryError, EmailTransport};
-use holdfast_services::notifications::{Mail, Notifications, SentLog, Settings};
+use holdfast_services::notifications::{Email, Notifications, SentLog, Settings};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -117,17 +117,17 @@ impl Api for Routes {
 
 /// Keeps all emails.
 #[derive(Clone, Default)]
-struct SentMails(Arc<Mutex<Vec<Mail>>>);
+struct SentEmails(Arc<Mutex<Vec<Email>>>);
 
-impl SentMails {
+impl SentEmails {
     fn names(&self) -> Vec<String> {
-        self.0.lock().unwrap().iter().map(|mail| mail.name().to_string()).collect()
+        self.0.lock().unwrap().iter().map(|email| email.name().to_string()).collect()
     }
 }
 
-impl EmailTransport for SentMails {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        self.0.lock().unwrap().push(mail.clone());
+impl EmailTransport for SentEmails {
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
+        self.0.lock().unwrap().push(email.clone());
         std::future::ready(Ok(())).boxed()
     }
 }
@@ -185,8 +185,8 @@ impl Running {
     }
 }
 
-async fn started(routes: &Routes) -> (SentMails, Running) {
-    let post = SentMails::default();
+async fn started(routes: &Routes) -> (SentEmails, Running) {
+    let post = SentEmails::default();
     (post.clone(), Running::start(routes, Arc::new(post), SentLog::memory(1_000), false).await)
 }
 
@@ -203,12 +203,12 @@ impl Routes {
     }
 }
 
-impl SentMails {
+impl SentEmails {
     /// Returns the emails whose names begin with `prefix`, without soft line breaks.
     fn texts(&self, prefix: &str) -> Vec<String> {
-        let mails = self.0.lock().unwrap();
-        let named = mails.iter().filter(|mail| mail.name().starts_with(prefix));
-        named.map(|mail| String::from_utf8_lossy(mail.bytes()).replace("=\r\n", "")).collect()
+        let emails = self.0.lock().unwrap();
+        let named = emails.iter().filter(|email| email.name().starts_with(prefix));
+        named.map(|email| String::from_utf8_lossy(email.bytes()).replace("=\r\n", "")).collect()
     }
 }
 

@@ -40,7 +40,7 @@ fn hold(routes: &Routes) {
 }
 
 /// Returns the texts of these emails, with their lines joined.
-fn sentences(post: &SentMails, prefix: &str) -> Vec<String> {
+fn sentences(post: &SentEmails, prefix: &str) -> Vec<String> {
     post.texts(prefix).iter().map(|text| text.replace("\r\n", " ")).collect()
 }
 
@@ -114,17 +114,17 @@ async fn messages_use_up_no_allowance_of_other_emails() {
 }
 
 /// A mail server that never finishes accepting a notice.
-struct StuckOnNotices(SentMails);
+struct StuckOnNotices(SentEmails);
 
 impl EmailTransport for StuckOnNotices {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        if mail.name().starts_with("show-") { std::future::pending().boxed() } else { self.0.deliver(mail) }
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
+        if email.name().starts_with("show-") { std::future::pending().boxed() } else { self.0.deliver(email) }
     }
 }
 
 #[tokio::test]
 async fn a_confirmation_does_not_wait_behind_notices() {
-    let (routes, post) = (Routes::with_buyer("Quartet"), SentMails::default());
+    let (routes, post) = (Routes::with_buyer("Quartet"), SentEmails::default());
     let stuck = Arc::new(StuckOnNotices(post.clone()));
     let mut running = Running::start(&routes, stuck, SentLog::memory(1_000), false).await;
     for job in 30..230 {

@@ -59,8 +59,8 @@ impl Server {
         self.script.lock().unwrap().pop().unwrap_or(Says::Taken)
     }
 
-    fn had(&self, mail: &str, taken: bool) {
-        let id = mail.lines().find_map(|line| line.strip_prefix("Message-ID: ")).unwrap_or_default().to_string();
+    fn had(&self, email: &str, taken: bool) {
+        let id = email.lines().find_map(|line| line.strip_prefix("Message-ID: ")).unwrap_or_default().to_string();
         self.tries.lock().unwrap().push((id, taken));
     }
 
@@ -73,7 +73,7 @@ impl Server {
             if connection.read_line(&mut line).await? == 0 {
                 return Ok(());
             }
-            let answer = match line.split_whitespace().next().unwrap_or_default().to_uppercase().as_str() {
+            let response = match line.split_whitespace().next().unwrap_or_default().to_uppercase().as_str() {
                 "EHLO" => {
                     self.greetings.lock().unwrap().push(line.trim().to_string());
                     "250 ok\r\n"
@@ -90,9 +90,9 @@ impl Server {
                 }
                 "DATA" => {
                     connection.write_all(b"354 go on\r\n").await?;
-                    let mut mail = String::new();
-                    while !mail.ends_with("\r\n.\r\n") && connection.read_line(&mut mail).await? > 0 {}
-                    self.had(&mail, says == Says::Taken);
+                    let mut email = String::new();
+                    while !email.ends_with("\r\n.\r\n") && connection.read_line(&mut email).await? > 0 {}
+                    self.had(&email, says == Says::Taken);
                     match says {
                         Says::Nothing => return Ok(()),
                         Says::SenderUnverified => "550 The from address does not match a verified identity\r\n",
@@ -106,7 +106,7 @@ impl Server {
                 }
                 _ => "500 what?\r\n",
             };
-            connection.write_all(answer.as_bytes()).await?;
+            connection.write_all(response.as_bytes()).await?;
         }
     }
 }
@@ -122,7 +122,7 @@ fn message_id(event: &Event, template: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_451_is_tried_again_until_the_mail_is_taken() {
+async fn a_451_is_tried_again_until_the_email_is_taken() {
     let (server, mut running) = started(&[Says::Later, Says::Later]).await;
     running.publish(&locked()).await;
     until("the mail is taken", || server.tries().last().is_some_and(|(_, taken)| *taken)).await;
@@ -163,7 +163,7 @@ async fn a_misconfigured_server_loses_no_email() {
 
 /// An older account may have such an address. This server does not support SMTPUTF8, so it accepts no email for it.
 #[tokio::test]
-async fn a_mail_to_an_address_that_the_server_cannot_take_is_given_up() {
+async fn an_email_to_an_address_that_the_server_cannot_take_is_given_up() {
     let counters = PrometheusBuilder::new().build_recorder();
     let _recording = metrics::set_default_local_recorder(&counters);
     let (server, url) = Server::start(&[]).await;
@@ -189,7 +189,7 @@ async fn a_mail_to_an_address_that_the_server_cannot_take_is_given_up() {
 /// It is unknown whether such an email was accepted. Its retry has the same name, so the recipient's server can drop
 /// the duplicate.
 #[tokio::test]
-async fn a_mail_without_an_answer_comes_again_under_its_name() {
+async fn an_email_without_a_response_comes_again_under_its_name() {
     let (server, mut running) = started(&[Says::Nothing]).await;
     running.publish(&locked()).await;
     until("the mail is taken", || server.tries().last().is_some_and(|(_, taken)| *taken)).await;
@@ -230,7 +230,7 @@ async fn a_silent_server_does_not_hold_up_the_end() {
 }
 
 #[tokio::test]
-async fn a_wrong_url_is_refused_without_its_password() {
+async fn a_wrong_url_is_rejected_without_its_password() {
     let error = Smtp::new("http://user:secret@example.org").err().expect("no SMTP URL").to_string();
     assert!(error.contains("smtp://") && !error.contains("secret") && !error.contains('\n'), "{error}");
 }

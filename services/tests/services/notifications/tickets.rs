@@ -36,7 +36,7 @@ fn order_path() -> String {
 }
 
 /// Returns the emails that follow from one event.
-async fn sent_for(routes: &Routes, event: &Event) -> SentMails {
+async fn sent_for(routes: &Routes, event: &Event) -> SentEmails {
     let (post, mut running) = started(routes).await;
     running.publish(event).await;
     running.has_handled_all().await;
@@ -45,8 +45,8 @@ async fn sent_for(routes: &Routes, event: &Event) -> SentMails {
 }
 
 /// Returns the headers and the decoded body of each part of this type.
-fn parts(mail: &Mail, content_type: &str) -> Vec<(String, Vec<u8>)> {
-    let text = String::from_utf8(mail.bytes().to_vec()).expect("ASCII");
+fn parts(email: &Email, content_type: &str) -> Vec<(String, Vec<u8>)> {
+    let text = String::from_utf8(email.bytes().to_vec()).expect("ASCII");
     // The line above the signature is no boundary.
     let text = text.replace("\r\n--\r\n", "\r\n");
     let parts = text.split("\r\n--").filter_map(|part| part.split_once("\r\n\r\n"));
@@ -62,15 +62,15 @@ fn parts(mail: &Mail, content_type: &str) -> Vec<(String, Vec<u8>)> {
     wanted.map(|(headers, body)| (headers.replace("\r\n ", " "), decoded(headers, body))).collect()
 }
 
-fn text(mail: &Mail, content_type: &str) -> String {
-    String::from_utf8(parts(mail, content_type).remove(0).1).expect("UTF-8")
+fn text(email: &Email, content_type: &str) -> String {
+    String::from_utf8(parts(email, content_type).remove(0).1).expect("UTF-8")
 }
 
 fn picture(ticket: TicketId) -> Vec<u8> {
     Code::new(&format!("https://tickets.example.org/verify?token=CODE{ticket}")).expect("a code").png()
 }
 
-fn only(post: &SentMails) -> Mail {
+fn only(post: &SentEmails) -> Email {
     assert_eq!(post.names().len(), 1, "{:?}", post.names());
     post.0.lock().unwrap()[0].clone()
 }
@@ -78,28 +78,28 @@ fn only(post: &SentMails) -> Mail {
 #[tokio::test]
 async fn the_confirmation_has_each_code_the_pdf_and_the_calendar_file() {
     let routes = two_seats(&[ticket(), second_ticket()]);
-    let mail = only(&sent_for(&routes, &confirmed()).await);
-    let (html, pictures) = (text(&mail, "text/html"), parts(&mail, "image/png"));
+    let email = only(&sent_for(&routes, &confirmed()).await);
+    let (html, pictures) = (text(&email, "text/html"), parts(&email, "image/png"));
     assert_eq!(pictures.len(), 2);
     for ((headers, png), ticket) in pictures.iter().zip([ticket(), second_ticket()]) {
         assert_eq!(*png, picture(ticket));
         let id = headers.split_once("Content-ID: <").and_then(|(_, rest)| rest.split_once('>')).expect("an id").0;
         assert!(html.contains(&format!("src=\"cid:{id}\"")), "{id} in {html}");
     }
-    let pdf = &parts(&mail, "application/pdf")[0].1;
+    let pdf = &parts(&email, "application/pdf")[0].1;
     assert!(pdf.starts_with(b"%PDF-") && String::from_utf8_lossy(pdf).contains("/Count 2"));
-    let calendar = text(&mail, "text/calendar");
+    let calendar = text(&email, "text/calendar");
     assert!(calendar.contains("SEQUENCE:4\r\n") && calendar.contains("DTSTART:20270213T183000Z"), "{calendar}");
 
     let number = holdfast_events::order_number::order_number(&order().to_string());
-    for body in [html.split_once("<body").expect("a body").1, &text(&mail, "text/plain")] {
+    for body in [html.split_once("<body").expect("a body").1, &text(&email, "text/plain")] {
         for words in ["Riverside Tickets", "Stalls, row C, seat 12", "€1,250.00", "€2,500.00", &number] {
             assert!(body.contains(words), "{words} in {body}");
         }
         assert_eq!(body.matches("Hamlet").count(), 1, "{body}");
     }
     assert!(html.contains("background:#8a1c3c"), "{html}");
-    assert!(only(&sent_for(&routes, &confirmed()).await) == mail, "an email that is sent again is the same");
+    assert!(only(&sent_for(&routes, &confirmed()).await) == email, "an email that is sent again is the same");
 }
 
 #[tokio::test]
@@ -111,10 +111,10 @@ async fn the_confirmation_links_to_the_picture_of_its_show() {
 
     let small = format!("{path}/picture/small?v=3");
     routes.change(format!("GET {path}"), json!({ "picture": { "small": small } }));
-    let mail = only(&sent_for(&routes, &confirmed()).await);
-    let html = text(&mail, "text/html");
+    let email = only(&sent_for(&routes, &confirmed()).await);
+    let html = text(&email, "text/html");
     assert!(html.contains(&format!("<img src=\"https://tickets.example.org{small}\"")), "{html}");
-    assert_eq!(text(&mail, "text/plain"), text(&without, "text/plain"));
+    assert_eq!(text(&email, "text/plain"), text(&without, "text/plain"));
 
     routes.set(format!("GET {path}"), 400, json!({ "errors": [] }));
     assert!(only(&sent_for(&routes, &confirmed()).await) == without, "the tickets do not wait for the picture");
@@ -122,15 +122,15 @@ async fn the_confirmation_links_to_the_picture_of_its_show() {
 
 #[tokio::test]
 async fn a_code_that_is_void_by_then_is_not_sent() {
-    let mail = only(&sent_for(&two_seats(&[second_ticket()]), &confirmed()).await);
-    let pictures: Vec<_> = parts(&mail, "image/png").into_iter().map(|(_, png)| png).collect();
+    let email = only(&sent_for(&two_seats(&[second_ticket()]), &confirmed()).await);
+    let pictures: Vec<_> = parts(&email, "image/png").into_iter().map(|(_, png)| png).collect();
     assert_eq!(pictures, [picture(second_ticket())]);
-    assert!(String::from_utf8_lossy(&parts(&mail, "application/pdf")[0].1).contains("/Count 1"));
-    assert_eq!(text(&mail, "text/html").matches("No code").count(), 1);
+    assert!(String::from_utf8_lossy(&parts(&email, "application/pdf")[0].1).contains("/Count 1"));
+    assert_eq!(text(&email, "text/html").matches("No code").count(), 1);
 
     let routes = two_seats(&[]);
-    let mail = only(&sent_for(&routes, &confirmed()).await);
-    assert!(["image/png", "application/pdf", "text/calendar"].iter().all(|kind| parts(&mail, kind).is_empty()));
+    let email = only(&sent_for(&routes, &confirmed()).await);
+    assert!(["image/png", "application/pdf", "text/calendar"].iter().all(|kind| parts(&email, kind).is_empty()));
     routes.set(format!("GET /api/shows/{}", id(20)), 200, json!({ "status": "cancelled" }));
     assert_eq!(sent_for(&routes, &confirmed()).await.names(), [""; 0], "a cancelled show is not confirmed");
 }

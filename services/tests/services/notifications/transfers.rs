@@ -32,20 +32,20 @@ fn holds(routes: &Routes, user: UserId) {
     routes.set(format!("GET /api/services/users/{user}/tickets"), 200, json!([pass]));
 }
 
-async fn sent(routes: &Routes, events: &[Event]) -> SentMails {
-    let (mails, mut running) = started(routes).await;
+async fn sent(routes: &Routes, events: &[Event]) -> SentEmails {
+    let (emails, mut running) = started(routes).await;
     for event in events {
         running.publish(event).await;
     }
     running.has_handled_all().await;
     running.end().await;
-    mails
+    emails
 }
 
 #[track_caller]
-fn only(mails: &SentMails, template: &str, parts: &[&str]) {
-    let texts = mails.texts(template);
-    assert_eq!(texts.len(), 1, "{template} among {:?}", mails.names());
+fn only(emails: &SentEmails, template: &str, parts: &[&str]) {
+    let texts = emails.texts(template);
+    assert_eq!(texts.len(), 1, "{template} among {:?}", emails.names());
     parts.iter().for_each(|part| assert!(texts[0].contains(part), "no {part:?} in {}", texts[0]));
 }
 
@@ -56,8 +56,8 @@ async fn the_link_goes_to_the_named_address_while_the_transfer_is_open() {
         json!({ "email": "friend@example.org", "link": format!("{LINK}=a.b.c"), "senderEmail": "buyer@example.org" });
     routes.set(format!("GET /api/services/transfers/{}", id(30)), 200, invitation);
     let offered = |number| transfer(EventType::TransferOffered, number, TransferStatus::Offered);
-    let mails = sent(&routes, &[offered(30), offered(31)]).await;
-    only(&mails, "transfer-", &["friend@example.org", "buyer@example.org offers you a ticket", LINK]);
+    let emails = sent(&routes, &[offered(30), offered(31)]).await;
+    only(&emails, "transfer-", &["friend@example.org", "buyer@example.org offers you a ticket", LINK]);
 }
 
 #[tokio::test]
@@ -69,15 +69,15 @@ async fn a_guest_who_accepts_gets_the_ticket_and_a_link_back_and_hears_if_it_is_
     holds(&routes, friend());
     let accepted = |event_type| transfer(event_type, 30, TransferStatus::Accepted { by: friend() });
     let voided = Event { version: 2, ..accepted(EventType::TransferVoided) };
-    let mails = sent(&routes, &[accepted(EventType::TransferAccepted), voided]).await;
+    let emails = sent(&routes, &[accepted(EventType::TransferAccepted), voided]).await;
     only(
-        &mails,
+        &emails,
         "transfer-received",
         &["friend@example.org", "/auth/guest?token", "%2Fmy%2Ftickets%2F", "application/pdf"],
     );
-    only(&mails, "transfer-accepted", &["buyer@example.org", "Yours no longer works"]);
-    only(&mails, "transfer-voided", &["friend@example.org", "Its code no longer works"]);
-    assert!(!mails.texts("transfer-accepted")[0].contains("application/pdf"), "the sender gets no code");
+    only(&emails, "transfer-accepted", &["buyer@example.org", "Yours no longer works"]);
+    only(&emails, "transfer-voided", &["friend@example.org", "Its code no longer works"]);
+    assert!(!emails.texts("transfer-accepted")[0].contains("application/pdf"), "the sender gets no code");
 }
 
 #[tokio::test]
@@ -93,16 +93,16 @@ async fn an_offer_that_ends_by_itself_is_reported_only_while_the_code_is_valid()
     let routes = Routes::with_buyer("Dodgers @ Giants");
     assert_eq!(sent(&routes, &events).await.names(), [""; 0]);
     holds(&routes, buyer());
-    let mails = sent(&routes, &events).await;
-    only(&mails, "transfer-", &["your code is unchanged"]);
-    only(&mails, "resale-", &["payment failed", "your code works again"]);
+    let emails = sent(&routes, &events).await;
+    only(&emails, "transfer-", &["your code is unchanged"]);
+    only(&emails, "resale-", &["payment failed", "your code works again"]);
 }
 
 #[tokio::test]
 async fn a_reseller_is_told_the_refund_that_they_are_owed() {
     let sold = |number, refund_minor| resale(EventType::ResaleSold, number, ResaleStatus::Sold { refund_minor });
     let events = [resale(EventType::ResaleListed, 30, ResaleStatus::Listed), sold(30, 1200), sold(31, 0)];
-    let mails = sent(&Routes::with_buyer("Dodgers @ Giants"), &events).await;
-    only(&mails, "resale-listed", &["$15.00 is refunded", "does not work while the ticket is listed"]);
-    only(&mails, "resale-sold", &["We are refunding $12.00"]);
+    let emails = sent(&Routes::with_buyer("Dodgers @ Giants"), &events).await;
+    only(&emails, "resale-listed", &["$15.00 is refunded", "does not work while the ticket is listed"]);
+    only(&emails, "resale-sold", &["We are refunding $12.00"]);
 }

@@ -96,7 +96,7 @@ fn listed(url: &str, event_types: &[&str], more: Value) -> Value {
 async fn started(url: &str, event_types: &[&str], allow_private: bool) -> (Routes, Running) {
     let routes = Routes::with_buyer("Floor");
     routes.set("GET /api/services/webhooks", 200, listed(url, event_types, json!({})));
-    let post = Arc::new(SentMails::default());
+    let post = Arc::new(SentEmails::default());
     let running = Running::start(&routes, post, SentLog::memory(100), allow_private).await;
     (routes, running)
 }
@@ -129,7 +129,7 @@ async fn endpoints_get_their_events_signed() {
 }
 
 #[tokio::test]
-async fn refused_events_come_again_under_their_id_and_delay_no_others() {
+async fn rejected_events_come_again_under_their_id_and_delay_no_others() {
     let (receiver, url) = Receiver::start(&[500]).await;
     let (_, mut running) = started(&url, &[], true).await;
     running.publish(&now(locked())).await;
@@ -176,7 +176,7 @@ async fn a_410_to_one_copy_stops_the_posts_of_all_copies() {
     let (routes, mut running) = started(&url, &[], true).await;
     let disable = format!("POST /api/services/webhooks/{}/disable", id(8));
     routes.set(disable.clone(), 200, json!({}));
-    let (post, sent) = (Arc::new(SentMails::default()), SentLog::memory(100));
+    let (post, sent) = (Arc::new(SentEmails::default()), SentLog::memory(100));
     let other = Running::beside(running.broker.clone(), &routes, post, sent, true);
     // Both instances have read the list and wait for events.
     until("both have begun", || routes.asked().iter().filter(|asked| asked.ends_with("/webhooks")).count() >= 2).await;
@@ -261,17 +261,17 @@ async fn an_address_of_our_own_network_is_never_connected_to() {
 
 /// Operators read it in the list of webhooks.
 #[tokio::test]
-async fn the_reason_for_a_refused_address_is_its_last_answer() {
+async fn the_reason_for_a_rejected_address_is_its_last_answer() {
     const ANSWERS: &str = "WEBHOOK_ANSWERS";
     let (receiver, url) = Receiver::start(&[]).await;
     let (_, mut running) = started(&url, &[], false).await;
     running.publish(&now(locked())).await;
     until("the answer is stored", || !running.broker.messages(ANSWERS).is_empty()).await;
     let stored = running.broker.messages(ANSWERS);
-    let answers: Value = serde_json::from_slice(&stored[0].message.body).expect("JSON");
-    let answer = &answers[id(8).to_string()];
-    assert_eq!(answer["error"], "not a public address", "{answers}");
-    assert!(answer["at"].is_string() && receiver.got().is_empty(), "{answers}");
+    let responses: Value = serde_json::from_slice(&stored[0].message.body).expect("JSON");
+    let response = &responses[id(8).to_string()];
+    assert_eq!(response["error"], "not a public address", "{responses}");
+    assert!(response["at"].is_string() && receiver.got().is_empty(), "{responses}");
     running.end().await;
 }
 

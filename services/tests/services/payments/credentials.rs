@@ -49,6 +49,6 @@ async fn a_signed_in_person_is_no_service_and_a_service_no_person() {
     person.send("GET", "/api/services/payments", None).await.is(401);
     let token = key(Service::Payments).token("holdfast", holdfast_services::system_clock()() / 1_000);
     let request = http::Request::get("/api/orders").header("authorization", format!("Bearer {token}"));
-    let answer = world.api().call(request.body(Bytes::new()).unwrap()).await.unwrap();
-    assert_eq!(answer.status(), 401);
+    let response = world.api().call(request.body(Bytes::new()).unwrap()).await.unwrap();
+    assert_eq!(response.status(), 401);
 }

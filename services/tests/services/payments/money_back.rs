@@ -44,11 +44,11 @@ async fn a_failed_capture_is_tried_again_under_a_new_key() {
 #[tokio::test]
 async fn an_authorisation_that_ended_before_the_capture_cancels_the_order() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Sandbox::default());
-    world.start(bank.clone());
+    let provider = Arc::new(Sandbox::default());
+    world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_captureFails").await;
     buyer.settled(&payment, "capture_failed").await;
-    bank.void("", &bank.charges()[0].intent_id).await.unwrap();
+    provider.void("", &provider.charges()[0].intent_id).await.unwrap();
     world.as_system(Command::RetryCapture { payment: payment.parse().unwrap() }).await;
     buyer.settled(&payment, "voided").await;
     assert_eq!(buyer.order_status(&order).await, "cancelled");
@@ -58,30 +58,30 @@ async fn an_authorisation_that_ended_before_the_capture_cancels_the_order() {
 #[tokio::test]
 async fn a_failed_refund_is_reported_and_repeated_under_a_new_key() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Scripted::default());
-    world.start(bank.clone());
+    let provider = Arc::new(Scripted::default());
+    world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     buyer.settled(&payment, "captured").await;
     let refund = Command::RequestRefund { order: order.parse().unwrap() };
 
-    bank.refunds(Ok(Refund::Pending));
+    provider.refunds(Ok(Refund::Pending));
     world.as_system(refund.clone()).await;
     world.payment_until(&payment, |payment| payment["refund"] == "pending").await;
     assert_eq!(buyer.get(&format!("/api/payments/{payment}")).await["refund"], "pending");
-    bank.refunds(Ok(Refund::Failed("expired_card".into())));
+    provider.refunds(Ok(Refund::Failed("expired_card".into())));
     let failed = world.payment_until(&payment, |payment| payment["refund"] == "failed").await;
     assert_eq!((&failed["refundFailure"], &failed["next"]), (&json!("expired_card"), &Value::Null));
     assert_eq!(buyer.order_status(&order).await, "complete");
 
-    bank.refunds(Err(ProviderError::Refused("charge_disputed".into())));
+    provider.refunds(Err(ProviderError::Refused("charge_disputed".into())));
     world.as_system(refund.clone()).await;
     world.payment_until(&payment, |payment| payment["refundFailure"] == "charge_disputed").await;
-    bank.refunds(Ok(Refund::Arrived));
+    provider.refunds(Ok(Refund::Arrived));
     world.as_system(refund).await;
     buyer.settled(&payment, "refunded").await;
     assert_eq!(buyer.order_status(&order).await, "refunded");
     let steps: Vec<String> =
-        bank.refund_keys().iter().filter_map(|key| key.split(':').nth(2)).map(str::to_string).collect();
+        provider.refund_keys().iter().filter_map(|key| key.split(':').nth(2)).map(str::to_string).collect();
     let later: Vec<&String> = steps.iter().filter(|step| *step != "refund").collect();
     assert_eq!(later, ["refund-1", "refund-2"], "what is refused for good is asked for once: {steps:?}");
 }
@@ -89,19 +89,19 @@ async fn a_failed_refund_is_reported_and_repeated_under_a_new_key() {
 #[tokio::test]
 async fn our_own_faults_are_recorded_once_and_payments_resume() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Scripted::default());
-    bank.refuses(Some(ProviderError::Fault("url_invalid (return_url)".into())));
-    world.start(bank.clone());
+    let provider = Arc::new(Scripted::default());
+    provider.refuses(Some(ProviderError::Fault("url_invalid (return_url)".into())));
+    world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     let seen = world.payment_until(&payment, |payment| payment["fault"].is_string()).await;
     assert_eq!(seen["fault"], "url_invalid (return_url)");
-    let asked = bank.confirmations();
-    while bank.confirmations() < asked + 3 {
+    let asked = provider.confirmations();
+    while provider.confirmations() < asked + 3 {
         tokio::time::sleep(std::time::Duration::from_millis(20)).await;
     }
     assert_eq!(world.payment(&payment).await["version"], seen["version"], "it is recorded once");
     assert_eq!(buyer.order_status(&order).await, "awaiting:payment", "the buyer keeps the ticket");
-    bank.refuses(None);
+    provider.refuses(None);
     buyer.settled(&payment, "captured").await;
     assert_eq!(world.payment(&payment).await["fault"], Value::Null);
 }
@@ -132,13 +132,13 @@ async fn money_given_back_at_the_bank_reaches_the_order() {
 #[tokio::test]
 async fn a_part_stays_refunded_when_the_rest_is_refused() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Scripted::default());
-    world.start(bank.clone());
+    let provider = Arc::new(Scripted::default());
+    world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     buyer.settled(&payment, "captured").await;
     let id = payment.parse().unwrap();
     world.as_system(Command::RecordExternalRefund { payment: id, amount_refunded_minor: 500 }).await;
-    bank.refunds(Err(ProviderError::Refused("charge_disputed".into())));
+    provider.refunds(Err(ProviderError::Refused("charge_disputed".into())));
     world.as_system(Command::RequestRefund { order: order.parse().unwrap() }).await;
     let is_kept = |payment: &Value| payment["refundFailure"] == "charge_disputed" && payment["refundedMinor"] == 500;
     world.payment_until(&payment, is_kept).await;
@@ -188,15 +188,15 @@ impl Api for First {
 #[tokio::test]
 async fn in_a_cluster_at_version_1_a_failed_refund_stays_open() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Scripted::default());
+    let provider = Arc::new(Scripted::default());
     let api = Signed::new(Arc::new(First(world.api())), key(Service::Payments), "holdfast", system_clock());
-    let saga = world.saga_by(api, bank.clone());
+    let saga = world.saga_by(api, provider.clone());
     let (_, order, payment) = world.paid_with("tok_visa").await;
     let id = payment.parse().unwrap();
     assert_eq!(saga.drive(id).await, PaymentProgress::Done);
     world.as_system(Command::RequestRefund { order: order.parse().unwrap() }).await;
-    bank.refunds(Ok(Refund::Failed("expired_card".into())));
+    provider.refunds(Ok(Refund::Failed("expired_card".into())));
     assert_eq!(saga.drive(id).await, PaymentProgress::Fault("a refund failed: expired_card".into()));
-    assert_eq!(bank.refund_keys().len(), 1, "it is asked for again after a pause, not in a loop");
+    assert_eq!(provider.refund_keys().len(), 1, "it is asked for again after a pause, not in a loop");
     assert_eq!(world.payment(&payment).await["next"], "refund");
 }

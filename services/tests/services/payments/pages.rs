@@ -81,8 +81,8 @@ async fn the_page_leads_to_the_bank_as_soon_as_it_asks() {
 #[tokio::test]
 async fn refunds_show_on_the_order_and_in_the_list() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Sandbox::default());
-    world.start(bank.clone());
+    let provider = Arc::new(Sandbox::default());
+    world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     buyer.settled(&payment, "captured").await;
     let id = payment.parse().unwrap();
@@ -96,5 +96,5 @@ async fn refunds_show_on_the_order_and_in_the_list() {
     buyer.settled(&payment, "refunded").await;
     buyer.open(&path).await.has("<h2>Refunded</h2>").has("no longer yours").has_not("The ticket is yours");
     buyer.open("/orders").await.has("<span class=\"tag off\">Refunded</span>");
-    assert_eq!(bank.list(None).await.unwrap()[0].refunded_minor, 2_000);
+    assert_eq!(provider.list(None).await.unwrap()[0].refunded_minor, 2_000);
 }

@@ -116,8 +116,8 @@ impl Scripted {
     }
 
     /// Sets the response to all later refunds.
-    pub fn refunds(&self, answer: Result<Refund, ProviderError>) {
-        *self.refund.lock().unwrap() = Some(answer);
+    pub fn refunds(&self, response: Result<Refund, ProviderError>) {
+        *self.refund.lock().unwrap() = Some(response);
     }
 
     /// Returns the idempotency keys of the requested refunds, in order.
@@ -155,7 +155,7 @@ impl PaymentProvider for Scripted {
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
         self.refund_keys.lock().unwrap().push(key.to_string());
         match self.refund.lock().unwrap().clone() {
-            Some(answer) => std::future::ready(answer).boxed(),
+            Some(response) => std::future::ready(response).boxed(),
             None => self.bank.refund(key, intent_id),
         }
     }
@@ -167,7 +167,7 @@ impl PaymentProvider for Scripted {
         refund: &'a NewRefund,
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
         match self.refund.lock().unwrap().clone() {
-            Some(answer) => std::future::ready(answer.map(Submission::Made)).boxed(),
+            Some(response) => std::future::ready(response.map(Submission::Made)).boxed(),
             None => self.bank.refund_part(key, intent_id, refund),
         }
     }

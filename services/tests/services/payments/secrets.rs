@@ -10,9 +10,9 @@ use super::world::{World, usual};
 
 const CARD: &str = "4000056655665556";
 
-/// Collects the files below `folder` that contain `needle`.
-fn files_with(folder: &Path, needle: &[u8], found: &mut Vec<String>) {
-    for entry in std::fs::read_dir(folder).unwrap() {
+/// Collects the files below `dir` that contain `needle`.
+fn files_with(dir: &Path, needle: &[u8], found: &mut Vec<String>) {
+    for entry in std::fs::read_dir(dir).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
             files_with(&path, needle, found);
@@ -23,15 +23,15 @@ fn files_with(folder: &Path, needle: &[u8], found: &mut Vec<String>) {
 }
 
 #[tokio::test]
-async fn a_card_number_is_refused_and_stands_nowhere() {
+async fn a_card_number_is_rejected_and_stands_nowhere() {
     let world = World::new(usual()).await;
     world.start(Arc::new(Sandbox::default()));
     let (mut buyer, order) = world.order().await;
     for written in [CARD.to_string(), format!("tok_{CARD}"), "4000 0566 5566 5556".into()] {
         let body = json!({ "token": written, "orderId": order });
-        let answer = buyer.send("POST", "/api/payments", Some(body)).await.is(400);
-        assert_eq!(answer.body["errors"][0]["code"], "raw_card_number");
-        assert!(!answer.body.to_string().contains(&written), "{answer:?}");
+        let response = buyer.send("POST", "/api/payments", Some(body)).await.is(400);
+        assert_eq!(response.body["errors"][0]["code"], "raw_card_number");
+        assert!(!response.body.to_string().contains(&written), "{response:?}");
     }
     // The search finds values that are there: the order's id stays in the store.
     let payment = buyer.pay(&order, "tok_visa").await;

@@ -38,8 +38,8 @@ pub async fn serve(routes: axum::Router) -> String {
 #[tokio::test]
 async fn payments_over_http_leave_two_equal_books() {
     let world = World::new(hasty(300)).await;
-    let bank = Arc::new(Sandbox::default());
-    let url = serve(sandbox_server::routes(bank.clone())).await;
+    let provider = Arc::new(Sandbox::default());
+    let url = serve(sandbox_server::routes(provider.clone())).await;
     // The locks are short, so no request waits for its turn.
     let stripe = Arc::new(Stripe::new(&url, "sk_test_1").unwrap().at_most(0));
     world.start(stripe.clone());
@@ -81,8 +81,8 @@ async fn payments_over_http_leave_two_equal_books() {
         currency: Currency::USD,
         token: "tok_visa".into(),
     };
-    let id = bank.create_intent("stray:1:intent", &stray).await.unwrap();
-    bank.authorize("stray:1:authorize", &id, "tok_visa").await.unwrap();
+    let id = provider.create_intent("stray:1:intent", &stray).await.unwrap();
+    provider.authorize("stray:1:authorize", &id, "tok_visa").await.unwrap();
     let report = reconcile(&world.signed(Service::Payments), &*stripe).await.unwrap();
     let kinds: Vec<_> = report.differences.iter().map(|difference| difference.kind).collect();
     assert_eq!(kinds, [Kind::UnknownToLedger]);
@@ -93,7 +93,7 @@ async fn payments_over_http_leave_two_equal_books() {
 #[tokio::test]
 async fn money_of_a_payment_that_was_given_up_is_named() {
     let world = World::new(hasty(300)).await;
-    let bank = Sandbox::default();
+    let provider = Sandbox::default();
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     let charge = Charge {
         payment: payment.parse().unwrap(),
@@ -103,27 +103,27 @@ async fn money_of_a_payment_that_was_given_up_is_named() {
         currency: Currency::USD,
         token: "tok_visa".into(),
     };
-    let id = bank.create_intent("lost:1:intent", &charge).await.unwrap();
-    bank.authorize("lost:1:authorize", &id, "tok_visa").await.unwrap();
+    let id = provider.create_intent("lost:1:intent", &charge).await.unwrap();
+    provider.authorize("lost:1:authorize", &id, "tok_visa").await.unwrap();
     while buyer.order_status(&order).await != "cancelled" {
         tokio::time::sleep(std::time::Duration::from_millis(20)).await;
     }
     world.start(Arc::new(Sandbox::default()));
     buyer.settled(&payment, "voided").await;
-    let found = reconcile(&world.signed(Service::Payments), &bank).await.unwrap().differences;
+    let found = reconcile(&world.signed(Service::Payments), &provider).await.unwrap().differences;
     let kinds: Vec<_> = found.iter().map(|difference| difference.kind).collect();
     assert_eq!(kinds, [Kind::StillHeld]);
 }
 
 #[tokio::test]
-async fn the_answer_at_the_bank_ends_the_payment() {
+async fn the_response_at_the_bank_ends_the_payment() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Sandbox::default());
-    let url = serve(sandbox_server::routes(bank.clone())).await;
+    let provider = Arc::new(Sandbox::default());
+    let url = serve(sandbox_server::routes(provider.clone())).await;
     let stripe = Stripe::new(&url, "sk_test_1").unwrap().returning_to("https://tickets.example").unwrap();
     world.start(Arc::new(stripe));
     let http = reqwest::Client::builder().no_proxy().tls_certs_only([]).build().unwrap();
-    for (answer, end) in [("yes", "captured"), ("no", "declined")] {
+    for (response, end) in [("yes", "captured"), ("no", "declined")] {
         let (mut buyer, _, payment) = world.paid_with("tok_3dsNever").await;
         let asked_at = loop {
             let shown = buyer.get(&format!("/api/payments/{payment}")).await;
@@ -133,7 +133,7 @@ async fn the_answer_at_the_bank_ends_the_payment() {
             }
         };
         assert!(asked_at.starts_with(&url), "{asked_at}");
-        let answered = http.post(asked_at).form(&[("answer", answer)]).send().await.unwrap();
+        let answered = http.post(asked_at).form(&[("answer", response)]).send().await.unwrap();
         assert!(answered.status().is_success());
         let settled = buyer.settled(&payment, end).await;
         assert!(settled["nextAction"].is_null(), "{settled}");
@@ -183,14 +183,14 @@ fn cutting(routes: axum::Router) -> axum::Router {
 /// way.
 async fn pays_and_refunds_once(disturbed: fn(axum::Router) -> axum::Router) {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Sandbox::default());
-    let url = serve(disturbed(sandbox_server::routes(bank.clone()))).await;
+    let provider = Arc::new(Sandbox::default());
+    let url = serve(disturbed(sandbox_server::routes(provider.clone()))).await;
     world.start(Arc::new(Stripe::new(&url, "sk_test_1").unwrap().at_most(0)));
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     buyer.settled(&payment, "captured").await;
     world.as_system(Command::RequestRefund { order: order.parse().unwrap() }).await;
     buyer.settled(&payment, "refunded").await;
-    let charges = bank.charges();
+    let charges = provider.charges();
     assert_eq!((charges.len(), charges[0].captures, charges[0].refunded_minor), (1, 1, 2_000));
 }
 

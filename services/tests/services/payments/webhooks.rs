@@ -22,9 +22,9 @@ struct Endpoint(InProcess<Router, axum::body::Body>);
 impl Endpoint {
     async fn post(&self, body: &str, signature: &str) -> (u16, String) {
         let request = http::Request::post("/webhooks/stripe").header("stripe-signature", signature);
-        let answer = self.0.call(request.body(body.to_string().into()).unwrap()).await.unwrap();
-        let said: Value = serde_json::from_slice(answer.body()).unwrap();
-        (answer.status().as_u16(), said["result"].as_str().unwrap_or_default().to_string())
+        let response = self.0.call(request.body(body.to_string().into()).unwrap()).await.unwrap();
+        let said: Value = serde_json::from_slice(response.body()).unwrap();
+        (response.status().as_u16(), said["result"].as_str().unwrap_or_default().to_string())
     }
 
     /// Posts an event with a valid, current signature.
@@ -46,35 +46,35 @@ fn event(id: &str, event_type: &str, payment: &str) -> String {
 #[tokio::test]
 async fn a_repeated_webhook_has_no_effect() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Sandbox::default());
+    let provider = Arc::new(Sandbox::default());
     // Nobody sweeps: only webhooks point at the payment.
-    let saga = world.saga(bank.clone());
+    let saga = world.saga(provider.clone());
     let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, system_clock()).routes()));
     let (mut buyer, _, payment) = world.paid_with("tok_visa").await;
     // The webhooks are out of order: the end of the charge comes before its beginning.
     let told = endpoint.tell("evt_3", "payment_intent.succeeded", &payment).await;
     assert_eq!(told, (200, "taken".into()));
     buyer.settled(&payment, "captured").await;
-    let steps = bank.charges()[0].requests;
+    let steps = provider.charges()[0].requests;
     assert_eq!(endpoint.tell("evt_3", "payment_intent.succeeded", &payment).await, (200, "seen before".into()));
     for (id, late) in [("evt_1", "payment_intent.created"), ("evt_2", "payment_intent.amount_capturable_updated")] {
         assert_eq!(endpoint.tell(id, late, &payment).await, (200, "taken".into()));
     }
-    assert_eq!(bank.charges()[0].requests, steps, "nothing more is asked of the bank");
-    assert_eq!((bank.charges()[0].standing, bank.charges()[0].captures), (ChargeStatus::Captured, 1));
+    assert_eq!(provider.charges()[0].requests, steps, "nothing more is asked of the bank");
+    assert_eq!((provider.charges()[0].standing, provider.charges()[0].captures), (ChargeStatus::Captured, 1));
 }
 
 #[tokio::test]
 async fn a_webhook_that_says_more_than_is_true_changes_nothing() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Sandbox::default());
-    let saga = world.saga(bank.clone());
+    let provider = Arc::new(Sandbox::default());
+    let saga = world.saga(provider.clone());
     let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, system_clock()).routes()));
     let (mut buyer, order, payment) = world.paid_with("tok_3dsNever").await;
     assert_eq!(endpoint.tell("evt_1", "payment_intent.succeeded", &payment).await, (200, "taken".into()));
     // The webhook is acknowledged before the charge is fetched.
     let is_asked = async {
-        while bank.charges().first().is_none_or(|charge| charge.standing != ChargeStatus::Waits) {
+        while provider.charges().first().is_none_or(|charge| charge.standing != ChargeStatus::Waits) {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
@@ -112,10 +112,10 @@ async fn an_authorisation_that_ends_after_a_failed_capture_cancels_the_order() {
 }
 
 #[tokio::test]
-async fn a_webhook_with_a_bad_or_old_signature_is_refused() {
+async fn a_webhook_with_a_bad_or_old_signature_is_rejected() {
     let world = World::new(usual()).await;
-    let bank = Arc::new(Sandbox::default());
-    let saga = world.saga(bank.clone());
+    let provider = Arc::new(Sandbox::default());
+    let saga = world.saga(provider.clone());
     let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, system_clock()).routes()));
     let (_, _, payment) = world.paid_with("tok_visa").await;
     let body = event("evt_1", "payment_intent.succeeded", &payment);
@@ -125,5 +125,5 @@ async fn a_webhook_with_a_bad_or_old_signature_is_refused() {
     }
     let nonsense = "{";
     assert_eq!(endpoint.post(nonsense, &sign(SECRET, nonsense.as_bytes(), now_s())).await.0, 400);
-    assert!(bank.charges().is_empty(), "none of them is worth a look");
+    assert!(provider.charges().is_empty(), "none of them is worth a look");
 }

@@ -86,8 +86,8 @@ impl World {
 
     pub async fn as_system(&self, command: Command) -> Reply {
         let submitted = Submitted { actor: Actor::System, idempotency: None, command };
-        let answer = self.node.propose(submitted).await.expect("a lone node leads");
-        answer.outcome.settled.expect("the system may")
+        let response = self.node.propose(submitted).await.expect("a lone node leads");
+        response.outcome.settled.expect("the system may")
     }
 
     pub fn api(&self) -> InProcess<Router, axum::body::Body> {
@@ -229,14 +229,14 @@ impl Page {
 
 /// A fully read response.
 #[derive(Debug)]
-pub struct Answer {
+pub struct TestResponse {
     pub status: StatusCode,
     pub body: Value,
 }
 
-impl Answer {
+impl TestResponse {
     #[track_caller]
-    pub fn is(self, status: u16) -> Answer {
+    pub fn is(self, status: u16) -> TestResponse {
         assert_eq!(self.status.as_u16(), status, "{self:?}");
         self
     }
@@ -247,7 +247,7 @@ impl Answer {
 }
 
 impl Person {
-    pub async fn send(&mut self, method: &str, path: &str, body: Option<Value>) -> Answer {
+    pub async fn send(&mut self, method: &str, path: &str, body: Option<Value>) -> TestResponse {
         let mut request = Request::builder().method(method).uri(path).header("content-type", "application/json");
         if !self.cookie.is_empty() {
             request = request.header("cookie", &self.cookie);
@@ -258,7 +258,7 @@ impl Person {
             self.cookie = set.to_str().unwrap().split(';').next().unwrap().to_string();
         }
         let body = serde_json::from_slice(response.body()).unwrap_or(Value::Null);
-        Answer { status: response.status(), body }
+        TestResponse { status: response.status(), body }
     }
 
     /// Returns a client of the same user for a server with the usual waiting time for the provider.
@@ -310,9 +310,9 @@ impl Person {
 
     /// Begins a payment, and returns its id, whatever its result.
     pub async fn pay(&mut self, order: &str, token: &str) -> String {
-        let answer = self.send("POST", "/api/payments", Some(json!({ "token": token, "orderId": order }))).await;
-        let id = answer.body["id"].as_str().or(answer.body["paymentId"].as_str());
-        id.unwrap_or_else(|| panic!("no payment: {answer:?}")).to_string()
+        let response = self.send("POST", "/api/payments", Some(json!({ "token": token, "orderId": order }))).await;
+        let id = response.body["id"].as_str().or(response.body["paymentId"].as_str());
+        id.unwrap_or_else(|| panic!("no payment: {response:?}")).to_string()
     }
 
     /// Waits until the payment has this status.

@@ -65,7 +65,7 @@ impl<'a> Context<'a> {
     fn of(evidence: &'a Evidence) -> Context<'a> {
         let moved = evidence.calls.iter().chain(&evidence.lost).filter_map(|call| call.request.moves()).collect();
         let begun = evidence.answered().filter(|(call, _)| call.request == Request::BeginGuest);
-        let guests = begun.filter_map(|(_, answer)| answer.id.as_deref()).collect();
+        let guests = begun.filter_map(|(_, response)| response.id.as_deref()).collect();
         Context { evidence, sales: Model::of(evidence), guests, moved }
     }
 

@@ -131,8 +131,8 @@ pub fn bans(evidence: &Evidence) -> Vec<String> {
             _ => {}
         }
     }
-    for (call, answer) in evidence.answered() {
-        if let (Request::Ban { user }, 200) = (&call.request, answer.status)
+    for (call, response) in evidence.answered() {
+        if let (Request::Ban { user }, 200) = (&call.request, response.status)
             && !ever.contains(user.as_str())
         {
             wrong.push(format!("{user} was banned without an event"));

@@ -164,7 +164,7 @@ fn events_that_a_broker_lost_for_good_may_be_missing() {
 }
 
 #[test]
-fn wrong_mails_are_seen() {
+fn wrong_emails_are_seen() {
     assert_eq!(objections(|seen| _ = seen.mails.remove(1)), ["mails"]);
     assert_eq!(objections(|seen| seen.mails.push(mail("confirmed.o1.1"))), ["mails"]);
     assert_eq!(objections(|seen| seen.mails[1].reader = "b@example.com".into()), ["mails"]);
@@ -208,7 +208,7 @@ fn only_a_later_change_excuses_the_email_about_a_move() {
 }
 
 #[test]
-fn banned_users_need_no_mail() {
+fn banned_users_need_no_email() {
     let banned = |seen: &mut EventEvidence| {
         seen.mails.remove(1);
         let row = row(9, "user:banned", "ua", 1, "");

@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn impossible_histories_are_refused() {
+    fn impossible_histories_are_rejected() {
         for (steps, why) in [
             (vec![place(1, 100), place(2, 200)], "two locks at a time"),
             (vec![place(1, 100), pay(1), place(2, 9_000)], "sold, and locked again"),
@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_without_an_answer_may_have_happened_or_not() {
+    fn a_call_without_a_response_may_have_happened_or_not() {
         let perhaps = |step| Step::Perhaps(Box::new(step));
         let unanswered = |step| {
             let mut steps = in_turn(&[place(1, 100), perhaps(step), Step::RefusedAsSold]);

@@ -20,7 +20,7 @@ const SHORTAGES: [&str; 3] = ["all_held", "sold_out", "no_adjacent_seats"];
 fn decided(evidence: &Evidence) -> impl Iterator<Item = (&Call, &CallResult, u64)> {
     evidence
         .answered()
-        .filter_map(|(call, answer)| Some((call, answer, answer.log_index.filter(|_| !answer.replayed)?)))
+        .filter_map(|(call, response)| Some((call, response, response.log_index.filter(|_| !response.replayed)?)))
 }
 
 /// Checks that locked and sold tickets never exceed a category's capacity, and that no ticket is in two orders at once.
@@ -48,9 +48,9 @@ pub fn capacity(evidence: &Evidence) -> Vec<String> {
 pub fn stock(evidence: &Evidence) -> Vec<String> {
     let model = Model::of(evidence);
     let mut wrong = Vec::new();
-    for (call, answer, index) in decided(evidence) {
+    for (call, response, index) in decided(evidence) {
         let states = model.states_at(index);
-        for (id, reported) in &answer.stock {
+        for (id, reported) in &response.stock {
             let Some(category) = model.categories.iter().find(|category| category.id == id) else { continue };
             let is_read = matches!(call.request, Request::ReadShow { .. });
             if is_read && !states.iter().any(|state| category.stock(state) == *reported) {
@@ -58,7 +58,8 @@ pub fn stock(evidence: &Evidence) -> Vec<String> {
                 wrong.push(format!("category {id} reports {reported:?} at index {index}, and has {counted:?}"));
             }
         }
-        if let (Request::PlaceBest { show, category, quantity }, Some(code)) = (&call.request, answer.code.as_deref()) {
+        if let (Request::PlaceBest { show, category, quantity }, Some(code)) = (&call.request, response.code.as_deref())
+        {
             let categories = model.candidates(show, category.as_deref());
             let fits = |state: &State| categories.iter().any(|category| category.fits(state, *quantity as usize));
             if SHORTAGES.contains(&code) && states.iter().all(fits) {
@@ -73,8 +74,8 @@ pub fn stock(evidence: &Evidence) -> Vec<String> {
 pub fn best_available(evidence: &Evidence) -> Vec<String> {
     let model = Model::of(evidence);
     let mut wrong = Vec::new();
-    for (call, answer) in evidence.answered().filter(|(_, answer)| answer.status == 201) {
-        let (Request::PlaceBest { show, category, quantity }, Some(order)) = (&call.request, &answer.id) else {
+    for (call, response) in evidence.answered().filter(|(_, response)| response.status == 201) {
+        let (Request::PlaceBest { show, category, quantity }, Some(order)) = (&call.request, &response.id) else {
             continue;
         };
         let (categories, party) = (model.candidates(show, category.as_deref()), *quantity as usize);
@@ -109,7 +110,8 @@ pub fn buyer_limit(evidence: &Evidence) -> Vec<String> {
             }
         }
     }
-    for (call, _, index) in decided(evidence).filter(|(_, answer, _)| answer.code.as_deref() == Some("buyer_limit")) {
+    for (call, _, index) in decided(evidence).filter(|(_, response, _)| response.code.as_deref() == Some("buyer_limit"))
+    {
         let Request::PlaceBest { show, quantity, .. } = &call.request else { continue };
         let (Some(user), Some(limit)) = (users.get(&call.client), model.limits.get(show.as_str())) else { continue };
         let is_within = |state| model.held_by(state, show, user) + u64::from(*quantity) <= *limit;
@@ -123,6 +125,6 @@ pub fn buyer_limit(evidence: &Evidence) -> Vec<String> {
 /// Checks that no guest becomes an account, which would own the guest's address: none opens the emailed link.
 pub fn guests(evidence: &Evidence) -> Vec<String> {
     let claims =
-        evidence.answered().filter(|(call, answer)| call.request == Request::ClaimGuest && answer.status < 300);
+        evidence.answered().filter(|(call, response)| call.request == Request::ClaimGuest && response.status < 300);
     claims.map(|(call, _)| format!("the guest of client {} was claimed without the link", call.client)).collect()
 }

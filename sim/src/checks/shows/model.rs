@@ -112,8 +112,8 @@ impl<'a> Model<'a> {
 
     fn read_plans(&mut self, evidence: &'a Evidence) {
         let mut published = BTreeSet::new();
-        for (call, answer) in evidence.answered().filter(|(_, answer)| answer.status < 300) {
-            match (&call.request, answer.id.as_deref()) {
+        for (call, response) in evidence.answered().filter(|(_, response)| response.status < 300) {
+            match (&call.request, response.id.as_deref()) {
                 (Request::CreateShow { limit, .. }, Some(show)) => _ = self.limits.insert(show, u64::from(*limit)),
                 (Request::CreateCategory { show, capacity }, Some(id)) => {
                     let own = evidence.shows.tickets.iter().filter(|(_, ticket)| ticket.category == id);

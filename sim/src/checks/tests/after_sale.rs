@@ -47,7 +47,7 @@ fn a_lost_admission_is_seen() {
 }
 
 #[test]
-fn a_ticket_that_is_falsely_refused_as_used_is_seen() {
+fn a_ticket_that_is_falsely_rejected_as_used_is_seen() {
     assert_eq!(objections(|run| run.calls.push(refused_as_used())), only("admissions"));
     let after_a_lost_answer = |run: &mut Evidence| {
         run.calls.push(Call { answer: None, returned_ns: None, ..admit((80, 90), answer(201, 15, "")) });

@@ -64,7 +64,7 @@ pub fn line(order: &str, standing: ChargeStatus) -> Line {
 /// Returns valid evidence: two buyers and two tickets, of which one was bought, and one was locked and abandoned.
 pub fn good() -> Evidence {
     let sign_up = |email: &str| Request::SignUp { email: email.into() };
-    let refused = CallResult { code: Some("ticket_sold".into()), ..answer(400, 14, "") };
+    let rejected = CallResult { code: Some("ticket_sold".into()), ..answer(400, 14, "") };
     Evidence {
         calls: vec![
             call(1, sign_up("a"), (0, 10), answer(201, 5, "ua")),
@@ -72,7 +72,7 @@ pub fn good() -> Evidence {
             call(1, place("t1"), (20, 30), answer(201, 10, "o1")),
             call(2, place("t2"), (20, 35), answer(201, 11, "o2")),
             call(1, pay("o1"), (40, 50), answer(201, 13, "p1")),
-            call(2, place("t1"), (60, 70), refused),
+            call(2, place("t1"), (60, 70), rejected),
             call(0, create(1), (0, 3), answer(201, 3, "t1")),
             call(0, create(2), (3, 5), answer(201, 4, "t2")),
         ],

@@ -286,7 +286,7 @@ fn a_call_that_happened_twice_is_seen() {
 }
 
 #[test]
-fn an_earlier_attempt_of_a_refused_order_may_have_happened() {
+fn an_earlier_attempt_of_a_rejected_order_may_have_happened() {
     let refused_after = |attempts| {
         objections(move |run| {
             let answer = CallResult { code: Some("ticket_reserved".into()), ..answer(400, 15, "") };
@@ -299,7 +299,7 @@ fn an_earlier_attempt_of_a_refused_order_may_have_happened() {
 }
 
 #[test]
-fn a_call_without_an_answer_may_have_happened() {
+fn a_call_without_a_response_may_have_happened() {
     let lost_answer = |run: &mut Evidence| (run.calls[3].answer, run.calls[3].returned_ns) = (None, None);
     assert_eq!(objections(lost_answer), BTreeSet::new());
 }
@@ -311,7 +311,7 @@ fn a_ticket_without_a_refund_is_not_off_sale() {
 }
 
 #[test]
-fn an_answer_from_the_past_is_seen() {
+fn a_response_from_the_past_is_seen() {
     assert_eq!(objections(|run| run.calls[5].answer.as_mut().unwrap().log_index = Some(12)), only("real time"));
     assert_eq!(objections(|run| run.calls[3].answer.as_mut().unwrap().log_index = Some(9)), BTreeSet::new());
 }

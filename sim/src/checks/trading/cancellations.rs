@@ -19,7 +19,7 @@ pub fn cancellations(evidence: &Evidence) -> Vec<String> {
             wrong.push(format!("ticket {} was admitted after the cancellation of its show", code.ticket));
         }
     }
-    for (call, _) in evidence.answered().filter(|(_, answer)| answer.status < 300) {
+    for (call, _) in evidence.answered().filter(|(_, response)| response.status < 300) {
         if let Request::Trade(Trade::CancelShow { show }) = &call.request
             && !model.cancelled.contains_key(show.as_str())
         {

@@ -27,31 +27,31 @@ const VOID: [&str; 12] = [
 /// Those that say that it was used.
 const USED: [&str; 2] = ["admitted", "already_admitted"];
 
-fn is_admitted(answer: &CallResult) -> bool {
-    answer.status < 300 && answer.code.is_none()
+fn is_admitted(response: &CallResult) -> bool {
+    response.status < 300 && response.code.is_none()
 }
 
-fn is_rejected_as(answer: &CallResult, reasons: &[&str]) -> bool {
-    answer.code.as_deref().is_some_and(|code| reasons.contains(&code))
+fn is_rejected_as(response: &CallResult, reasons: &[&str]) -> bool {
+    response.code.as_deref().is_some_and(|code| reasons.contains(&code))
 }
 
 /// Returns the completed calls, each with the entries that may have decided it: from the newest that any response
 /// showed before it began, to that of its own response.
 pub(super) fn windows(evidence: &Evidence) -> impl Iterator<Item = (&Call, &CallResult, RangeInclusive<u64>)> {
-    let shown = |(call, answer): (&Call, &CallResult)| call.returned_ns.zip(answer.log_index);
+    let shown = |(call, response): (&Call, &CallResult)| call.returned_ns.zip(response.log_index);
     let mut newest: Vec<(u64, u64)> = evidence.answered().filter_map(shown).collect();
     newest.sort_unstable();
     (1..newest.len()).for_each(|at| newest[at].1 = newest[at].1.max(newest[at - 1].1));
-    evidence.answered().filter_map(move |(call, answer)| {
+    evidence.answered().filter_map(move |(call, response)| {
         let before = &newest[..newest.partition_point(|(at_ns, _)| *at_ns < call.invoked_ns)];
-        let last = answer.log_index?;
-        Some((call, answer, before.last().map_or(0, |(_, index)| last.min(*index))..=last))
+        let last = response.log_index?;
+        Some((call, response, before.last().map_or(0, |(_, index)| last.min(*index))..=last))
     })
 }
 
 /// Returns the calls that have let somebody in, each with its code and its entries.
 pub(super) fn admitted(evidence: &Evidence) -> impl Iterator<Item = (Code, RangeInclusive<u64>)> {
-    let admitted = windows(evidence).filter(|(_, answer, _)| is_admitted(answer));
+    let admitted = windows(evidence).filter(|(_, response, _)| is_admitted(response));
     admitted.filter_map(|(call, _, indexes)| Some((call.request.shown_code()?, indexes)))
 }
 
@@ -98,22 +98,23 @@ fn probes(evidence: &Evidence, model: &Model) -> Vec<String> {
 fn responses(evidence: &Evidence, model: &Model) -> Vec<String> {
     let users = evidence.users();
     let mut wrong = Vec::new();
-    for (call, answer, indexes) in windows(evidence) {
+    for (call, response, indexes) in windows(evidence) {
         let user = users.get(&call.client).copied();
-        for code in answer.codes.iter().filter(|code| user.is_some() && !model.holders(code, &indexes).contains(&user))
+        for code in
+            response.codes.iter().filter(|code| user.is_some() && !model.holders(code, &indexes).contains(&user))
         {
             wrong.push(format!("client {} got {code:?} at index {}, and does not hold it", call.client, indexes.end()));
         }
         if let Some(code) = call.request.shown_code() {
             let holders = model.holders(&code, &indexes);
-            if is_admitted(answer) && holders.iter().all(Option::is_none) {
+            if is_admitted(response) && holders.iter().all(Option::is_none) {
                 wrong.push(format!("{code:?} was admitted at index {}, and was not valid", indexes.end()));
             }
-            if is_rejected_as(answer, &VOID) && holders.iter().all(Option::is_some) {
-                wrong.push(format!("{code:?} got {:?} at index {}, and was valid", answer.code, indexes.end()));
+            if is_rejected_as(response, &VOID) && holders.iter().all(Option::is_some) {
+                wrong.push(format!("{code:?} got {:?} at index {}, and was valid", response.code, indexes.end()));
             }
         }
-        if let (Request::Trade(Trade::Relist { ticket }), 200) = (&call.request, answer.status)
+        if let (Request::Trade(Trade::Relist { ticket }), 200) = (&call.request, response.status)
             && model.sales_of(ticket).any(|sale| sale.after(*indexes.start()).is_some_and(|status| status.is_resold))
         {
             wrong.push(format!("ticket {ticket} was resold, and is on sale again at index {}", indexes.end()));

@@ -123,7 +123,7 @@ fn acknowledged(evidence: &Evidence, model: &Model) -> Vec<String> {
         Request::Trade(Trade::RefundAmount { .. }) => !as_owed(model).any(|(_, refund)| is_for_amount(request, refund)),
         _ => false,
     };
-    let missing = evidence.answered().filter(|(call, answer)| answer.status == 202 && is_missing(&call.request));
+    let missing = evidence.answered().filter(|(call, response)| response.status == 202 && is_missing(&call.request));
     missing.map(|(call, _)| format!("{:?} was acknowledged, and has no refund", call.request)).collect()
 }
 

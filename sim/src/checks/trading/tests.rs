@@ -12,7 +12,7 @@ use crate::checks::tests::example::{answer, call, free, line, order};
 use crate::clients::history::CallResult;
 use crate::clients::request::Request;
 use crate::clients::trade::{Code, Gate, Trade};
-use crate::world::bank::{BankRefund, ChargeStatus, Line};
+use crate::world::bank::{ChargeStatus, Line, SimRefund};
 
 const OF_TRADING: [&str; 5] = ["admissions", "codes", "refunds", "resales", "cancellations"];
 const NONE: [&str; 0] = [];
@@ -86,7 +86,7 @@ impl Run {
     fn refund(mut self, cause: Cause, ticket: &str, amount_minor: u64) -> Run {
         let (id, at_ns) = (RefundId(Id::mint(0, self.index, 0)), self.index);
         let tag = Some(RefundTag { id, attempt: 0, reason: RefundReason::Resale, amounts: Vec::new() });
-        self.charge("o1").refunds.push(BankRefund { tag, amount_minor, at_ns });
+        self.charge("o1").refunds.push(SimRefund { tag, amount_minor, at_ns });
         let refund = Refund { order: "o1".into(), cause, lines: vec![(ticket.into(), amount_minor)], is_done: true };
         self.event(&id.to_string(), Subject::Refund(refund))
     }

@@ -35,14 +35,14 @@ pub struct Line {
     /// The time at which the money was taken.
     pub captured_ns: Option<u64>,
     /// The oldest first.
-    pub refunds: Vec<BankRefund>,
+    pub refunds: Vec<SimRefund>,
     /// The number of refunds that were rejected because less was left. Each is an error of the caller.
     pub excess_refunds: u32,
 }
 
 /// One refund.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BankRefund {
+pub struct SimRefund {
     /// The caller's metadata. A refund of a whole charge has none.
     pub tag: Option<RefundTag>,
     pub amount_minor: u64,
@@ -50,7 +50,7 @@ pub struct BankRefund {
     pub at_ns: u64,
 }
 
-impl BankRefund {
+impl SimRefund {
     /// Returns the ledger's id for it.
     pub fn id(&self) -> Option<String> {
         self.tag.as_ref().map(|tag| tag.id.to_string())
@@ -81,7 +81,7 @@ impl Line {
 
     /// Pays a refund, or returns the code of its rejection. As at Stripe, a charge takes any number of refunds until
     /// nothing is left (<https://docs.stripe.com/api/refunds/create>).
-    pub(super) fn refund(&mut self, refund: BankRefund, asked_ns: u64) -> Result<(), &'static str> {
+    pub(super) fn refund(&mut self, refund: SimRefund, asked_ns: u64) -> Result<(), &'static str> {
         if !matches!(self.standing, ChargeStatus::Captured | ChargeStatus::Refunded) {
             return Err("payment_intent_unexpected_state");
         }
@@ -98,7 +98,7 @@ impl Line {
 
     /// Returns the refunds as the payments service reads them, the newest first.
     pub(super) fn listed_refunds(&self) -> Vec<ProviderRefund> {
-        let listed = |BankRefund { tag, amount_minor, .. }: &BankRefund| ProviderRefund {
+        let listed = |SimRefund { tag, amount_minor, .. }: &SimRefund| ProviderRefund {
             tag: tag.clone(),
             amount_minor: *amount_minor,
             state: provider::Refund::Arrived,

@@ -23,7 +23,7 @@ use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
 use charge::epoch_s;
-pub use charge::{BankRefund, ChargeStatus, Line};
+pub use charge::{ChargeStatus, Line, SimRefund};
 
 use super::clocks::elapsed;
 use crate::random::stream;
@@ -52,7 +52,7 @@ const PAGE: usize = 100;
 const REFUND_KEY_TTL: Duration = Duration::from_secs(1);
 
 /// The provider.
-pub struct Bank {
+pub struct SimProvider {
     trace: Arc<Trace>,
     lost_answers_percent: u32,
     slow_one_in: u32,
@@ -71,8 +71,8 @@ struct Accounts {
     answered: BTreeMap<String, (Result<String, String>, Duration)>,
 }
 
-impl Bank {
-    pub fn new(seed: u64, trace: Arc<Trace>) -> Bank {
+impl SimProvider {
+    pub fn new(seed: u64, trace: Arc<Trace>) -> SimProvider {
         let accounts = Accounts {
             rng: stream(seed, "bank"),
             outages: 0,
@@ -81,7 +81,7 @@ impl Bank {
             answered: BTreeMap::new(),
         };
         let mut mood = stream(seed, "bank's mood");
-        Bank {
+        SimProvider {
             trace,
             lost_answers_percent: LOST_RESPONSES_PERCENT[mood.random_range(0..LOST_RESPONSES_PERCENT.len())],
             slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
@@ -144,19 +144,19 @@ impl Bank {
             let asked = elapsed();
             self.take_time().await?;
             let mut accounts = self.accounts();
-            let answer = match accounts.answered.get(key).filter(|(_, expires)| asked < *expires) {
-                Some((answer, _)) => answer.clone(),
+            let response = match accounts.answered.get(key).filter(|(_, expires)| asked < *expires) {
+                Some((response, _)) => response.clone(),
                 None => {
-                    let answer = take(&mut accounts.lines, asked.as_nanos() as u64);
-                    accounts.answered.insert(key.to_string(), (answer.clone(), elapsed().saturating_add(key_ttl)));
-                    answer
+                    let response = take(&mut accounts.lines, asked.as_nanos() as u64);
+                    accounts.answered.insert(key.to_string(), (response.clone(), elapsed().saturating_add(key_ttl)));
+                    response
                 }
             };
-            self.trace.note(format_args!("bank {key} {answer:?}"));
+            self.trace.note(format_args!("bank {key} {response:?}"));
             if accounts.rng.random_range(0..100) < self.lost_answers_percent {
                 return Err(ProviderError::Unreachable("the answer was lost".into()));
             }
-            answer.map_err(ProviderError::Refused)
+            response.map_err(ProviderError::Refused)
         }
         .boxed()
     }
@@ -196,11 +196,11 @@ fn advance(
     }
 }
 
-fn done(answer: BoxFuture<'_, Result<String, ProviderError>>) -> BoxFuture<'_, Result<(), ProviderError>> {
-    answer.map(|result| result.map(|_| ())).boxed()
+fn done(response: BoxFuture<'_, Result<String, ProviderError>>) -> BoxFuture<'_, Result<(), ProviderError>> {
+    response.map(|result| result.map(|_| ())).boxed()
 }
 
-impl PaymentProvider for Bank {
+impl PaymentProvider for SimProvider {
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         self.step(key, move |lines, asked_ns| {
             let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);
@@ -250,7 +250,7 @@ impl PaymentProvider for Bank {
             if amount_minor == 0 {
                 return unexpected();
             }
-            line.refund(BankRefund { tag: None, amount_minor, at_ns: now_ns() }, asked_ns)?;
+            line.refund(SimRefund { tag: None, amount_minor, at_ns: now_ns() }, asked_ns)?;
             Ok(String::new())
         });
         step.map(|result| result.map(|_| Refund::Arrived)).boxed()
@@ -264,7 +264,7 @@ impl PaymentProvider for Bank {
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
         let amount_minor = refund.amount_minor;
         let step = self.step_with_ttl(key, REFUND_KEY_TTL, move |lines, asked_ns| {
-            let paid = BankRefund { tag: Some(refund.tag.clone()), amount_minor, at_ns: now_ns() };
+            let paid = SimRefund { tag: Some(refund.tag.clone()), amount_minor, at_ns: now_ns() };
             lines.get_mut(intent_id).ok_or(MISSING)?.refund(paid, asked_ns)?;
             Ok(amount_minor.to_string())
         });
@@ -290,7 +290,7 @@ impl PaymentProvider for Bank {
     fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
         async move {
             self.take_time().await?;
-            let is_recent = |refund: &BankRefund| epoch_s(refund.at_ns) >= since_s;
+            let is_recent = |refund: &SimRefund| epoch_s(refund.at_ns) >= since_s;
             let refunded = self.lines().into_iter().filter(|(_, line)| line.refunds.iter().any(is_recent));
             Ok(refunded.map(|(id, _)| id).collect())
         }

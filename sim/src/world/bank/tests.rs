@@ -9,18 +9,18 @@ use super::*;
 #[test]
 fn an_expired_key_pays_again_until_the_charge_is_used_up() {
     madsim::runtime::Runtime::new().block_on(async {
-        let bank = Bank { lost_answers_percent: 0, ..Bank::new(1, Arc::default()) };
+        let provider = SimProvider { lost_answers_percent: 0, ..SimProvider::new(1, Arc::default()) };
         let currency = "USD".parse().expect("a currency");
         let (payment, order, token) = (PaymentId::default(), OrderId::default(), GOOD_TOKEN.into());
         let charge = Charge { payment, order, ledger: "key".into(), amount_minor: 500, currency, token };
-        let intent = bank.create_intent("create", &charge).await.expect("a charge");
-        bank.authorize("authorize", &intent, GOOD_TOKEN).await.expect("a good card");
-        bank.capture("capture", &intent).await.expect("the money is reserved");
+        let intent = provider.create_intent("create", &charge).await.expect("a charge");
+        provider.authorize("authorize", &intent, GOOD_TOKEN).await.expect("a good card");
+        provider.capture("capture", &intent).await.expect("the money is reserved");
         let tag = RefundTag { id: RefundId::default(), attempt: 0, reason: RefundReason::Resale, amounts: Vec::new() };
         let refund = NewRefund { tag, amount_minor: 200, currency };
         let send = async || {
-            let made = bank.refund_part("refund", &intent, &refund).await.is_ok();
-            (made, bank.lines()[&intent].refunded_minor())
+            let made = provider.refund_part("refund", &intent, &refund).await.is_ok();
+            (made, provider.lines()[&intent].refunded_minor())
         };
         assert_eq!(send().await, (true, 200));
         assert_eq!(send().await, (true, 200), "the key is still known");
@@ -28,6 +28,6 @@ fn an_expired_key_pays_again_until_the_charge_is_used_up() {
         assert_eq!(send().await, (true, 400));
         sleep(REFUND_KEY_TTL).await;
         assert_eq!(send().await, (false, 400));
-        assert_eq!(bank.lines()[&intent].excess_refunds, 1);
+        assert_eq!(provider.lines()[&intent].excess_refunds, 1);
     });
 }

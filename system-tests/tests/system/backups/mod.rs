@@ -124,7 +124,7 @@ async fn another_node_drills_a_scheduled_backup() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_damaged_backup_is_not_restored() {
+async fn a_corrupt_backup_is_not_restored() {
     let dir = tempfile::tempdir().expect("a folder");
     let store = dir.path().join("store");
     let cluster = cluster(&dir.path().join("from"), 1).await;
@@ -200,7 +200,7 @@ async fn a_lost_quorum_is_recovered_from_one_member() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_folder_that_has_less_than_another_is_not_recovered() {
+async fn a_directory_that_has_less_than_another_is_not_recovered() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut cluster = cluster(dir.path(), 1).await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));

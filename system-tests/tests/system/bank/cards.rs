@@ -29,10 +29,10 @@ fn talkative(dir: &Path, name: &str, program: &Path, before: &str) -> PathBuf {
     script
 }
 
-/// Files below `folder` whose names end with `end` and that contain `text`.
-fn files_with(folder: &Path, end: &str, text: &str) -> Vec<PathBuf> {
+/// Files below `dir` whose names end with `end` and that contain `text`.
+fn files_with(dir: &Path, end: &str, text: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("a folder") {
+    for entry in std::fs::read_dir(dir).expect("a folder") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             found.extend(files_with(&path, end, text));
@@ -87,10 +87,10 @@ async fn at_the_worker(url: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn card_numbers_are_refused_and_stored_nowhere() {
+async fn card_numbers_are_rejected_and_stored_nowhere() {
     let dir = tempfile::tempdir().expect("a folder");
     let server = tools::find("nats-server", &program()).expect("the test tools");
-    let (secret, mails) = (dir.path().join("webhook.secret"), dir.path().join("mails"));
+    let (secret, emails) = (dir.path().join("webhook.secret"), dir.path().join("mails"));
     std::fs::write(&secret, WEBHOOK_SECRET).expect("written");
     let told = |flag: &str, path: &Path| vec![flag.to_string(), path.display().to_string()];
     let mut nodes = plan(dir.path(), 3);
@@ -99,7 +99,7 @@ async fn card_numbers_are_refused_and_stored_nowhere() {
         nodes,
         broker: talkative(dir.path(), "nats", &server, "-DVV"),
         payments: (1, told("--webhook-secret-file", &secret)),
-        notifications: (1, told("--outbox", &mails)),
+        notifications: (1, told("--outbox", &emails)),
     };
     let mut deployment = Deployment::start(plan).await.expect("everything starts");
     let people = People::sign_up(&deployment.cluster).await;
@@ -108,8 +108,8 @@ async fn card_numbers_are_refused_and_stored_nowhere() {
     for node in deployment.cluster.urls() {
         for attempt in attempts(&node, &bought.order, &bought.buyer) {
             let asked = format!("{attempt:?}");
-            let answer = attempt.send().await.expect("an answer");
-            assert!(answer.status().is_client_error(), "{}: {asked}", answer.status());
+            let response = attempt.send().await.expect("an answer");
+            assert!(response.status().is_client_error(), "{}: {asked}", response.status());
         }
     }
     at_the_worker(&deployment.payments[0].url).await;
@@ -118,13 +118,13 @@ async fn card_numbers_are_refused_and_stored_nowhere() {
     assert_eq!(bought.pay("tok_visa").await.expect("paid").status, 201);
     bought.settled("captured").await;
     let started = std::time::Instant::now();
-    while files_with(&mails, ".eml", MARK).is_empty() {
+    while files_with(&emails, ".eml", MARK).is_empty() {
         assert!(started.elapsed() < PATIENCE, "no mail");
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
     deployment.stop();
 
-    let below = |folder: &str| dir.path().join(folder);
+    let below = |directory: &str| dir.path().join(directory);
     for store in ["node-1", "node-2", "node-3", "broker"] {
         assert!(!files_with(&below(store), "", MARK).is_empty(), "the search finds what {store} has stored");
     }

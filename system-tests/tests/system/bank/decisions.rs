@@ -58,8 +58,8 @@ async fn a_slow_bank_inside_the_grace_does_not_cost_the_ticket() {
     let url = waits["nextAction"]["url"].as_str().expect("where the bank asks").to_string();
     tokio::time::sleep_until(lock_is_over).await;
     assert_eq!(asked.shown().await["status"], "awaiting:payment", "the grace keeps the ticket");
-    let answer = http(PATIENCE).post(&url).form(&[("answer", "yes")]).send().await.expect("the bank answers");
-    assert!(answer.status().is_success(), "{url}: {}", answer.status());
+    let response = http(PATIENCE).post(&url).form(&[("answer", "yes")]).send().await.expect("the bank answers");
+    assert!(response.status().is_success(), "{url}: {}", response.status());
     asked.until("complete").await;
     asked.settled("captured").await;
     shop.audit(&[(&asked, Money::Taken)]).await;

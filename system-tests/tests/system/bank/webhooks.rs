@@ -18,9 +18,9 @@ fn now_s() -> u64 {
 /// Posts a body to the worker's listener.
 pub async fn post(url: &str, body: &str, signature: &str) -> (u16, String) {
     let request = http(PATIENCE).post(format!("{url}/webhooks/stripe")).header("stripe-signature", signature);
-    let answer = request.body(body.to_string()).send().await.expect("the worker answers");
-    let status = answer.status().as_u16();
-    let said: Value = answer.json().await.expect("JSON");
+    let response = request.body(body.to_string()).send().await.expect("the worker answers");
+    let status = response.status().as_u16();
+    let said: Value = response.json().await.expect("JSON");
     (status, said["result"].as_str().unwrap_or_default().to_string())
 }
 
@@ -61,8 +61,8 @@ async fn repeated_late_and_forged_webhooks_are_harmless() {
     ];
     for said in ["taken", "seen before"] {
         for (id, event_type) in told {
-            let answer = post_signed(&url, &event(id, event_type, &paid), now_s()).await;
-            assert_eq!(answer, (200, said.to_string()), "{id}");
+            let response = post_signed(&url, &event(id, event_type, &paid), now_s()).await;
+            assert_eq!(response, (200, said.to_string()), "{id}");
         }
     }
     // This webhook claims more than has happened.

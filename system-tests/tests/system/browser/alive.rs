@@ -32,7 +32,7 @@ async fn buyer_at(shop: &Shop, site: &str, email: &str) -> Browser {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refused_stream_is_asked_for_again() {
+async fn a_rejected_stream_is_asked_for_again() {
     let shop = Shop::open(1).await;
     let ticket = shop.ticket("Busy proxy", "20.00").await;
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
@@ -243,7 +243,7 @@ async fn a_list_is_up_to_date_after_back_and_after_sleep() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_answer_to_a_form_outlives_a_change() {
+async fn the_response_to_a_form_outlives_a_change() {
     let shop = Shop::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
     let account = shop.account(&email).await;
@@ -310,7 +310,7 @@ async fn a_stopped_form_can_be_sent_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_payment_without_an_answer_is_sent_again() {
+async fn a_payment_without_a_response_is_sent_again() {
     let shop = Shop::open(1).await;
     let ticket = shop.ticket("Row S, seat 3", "20.00").await;
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;

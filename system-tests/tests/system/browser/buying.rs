@@ -157,8 +157,8 @@ async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
     let account = shop.account(&email).await;
     let order =
         shop.ask(ApiRequest::get("/api/orders").by(&account), 200).await[0]["id"].as_str().expect("an id").to_string();
-    let refused = shop.ask(ApiRequest::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 409).await;
-    assert_eq!(refused["errors"][0]["code"], "extensions_used_up", "{refused}");
+    let rejected = shop.ask(ApiRequest::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 409).await;
+    assert_eq!(rejected["errors"][0]["code"], "extensions_used_up", "{rejected}");
     // The page shows the end of the lock without a reload.
     browser.wait_for("Order expired").await;
     assert!(!browser.has("#pay").await);
@@ -170,16 +170,16 @@ async fn a_buyer_is_led_to_their_bank_and_comes_back() {
     let shop = Shop::open(1).await;
     let tickets = [shop.ticket("Row G, seat 7", "20.00").await, shop.ticket("Row G, seat 8", "30.00").await];
     let (browser, _) = shop.buyer(DESK).await;
-    for (ticket, answer) in tickets.iter().zip(["Yes, it is me", "No, it is not"]) {
+    for (ticket, response) in tickets.iter().zip(["Yes, it is me", "No, it is not"]) {
         browser.go(&format!("/tickets/{ticket}")).await;
         browser.css("#buy").await.click().await.expect("a click");
         browser.wait_for("Time left to pay").await;
         let order = browser.path().await;
         pay(&browser, "tok_3ds").await;
         browser.wait_for("Sandbox bank").await;
-        browser.press(answer).await;
+        browser.press(response).await;
         browser.wait_for_path(|path| path.split('?').next() == Some(order.as_str()), "the order again").await;
-        match answer {
+        match response {
             "Yes, it is me" => browser.wait_for("The ticket is yours").await,
             _ => {
                 browser.wait_for("The payment was declined").await;

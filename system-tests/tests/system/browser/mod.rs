@@ -159,8 +159,8 @@ impl Shop {
     async fn rule(&self, rules: Value) {
         let http = http(WAIT);
         let url = format!("http://{}/cluster/policy", self.cluster.members[0].operator);
-        let answer = http.put(url).json(&rules).send().await.expect("an answer");
-        assert!(answer.status().is_success(), "{rules}: {}", answer.status());
+        let response = http.put(url).json(&rules).send().await.expect("an answer");
+        assert!(response.status().is_success(), "{rules}: {}", response.status());
     }
 }
 

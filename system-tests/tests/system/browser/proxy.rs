@@ -116,16 +116,16 @@ async fn pass(State(rules): State<Arc<Rules>>, request: Request) -> Response {
     }
     let body = to_bytes(body, BODY_BYTES_MAX).await.expect("a whole request");
     let request = rules.http.request(parts.method, format!("{}{path}", rules.node)).headers(parts.headers).body(body);
-    let Ok(answer) = request.send().await else { return StatusCode::BAD_GATEWAY.into_response() };
-    let (status, mut headers) = (answer.status(), answer.headers().clone());
+    let Ok(response) = request.send().await else { return StatusCode::BAD_GATEWAY.into_response() };
+    let (status, mut headers) = (response.status(), response.headers().clone());
     // These are about the connection to the node.
     for name in [header::CONNECTION, header::CONTENT_LENGTH, header::TRANSFER_ENCODING] {
         headers.remove(name);
     }
     let counted = is_stream.then(|| Counted::new(&rules));
-    let pieces = stream::unfold((answer, counted), |(mut answer, counted)| async move {
-        let piece = answer.chunk().await.transpose()?;
-        Some((piece, (answer, counted)))
+    let pieces = stream::unfold((response, counted), |(mut response, counted)| async move {
+        let piece = response.chunk().await.transpose()?;
+        Some((piece, (response, counted)))
     });
     (status, headers, Body::from_stream(pieces.fuse())).into_response()
 }

@@ -23,8 +23,8 @@ async fn the_loser_of_a_race_joins_the_line_and_gets_the_released_ticket() {
     shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&faster), 204).await;
     browser.wait_for("It is your turn").await;
     // Nobody else can buy it during that time.
-    let refused = shop.ask(ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).by(&faster), 400).await;
-    assert_eq!(refused["errors"][0]["code"], "ticket_reserved");
+    let rejected = shop.ask(ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).by(&faster), 400).await;
+    assert_eq!(rejected["errors"][0]["code"], "ticket_reserved");
     browser.css("#buy").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
     pay(&browser, "tok_visa").await;

@@ -62,7 +62,7 @@ fn services_name_volumes_and_services_that_exist() {
 
 /// A new volume has the owner of the image's directory. Without one it is root's, and the program is not root.
 #[test]
-fn the_image_has_a_folder_for_each_volume() {
+fn the_image_has_a_directory_for_each_volume() {
     let image = read("Dockerfile");
     let compose = documents(&deploy().join("compose.yaml")).remove(0);
     let services = compose["services"].as_object().expect("services").values();
@@ -72,9 +72,9 @@ fn the_image_has_a_folder_for_each_volume() {
         folders.extend(volumes.filter_map(|volume| volume.split(':').nth(1)));
     }
     assert!(folders.contains(&"/data") && folders.contains(&"/keys"), "{folders:?}");
-    for folder in folders {
-        let owned = format!("COPY --from=build --chown=65532:65532 {folder} {folder}\n");
-        assert!(image.contains(&owned), "the image has no folder {folder} of its own user");
+    for dir in folders {
+        let owned = format!("COPY --from=build --chown=65532:65532 {dir} {dir}\n");
+        assert!(image.contains(&owned), "the image has no folder {dir} of its own user");
     }
     assert!(image.contains("\nUSER 65532:65532\n") && image.contains("\"health\", \"--live\"]"), "{image}");
 }
@@ -88,8 +88,8 @@ fn the_health_check_finds_the_address_in_variables() {
         for client in listener.incoming() {
             let mut client = client.expect("a connection");
             assert!(client.read(&mut [0; 1_024]).is_ok_and(|bytes| bytes > 0));
-            let answer = b"HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nok";
-            client.write_all(answer).expect("it listens");
+            let response = b"HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nok";
+            client.write_all(response).expect("it listens");
         }
     });
     for variable in ["HOLDFAST_HTTP", "HOLDFAST_LISTEN"] {

@@ -112,9 +112,9 @@ fn production_asks_for_each_setting_by_its_name() {
     for missing in &all {
         let (name, _) = missing.split_once('=').expect("a setting");
         let others: Vec<String> = all.iter().filter(|setting| *setting != missing).cloned().collect();
-        let Some(refused) = render("production", &others) else { return crate::support::skip("no kubectl") };
-        assert!(!refused.status.success(), "{name} is not asked for");
-        assert!(text(&refused.stderr).contains(&format!("data.{name}")), "{name}: {}", text(&refused.stderr));
+        let Some(rejected) = render("production", &others) else { return crate::support::skip("no kubectl") };
+        assert!(!rejected.status.success(), "{name} is not asked for");
+        assert!(text(&rejected.stderr).contains(&format!("data.{name}")), "{name}: {}", text(&rejected.stderr));
     }
 }
 

@@ -62,8 +62,8 @@ impl Pod {
     async fn wait_for(&self, path: &str, status: u16) {
         let started = Instant::now();
         loop {
-            let answer = reqwest::get(format!("http://{}{path}", self.http)).await;
-            if answer.is_ok_and(|answer| answer.status() == status) {
+            let response = reqwest::get(format!("http://{}{path}", self.http)).await;
+            if response.is_ok_and(|response| response.status() == status) {
                 return;
             }
             assert!(started.elapsed() < WAIT, "{path} of {} becomes {status}", self.http);

@@ -13,8 +13,8 @@ use crate::support::text;
 fn update(ready: [bool; 3], members: &str) -> Result<Vec<String>, String> {
     let dir = tempfile::tempdir().expect("a folder");
     let path = |name: &str| dir.path().join(name);
-    for folder in ["pods", "bin"] {
-        fs::create_dir(path(folder)).expect("a folder");
+    for directory in ["pods", "bin"] {
+        fs::create_dir(path(directory)).expect("a folder");
     }
     let kubectl = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/deployment/kubectl.sh");
     symlink(kubectl, path("bin/kubectl")).expect("a link");

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::{Drill, LOOK_INTERVAL, RECENT, client, name_of};
-use crate::support::mail::Mail;
+use crate::support::mail::SmtpServer;
 use crate::support::stripe::{Moment, Step, Stripe};
 use crate::support::{PATIENCE, WAIT, assert_verified, http, plan, program};
 
@@ -30,7 +30,7 @@ struct Person {
 struct Sale {
     deployment: Deployment,
     stripe: Stripe,
-    mail: Mail,
+    mail: SmtpServer,
     client: Client,
     organiser: Account,
     /// The path of the show.
@@ -43,7 +43,7 @@ struct Sale {
 impl Sale {
     async fn open(orders: usize) -> Sale {
         let dir = tempfile::tempdir().expect("a directory");
-        let (stripe, mail) = (Stripe::start(dir.path()).await, Mail::start(dir.path(), 0, 0).await);
+        let (stripe, mail) = (Stripe::start(dir.path()).await, SmtpServer::start(dir.path(), 0, 0).await);
         let key = dir.path().join("stripe.key").display().to_string();
         std::fs::write(&key, "sk_test_holdfast").expect("written");
         let provider =

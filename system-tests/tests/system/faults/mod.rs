@@ -28,7 +28,7 @@ use tokio::sync::oneshot;
 
 use crate::support::follower::Follower;
 use crate::support::gate::Gate;
-use crate::support::mail::Mail;
+use crate::support::mail::SmtpServer;
 use crate::support::people::{PRICE_MINOR, People};
 use crate::support::stripe::{Caught, Moment, Step, Stripe};
 use crate::support::{Load, PATIENCE, WAIT, holdfast_beside, plan, program, text};
@@ -70,7 +70,7 @@ impl Outcome {
 struct Drill {
     deployment: Deployment,
     stripe: Stripe,
-    mail: Mail,
+    mail: SmtpServer,
     follower: Follower,
     load: Load,
     people: People,
@@ -108,7 +108,7 @@ impl Drill {
     async fn start(setting: Setting) -> Drill {
         let dir = tempfile::tempdir().expect("a folder");
         let stripe = Stripe::start(dir.path()).await;
-        let mail = Mail::start(dir.path(), setting.mails_refused, setting.mails_dropped).await;
+        let mail = SmtpServer::start(dir.path(), setting.mails_refused, setting.mails_dropped).await;
         let secret = dir.path().join("stripe.key");
         std::fs::write(&secret, "sk_test_holdfast").expect("written");
         let words = |words: &[&str]| words.iter().map(ToString::to_string).collect::<Vec<_>>();
@@ -218,8 +218,8 @@ impl Drill {
     /// provider has taken it.
     async fn is_paying(&self) -> bool {
         let operator = self.deployment.cluster.members[0].operator;
-        let Ok(answer) = reqwest::get(format!("http://{operator}/metrics")).await else { return true };
-        !answer.text().await.unwrap_or_default().lines().any(|line| line == "holdfast_payments_open 0")
+        let Ok(response) = reqwest::get(format!("http://{operator}/metrics")).await else { return true };
+        !response.text().await.unwrap_or_default().lines().any(|line| line == "holdfast_payments_open 0")
     }
 
     /// Runs `holdfast events check`, which compares the stream with the outbox of a running node, row by row.

@@ -9,9 +9,9 @@ use super::{ask, refused};
 use crate::support::{cluster, holdfast, plan, small_disk, text};
 
 /// Returns every file below a directory with its content.
-fn contents(folder: &Path) -> Vec<(String, Vec<u8>)> {
+fn contents(dir: &Path) -> Vec<(String, Vec<u8>)> {
     let mut found = Vec::new();
-    for entry in fs::read_dir(folder).expect("a folder").flatten() {
+    for entry in fs::read_dir(dir).expect("a folder").flatten() {
         let path = entry.path();
         match path.is_dir() {
             true => found.extend(contents(&path)),
@@ -108,7 +108,7 @@ async fn keys_and_events_end_with_the_exit_codes_of_the_table() {
 }
 
 #[test]
-fn a_folder_that_cannot_be_written_is_named() {
+fn a_directory_that_cannot_be_written_is_named() {
     not_started(Path::new("/proc/holdfast"), &["--bootstrap"], 3, &["--data", "/proc/holdfast"]);
     let said = holdfast(&["cluster", "promote", "many", "--operator", "127.0.0.1:1"]);
     assert_eq!(said.status.code(), Some(2));

@@ -15,9 +15,9 @@ use super::{ask, done, id, refused, wait_for_voters};
 use crate::support::{WAIT, cluster, holdfast, program, text};
 
 /// Returns the files below a directory with their lengths.
-fn files(folder: &Path) -> BTreeMap<PathBuf, u64> {
+fn files(dir: &Path) -> BTreeMap<PathBuf, u64> {
     let mut found = BTreeMap::new();
-    for entry in fs::read_dir(folder).expect("a folder").flatten() {
+    for entry in fs::read_dir(dir).expect("a folder").flatten() {
         match entry.metadata().expect("readable") {
             meta if meta.is_dir() => found.extend(files(&entry.path())),
             meta => drop(found.insert(entry.path(), meta.len())),
@@ -64,19 +64,16 @@ async fn a_missing_quorum_is_named_and_nothing_is_moved() {
     cluster.kill(1);
     // The leader notices after a moment.
     let started = Instant::now();
-    let (code, complaint) = loop {
-        let (code, _, complaint) = status();
+    let (code, error) = loop {
+        let (code, _, error) = status();
         if code != Some(0) || started.elapsed() > WAIT {
-            break (code, complaint);
+            break (code, error);
         }
     };
-    assert_eq!(code, Some(4), "{complaint}");
-    assert!(
-        complaint.contains("NO QUORUM") && complaint.contains(&format!("Start node {second} again")),
-        "{complaint}"
-    );
-    let (code, answer) = ask(&cluster, 0, &["status"]);
-    assert_eq!((code, answer["error"]["code"].as_str()), (4, Some("no_quorum")), "{answer}");
+    assert_eq!(code, Some(4), "{error}");
+    assert!(error.contains("NO QUORUM") && error.contains(&format!("Start node {second} again")), "{error}");
+    let (code, response) = ask(&cluster, 0, &["status"]);
+    assert_eq!((code, response["error"]["code"].as_str()), (4, Some("no_quorum")), "{response}");
 
     while !next_line().contains("NO QUORUM") {}
     kill_process(Pid::from_raw(follower.id() as i32).expect("a process id"), Signal::TERM).expect("it runs");

@@ -56,7 +56,7 @@ async fn wait_until_waiting(cluster: &Cluster, node: usize) {
     let url = format!("http://{}/cluster/waiting", cluster.members[node].operator);
     let http = http(WAIT);
     for _ in 0..3_000 {
-        if http.get(&url).send().await.is_ok_and(|answer| answer.status().is_success()) {
+        if http.get(&url).send().await.is_ok_and(|response| response.status().is_success()) {
             return;
         }
         tokio::time::sleep(std::time::Duration::from_millis(10)).await;
@@ -74,8 +74,8 @@ async fn of_two_changes_at_once_one_is_made() {
         let url = format!("http://{}{path}", cluster.members[leader].operator);
         let request = http.post(url).json(&body);
         async move {
-            let answer = request.send().await.expect("an answer");
-            (answer.status().as_u16(), answer.json::<Value>().await.expect("JSON"))
+            let response = request.send().await.expect("an answer");
+            (response.status().as_u16(), response.json::<Value>().await.expect("JSON"))
         }
     };
     let mut asked = Vec::new();
@@ -95,7 +95,7 @@ async fn of_two_changes_at_once_one_is_made() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn changes_that_lose_the_quorum_are_refused() {
+async fn changes_that_lose_the_quorum_are_rejected() {
     let dir = tempfile::tempdir().expect("a folder");
     let mut cluster = cluster(dir.path(), 3).await;
     let leader = cluster.leader().await.expect("a leader");

@@ -32,8 +32,8 @@ async fn a_join_token_outlives_a_change_of_the_leader_and_not_its_node() {
     let free = "127.0.0.1:0";
     let mut serve = vec!["serve", "--data", &data, "--http", free, "--peer", free, "--operator", free];
     serve.extend(args.iter().map(String::as_str));
-    let refused = crate::support::holdfast_beside(&serve).await;
-    let said = text(&refused.stderr);
-    assert_eq!(refused.status.code(), Some(7), "{said}");
+    let rejected = crate::support::holdfast_beside(&serve).await;
+    let said = text(&rejected.stderr);
+    assert_eq!(rejected.status.code(), Some(7), "{said}");
     assert!(said.contains("a token of this node") && said.contains("holdfast cluster token"), "{said}");
 }

@@ -13,27 +13,27 @@ use crate::support::{WAIT, http, program};
 /// The host that `holdfast payments` calls by default.
 pub const NAME: &str = "api.stripe.com";
 
-pub struct Bank {
+pub struct Provider {
     url: String,
     _process: Guarded,
     _front: Front,
 }
 
-impl Bank {
+impl Provider {
     /// Starts the provider at an address of this machine, and puts its certificate into the directory `trust`.
-    pub async fn start(address: Ipv4Addr, trust: &Path, folder: &Path) -> Bank {
+    pub async fn start(address: Ipv4Addr, trust: &Path, dir: &Path) -> Provider {
         let args = ["payments", "sandbox", "--listen", "127.0.0.1:0"];
-        let mut process = Guarded::start(&program(), &program(), args, &[], &folder.join("bank")).expect("it starts");
+        let mut process = Guarded::start(&program(), &program(), args, &[], &dir.join("bank")).expect("it starts");
         let ready = process.wait_for_line("ready: ", WAIT).await.expect("the bank is ready");
         let url = ready.trim_start_matches("ready:").trim().to_string();
         let behind = url.trim_start_matches("http://");
-        let front = Front::start("bank", &trusted_pair(NAME, trust), address, behind, folder).await;
-        Bank { url, _process: process, _front: front }
+        let front = Front::start("bank", &trusted_pair(NAME, trust), address, behind, dir).await;
+        Provider { url, _process: process, _front: front }
     }
 
     pub async fn charges(&self) -> Vec<ChargeView> {
         let http = http(WAIT);
-        let answer = http.get(format!("{}/sandbox/charges", self.url)).send().await.expect("an answer");
-        answer.json().await.expect("the book")
+        let response = http.get(format!("{}/sandbox/charges", self.url)).send().await.expect("an answer");
+        response.json().await.expect("the book")
     }
 }

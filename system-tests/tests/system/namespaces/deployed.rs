@@ -9,7 +9,7 @@ use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
 use serde_json::{Value, json};
 
-use super::bank::{self, Bank};
+use super::bank::{self, Provider};
 use super::in_network_of;
 use super::shop::Shop;
 use super::site::Site;
@@ -47,34 +47,34 @@ pub struct Deployed {
     pub mails: PathBuf,
     pub sold: usize,
     pub shop: Option<Shop>,
-    bank: Bank,
+    bank: Provider,
     _mail: Guarded,
 }
 
 impl Deployed {
     /// Starts a payment provider, a mail server and an operator. Nothing is deployed yet.
-    pub async fn start(folder: &Path) -> Deployed {
-        let mut site = Site::new(folder, documents(&rendered("production")));
+    pub async fn start(dir: &Path) -> Deployed {
+        let mut site = Site::new(dir, documents(&rendered("production")));
         site.guest("operator", json!({ "holdfast.example/operator": "true" }));
         site.guest("stranger", json!({}));
         site.guest("mail.example.org", json!({}));
-        let (desk, mails) = (folder.join("desk"), folder.join("mails"));
+        let (desk, mails) = (dir.join("desk"), dir.join("mails"));
         fs::create_dir(&desk).expect("a folder");
         let start = |guest: &str, words: &[&str]| {
             let [ip, args @ ..] = in_network_of(guest);
             let args = args.into_iter().chain(words.iter().map(ToString::to_string));
-            Guarded::start(&program(), Path::new(&ip), args, &[], &folder.join(guest)).expect("ip starts")
+            Guarded::start(&program(), Path::new(&ip), args, &[], &dir.join(guest)).expect("ip starts")
         };
         let address = site.network.own(bank::NAME);
-        let bank = Bank::start(address, &site.trust(), folder).await;
+        let bank = Provider::start(address, &site.trust(), dir).await;
         let python = tools::find("python/bin/python", &program()).expect("the test tools");
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/smtp.py");
         let (python, to) = (python.to_str().expect("text"), mails.to_str().expect("text"));
-        let mut mail = start("mail.example.org", &[python, script, to, "--listen", "0.0.0.0:25"]);
-        mail.wait_for_line("ready:", WAIT).await.expect("the mail server is ready");
+        let mut email = start("mail.example.org", &[python, script, to, "--listen", "0.0.0.0:25"]);
+        email.wait_for_line("ready:", WAIT).await.expect("the mail server is ready");
         // This mail server speaks without TLS, and to everybody.
         let stand_ins = vec![("smtps://user:password@mail.example.org", "smtp://mail.example.org:25".to_string())];
-        Deployed { site, desk, stand_ins, mails, sold: 0, shop: None, bank, _mail: mail }
+        Deployed { site, desk, stand_ins, mails, sold: 0, shop: None, bank, _mail: email }
     }
 
     /// Runs the blocks of `deploy/README.md`, from the first certificate to the first operator's token.

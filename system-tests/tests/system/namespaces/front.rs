@@ -20,13 +20,13 @@ pub struct Front {
 
 impl Front {
     /// Listens at an address of this machine for the server `behind`. `pair`: the key and the certificate, as PEM.
-    pub async fn start(name: &str, pair: &str, address: Ipv4Addr, behind: &str, folder: &Path) -> Front {
-        let file = folder.join(format!("{name}.pem"));
+    pub async fn start(name: &str, pair: &str, address: Ipv4Addr, behind: &str, dir: &Path) -> Front {
+        let file = dir.join(format!("{name}.pem"));
         fs::write(&file, pair).expect("written");
         let python = tools::find("python/bin/python", &program()).expect("the test tools");
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/tls.py");
         let (file, listen) = (file.display().to_string(), format!("{address}:{PORT}"));
-        let log = folder.join(format!("{name}-tls"));
+        let log = dir.join(format!("{name}-tls"));
         let args = [script, &file, &listen, behind];
         let mut process = Guarded::start(&program(), &python, args, &[], &log).expect("it starts");
         process.wait_for_line("ready", WAIT).await.expect("its address is taken");

@@ -35,9 +35,9 @@ pub struct Network {
 }
 
 impl Network {
-    /// Sets up the network of a new namespace. Its files are kept in `folder`.
-    pub fn new(folder: &Path) -> Network {
-        let names = folder.join("names");
+    /// Sets up the network of a new namespace. Its files are kept in `dir`.
+    pub fn new(dir: &Path) -> Network {
+        let names = dir.join("names");
         fs::create_dir(&names).expect("a folder");
         ip("link set lo up");
         ip("link add pods type bridge");

@@ -15,7 +15,7 @@ use crate::support::program;
 
 impl Site {
     /// Returns the plan of a pod; `None` while a secret is missing that it refers to.
-    pub fn plan(&self, workload: &Value, name: &str, folder: &Path) -> Option<Plan> {
+    pub fn plan(&self, workload: &Value, name: &str, dir: &Path) -> Option<Plan> {
         let template = &workload["spec"]["template"];
         let spec = template["spec"].clone();
         let container = spec["containers"][0].clone();
@@ -30,7 +30,7 @@ impl Site {
         let mut secrets = Vec::new();
         for mount in container["volumeMounts"].as_array().expect("mounts") {
             let volume = mount["name"].as_str().expect("a name");
-            let from = self.volume(workload, name, volume, folder, group.expect("a group"))?;
+            let from = self.volume(workload, name, volume, dir, group.expect("a group"))?;
             let source = spec["volumes"].as_array().into_iter().flatten().find(|it| it["name"] == volume);
             let secret = source.and_then(|source| source["secret"]["secretName"].as_str());
             secrets.extend(secret.map(|secret| (secret.to_string(), from.clone())));
@@ -140,9 +140,9 @@ impl Site {
 }
 
 /// Makes a directory that a group may write to.
-fn shared(folder: PathBuf, group: u32) -> PathBuf {
-    fs::create_dir_all(&folder).expect("a folder");
-    chown(&folder, None, Some(group)).expect("given to the group");
-    fs::set_permissions(&folder, fs::Permissions::from_mode(0o2770)).expect("its mode");
-    folder
+fn shared(dir: PathBuf, group: u32) -> PathBuf {
+    fs::create_dir_all(&dir).expect("a folder");
+    chown(&dir, None, Some(group)).expect("given to the group");
+    fs::set_permissions(&dir, fs::Permissions::from_mode(0o2770)).expect("its mode");
+    dir
 }

@@ -88,11 +88,11 @@ pub struct Pod {
 }
 
 impl Pod {
-    /// Starts the container in the namespace that has the pod's name. Its root and its log are kept in `folder`.
-    pub fn start(plan: Plan, address: Ipv4Addr, folder: &Path, names: &Path) -> Pod {
-        let root = folder.join("root");
+    /// Starts the container in the namespace that has the pod's name. Its root and its log are kept in `dir`.
+    pub fn start(plan: Plan, address: Ipv4Addr, dir: &Path, names: &Path) -> Pod {
+        let root = dir.join("root");
         fs::create_dir_all(&root).expect("a folder");
-        let log = folder.join("log");
+        let log = dir.join("log");
         let file = File::options().create(true).append(true).open(&log).expect("a log");
         let security = &plan.spec["securityContext"];
         let number = |field: &str| security[field].as_u64().expect("a number").to_string();
@@ -217,7 +217,7 @@ async fn passes(container: &Value, probe: &str, address: Ipv4Addr) -> bool {
     let url = format!("http://{address}:{}{path}", port(container, &probe["httpGet"]["port"]));
     let timeout = Duration::from_secs(probe["timeoutSeconds"].as_u64().unwrap_or(TIMEOUT_S));
     let http = crate::support::http(timeout);
-    http.get(url).send().await.is_ok_and(|answer| answer.status().is_success())
+    http.get(url).send().await.is_ok_and(|response| response.status().is_success())
 }
 
 /// Runs the readiness probe by the manifest's intervals and thresholds. Never returns.

@@ -32,12 +32,12 @@ fn command_with(words: &str) -> String {
 
 impl Deployed {
     /// Starts a store for backups, and gives the operator the guide's files, with the settings filled in.
-    async fn equip(&mut self, folder: &Path) -> (S3, Front) {
-        let store = S3::start(folder).await;
+    async fn equip(&mut self, dir: &Path) -> (S3, Front) {
+        let store = S3::start(dir).await;
         let address = self.site.network.own("s3.example.org");
         let pair = trusted_pair(&address.to_string(), &self.site.trust());
         let behind = store.url.trim_start_matches("http://");
-        let front = Front::start("store", &pair, address, behind, folder).await;
+        let front = Front::start("store", &pair, address, behind, dir).await;
         // This store would take the first part of a host's name for the bucket.
         self.stand_ins.push(("https://s3.example.org", format!("https://{address}")));
         let files = self.desk.join("deploy");
@@ -50,7 +50,7 @@ impl Deployed {
     }
 
     /// Makes the secret of the public certificate, and serves the interface with it at the host of the ingress.
-    async fn serve_the_public(&mut self, folder: &Path) {
+    async fn serve_the_public(&mut self, dir: &Path) {
         let tls = of_kind(&self.site.documents, "Ingress")[0]["spec"]["tls"][0].clone();
         let [host, secret] = [&tls["hosts"][0], &tls["secretName"]].map(|name| name.as_str().expect("a name"));
         let made = rcgen::generate_simple_self_signed([host.to_string()]).expect("a certificate");
@@ -61,12 +61,12 @@ impl Deployed {
         let pair = text(&kept["tls.key"]) + &text(&kept["tls.crt"]);
         let nodes = format!("{}:80", self.site.services["holdfast-ready"]);
         let address = self.site.network.own(host);
-        let _front = Front::start("public", &pair, address, &nodes, folder).await;
+        let _front = Front::start("public", &pair, address, &nodes, dir).await;
         let authority = reqwest::Certificate::from_pem(made.cert.pem().as_bytes()).expect("a certificate");
         let visitor = reqwest::Client::builder().no_proxy().tls_certs_only([authority]);
         let visitor = visitor.resolve(host, (address, 443).into()).build().expect("a client");
-        let answer = visitor.get(format!("https://{host}/api/tickets")).send().await.expect("an answer");
-        assert_eq!(answer.status(), 200);
+        let response = visitor.get(format!("https://{host}/api/tickets")).send().await.expect("an answer");
+        assert_eq!(response.status(), 200);
     }
 
     /// Runs the command for clusters of older manifests. The broker continues, and belongs to the set that is applied

@@ -59,11 +59,11 @@ impl Deployed {
     /// Waits until a buyer has the email that their order is paid.
     async fn wait_for_mail(&self, to: &str) {
         let started = Instant::now();
-        let is_theirs = |mail: &String| mail.contains(to) && mail.contains("https://tickets.example.org/orders/");
+        let is_theirs = |email: &String| email.contains(to) && email.contains("https://tickets.example.org/orders/");
         loop {
-            let mails = fs::read_dir(&self.mails).expect("a folder").flatten().map(|mail| mail.path());
-            let whole = mails.filter(|mail| mail.extension().is_some_and(|extension| extension == "eml"));
-            if whole.filter_map(|mail| fs::read(mail).ok()).map(|mail| text(&mail)).any(|mail| is_theirs(&mail)) {
+            let mails = fs::read_dir(&self.mails).expect("a folder").flatten().map(|email| email.path());
+            let whole = mails.filter(|email| email.extension().is_some_and(|extension| extension == "eml"));
+            if whole.filter_map(|email| fs::read(email).ok()).map(|email| text(&email)).any(|email| is_theirs(&email)) {
                 return;
             }
             assert!(started.elapsed() < WAIT, "a mail to {to}");

@@ -71,9 +71,9 @@ impl Site {
         address
     }
 
-    /// Runs a line of the manual that begins with `kubectl`. Files are in `folder`. Returns the result of a command in
+    /// Runs a line of the manual that begins with `kubectl`. Files are in `dir`. Returns the result of a command in
     /// a pod.
-    pub async fn kubectl(&mut self, line: &str, folder: &Path) -> Option<Output> {
+    pub async fn kubectl(&mut self, line: &str, dir: &Path) -> Option<Output> {
         let line = line.split(" #").next().unwrap_or_default();
         if let Some((pod, command)) = line.split_once(" -- ") {
             assert_eq!(pod, "kubectl -n holdfast exec deployment/operator", "no other pod is known here");
@@ -92,12 +92,12 @@ impl Site {
                 self.wait("the operator's pod runs", async |site| site.pods["operator-0"].is_ready()).await;
             }
             ["create", "secret", "generic", name, ref data @ ..] => {
-                self.put_secret(name, data.iter().map(|word| datum(word, folder)).collect());
+                self.put_secret(name, data.iter().map(|word| datum(word, dir)).collect());
             }
             ["create", "secret", "tls", name, cert, key] => {
                 let file = |flag: &str, word: &str| {
                     let path = word.strip_prefix(flag).expect("its flags in this order");
-                    fs::read(folder.join(path)).expect("a file that was made before")
+                    fs::read(dir.join(path)).expect("a file that was made before")
                 };
                 let pair = [("tls.crt", file("--cert=", cert)), ("tls.key", file("--key=", key))];
                 self.put_secret(name, pair.map(|(name, content)| (name.to_string(), content)).into_iter().collect());
@@ -125,9 +125,9 @@ impl Site {
     /// Keeps a secret, and writes it into the pods that have it, as the kubelet does.
     pub fn put_secret(&mut self, secret: &str, data: BTreeMap<String, Vec<u8>>) {
         let mounted = self.pods.values().flat_map(|pod| &pod.plan.secrets).filter(|(name, _)| name == secret);
-        for (_, folder) in mounted {
+        for (_, dir) in mounted {
             for (name, content) in &data {
-                fs::write(folder.join(name), content).expect("written");
+                fs::write(dir.join(name), content).expect("written");
             }
         }
         self.secrets.insert(secret.into(), data);
@@ -310,11 +310,11 @@ async fn forward(listener: TcpListener, service: String, endpoints: Endpoints) {
 }
 
 /// Reads a word such as `--from-file=key=file`, and returns the key and its value.
-fn datum(word: &str, folder: &Path) -> (String, Vec<u8>) {
+fn datum(word: &str, dir: &Path) -> (String, Vec<u8>) {
     let (kind, datum) = word.split_once('=').expect("a kind");
     let (key, value) = datum.split_once('=').unwrap_or((datum, datum));
     let content = match kind {
-        "--from-file" => fs::read(folder.join(value)).expect("a file that was made before"),
+        "--from-file" => fs::read(dir.join(value)).expect("a file that was made before"),
         "--from-literal" => value.as_bytes().to_vec(),
         _ => panic!("not known here: {word}"),
     };

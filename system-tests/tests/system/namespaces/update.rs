@@ -16,8 +16,8 @@ impl Deployed {
     pub async fn update(&mut self) {
         let path = |name: &str| self.desk.join(name);
         let (pods, log, output) = (path("pods"), path("update.log"), path("update.out"));
-        for folder in [&pods, &path("bin")] {
-            fs::create_dir(folder).expect("a folder");
+        for dir in [&pods, &path("bin")] {
+            fs::create_dir(dir).expect("a folder");
         }
         let kubectl = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/deployment/kubectl.sh");
         symlink(kubectl, path("bin/kubectl")).expect("a link");

@@ -31,15 +31,15 @@ async fn a_price_that_stripe_does_not_charge_uses_no_attempt() {
     shop.stripe.control("fault", &fault).await;
     let locked = shop.lock("20", "USD").await;
     locked.pay("pm_card_visa");
-    let refused = shop.payment_until(&locked, "refused", |payment| payment["fault"].is_string()).await;
-    assert_eq!((&refused["fault"], &refused["status"]), (&json!("amount_too_small"), &json!("requested")));
+    let rejected = shop.payment_until(&locked, "refused", |payment| payment["fault"].is_string()).await;
+    assert_eq!((&rejected["fault"], &rejected["status"]), (&json!("amount_too_small"), &json!("requested")));
     assert_eq!(shop.troubled().await, *std::slice::from_ref(&locked.order));
     locked.settled("captured").await;
     assert_eq!(locked.payment().await["attempt"], 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn prices_that_stripe_refuses_are_not_put_on_sale() {
+async fn prices_that_stripe_rejects_are_not_put_on_sale() {
     let shop = Shop::open().await;
     for (price, currency, reason) in [
         ("0.20", "USD", "Cards are charged 0.50 USD or more"),

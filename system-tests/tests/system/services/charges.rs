@@ -57,7 +57,7 @@ async fn a_failure_at_any_step_costs_neither_ticket_nor_money() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refused_capture_is_tried_again_under_a_new_key() {
+async fn a_rejected_capture_is_tried_again_under_a_new_key() {
     let shop = Shop::open().await;
     for is_asked_by_operator in [false, true] {
         shop.refuse_captures("1").await;

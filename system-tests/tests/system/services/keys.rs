@@ -15,7 +15,7 @@ async fn shop_with(secret_key: &str) -> Shop {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn wrong_addresses_and_keys_of_two_modes_are_refused_at_the_start() {
+async fn wrong_addresses_and_keys_of_two_modes_are_rejected_at_the_start() {
     let mut shop = shop_with("sk_test_1").await;
     let nats = shop.deployment.broker.url();
     for (flag, value, reason) in [

@@ -28,30 +28,30 @@ async fn wait_for(smtp: &mut StandIn, words: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn mails_wait_until_the_server_accepts_them() {
+async fn emails_wait_until_the_server_accepts_them() {
     let log = tempfile::tempdir().expect("a folder");
-    let folder = log.path().join("mails").display().to_string();
-    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &folder, "--only-from", "other.example"]).await;
+    let dir = log.path().join("mails").display().to_string();
+    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir, "--only-from", "other.example"]).await;
     let address = smtp.address().to_string();
     let shop = shop(&smtp, "tickets@shop.example").await;
     ask_for_link(&shop, "stall@test.example").await;
     wait_for(&mut smtp, "not owned by this account").await;
     let ready = format!("{}/readyz", shop.deployment.notifications[0].url);
     until("an operator can see it", async || {
-        let answer = http(PATIENCE).get(&ready).send().await.expect("it answers");
-        answer.text().await.expect("text").contains("mail")
+        let response = http(PATIENCE).get(&ready).send().await.expect("it answers");
+        response.text().await.expect("text").contains("mail")
     })
     .await;
     smtp.stop();
-    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &folder, "--listen", &address]).await;
+    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir, "--listen", &address]).await;
     wait_for(&mut smtp, "to stall@test.example").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn domains_beyond_ascii_get_their_mails() {
+async fn domains_beyond_ascii_get_their_emails() {
     let log = tempfile::tempdir().expect("a folder");
-    let folder = log.path().join("mails").display().to_string();
-    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &folder]).await;
+    let dir = log.path().join("mails").display().to_string();
+    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir]).await;
     let shop = shop(&smtp, "tickets@shop.example").await;
     let account = json!({ "email": "info@müller.de", "password": "correct horse" });
     shop.people.client.send(ApiRequest::post("/api/users/signup", account)).await.expect("an answer");
@@ -61,10 +61,10 @@ async fn domains_beyond_ascii_get_their_mails() {
 
 /// The server takes longer for its reply than an event may stay unacknowledged, and two instances of the service run.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_slow_server_gets_each_mail_once() {
+async fn a_slow_server_gets_each_email_once() {
     let log = tempfile::tempdir().expect("a folder");
-    let folder = log.path().join("mails").display().to_string();
-    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &folder, "--accept-after", "9"]).await;
+    let directory = log.path().join("mails").display().to_string();
+    let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &directory, "--accept-after", "9"]).await;
     let dir = tempfile::tempdir().expect("a directory");
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;

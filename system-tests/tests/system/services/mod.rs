@@ -179,8 +179,8 @@ async fn intent_of(locked: &Locked) -> String {
 async fn agree(shop: &Shop, intent: &str) -> String {
     let http = reqwest::Client::builder().no_proxy().tls_certs_only([]).redirect(reqwest::redirect::Policy::none());
     let question = http.build().expect("a client").get(format!("{}/bank/{intent}/yes", shop.stripe.url));
-    let answer = question.send().await.expect("the bank answers");
-    answer.headers()["location"].to_str().expect("an address").to_string()
+    let response = question.send().await.expect("the bank answers");
+    response.headers()["location"].to_str().expect("an address").to_string()
 }
 
 /// Returns the sum of a service's series of a metric that have all of these labels.

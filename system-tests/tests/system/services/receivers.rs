@@ -25,7 +25,7 @@ async fn count(receiver: &mut StandIn, words: &str) -> usize {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn refused_events_do_not_delay_others() {
+async fn rejected_events_do_not_delay_others() {
     let log = tempfile::tempdir().expect("a folder");
     let mut receiver = StandIn::start(log.path(), "receiver", &["--refuse", "ticket:created"]).await;
     let (shop, _) = shop(&receiver.url).await;

@@ -9,17 +9,17 @@ use holdfast_cli::testbed::tools;
 use super::{WAIT, program};
 
 /// The server. Dropping it ends it.
-pub struct Mail {
+pub struct SmtpServer {
     /// The value of the notifications service's `--smtp`.
     pub url: String,
     folder: PathBuf,
     _process: Guarded,
 }
 
-impl Mail {
+impl SmtpServer {
     /// Starts a server that rejects the first `refuse` emails with 451, and accepts the next `drop` emails without a
     /// reply.
-    pub async fn start(dir: &Path, refuse: u32, drop: u32) -> Mail {
+    pub async fn start(dir: &Path, refuse: u32, drop: u32) -> SmtpServer {
         let python = tools::find("python/bin/python", &program()).expect("the test tools");
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/smtp.py");
         let folder = dir.join("mail");
@@ -35,7 +35,7 @@ impl Mail {
         let mut process = Guarded::start(&program(), &python, args, &[], &log).expect("aiosmtpd starts");
         let ready = process.wait_for_line("ready:", WAIT).await.expect("aiosmtpd is ready");
         let url = format!("smtp://127.0.0.1:{}", ready.trim_start_matches("ready:").trim());
-        Mail { url, folder, _process: process }
+        SmtpServer { url, folder, _process: process }
     }
 
     /// Returns how often each message id was accepted.
@@ -44,8 +44,8 @@ impl Mail {
         for entry in std::fs::read_dir(&self.folder).expect("the mails") {
             let path = entry.expect("a mail").path();
             if path.extension().is_some_and(|extension| extension == "eml") {
-                let mail = String::from_utf8_lossy(&std::fs::read(path).expect("a mail")).into_owned();
-                *taken.entry(header(&mail, "message-id").expect("a Message-ID")).or_default() += 1;
+                let email = String::from_utf8_lossy(&std::fs::read(path).expect("a mail")).into_owned();
+                *taken.entry(header(&email, "message-id").expect("a Message-ID")).or_default() += 1;
             }
         }
         taken
@@ -53,8 +53,8 @@ impl Mail {
 }
 
 /// Returns a header of an email, whose lines may be folded.
-fn header(mail: &str, name: &str) -> Option<String> {
-    let head = mail.replace("\r\n", "\n");
+fn header(email: &str, name: &str) -> Option<String> {
+    let head = email.replace("\r\n", "\n");
     let head = head.split("\n\n").next()?.replace("\n ", " ").replace("\n\t", " ");
     head.lines().find_map(|line| {
         let (found, value) = line.split_once(':')?;

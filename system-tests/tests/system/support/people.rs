@@ -50,8 +50,8 @@ impl People {
     /// Applies `changes` to the ledger's policy.
     pub async fn rule(&self, changes: Value) {
         let request = http(PATIENCE).put(format!("{}/cluster/policy", self.office)).json(&changes);
-        let answer = request.send().await.expect("the operator's listener answers");
-        assert!(answer.status().is_success(), "{changes}: {}", answer.text().await.unwrap_or_default());
+        let response = request.send().await.expect("the operator's listener answers");
+        assert!(response.status().is_success(), "{changes}: {}", response.text().await.unwrap_or_default());
     }
 
     /// Puts a ticket on sale, and returns its id.

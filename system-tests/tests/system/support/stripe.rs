@@ -56,7 +56,7 @@ pub struct Caught {
 }
 
 enum Verdict {
-    Answer,
+    ProviderResponse,
     Drop,
 }
 
@@ -72,12 +72,12 @@ impl Caught {
 impl Drop for Caught {
     fn drop(&mut self) {
         if let Some(go_on) = self.go_on.take() {
-            let _ = go_on.send(Verdict::Answer);
+            let _ = go_on.send(Verdict::ProviderResponse);
         }
     }
 }
 
-struct Trap {
+struct Interception {
     step: Step,
     moment: Moment,
     /// Catches only a request for this order; `None`: for any order.
@@ -86,7 +86,7 @@ struct Trap {
 }
 
 /// A response of the provider.
-struct Answer {
+struct ProviderResponse {
     status: StatusCode,
     /// The provider has repeated its first response to this key.
     is_repeated: bool,
@@ -99,7 +99,7 @@ struct Charges {
     intents: BTreeMap<String, String>,
     /// How often each capture took effect.
     captures: BTreeMap<String, u32>,
-    traps: Vec<Trap>,
+    traps: Vec<Interception>,
 }
 
 /// One intent, as the provider knows it.
@@ -170,7 +170,7 @@ impl Stripe {
 
     fn set(&self, step: Step, moment: Moment, order: Option<String>) -> oneshot::Receiver<Caught> {
         let (caught, receiver) = oneshot::channel();
-        self.lock().traps.push(Trap { step, moment, order, caught });
+        self.lock().traps.push(Interception { step, moment, order, caught });
         receiver
     }
 
@@ -278,21 +278,22 @@ impl Proxy {
         Ok(response(answer))
     }
 
-    async fn ask(&self, parts: &hyper::http::request::Parts, path: &str, body: Bytes) -> Answer {
+    async fn ask(&self, parts: &hyper::http::request::Parts, path: &str, body: Bytes) -> ProviderResponse {
         let mut request = self.http.request(parts.method.clone(), format!("{}{path}", self.behind)).body(body);
         for name in ["authorization", "content-type", "idempotency-key"] {
             if let Some(value) = parts.headers.get(name) {
                 request = request.header(name, value);
             }
         }
-        let unreachable = || Answer { status: StatusCode::BAD_GATEWAY, is_repeated: false, body: Bytes::new() };
+        let unreachable =
+            || ProviderResponse { status: StatusCode::BAD_GATEWAY, is_repeated: false, body: Bytes::new() };
         let Ok(answer) = request.send().await else { return unreachable() };
         let (status, is_repeated) = (answer.status(), answer.headers().contains_key(REPEATED));
-        answer.bytes().await.map_or_else(|_| unreachable(), |body| Answer { status, is_repeated, body })
+        answer.bytes().await.map_or_else(|_| unreachable(), |body| ProviderResponse { status, is_repeated, body })
     }
 
     /// Records the effect of a step.
-    fn note(&self, order: &str, step: &(Step, String), answer: &Answer) {
+    fn note(&self, order: &str, step: &(Step, String), answer: &ProviderResponse) {
         if !answer.status.is_success() {
             return;
         }
@@ -313,7 +314,7 @@ impl Proxy {
             let mut book = self.lock();
             // A trap whose test has given up does not count.
             book.traps.retain(|trap| !trap.caught.is_closed());
-            let fits = |trap: &Trap| {
+            let fits = |trap: &Interception| {
                 (trap.step, trap.moment) == (step, moment) && trap.order.as_ref().is_none_or(|wanted| wanted == order)
             };
             let found = book.traps.iter().position(fits);
@@ -335,7 +336,7 @@ impl Proxy {
     }
 }
 
-fn response(answer: Answer) -> Response<Full<Bytes>> {
+fn response(answer: ProviderResponse) -> Response<Full<Bytes>> {
     let mut response = Response::new(Full::new(answer.body));
     *response.status_mut() = answer.status;
     response.headers_mut().insert("content-type", HeaderValue::from_static("application/json"));

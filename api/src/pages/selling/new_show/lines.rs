@@ -1,6 +1,6 @@
 //! The parts of the form that repeat: dates, kinds of standing tickets, and blocks of seats.
 
-use crate::pages::form::{Form, Sheet};
+use crate::pages::form::{Form, FormState};
 
 /// The most lines of one part.
 const LINES_MAX: usize = 31;
@@ -34,12 +34,12 @@ impl<const N: usize> Lines<N> {
     }
 
     /// Returns the fields of the lines to show: those that the form had, and one more if its button was pressed.
-    pub fn shown(&self, sheet: &Sheet) -> Vec<[String; N]> {
+    pub fn shown(&self, sheet: &FormState) -> Vec<[String; N]> {
         let sent = self.all().take_while(|line| sheet.all(&line[0]).next().is_some()).count();
         self.all().take(sent.max(self.shown) + usize::from(sheet.is("more", self.name))).collect()
     }
 
-    pub fn has_room(&self, sheet: &Sheet) -> bool {
+    pub fn has_room(&self, sheet: &FormState) -> bool {
         self.shown(sheet).len() < LINES_MAX
     }
 }

@@ -26,7 +26,7 @@ use super::details::{self, Details, STARTS};
 use super::{edit_show, show};
 use crate::pages::chrome::{Chrome, ok, page};
 use crate::pages::error::PageError;
-use crate::pages::form::{Form, Sheet, fresh_key};
+use crate::pages::form::{Form, FormState, fresh_key};
 use crate::pages::import::off_thread;
 use crate::pages::tickets::refusal_words;
 use crate::pages::time_field;
@@ -46,7 +46,7 @@ const SEATS_MAX: usize = 100_000;
 #[template(path = "sell_show_new.html")]
 struct NewPage {
     chrome: Chrome,
-    sheet: Sheet,
+    sheet: FormState,
     /// The show that gets an additional date.
     like: Option<Show>,
     /// The picked picture, in base64.
@@ -61,20 +61,20 @@ struct NewPage {
 }
 
 impl NewPage {
-    fn new(visit: &Visit, sheet: Sheet, like: Option<Show>) -> NewPage {
+    fn new(visit: &Visit, sheet: FormState, like: Option<Show>) -> NewPage {
         let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
         NewPage { chrome, sheet, like, picture, preview: None, previewed, alert, wrong_field, key: fresh_key() }
     }
 
     fn rejected(mut self, error: PageError) -> Result<Response, PageError> {
-        if !error.is_mendable() {
+        if !error.is_correctable() {
             return Err(error);
         }
         self.sheet.complain(&error);
         let fields = fields();
         let is_in_field = self.sheet.errors_beside(&fields.iter().map(String::as_str).collect::<Vec<_>>()).is_empty();
         match error.complaints.first().filter(|_| is_in_field) {
-            Some(complaint) => self.wrong_field = complaint.field.clone(),
+            Some(field_error) => self.wrong_field = field_error.field.clone(),
             None => self.alert = refusal_words(&error),
         }
         page(error.status, &self)
@@ -89,11 +89,11 @@ fn fields() -> Vec<String> {
 /// `GET /sell/shows/new`. With `like=ID`, it is filled in for additional dates of that show.
 pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let carried = Sheet::carried(&uri);
+    let carried = FormState::carried(&uri);
     let like = carried.as_ref().map(|sheet| sheet.value(LIKE)).or_else(|| uri.query()?.strip_prefix("like="));
     let (like, sheet) = match like.filter(|id| !id.is_empty()) {
         Some(id) => edit_show::saved(&visit, id).await.map(|(show, details)| (Some(show), details.sheet(false)))?,
-        None => (None, Sheet::of(&[("currency", "USD")])),
+        None => (None, FormState::of(&[("currency", "USD")])),
     };
     ok(&NewPage::new(&visit, carried.unwrap_or(sheet), like))
 }
@@ -119,7 +119,7 @@ pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageE
     let mut created = Vec::new();
     match (drafts.create(&visit.api, form.get("key"), &mut created).await, created.last()) {
         (Ok(()), _) => Ok(show::back(&created[0], "created")),
-        (Err(error), Some(last)) if error.is_mendable() => {
+        (Err(error), Some(last)) if error.is_correctable() => {
             let (count, all, reason) = (created.len(), drafts.dates.len(), refusal_words(&error));
             let alert = format!("Dates saved as drafts: {count} of {all}. This one may lack tickets. {reason}");
             show::with_alert(&visit, last, error.status, alert).await

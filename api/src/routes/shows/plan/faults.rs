@@ -3,7 +3,7 @@
 use holdfast_intake::file::report::{Wrong, shared};
 use http::StatusCode;
 
-use crate::wire::error::{ApiError, Complaint};
+use crate::wire::error::{ApiError, FieldError};
 
 /// The maximum number of errors or questions in a response. One that many lines share counts once.
 const LISTED_MAX: usize = 50;
@@ -15,9 +15,9 @@ pub fn check(faults: &[Wrong]) -> Result<(), ApiError> {
     if faults.is_empty() { Ok(()) } else { Err(ApiError::new(StatusCode::BAD_REQUEST, complaints(faults).collect())) }
 }
 
-pub fn complaints(faults: &[Wrong]) -> impl Iterator<Item = Complaint> {
+pub fn complaints(faults: &[Wrong]) -> impl Iterator<Item = FieldError> {
     shared(faults).into_iter().take(LISTED_MAX).map(|fault| {
         let code = CODES.into_iter().find(|code| *code == fault.code).unwrap_or("invalid");
-        Complaint::new(code, format!("{}: {}", fault.place(), fault.message))
+        FieldError::new(code, format!("{}: {}", fault.place(), fault.message))
     })
 }

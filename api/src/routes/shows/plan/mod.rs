@@ -29,7 +29,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, precondition};
 use crate::routes::tickets::chargeable;
-use crate::wire::error::{ApiError, Complaint};
+use crate::wire::error::{ApiError, FieldError};
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 use crate::wire::shapes::IfMatchParam;
@@ -188,7 +188,7 @@ fn compare(
 fn check_chargeable(app: &App, categories: &[ShowCategory], currency: Currency) -> Result<(), ApiError> {
     for ShowCategory { name, price_minor, .. } in categories.iter().filter(|category| category.price_minor > 0) {
         if let Some(complaint) = chargeable::complaint(app, currency.display(*price_minor), currency) {
-            let complaint = Complaint::new(complaint.code, format!("Category “{name}”: {}", complaint.message));
+            let complaint = FieldError::new(complaint.code, format!("Category “{name}”: {}", complaint.message));
             return Err(ApiError::new(StatusCode::BAD_REQUEST, vec![complaint]));
         }
     }

@@ -11,7 +11,7 @@ use utoipa::ToSchema;
 
 use super::faults;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, Complaints, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::EntityId;
 
 /// The size of a body, in bytes: the largest file in base64, with room for the other members.
@@ -77,16 +77,11 @@ pub struct PlanFile {
 
 impl PlanBody<'_> {
     pub fn read(&self) -> Result<PlanRequest, ApiError> {
-        let mut complaints = Complaints::default();
+        let mut errors = FieldErrors::default();
         let numbering = |raw| fields::text(raw)?.parse().ok();
-        let numbering = complaints.optional(
-            self.numbering,
-            numbering,
-            "numbering",
-            "Must be consecutive, odd-even, centre or listed",
-        );
-        let encoding =
-            complaints.optional(self.encoding, fields::text, "encoding", "Must be a string").map(String::from);
+        let numbering =
+            errors.optional(self.numbering, numbering, "numbering", "Must be consecutive, odd-even, centre or listed");
+        let encoding = errors.optional(self.encoding, fields::text, "encoding", "Must be a string").map(String::from);
         let file = |field, bytes| {
             // A JSON string is Unicode already.
             let encoding = encoding.filter(|_| field != "text");
@@ -94,21 +89,21 @@ impl PlanBody<'_> {
         };
         let source = match (self.text, self.base64, self.from_show_id) {
             (Some(_), None, None) => {
-                let text = complaints.require(fields::text(self.text), "text", "Must be a string");
+                let text = errors.require(fields::text(self.text), "text", "Must be a string");
                 text.map(|text| file("text", text.into_owned().into_bytes()))
             }
             (None, Some(_), None) => {
                 let bytes = fields::text(self.base64).and_then(|text| decoded(&text));
-                complaints.require(bytes, "base64", "Must be base64").map(|bytes| file("base64", bytes))
+                errors.require(bytes, "base64", "Must be base64").map(|bytes| file("base64", bytes))
             }
-            (None, None, Some(_)) => complaints
+            (None, None, Some(_)) => errors
                 .require(fields::id(self.from_show_id), "fromShowId", "Must be the id of a show")
                 .map(Source::Show),
-            _ => complaints.require(None, "text", "Send exactly one of text, base64 and fromShowId"),
+            _ => errors.require(None, "text", "Send exactly one of text, base64 and fromShowId"),
         };
-        let confirm_numbering = complaints.flag(self.confirm_numbering, "confirmNumbering");
-        let create_categories = complaints.flag(self.create_categories, "createCategories");
-        complaints.settle(source.map(|source| PlanRequest { source, confirm_numbering, create_categories }))
+        let confirm_numbering = errors.flag(self.confirm_numbering, "confirmNumbering");
+        let create_categories = errors.flag(self.create_categories, "createCategories");
+        errors.settle(source.map(|source| PlanRequest { source, confirm_numbering, create_categories }))
     }
 }
 

@@ -35,7 +35,7 @@ pub enum RequestKind {
 
 /// One response.
 #[derive(Debug, Clone, Copy)]
-pub struct Answer {
+pub struct TimedResponse {
     pub what: RequestKind,
     pub sent: Instant,
     pub answered: Instant,
@@ -59,27 +59,27 @@ struct Buyer {
 
 /// A stream that flows.
 pub struct Flowing {
-    pub seen: Answers,
+    pub seen: TimedResponses,
     over: watch::Sender<bool>,
     task: JoinHandle<Result<(), Failure>>,
 }
 
 /// The responses so far.
 #[derive(Clone, Default)]
-pub struct Answers(Arc<Mutex<Vec<Answer>>>);
+pub struct TimedResponses(Arc<Mutex<Vec<TimedResponse>>>);
 
-impl Answers {
-    fn all(&self) -> MutexGuard<'_, Vec<Answer>> {
+impl TimedResponses {
+    fn all(&self) -> MutexGuard<'_, Vec<TimedResponse>> {
         self.0.lock().expect("nothing panics while it holds the answers")
     }
 
     /// Returns the number of completed requests that were sent after `since`.
     pub fn count(&self, what: RequestKind, since: Instant) -> usize {
-        self.all().iter().filter(|answer| answer.what == what && answer.sent >= since).count()
+        self.all().iter().filter(|response| response.what == what && response.sent >= since).count()
     }
 
     fn add(&self, what: RequestKind, sent: Instant) {
-        self.all().push(Answer { what, sent, answered: Instant::now() });
+        self.all().push(TimedResponse { what, sent, answered: Instant::now() });
     }
 }
 
@@ -108,7 +108,7 @@ impl Stream {
     /// Lets it flow.
     pub fn flow(&self) -> Flowing {
         let (over, ends) = watch::channel(false);
-        let seen = Answers::default();
+        let seen = TimedResponses::default();
         Flowing { task: tokio::spawn(self.clone().run(seen.clone(), ends)), seen, over }
     }
 
@@ -117,7 +117,7 @@ impl Stream {
     }
 
     /// Asks at a steady pace until `ends` is raised, and waits for the responses then.
-    async fn run(self, seen: Answers, ends: watch::Receiver<bool>) -> Result<(), Failure> {
+    async fn run(self, seen: TimedResponses, ends: watch::Receiver<bool>) -> Result<(), Failure> {
         let (mut writes, mut reads) = (JoinSet::new(), JoinSet::new());
         let mut pace = tokio::time::interval(PACE);
         while !*ends.borrow() {
@@ -141,7 +141,7 @@ impl Stream {
     }
 
     /// Locks a ticket, and lets it go again.
-    async fn write(self, ticket: String, seen: Answers) -> Result<(), Failure> {
+    async fn write(self, ticket: String, seen: TimedResponses) -> Result<(), Failure> {
         let key = format!("{}-{:016x}", self.run, rand::random::<u64>());
         let sent = Instant::now();
         let lock = ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).key(&key).by(&self.buyer.account);
@@ -156,7 +156,7 @@ impl Stream {
         Ok(())
     }
 
-    async fn read(self, ticket: String, seen: Answers) -> Result<(), Failure> {
+    async fn read(self, ticket: String, seen: TimedResponses) -> Result<(), Failure> {
         let sent = Instant::now();
         self.client.send(ApiRequest::get(format!("/api/tickets/{ticket}"))).await?.expect(200, "ticket")?;
         seen.add(RequestKind::Read, sent);
@@ -191,7 +191,7 @@ fn keys_max() -> u32 {
 
 impl Flowing {
     /// Ends the stream; all of its responses.
-    pub async fn end(mut self) -> Result<Vec<Answer>, Failure> {
+    pub async fn end(mut self) -> Result<Vec<TimedResponse>, Failure> {
         self.over.send_replace(true);
         (&mut self.task).await.map_err(|error| Failure::failed(format!("a stream's task: {error}")))??;
         Ok(std::mem::take(&mut *self.seen.all()))
@@ -206,15 +206,18 @@ impl Drop for Flowing {
 }
 
 /// Returns the time from `at` to the first response to a request that was sent later.
-pub fn first_after(seen: &[Answer], what: RequestKind, at: Instant) -> Duration {
-    let after = seen.iter().filter(|answer| answer.what == what && answer.sent >= at);
-    after.map(|answer| answer.answered - at).min().unwrap_or_default()
+pub fn first_after(seen: &[TimedResponse], what: RequestKind, at: Instant) -> Duration {
+    let after = seen.iter().filter(|response| response.what == what && response.sent >= at);
+    after.map(|response| response.answered - at).min().unwrap_or_default()
 }
 
 /// Returns the longest time between two responses after `at`.
-pub fn longest_gap(seen: &[Answer], what: RequestKind, at: Instant) -> Duration {
-    let mut answered: Vec<Instant> =
-        seen.iter().filter(|answer| answer.what == what && answer.answered >= at).map(|one| one.answered).collect();
+pub fn longest_gap(seen: &[TimedResponse], what: RequestKind, at: Instant) -> Duration {
+    let mut answered: Vec<Instant> = seen
+        .iter()
+        .filter(|response| response.what == what && response.answered >= at)
+        .map(|one| one.answered)
+        .collect();
     answered.push(at);
     answered.sort();
     answered.windows(2).map(|two| two[1] - two[0]).max().unwrap_or_default()
@@ -228,7 +231,7 @@ mod tests {
     fn only_requests_after_the_fault_count() {
         let at = Instant::now() + Duration::from_secs(1);
         let ms = |ms: u64| Duration::from_millis(ms);
-        let answer = |sent: Instant, answered: Instant| Answer { what: RequestKind::Write, sent, answered };
+        let answer = |sent: Instant, answered: Instant| TimedResponse { what: RequestKind::Write, sent, answered };
         let seen = [answer(at - ms(5), at + ms(3)), answer(at + ms(1), at + ms(40)), answer(at + ms(2), at + ms(100))];
         assert_eq!(first_after(&seen, RequestKind::Write, at), ms(40));
         assert_eq!(longest_gap(&seen, RequestKind::Write, at), ms(60));

@@ -20,7 +20,7 @@ use tokio::sync::{Semaphore, oneshot};
 
 use self::conversation::Server;
 use super::{DeliveryError, EmailTransport};
-use crate::notifications::mime::Mail;
+use crate::notifications::mime::Email;
 
 /// The longest timeout that the RFC gives any step: the reply to the final dot.
 const STEP_TIMEOUT: Duration = Duration::from_secs(600);
@@ -104,10 +104,10 @@ impl Smtp {
 }
 
 impl EmailTransport for Smtp {
-    fn deliver<'a>(&'a self, mail: &'a Mail) -> BoxFuture<'a, Result<(), DeliveryError>> {
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let _place = self.places.acquire().await.expect("the places are never closed");
-            let handed_over = self.send_on_thread(mail.envelope().clone(), mail.bytes().to_vec()).await;
+            let handed_over = self.send_on_thread(email.envelope().clone(), email.bytes().to_vec()).await;
             self.note(&handed_over);
             handed_over
         }

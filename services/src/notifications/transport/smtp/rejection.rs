@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refusals_are_told_apart_by_their_codes() {
+    fn refusals_are_distinguished_by_their_codes() {
         for (code, response, expected) in [
             (550, "5.1.1 no such mailbox", true),
             (553, "5.6.7 non-ASCII addresses are not permitted", true),

@@ -15,7 +15,7 @@ use crate::runtime::{WatchReceiver, WatchSender, watch_channel};
 /// Stored data that differs from the written data, found when it was opened or read. A node that finds this has lost
 /// acknowledged data. It must neither vote nor serve, and joins again with an empty directory.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Damage {
+pub enum Corruption {
     #[error("the log ends at entry {last}, but entry {watermark} was acknowledged")]
     LogBelowWatermark { last: u64, watermark: u64 },
     #[error("the last vote is of term {term}, but a vote of term {watermark} was given")]
@@ -46,7 +46,7 @@ pub enum StorageFault {
     #[error("storage failed while {doing}: {reason}")]
     Storage { doing: &'static str, reason: String },
     #[error("stored data is corrupt: {0}")]
-    Damage(#[from] Damage),
+    Corruption(#[from] Corruption),
     #[error("entry {index} is in the log but cannot be decoded: {reason}")]
     Undecodable { index: u64, reason: String },
     /// The data was written by a newer build, or in a version that is no longer supported.
@@ -72,9 +72,9 @@ impl From<StorageFault> for io::Error {
     }
 }
 
-impl From<Damage> for io::Error {
-    fn from(damage: Damage) -> io::Error {
-        StorageFault::Damage(damage).into()
+impl From<Corruption> for io::Error {
+    fn from(corruption: Corruption) -> io::Error {
+        StorageFault::Corruption(corruption).into()
     }
 }
 
@@ -139,9 +139,9 @@ mod tests {
     fn the_first_fault_stays() {
         let fatal = Fatal::default();
         assert!(fatal.check().is_ok());
-        let first = StorageFault::Damage(Damage::EntryMissing { index: 3 });
+        let first = StorageFault::Corruption(Corruption::EntryMissing { index: 3 });
         assert_eq!(fatal.latch(first.clone()), first);
-        assert_eq!(fatal.clone().latch(StorageFault::Damage(Damage::WatermarkMissing)), first);
+        assert_eq!(fatal.clone().latch(StorageFault::Corruption(Corruption::WatermarkMissing)), first);
         assert_eq!(fatal.latched(), Some(first));
         assert!(fatal.check().is_err());
     }

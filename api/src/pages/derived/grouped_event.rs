@@ -13,7 +13,7 @@ const GONE_SHOWN_MS: u64 = 30 * 60_000;
 
 /// An event with its tickets on sale.
 #[derive(Clone)]
-pub struct Evening {
+pub struct GroupedEvent {
     /// The seat of one of its tickets, which names the event as its seller does.
     pub seat: Seat,
     /// The start, and the name in lower case: the sort key of lists.
@@ -28,10 +28,10 @@ pub struct Evening {
     currency: String,
 }
 
-impl Evening {
+impl GroupedEvent {
     /// Returns the events of these tickets, soonest first.
-    pub fn all<'a>(tickets: impl Iterator<Item = &'a Ticket>) -> Vec<Evening> {
-        let mut evenings: BTreeMap<(String, String), Evening> = BTreeMap::new();
+    pub fn all<'a>(tickets: impl Iterator<Item = &'a Ticket>) -> Vec<GroupedEvent> {
+        let mut evenings: BTreeMap<(String, String), GroupedEvent> = BTreeMap::new();
         for ticket in tickets {
             let start = ticket.seat.starts_at.as_ref().and_then(Moment::minute);
             // Sellers may write a name in another case.
@@ -40,7 +40,7 @@ impl Evening {
             match evenings.entry((start, name)) {
                 Entry::Occupied(mut known) => known.get_mut().add(ticket),
                 Entry::Vacant(free) => {
-                    if let Some(evening) = Evening::new(ticket, free.key().clone()) {
+                    if let Some(evening) = GroupedEvent::new(ticket, free.key().clone()) {
                         free.insert(evening);
                     }
                 }
@@ -49,8 +49,8 @@ impl Evening {
         evenings.into_values().collect()
     }
 
-    fn new(ticket: &Ticket, key: (String, String)) -> Option<Evening> {
-        Some(Evening {
+    fn new(ticket: &Ticket, key: (String, String)) -> Option<GroupedEvent> {
+        Some(GroupedEvent {
             seat: ticket.seat.clone(),
             key,
             starts_ms: ticket.seat.starts_ms()?,
@@ -73,10 +73,10 @@ impl Evening {
     }
 
     /// Returns the event as lists show it after its last ticket was taken. `None` after a while, and once it has begun.
-    pub fn without_tickets(&self, now_ms: u64) -> Option<Evening> {
+    pub fn without_tickets(&self, now_ms: u64) -> Option<GroupedEvent> {
         let gone_ms = self.gone_ms.unwrap_or(now_ms);
         let is_shown = now_ms < self.starts_ms && now_ms.saturating_sub(gone_ms) < GONE_SHOWN_MS;
-        is_shown.then(|| Evening { tickets: Count(0), gone_ms: Some(gone_ms), ..self.clone() })
+        is_shown.then(|| GroupedEvent { tickets: Count(0), gone_ms: Some(gone_ms), ..self.clone() })
     }
 
     pub fn currency(&self) -> &str {
@@ -121,11 +121,11 @@ mod tests {
             ticket(Some("Mets"), july, 5, "EUR"),
             ticket(None, june, 1, "USD"),
         ];
-        let told = |evening: &Evening| format!("{}: {}", evening.card().unwrap().name, evening.price());
-        let evenings: Vec<String> = Evening::all(tickets.iter()).iter().map(told).collect();
+        let told = |evening: &GroupedEvent| format!("{}: {}", evening.card().unwrap().name, evening.price());
+        let evenings: Vec<String> = GroupedEvent::all(tickets.iter()).iter().map(told).collect();
         assert_eq!(evenings, ["Cubs: $1,250.00", "Mets: from $45.00"]);
 
-        let (evenings, start_ms) = (Evening::all(tickets.iter()), 1_938_103_200_000);
+        let (evenings, start_ms) = (GroupedEvent::all(tickets.iter()), 1_938_103_200_000);
         let cubs = &evenings[0];
         assert!(cubs.without_tickets(start_ms).is_none(), "it has begun");
         let gone = cubs.without_tickets(start_ms - 2 * GONE_SHOWN_MS).expect("it has just sold out");

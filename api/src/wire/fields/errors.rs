@@ -10,13 +10,13 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 
 use super::{Members, Raw, text, time_ms, unknown_members, unsigned};
-use crate::wire::error::{ApiError, Complaint};
+use crate::wire::error::{ApiError, FieldError};
 
 /// All complaints about one request.
 #[derive(Default)]
-pub struct Complaints(pub(super) Vec<Complaint>);
+pub struct FieldErrors(pub(super) Vec<FieldError>);
 
-impl Complaints {
+impl FieldErrors {
     /// Returns `value`, and adds a complaint about `field` if there is none.
     pub fn require<T>(&mut self, value: Option<T>, field: &'static str, message: &'static str) -> Option<T> {
         if value.is_none() {
@@ -26,7 +26,7 @@ impl Complaints {
     }
 
     pub fn add(&mut self, field: &'static str, code: &'static str, message: impl Into<Cow<'static, str>>) {
-        self.0.push(Complaint::on(field, code, message));
+        self.0.push(FieldError::on(field, code, message));
     }
 
     /// Reads a member that may be missing, but not malformed.
@@ -88,30 +88,30 @@ impl Complaints {
         field: &str,
         at: usize,
         raw: &'a RawValue,
-        read: impl FnOnce(T, &mut Complaints) -> Option<R>,
+        read: impl FnOnce(T, &mut FieldErrors) -> Option<R>,
     ) -> Option<R> {
         let mut own = unknown_members::<T>(raw.get().as_bytes());
         let object = serde_json::from_str(raw.get()).ok().filter(|_| raw.get().starts_with('{'));
         if object.is_none() {
-            own.0.push(Complaint::new("invalid", "Must be an object"));
+            own.0.push(FieldError::new("invalid", "Must be an object"));
         }
         let value = object.and_then(|object| read(object, &mut own));
-        self.0.extend(own.0.into_iter().map(|complaint| {
-            let member = complaint.field.map(|member| format!(".{member}")).unwrap_or_default();
-            Complaint { field: Some(format!("{field}[{at}]{member}").into()), ..complaint }
+        self.0.extend(own.0.into_iter().map(|error| {
+            let member = error.field.map(|member| format!(".{member}")).unwrap_or_default();
+            FieldError { field: Some(format!("{field}[{at}]{member}").into()), ..error }
         }));
         value
     }
 
-    pub fn one(complaint: Complaint) -> Complaints {
-        Complaints(vec![complaint])
+    pub fn one(error: FieldError) -> FieldErrors {
+        FieldErrors(vec![error])
     }
 
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub fn into_vec(self) -> Vec<Complaint> {
+    pub fn into_vec(self) -> Vec<FieldError> {
         self.0
     }
 

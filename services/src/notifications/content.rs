@@ -92,7 +92,7 @@ pub(super) struct Link {
 
 /// One letter, without its recipient.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Letter {
+pub(super) struct EmailContent {
     pub(super) template: Template,
     /// Template, entity and version. The recipient's id follows if one event has several recipients.
     pub(super) name: String,
@@ -132,9 +132,9 @@ pub(super) struct About<'a> {
     pub(super) site: &'a str,
 }
 
-impl Letter {
-    pub(super) fn new(template: Template, about: About<'_>, subject: String, reason: &'static str) -> Letter {
-        Letter {
+impl EmailContent {
+    pub(super) fn new(template: Template, about: About<'_>, subject: String, reason: &'static str) -> EmailContent {
+        EmailContent {
             template,
             name: format!("{}.{}.{}", template.name, about.entity, about.version),
             time_ms: about.time_ms,
@@ -154,25 +154,25 @@ impl Letter {
         }
     }
 
-    pub(super) fn says(mut self, paragraph: impl Into<String>) -> Letter {
+    pub(super) fn says(mut self, paragraph: impl Into<String>) -> EmailContent {
         self.paragraphs.push(Paragraph { text: paragraph.into(), is_quoted: false });
         self
     }
 
     /// Adds a quotation of a user's text.
-    pub(super) fn quotes(mut self, text: impl Into<String>) -> Letter {
+    pub(super) fn quotes(mut self, text: impl Into<String>) -> EmailContent {
         self.paragraphs.push(Paragraph { text: text.into(), is_quoted: true });
         self
     }
 
     /// Adds a name and its value below the tickets.
-    pub(super) fn line(mut self, title: impl Into<String>, value: impl Into<String>) -> Letter {
+    pub(super) fn line(mut self, title: impl Into<String>, value: impl Into<String>) -> EmailContent {
         self.lines.push(Line { title: title.into(), price: value.into(), ticket: None });
         self
     }
 
     /// Adds the tickets, and for an order their sum and its number.
-    pub(super) fn lists(mut self, purchase: Purchase) -> Letter {
+    pub(super) fn lists(mut self, purchase: Purchase) -> EmailContent {
         if let Some(heading) = self.subject.strip_suffix(&format!(": {}", purchase.event)) {
             self.heading = heading.into();
         }
@@ -184,37 +184,37 @@ impl Letter {
     }
 
     /// Links to a page that opens without a session, or that only accounts have.
-    pub(super) fn leads(self, label: &'static str, url: String) -> Letter {
-        Letter { link: Some(Link { label, url, private_path: None }), ..self }
+    pub(super) fn leads(self, label: &'static str, url: String) -> EmailContent {
+        EmailContent { link: Some(Link { label, url, private_path: None }), ..self }
     }
 
     /// Links to a private page of the recipient, which a guest opens through their link. `path` has no query.
-    pub(super) fn leads_in(self, about: About<'_>, label: &'static str, path: &str) -> Letter {
+    pub(super) fn leads_in(self, about: About<'_>, label: &'static str, path: &str) -> EmailContent {
         let link = Link { label, url: format!("{}{path}", about.site), private_path: Some(path.into()) };
-        Letter { link: Some(link), ..self }
+        EmailContent { link: Some(link), ..self }
     }
 
     /// Ends with the tickets, and links the buyer to the order.
-    pub(super) fn about_order(self, about: About<'_>, label: &'static str, purchase: Purchase) -> Letter {
+    pub(super) fn about_order(self, about: About<'_>, label: &'static str, purchase: Purchase) -> EmailContent {
         let path = purchase.order.map_or("/my/tickets".into(), |order| format!("/orders/{order}"));
         self.lists(purchase).leads_in(about, label, &path)
     }
 
     /// Returns the letter for a guest, who cannot sign in: its link goes through `guest_link`.
-    pub(super) fn for_guest(self, guest_link: &str) -> Letter {
+    pub(super) fn for_guest(self, guest_link: &str) -> EmailContent {
         let Some(Link { label, private_path: Some(path), .. }) = self.link.clone() else { return self };
         self.says("The link below opens your tickets without a password. Keep this email, and do not pass it on.")
             .leads(label, format!("{guest_link}&next={}", path.replace('/', "%2F")))
     }
 
     /// Adds the recipient to the letter's name, for an event with several recipients.
-    pub(super) fn with_reader(mut self, reader: UserId) -> Letter {
+    pub(super) fn with_reader(mut self, reader: UserId) -> EmailContent {
         self.name = format!("{}.{reader}", self.name);
         self
     }
 
     /// Replaces the name, so that several events lead to one email. It has only letters, digits, `.` and `-`.
-    pub(super) fn named(self, name: String) -> Letter {
-        Letter { name, ..self }
+    pub(super) fn named(self, name: String) -> EmailContent {
+        EmailContent { name, ..self }
     }
 }
