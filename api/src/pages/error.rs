@@ -13,7 +13,7 @@ const OUT_OF_DATE: &str = "form_out_of_date";
 const NEEDS_MORE_OF_ACCOUNT: [&str; 4] =
     ["account_required", "verified_account_required", "organiser_not_approved", "email_not_proven"];
 
-/// One complaint, and the field that it is about.
+/// One error, and the field that it is about.
 #[derive(Debug, Clone, Deserialize)]
 pub struct FieldError {
     pub message: String,
@@ -89,7 +89,7 @@ impl PageError {
         PageError::new(StatusCode::FORBIDDEN, OUT_OF_DATE, message)
     }
 
-    /// Returns the first of several errors, with the complaints of all. There must be one.
+    /// Returns the first of several errors, with the field errors of all. There must be one.
     pub fn together(errors: Vec<PageError>) -> PageError {
         let complaints = errors.iter().flat_map(|error| error.complaints.clone()).collect();
         let first = errors.into_iter().next().expect("there is an error");
@@ -108,7 +108,7 @@ impl PageError {
         PageError::new(StatusCode::BAD_REQUEST, code, message)
     }
 
-    /// Returns the first complaint's code.
+    /// Returns the first error's code.
     pub fn code(&self) -> &str {
         self.complaints.first().map_or("", |error| &error.code)
     }

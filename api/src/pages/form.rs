@@ -77,7 +77,7 @@ impl<const MAX: usize> Form<MAX> {
         FormState { values: shown.cloned().collect(), complaints: Vec::new() }
     }
 
-    /// Returns the form to be shown again, with the complaints of `error`. A field with a card number comes back empty.
+    /// Returns the form to be shown again, with the field errors of `error`. A field with a card number comes back empty.
     pub fn refused(&self, error: &PageError) -> FormState {
         let has_card =
             |field_error: &FieldError, name: &str| field_error.code == "raw_card_number" && field_error.field == name;
@@ -154,7 +154,7 @@ async fn multipart(request: Request) -> Option<Vec<(String, String)>> {
     Some(fields)
 }
 
-/// The content of a form on a page: the values of its fields, and the complaints about them.
+/// The content of a form on a page: the values of its fields, and their errors.
 #[derive(Clone, Default)]
 pub struct FormState {
     values: Vec<(String, String)>,
@@ -183,13 +183,13 @@ impl FormState {
         }
     }
 
-    /// Returns a form with these values and no complaint.
+    /// Returns a form with these values and no error.
     pub fn of(values: &[(&str, &str)]) -> FormState {
         let values = values.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
         FormState { values, complaints: Vec::new() }
     }
 
-    /// Adds the complaints of `error`.
+    /// Adds the field errors of `error`.
     pub fn complain(&mut self, error: &PageError) {
         self.complaints.extend(error.complaints.iter().cloned());
     }
@@ -212,7 +212,7 @@ impl FormState {
         self.value(name) == value
     }
 
-    /// Returns the complaint about this field; empty if there is none.
+    /// Returns the error about this field; empty if there is none.
     pub fn error(&self, name: &str) -> &str {
         self.complaints
             .iter()
@@ -220,12 +220,12 @@ impl FormState {
             .map_or("", |field_error| &field_error.message)
     }
 
-    /// Returns whether the complaint about this field has this code.
+    /// Returns whether the error about this field has this code.
     pub fn has_code(&self, name: &str, code: &str) -> bool {
         self.complaints.iter().any(|error| error.field == name && error.code == code)
     }
 
-    /// Returns the complaints about everything but these fields.
+    /// Returns the errors about everything but these fields.
     pub fn errors_beside(&self, fields: &[&str]) -> Vec<&str> {
         let beside = |error: &&FieldError| !fields.contains(&error.field.as_str());
         self.complaints.iter().filter(beside).map(|error| error.message.as_str()).collect()

@@ -254,16 +254,16 @@ pub async fn derived_front(visit: &Visit) -> Result<Arc<Front>, PageError> {
 async fn derived(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     let front = derived_front(visit).await?;
     if search.is_filtered() {
-        let found = front.evenings().iter().filter(|evening| !search.has_bounds() && finds(&search.q, evening));
+        let found = front.grouped_events().iter().filter(|event| !search.has_bounds() && finds(&search.q, event));
         let cards = found.take(ROWS).filter_map(GroupedEvent::card).collect();
         return Ok(Results { cards, ..tickets(visit, search, "").await? });
     }
     let after: usize = search.after.parse().unwrap_or_default();
-    let (evenings, tickets) = front.rows(after, ROWS);
+    let (grouped_events, tickets) = front.rows(after, ROWS);
     let end = after.saturating_add(ROWS);
     let next = front.is_longer_than(end).then(|| format!("/?after={end}"));
     Ok(Results {
-        cards: evenings.iter().filter_map(GroupedEvent::card).collect(),
+        cards: grouped_events.iter().filter_map(GroupedEvent::card).collect(),
         tickets: tickets.to_vec(),
         is_cut: next.is_none() && front.is_cut(),
         next,

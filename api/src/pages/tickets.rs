@@ -272,7 +272,7 @@ pub async fn asked_price(visit: &Visit, id: &str, form: &Form, said: PriceText) 
     ok(&TicketPage { sheet: form.sheet(), said, ..shown })
 }
 
-/// Returns the ticket's page after an invalid next price, with the complaint next to the field.
+/// Returns the ticket's page after an invalid next price, with the error next to the field.
 pub async fn refused_price(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
     let mut shown = found(visit, id, String::new(), "").await?;
     shown.sheet = form.refused(error);

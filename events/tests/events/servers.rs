@@ -84,7 +84,7 @@ impl Server {
     }
 
     fn launched(program: PathBuf, flags: Vec<String>) -> Server {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = tempfile::tempdir().expect("a directory");
         let mut server = Server { program, folder, child: None, port: 0, flags };
         server.launch();
         server
@@ -103,7 +103,7 @@ impl Server {
     /// Returns the port that the server has written to a file named after its process.
     async fn chosen_port(&self) -> u16 {
         for _ in 0..600 {
-            let files = std::fs::read_dir(self.folder.path()).expect("a folder").flatten();
+            let files = std::fs::read_dir(self.folder.path()).expect("a directory").flatten();
             let ports = files.map(|file| file.path()).find(|path| path.extension().is_some_and(|end| end == "ports"));
             let text = ports.and_then(|path| std::fs::read_to_string(path).ok()).unwrap_or_default();
             let url = text.split('"').find(|part| part.starts_with("nats://")).unwrap_or_default();
@@ -172,8 +172,8 @@ impl Drop for Server {
 /// Copies all files from `from` to `to`, which is created again.
 pub fn copy_folder(from: &Path, to: &Path) {
     let _ = std::fs::remove_dir_all(to);
-    std::fs::create_dir_all(to).expect("a folder");
-    for entry in std::fs::read_dir(from).expect("a folder").flatten() {
+    std::fs::create_dir_all(to).expect("a directory");
+    for entry in std::fs::read_dir(from).expect("a directory").flatten() {
         let target = to.join(entry.file_name());
         match entry.path().is_dir() {
             true => copy_folder(&entry.path(), &target),

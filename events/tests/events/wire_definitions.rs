@@ -14,7 +14,7 @@ fn the_schemas_match_the_types() {
     let dir = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/schemas"));
     let files = schema_files::files();
     if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
-        std::fs::create_dir_all(dir).expect("a folder");
+        std::fs::create_dir_all(dir).expect("a directory");
         for (name, content) in &files {
             std::fs::write(dir.join(name), content).expect("a file");
         }

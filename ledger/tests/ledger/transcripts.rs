@@ -66,7 +66,7 @@ fn a_changed_story_is_noticed() {
     let changed = told.replace("carol: refused: ticket_reserved", "carol: ok");
     assert_ne!(told, changed);
     let folder = std::env::temp_dir().join(format!("holdfast-stories-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).expect("a folder");
+    std::fs::create_dir_all(&folder).expect("a directory");
     let copy = folder.join("changed.txt");
     std::fs::write(&copy, changed).expect("a file");
     let differs = replay(&copy, MemoryStore::default());

@@ -178,14 +178,14 @@ mod tests {
 
     #[test]
     fn files_and_directories() {
-        let root = tempfile::tempdir().expect("a folder");
+        let root = tempfile::tempdir().expect("a directory");
         let disk = FsDisk::open(root.path().join("node")).expect("opens");
         super::super::simulated::tests::exercise(&disk);
     }
 
     #[test]
     fn a_copied_directory_shares_its_tables() {
-        let root = tempfile::tempdir().expect("a folder");
+        let root = tempfile::tempdir().expect("a directory");
         let disk = FsDisk::open(root.path()).expect("opens");
         for name in ["1.sst", "CURRENT"] {
             disk.append(&format!("from/{name}"), b"same").expect("written");

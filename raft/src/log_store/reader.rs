@@ -275,7 +275,7 @@ mod tests {
             (0..10).map(|index| Entry { log_id: id(index), payload: EntryPayload::Blank }).collect();
         let (done, flushed) = TypeConfig::oneshot();
         log.append(entries, IOFlushed::signal(done)).await.expect("queued");
-        flushed.await.expect("answered").expect("durable");
+        flushed.await.expect("a response").expect("durable");
         log.purge(id(4)).await.expect("queued");
         log.close().await.expect("closes");
         assert_eq!(*engine.read.lock().unwrap(), Some(Ok(5)));

@@ -402,7 +402,7 @@ mod tests {
             let entry = Entry { log_id: id(index.into()), payload: EntryPayload::Blank };
             let (done, flushed) = TypeConfig::oneshot();
             log.append(vec![entry], IOFlushed::signal(done)).await.expect("queued");
-            flushed.await.expect("answered").expect("durable");
+            flushed.await.expect("a response").expect("durable");
         }
         let is_at = |end| Watermark::read(&disk) == Ok(Some(Watermark { synced_end: end, vote_term: 0 }));
         for _ in 0..500 {

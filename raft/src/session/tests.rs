@@ -167,11 +167,11 @@ async fn requests_of_several_threads_are_all_answered() {
     };
     tokio::task::block_in_place(|| begun.recv()).unwrap();
     let quick = tokio::time::timeout(TIMEOUT, session.call(ECHO, b"quick")).await;
-    assert_eq!(quick.expect("answered"), Ok(Bytes::from_static(b"quick")));
+    assert_eq!(quick.expect("a response"), Ok(Bytes::from_static(b"quick")));
     // Nobody listens any more if the slow one was sent first.
     let _ = quick_ends.send(());
     let slow = tokio::time::timeout(TIMEOUT, slow).await;
-    assert_eq!(slow.expect("answered").unwrap(), Ok(Bytes::from_static(b"slow")));
+    assert_eq!(slow.expect("a response").unwrap(), Ok(Bytes::from_static(b"slow")));
 }
 
 #[tokio::test]

@@ -18,25 +18,25 @@ pub(super) struct Attachments {
 }
 
 impl Attachments {
-    /// Renders the attachments for a letter's passes, which takes milliseconds of CPU time. A file that fails to render
-    /// is logged and omitted: the letter still links to the tickets.
-    pub(super) fn of(letter: &EmailContent, brand: &Brand) -> Attachments {
+    /// Renders the attachments for an email's passes, which takes milliseconds of CPU time. A file that fails to render
+    /// is logged and omitted: the email still links to the tickets.
+    pub(super) fn of(content: &EmailContent, brand: &Brand) -> Attachments {
         let (mut files, mut pages, mut entries) = (Attachments::default(), Vec::new(), Vec::new());
-        for pass in letter.passes.iter().flatten() {
+        for pass in content.passes.iter().flatten() {
             entries.extend(entry(pass));
-            match Code::of_ticket(&letter.site, &pass.code) {
+            match Code::of_ticket(&content.site, &pass.code) {
                 Ok(code) => {
                     files.pictures.push((pass.ticket_id, code.png()));
                     pages.push(page(pass, code));
                 }
-                Err(error) => tracing::warn!("email {} lacks a code: {error}", letter.name),
+                Err(error) => tracing::warn!("email {} lacks a code: {error}", content.name),
             }
         }
         if !pages.is_empty() {
             let file = pdf::tickets(pdf::Shop { name: &brand.name, colour: &brand.colour }, &pages);
-            files.pdf = file.inspect_err(|error| tracing::warn!("email {} lacks its PDF: {error}", letter.name)).ok();
+            files.pdf = file.inspect_err(|error| tracing::warn!("email {} lacks its PDF: {error}", content.name)).ok();
         }
-        files.calendar = (!entries.is_empty()).then(|| calendar::file(&letter.site, letter.time_ms, &entries));
+        files.calendar = (!entries.is_empty()).then(|| calendar::file(&content.site, content.time_ms, &entries));
         files
     }
 }

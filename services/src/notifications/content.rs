@@ -1,7 +1,7 @@
 //! The content of an email: subject, paragraphs, a list of tickets and a link.
 //!
-//! A letter has the same content in its plain and in its HTML part. Its name is derived from its event, so a redelivery
-//! produces the same letter.
+//! An email has the same content in its plain and in its HTML part. Its name is derived from its event, so a redelivery
+//! produces the same email.
 
 use holdfast_events::order_number::order_number;
 use holdfast_ledger::id::{Id, OrderId, TicketId, UserId};
@@ -11,15 +11,15 @@ use super::passes::Pass;
 pub(super) const BUYER: &str = "You receive this because you ordered tickets with this address.";
 pub(super) const SELLER: &str = "You receive this because you sell tickets with this address.";
 
-/// The kind of a letter.
+/// The kind of an email.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Template {
-    /// Part of the letter's identity and a label of the metrics, so it never changes.
+    /// Part of the email's identity and a label of the metrics, so it never changes.
     pub(super) name: &'static str,
     pub(super) limit: Limit,
 }
 
-/// Whether letters count towards the daily limit of an unconfirmed address, and in which group.
+/// Whether emails count towards the daily limit of an unconfirmed address, and in which group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Limit {
     Never,
@@ -28,23 +28,23 @@ pub(super) enum Limit {
 }
 
 impl Template {
-    /// For letters about money, and for those whose routes limit the requests.
+    /// For emails about money, and for those whose routes limit the requests.
     pub(super) const fn unlimited(name: &'static str) -> Template {
         Template { name, limit: Limit::Never }
     }
 
-    /// For letters that a stranger can cause at no cost.
+    /// For emails that a stranger can cause at no cost.
     pub(super) const fn limited(name: &'static str, group: &'static str) -> Template {
         Template { name, limit: Limit::Always(group) }
     }
 
-    /// For letters that cost nothing only if their order is free.
+    /// For emails that cost nothing only if their order is free.
     pub(super) const fn limited_if_free(name: &'static str, group: &'static str) -> Template {
         Template { name, limit: Limit::IfFree(group) }
     }
 }
 
-/// A line of a letter's list: a ticket and its price, or a name and its value.
+/// A line of an email's list: a ticket and its price, or a name and its value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Line {
     pub(super) title: String,
@@ -61,7 +61,7 @@ pub(super) struct Group {
     pub(super) lines: Vec<Line>,
 }
 
-/// Tickets as a letter lists them: those of an order, of one of its sellers, or of a holder.
+/// Tickets as an email lists them: those of an order, of one of its sellers, or of a holder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Purchase {
     /// `None` for a recipient who has not paid. They see neither prices nor the order's number.
@@ -81,7 +81,7 @@ pub(super) struct Paragraph {
     pub(super) is_quoted: bool,
 }
 
-/// The page to which the letter links.
+/// The page to which the email links.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Link {
     pub(super) label: &'static str,
@@ -90,7 +90,7 @@ pub(super) struct Link {
     private_path: Option<String>,
 }
 
-/// One letter, without its recipient.
+/// One email, without its recipient.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct EmailContent {
     pub(super) template: Template,
@@ -109,12 +109,12 @@ pub(super) struct EmailContent {
     pub(super) groups: Vec<Group>,
     /// They follow the groups.
     pub(super) lines: Vec<Line>,
-    /// The valid codes of the listed tickets. `None` for a letter that carries no codes.
+    /// The valid codes of the listed tickets. `None` for an email that carries no codes.
     pub(super) passes: Option<Vec<Pass>>,
     pub(super) link: Option<Link>,
-    /// The reason why the recipient gets the letter.
+    /// The reason why the recipient gets the email.
     pub(super) reason: &'static str,
-    /// The page on which the recipient unsubscribes from letters of this kind.
+    /// The page on which the recipient unsubscribes from emails of this kind.
     pub(super) unsubscribe: Option<String>,
     /// It is about an order that costs nothing.
     pub(super) is_free: bool,
@@ -122,7 +122,7 @@ pub(super) struct EmailContent {
     pub(super) is_in_summary: bool,
 }
 
-/// The event that a letter is about, and the URL of the pages.
+/// The event that an email is about, and the URL of the pages.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct About<'a> {
     pub(super) entity: Id,
@@ -200,14 +200,14 @@ impl EmailContent {
         self.lists(purchase).leads_in(about, label, &path)
     }
 
-    /// Returns the letter for a guest, who cannot sign in: its link goes through `guest_link`.
+    /// Returns the email for a guest, who cannot sign in: its link goes through `guest_link`.
     pub(super) fn for_guest(self, guest_link: &str) -> EmailContent {
         let Some(Link { label, private_path: Some(path), .. }) = self.link.clone() else { return self };
         self.says("The link below opens your tickets without a password. Keep this email, and do not pass it on.")
             .leads(label, format!("{guest_link}&next={}", path.replace('/', "%2F")))
     }
 
-    /// Adds the recipient to the letter's name, for an event with several recipients.
+    /// Adds the recipient to the email's name, for an event with several recipients.
     pub(super) fn with_reader(mut self, reader: UserId) -> EmailContent {
         self.name = format!("{}.{reader}", self.name);
         self

@@ -12,7 +12,7 @@ const DAY_S: u64 = 86_400;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DailyLimit(pub(super) u32);
 
-/// Whether a letter may be sent.
+/// Whether an email may be sent.
 pub(super) enum Allowance {
     Unlimited,
     /// It takes this slot, which is free again unless it is marked as done.
@@ -24,12 +24,12 @@ impl DailyLimit {
     pub(super) fn reserve(
         self,
         sent: &SentLog,
-        letter: &EmailContent,
+        content: &EmailContent,
         address: &str,
         is_confirmed: bool,
         now_s: u64,
     ) -> Allowance {
-        let Some(group) = group(letter).filter(|_| !is_confirmed && self.0 > 0) else { return Allowance::Unlimited };
+        let Some(group) = group(content).filter(|_| !is_confirmed && self.0 > 0) else { return Allowance::Unlimited };
         let (mailbox, day) = (mailbox(address), now_s / DAY_S);
         let free = (0..self.0).find_map(|slot| match sent.begin(&format!("limit.{group}.{day}.{slot}.{mailbox}")) {
             SendState::New(sending) => Some(sending),
@@ -39,12 +39,12 @@ impl DailyLimit {
     }
 }
 
-/// Returns the group that a letter counts in. Reminders must not use up the allowance of free tickets or of warnings.
-fn group(letter: &EmailContent) -> Option<&'static str> {
-    match letter.template.limit {
+/// Returns the group that an email counts in. Reminders must not use up the allowance of free tickets or of warnings.
+fn group(content: &EmailContent) -> Option<&'static str> {
+    match content.template.limit {
         Limit::Never => None,
         Limit::Always(group) => Some(group),
-        Limit::IfFree(group) => letter.is_free.then_some(group),
+        Limit::IfFree(group) => content.is_free.then_some(group),
     }
 }
 

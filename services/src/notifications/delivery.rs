@@ -1,4 +1,4 @@
-//! Delivers a letter to its recipient: once, and within the daily limit of an unconfirmed address.
+//! Delivers an email to its recipient: once, and within the daily limit of an unconfirmed address.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -36,7 +36,7 @@ struct ContactView {
     sales_summary_since: Option<Time>,
 }
 
-/// Sends letters as emails.
+/// Sends emails to their recipients.
 pub(super) struct Delivery {
     pub(super) api: Signed,
     pub(super) post: Arc<dyn EmailTransport>,
@@ -47,37 +47,37 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    /// Sends the letter to its recipient, once. Banned and erased users get no email.
-    pub(super) async fn send(&self, reader: UserId, letter: &EmailContent) -> Result<(), HandlerError> {
-        let Some(sending) = self.begin(letter)? else { return Ok(()) };
+    /// Sends the email to its recipient, once. Banned and erased users get no email.
+    pub(super) async fn send(&self, reader: UserId, content: &EmailContent) -> Result<(), HandlerError> {
+        let Some(sending) = self.begin(content)? else { return Ok(()) };
         let contact = self.api.get::<ContactView>(&format!("/api/services/users/{reader}/contact")).await;
         let Some(contact) = found(contact)?.filter(|contact| !contact.banned && !contact.erased) else {
-            count(letter, "no_reader");
+            count(content, "no_reader");
             return Ok(());
         };
-        if letter.is_in_summary && contact.sales_summary_since.is_some_and(|since| since.ms < letter.time_ms) {
+        if content.is_in_summary && contact.sales_summary_since.is_some_and(|since| since.ms < content.time_ms) {
             return Ok(());
         }
-        let letter = match &contact.guest_link {
-            Some(link) => letter.clone().for_guest(link),
-            None => letter.clone(),
+        let content = match &contact.guest_link {
+            Some(link) => content.clone().for_guest(link),
+            None => content.clone(),
         };
-        self.post(sending, &letter, &contact.email.unwrap_or_default(), contact.verified).await
+        self.post(sending, &content, &contact.email.unwrap_or_default(), contact.verified).await
     }
 
-    /// Sends the letter to an address that may have no account, once and within the daily limit.
-    pub(super) async fn send_to_address(&self, address: &str, letter: &EmailContent) -> Result<(), HandlerError> {
-        let Some(sending) = self.begin(letter)? else { return Ok(()) };
-        let mut letter = letter.clone();
-        if !matches!(letter.template.limit, Limit::Always(_)) {
-            letter.template.limit = Limit::Always(letter.template.name);
+    /// Sends the email to an address that may have no account, once and within the daily limit.
+    pub(super) async fn send_to_address(&self, address: &str, content: &EmailContent) -> Result<(), HandlerError> {
+        let Some(sending) = self.begin(content)? else { return Ok(()) };
+        let mut content = content.clone();
+        if !matches!(content.template.limit, Limit::Always(_)) {
+            content.template.limit = Limit::Always(content.template.name);
         }
-        self.post(sending, &letter, address, false).await
+        self.post(sending, &content, address, false).await
     }
 
-    /// Claims the letter for sending. Returns `None` if it has already been sent.
-    fn begin(&self, letter: &EmailContent) -> Result<Option<Sending>, HandlerError> {
-        match self.sent.begin(&letter.name) {
+    /// Claims the email for sending. Returns `None` if it has already been sent.
+    fn begin(&self, content: &EmailContent) -> Result<Option<Sending>, HandlerError> {
+        match self.sent.begin(&content.name) {
             SendState::Sent => Ok(None),
             SendState::Busy => Err(HandlerError::Unavailable("it is being sent".into())),
             SendState::New(sending) => Ok(Some(sending)),
@@ -87,41 +87,41 @@ impl Delivery {
     async fn post(
         &self,
         sending: Sending,
-        letter: &EmailContent,
+        content: &EmailContent,
         address: &str,
         is_confirmed: bool,
     ) -> Result<(), HandlerError> {
         // A guest's address is empty until they give one.
         if address.is_empty() {
-            count(letter, "no_reader");
+            count(content, "no_reader");
             return Ok(());
         }
-        let slot = match self.limit.reserve(&self.sent, letter, address, is_confirmed, self.api.now_s()) {
+        let slot = match self.limit.reserve(&self.sent, content, address, is_confirmed, self.api.now_s()) {
             Allowance::Unlimited => None,
             Allowance::Slot(slot) => Some(slot),
             Allowance::UsedUp => {
-                count(letter, "limited");
+                count(content, "limited");
                 return Ok(());
             }
         };
-        let Ok(email) = Email::write(letter, self.brand.get(&self.api).await?, &self.sender, address).await else {
-            count(letter, "no_reader");
+        let Ok(email) = Email::write(content, self.brand.get(&self.api).await?, &self.sender, address).await else {
+            count(content, "no_reader");
             return Ok(());
         };
         match self.post.deliver(&email).await {
-            Ok(()) => count(letter, "sent"),
+            Ok(()) => count(content, "sent"),
             // The failure is permanent, so a retry would not help.
             Err(DeliveryError::Never(why)) => {
-                tracing::warn!("email {}: rejected: {why}", letter.name);
-                count(letter, "refused");
+                tracing::warn!("email {}: rejected: {why}", content.name);
+                count(content, "refused");
             }
             Err(DeliveryError::Refused(why)) => {
-                count(letter, "waits");
-                let waited_ms = (self.api.now_s() * 1_000).saturating_sub(letter.time_ms);
+                count(content, "waits");
+                let waited_ms = (self.api.now_s() * 1_000).saturating_sub(content.time_ms);
                 return Err(HandlerError::Later(refused_pause(waited_ms), why));
             }
             Err(DeliveryError::Later(why)) => {
-                count(letter, "later");
+                count(content, "later");
                 return Err(HandlerError::Unavailable(why));
             }
         }
@@ -147,8 +147,8 @@ pub(super) fn begin_counters(templates: Vec<Template>) {
     }
 }
 
-fn count(letter: &EmailContent, outcome: &'static str) {
-    mails(letter.template, outcome).increment(1);
+fn count(content: &EmailContent, outcome: &'static str) {
+    mails(content.template, outcome).increment(1);
 }
 
 fn mails(template: Template, outcome: &'static str) -> metrics::Counter {

@@ -1,4 +1,4 @@
-//! The shared helper of all [emails](super::emails): reads orders and tickets, and sends letters.
+//! The shared helper of all [emails](super::emails): reads orders and tickets, and sends emails.
 
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ impl Kind for Received {
     }
 }
 
-/// Reads what letters need, and sends them.
+/// Reads what emails need, and sends them.
 pub(super) struct Mailer {
     pub(super) api: Signed,
     pub(super) public_url: String,
@@ -64,32 +64,32 @@ impl Mailer {
         Ok(passes.iter().flatten().map(|pass| pass.ticket_id).collect())
     }
 
-    pub(super) async fn send(&self, reader: UserId, letter: &EmailContent) -> Result<(), HandlerError> {
-        self.delivery.send(reader, letter).await
+    pub(super) async fn send(&self, reader: UserId, content: &EmailContent) -> Result<(), HandlerError> {
+        self.delivery.send(reader, content).await
     }
 
-    /// Sends a letter to an address that a user has typed. It always counts towards the daily limit.
-    pub(super) async fn send_to_address(&self, address: &str, letter: &EmailContent) -> Result<(), HandlerError> {
-        self.delivery.send_to_address(address, letter).await
+    /// Sends an email to an address that a user has typed. It always counts towards the daily limit.
+    pub(super) async fn send_to_address(&self, address: &str, content: &EmailContent) -> Result<(), HandlerError> {
+        self.delivery.send_to_address(address, content).await
     }
 
-    /// Sends a letter with the codes, the PDF and the calendar file of those `tickets` that the recipient holds. With
+    /// Sends an email with the codes, the PDF and the calendar file of those `tickets` that the recipient holds. With
     /// `order`, a seat that they have bought again since is left out.
     pub(super) async fn send_with_tickets(
         &self,
         reader: UserId,
-        letter: EmailContent,
+        content: EmailContent,
         tickets: &[TicketId],
         order: Option<OrderId>,
     ) -> Result<(), HandlerError> {
-        self.send(reader, &self.with_tickets(reader, letter, tickets, order).await?).await
+        self.send(reader, &self.with_tickets(reader, content, tickets, order).await?).await
     }
 
-    /// Returns the letter that [`Mailer::send_with_tickets`] sends.
+    /// Returns the email that [`Mailer::send_with_tickets`] sends.
     pub(super) async fn with_tickets(
         &self,
         reader: UserId,
-        letter: EmailContent,
+        content: EmailContent,
         tickets: &[TicketId],
         order: Option<OrderId>,
     ) -> Result<EmailContent, HandlerError> {
@@ -97,40 +97,40 @@ impl Mailer {
         if let Some((passes, order)) = passes.as_mut().zip(order) {
             passes.retain(|pass| pass.order_id == order);
         }
-        Ok(EmailContent { passes, ..letter })
+        Ok(EmailContent { passes, ..content })
     }
 
     pub(super) async fn tell_buyer(
         &self,
         order: OrderId,
-        letter: impl Fn(&Order) -> EmailContent + Send,
+        content: impl Fn(&Order) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let Some(order) = self.order(order).await? else { return Ok(()) };
-        self.send(order.buyer, &letter(&order)).await
+        self.send(order.buyer, &content(&order)).await
     }
 
     pub(super) async fn tell_sellers(
         &self,
         order: OrderId,
-        letter: impl Fn(Purchase) -> EmailContent + Send,
+        content: impl Fn(Purchase) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let Some(order) = self.order(order).await? else { return Ok(()) };
-        self.tell_sellers_of(&order, letter).await
+        self.tell_sellers_of(&order, content).await
     }
 
-    /// Writes to each seller of the order. If one letter fails temporarily, the event is redelivered, and those who
+    /// Writes to each seller of the order. If one email fails temporarily, the event is redelivered, and those who
     /// have theirs are skipped.
     pub(super) async fn tell_sellers_of(
         &self,
         order: &Order,
-        letter: impl Fn(Purchase) -> EmailContent + Send,
+        content: impl Fn(Purchase) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let sales = order.sales();
         let (is_one, mut told) = (sales.len() == 1, Ok(()));
         for (seller, purchase) in sales {
-            let letter = letter(purchase);
-            let letter = if is_one { letter } else { letter.with_reader(seller) };
-            told = told.and(self.send(seller, &letter).await);
+            let content = content(purchase);
+            let content = if is_one { content } else { content.with_reader(seller) };
+            told = told.and(self.send(seller, &content).await);
         }
         told
     }

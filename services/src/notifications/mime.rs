@@ -1,6 +1,6 @@
 //! MIME encoding of an email: headers, a plain part, an HTML part with the images of its codes, and attachments.
 //!
-//! The `Message-ID`, the date and the boundary are derived from the letter's name and its event. So the recipient's
+//! The `Message-ID`, the date and the boundary are derived from the email's name and its event. So the recipient's
 //! server sees a resent email as a duplicate. The only remote content is the picture of a show, which the shop serves.
 
 use std::time::{Duration, UNIX_EPOCH};
@@ -63,8 +63,8 @@ pub struct Email {
 pub(super) struct NoAddress;
 
 /// What both parts of an email are rendered from.
-struct Content<'a> {
-    letter: &'a EmailContent,
+struct Rendering<'a> {
+    content: &'a EmailContent,
     brand: &'a Brand,
     files: &'a Attachments,
     domain: &'a str,
@@ -73,22 +73,22 @@ struct Content<'a> {
 #[derive(askama::Template)]
 #[template(path = "mail.txt", escape = "none")]
 struct Plain<'a> {
-    content: &'a Content<'a>,
+    view: &'a Rendering<'a>,
 }
 
 #[derive(askama::Template)]
 #[template(path = "mail.html")]
 struct Html<'a> {
-    content: &'a Content<'a>,
+    view: &'a Rendering<'a>,
 }
 
-impl Content<'_> {
-    /// Returns the `Content-ID` of the picture of a ticket's code, which is globally unique (RFC 2392).
+impl Rendering<'_> {
+    /// Returns the `Rendering-ID` of the picture of a ticket's code, which is globally unique (RFC 2392).
     fn picture_id(&self, ticket: TicketId) -> String {
-        format!("{ticket}.{:08x}@{}", xxh3_128(self.letter.name.as_bytes()) as u32, self.domain)
+        format!("{ticket}.{:08x}@{}", xxh3_128(self.content.name.as_bytes()) as u32, self.domain)
     }
 
-    /// Returns the `Content-ID` of a line's code, if the email has it.
+    /// Returns the `Rendering-ID` of a line's code, if the email has it.
     fn picture(&self, line: &Line) -> Option<String> {
         let ticket = line.ticket.filter(|ticket| self.files.pictures.iter().any(|(id, _)| id == ticket))?;
         Some(self.picture_id(ticket))
@@ -96,7 +96,7 @@ impl Content<'_> {
 
     /// Returns whether the email carries codes, and the recipient has none for this line.
     fn is_void(&self, line: &Line) -> bool {
-        let passes = self.letter.passes.as_ref();
+        let passes = self.content.passes.as_ref();
         passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.ticket))
     }
 
@@ -109,9 +109,9 @@ impl Content<'_> {
     }
 
     fn body(&self) -> MultiPart {
-        let boundary = |level: &str| format!("{level}-{:032x}", xxh3_128(self.letter.name.as_bytes()));
-        let plain = SinglePart::plain(Plain { content: self }.render().expect("a letter has a plain form"));
-        let html = SinglePart::html(Html { content: self }.render().expect("a letter has an HTML form"));
+        let boundary = |level: &str| format!("{level}-{:032x}", xxh3_128(self.content.name.as_bytes()));
+        let plain = SinglePart::plain(Plain { view: self }.render().expect("an email has a plain form"));
+        let html = SinglePart::html(Html { view: self }.render().expect("an email has an HTML form"));
         let text = MultiPart::alternative().boundary(boundary("text")).singlepart(plain);
         let Attachments { pictures, pdf, calendar } = self.files;
         let text = if pictures.is_empty() {
@@ -141,42 +141,42 @@ fn file(attachment: Attachment, bytes: &[u8], content_type: &str) -> SinglePart 
 }
 
 impl Email {
-    /// Encodes `letter` for the recipient at `address`. Attachments are rendered on a blocking thread.
+    /// Encodes `content` for the recipient at `address`. Attachments are rendered on a blocking thread.
     pub(super) async fn write(
-        letter: &EmailContent,
+        content: &EmailContent,
         brand: Brand,
         sender: &Sender,
         address: &str,
     ) -> Result<Email, NoAddress> {
         let to = Mailbox::new(None, in_ascii(address).parse().map_err(|_| NoAddress)?);
         let mut files = Attachments::default();
-        if letter.passes.as_ref().is_some_and(|passes| !passes.is_empty()) {
+        if content.passes.as_ref().is_some_and(|passes| !passes.is_empty()) {
             let _permit = PRINTING.acquire().await.expect("the semaphore is never closed");
-            let (own_letter, own_brand) = (letter.clone(), brand.clone());
+            let (own_content, own_brand) = (content.clone(), brand.clone());
             // After a panic of the PDF library, which is logged, the email still links to the tickets.
-            let made = tokio::task::spawn_blocking(move || Attachments::of(&own_letter, &own_brand)).await;
+            let made = tokio::task::spawn_blocking(move || Attachments::of(&own_content, &own_brand)).await;
             files = made.unwrap_or_default();
         }
         let domain = sender.mailbox.email.domain();
-        let body = Content { letter, brand: &brand, files: &files, domain }.body();
+        let body = Rendering { content, brand: &brand, files: &files, domain }.body();
         // RFC 3834: suppresses automatic replies.
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
         let mut builder = Message::builder();
-        if let Some(url) = &letter.unsubscribe {
+        if let Some(url) = &content.unsubscribe {
             // RFC 2369: email clients show an unsubscribe button for it.
             let unsubscribe = HeaderName::new_from_ascii_str("List-Unsubscribe");
             builder = builder.raw_header(HeaderValue::new(unsubscribe, format!("<{url}>")));
         }
         let message = builder
-            .message_id(Some(format!("<{}@{domain}>", letter.name)))
-            .date(UNIX_EPOCH + Duration::from_millis(letter.time_ms))
+            .message_id(Some(format!("<{}@{domain}>", content.name)))
+            .date(UNIX_EPOCH + Duration::from_millis(content.time_ms))
             .from(sender.mailbox.clone())
             .to(to)
-            .raw_header(subject(&letter.subject))
+            .raw_header(subject(&content.subject))
             .raw_header(HeaderValue::new(automatic, "auto-generated".into()))
             .multipart(body)
             .map_err(|_| NoAddress)?;
-        Ok(Email { name: letter.name.clone(), envelope: message.envelope().clone(), bytes: message.formatted() })
+        Ok(Email { name: content.name.clone(), envelope: message.envelope().clone(), bytes: message.formatted() })
     }
 
     /// Returns the email's name, which consists of letters, digits, `.` and `-`.

@@ -1,4 +1,4 @@
-//! An email in the simulator: the letter's name, its recipient and its text, without MIME encoding.
+//! An email in the simulator: the email's name, its recipient and its text, without MIME encoding.
 
 use super::brand::Brand;
 use super::content::EmailContent;
@@ -34,10 +34,10 @@ pub struct Email {
 pub(super) struct NoAddress;
 
 impl Email {
-    /// Writes `letter` to the recipient at `address`. The brand and the codes are left out: they may change between two
+    /// Writes `content` to the recipient at `address`. The brand and the codes are left out: they may change between two
     /// attempts, and the simulator compares those.
     pub(super) async fn write(
-        letter: &EmailContent,
+        content: &EmailContent,
         _: Brand,
         sender: &Sender,
         address: &str,
@@ -45,15 +45,15 @@ impl Email {
         if !address.contains('@') {
             return Err(NoAddress);
         }
-        let shows = letter.groups.iter().map(|group| format!("{}, {}", group.name, group.facts.join(", ")));
-        let lines = letter.groups.iter().flat_map(|group| &group.lines).chain(&letter.lines);
+        let shows = content.groups.iter().map(|group| format!("{}, {}", group.name, group.facts.join(", ")));
+        let lines = content.groups.iter().flat_map(|group| &group.lines).chain(&content.lines);
         let lines = shows.chain(lines.map(|line| format!("{}: {}", line.title, line.price)));
-        let paragraphs = letter.paragraphs.iter().map(|paragraph| paragraph.text.clone());
-        let link = letter.link.iter().map(|link| format!("{}: {}", link.label, link.url));
-        let head = [format!("from {} at {}", sender.0, letter.time_ms), letter.subject.clone()];
+        let paragraphs = content.paragraphs.iter().map(|paragraph| paragraph.text.clone());
+        let link = content.link.iter().map(|link| format!("{}: {}", link.label, link.url));
+        let head = [format!("from {} at {}", sender.0, content.time_ms), content.subject.clone()];
         let parts = head.into_iter().chain(paragraphs).chain(lines).chain(link);
-        let text = parts.chain([letter.reason.to_string()]).collect::<Vec<_>>().join("\n");
-        Ok(Email { name: letter.name.clone(), reader: address.into(), text })
+        let text = parts.chain([content.reason.to_string()]).collect::<Vec<_>>().join("\n");
+        Ok(Email { name: content.name.clone(), reader: address.into(), text })
     }
 
     /// Returns the name of the email.

@@ -14,7 +14,7 @@ use super::format::{Details, price};
 use super::lookup::found;
 use crate::client::Signed;
 
-/// The parts of an order that letters need. Its titles and prices are those of the lock.
+/// The parts of an order that emails need. Its titles and prices are those of the lock.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct OrderView {

@@ -169,7 +169,7 @@ mod tests {
 
     #[test]
     fn names_outlive_a_restart_and_the_oldest_are_forgotten() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("sent");
         let log = SentLog::open(&path, 3).expect("a new file");
         assert!(["a", "b", "c", "d"].iter().all(|name| send(&log, name)));
@@ -182,7 +182,7 @@ mod tests {
 
     #[test]
     fn a_corrupt_record_counts_as_never_written() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("sent");
         let log = SentLog::open(&path, 10).expect("a new file");
         assert!(send(&log, "a") && send(&log, "b"));

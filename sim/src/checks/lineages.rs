@@ -171,7 +171,7 @@ mod tests {
     #[test]
     fn calls_that_may_precede_the_backup_are_open() {
         let mut again = call(Request::ExtendLock { order: "o1".into() }, 999, 0x21);
-        again.answer.as_mut().expect("an answer").replayed = true;
+        again.answer.as_mut().expect("a response").replayed = true;
         assert_eq!(fate(&again, &[ENDED]), Fate::Open);
         let cancel = call(Request::CancelOrder { order: "o1".into() }, 999, 0x21);
         assert_eq!(fate(&cancel, &[ENDED]), Fate::Lost);

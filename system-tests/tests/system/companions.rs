@@ -33,7 +33,7 @@ fn a_guarded_program_does_not_outlive_its_parent() {
 #[tokio::test(flavor = "multi_thread")]
 async fn both_brokers_are_killed_and_come_back() {
     for name in [Some("nats-server"), old_broker()].into_iter().flatten() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let server = tools::find(name, &program()).expect("the test tools");
         let mut broker = NatsServer::start(&program(), &server, dir.path()).await.expect(name);
         broker.kill();
@@ -55,7 +55,7 @@ async fn ask(stripe: &Stripe, path: &str, key: &str, form: &[(&str, &str)]) -> R
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_stripe_stand_in_keeps_keys_and_cancellations() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let stripe = Stripe::start(dir.path()).await;
     let form =
         [("amount", "2000"), ("currency", "usd"), ("capture_method", "manual"), ("payment_method", "pm_card_visa")];
@@ -65,15 +65,15 @@ async fn the_stripe_stand_in_keeps_keys_and_cancellations() {
     let lost = tokio::spawn(async move { trap.await.expect("a request").drop_answer() });
     assert!(ask(&stripe, "payment_intents", "order:1:create", &form).await.is_err());
     lost.await.expect("caught");
-    let (status, intent) = ask(&stripe, "payment_intents", "order:1:create", &form).await.expect("an answer");
+    let (status, intent) = ask(&stripe, "payment_intents", "order:1:create", &form).await.expect("a response");
     assert_eq!(status, 200, "{intent}");
-    let (status, _) = ask(&stripe, "payment_intents", "order:1:create", &form[..2]).await.expect("an answer");
+    let (status, _) = ask(&stripe, "payment_intents", "order:1:create", &form[..2]).await.expect("a response");
     assert_eq!(status, 400);
     let id = intent["id"].as_str().expect("an id");
     let step = |step: &str| (format!("payment_intents/{id}/{step}"), format!("order:1:{step}"));
     for (name, status) in [("confirm", 200), ("cancel", 200), ("capture", 400)] {
         let (path, key) = step(name);
-        assert_eq!(ask(&stripe, &path, &key, &[]).await.expect("an answer").0, status, "{name}");
+        assert_eq!(ask(&stripe, &path, &key, &[]).await.expect("a response").0, status, "{name}");
     }
     let intents = stripe.intents().await;
     assert_eq!(intents.len(), 1, "{intents:?}");

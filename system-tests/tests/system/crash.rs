@@ -9,7 +9,7 @@ const BETWEEN: u64 = 60;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_node_killed_again_and_again() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
     let load = Load::start(&cluster, BUYERS, TICKETS).await;
     for _ in 0..6 {
@@ -27,7 +27,7 @@ async fn one_node_killed_again_and_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn three_nodes_the_leader_and_others_killed_again_and_again() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, BUYERS, TICKETS).await;
     for round in 0..6 {
@@ -47,7 +47,7 @@ async fn three_nodes_the_leader_and_others_killed_again_and_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn all_nodes_killed_at_once() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, BUYERS, TICKETS).await;
     for _ in 0..2 {

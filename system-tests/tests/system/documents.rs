@@ -24,7 +24,7 @@ fn page(name: &str) -> String {
 /// Returns the text of all sources below a directory.
 fn sources(dir: &Path) -> String {
     let mut text = String::new();
-    for entry in fs::read_dir(dir).expect("a folder").flatten() {
+    for entry in fs::read_dir(dir).expect("a directory").flatten() {
         let path = entry.path();
         if path.is_dir() {
             text += &sources(&path);
@@ -152,6 +152,6 @@ fn the_readmes_commands_buy_a_ticket() {
          curl -fs -b $cookies/buyer $api/orders/$order | grep '\"status\":\"complete\"'\n",
         commands.replace("127.0.0.1:3000", &address)
     );
-    let dir = tempfile::tempdir().expect("a folder");
-    run(&script, dir.path(), program().parent().expect("a folder"), &[]);
+    let dir = tempfile::tempdir().expect("a directory");
+    run(&script, dir.path(), program().parent().expect("a directory"), &[]);
 }

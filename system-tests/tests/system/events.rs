@@ -62,7 +62,7 @@ fn said(args: &[&str]) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_operator_compares_the_stream_with_the_ledger() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let nats = broker.url();
@@ -70,7 +70,7 @@ async fn an_operator_compares_the_stream_with_the_ledger() {
     let client = Client::new(std::slice::from_ref(&node.url), WAIT).expect("a URL");
     let seller = client.account("seller@test.com", "passw0rd", 0).await.expect("signed up");
     let ticket = json!({ "title": "Row A, seat 1", "price": "20.00" });
-    let ticket = client.send(ApiRequest::post("/api/tickets", ticket).by(&seller)).await.expect("an answer");
+    let ticket = client.send(ApiRequest::post("/api/tickets", ticket).by(&seller)).await.expect("a response");
     let ticket = ticket.expect(201, "a ticket").expect("made")["id"].as_str().expect("an id").to_string();
 
     let started = Instant::now();
@@ -99,7 +99,7 @@ async fn an_operator_compares_the_stream_with_the_ledger() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn all_servers_are_tried_and_the_reasons_printed() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let gone = "nats://127.0.0.1:1";
@@ -114,7 +114,7 @@ async fn all_servers_are_tried_and_the_reasons_printed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stream_that_begins_late_is_reported() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let connection = Nats::new(&[broker.url()], None).expect("a URL").connect().await.expect("a connection");

@@ -17,7 +17,7 @@ fn refused(args: &[&str], code: i32, words: &[&str]) {
 
 #[test]
 fn a_wrong_flag_is_named() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let data = dir.path().join("node");
     let data = data.to_str().expect("a path of text");
     refused(&["serve"], 2, &["--data"]);
@@ -44,12 +44,12 @@ fn a_wrong_flag_is_named() {
     refused(&["events", "dead", "list", "--nats", "nats://127.0.0.1:1"], 4, &["--nats", "the broker is unavailable"]);
     refused(&["events", "status", "--operator", "127.0.0.1:1"], 4, &["--operator"]);
     refused(&["nonsense"], 2, &["nonsense"]);
-    assert!(dir.path().read_dir().expect("a folder").next().is_none(), "a refused command leaves nothing behind");
+    assert!(dir.path().read_dir().expect("a directory").next().is_none(), "a refused command leaves nothing behind");
 }
 
 #[test]
 fn a_refusal_by_the_machine_names_the_flag() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let data = dir.path().join("node");
     let data = data.to_str().expect("a path of text");
     let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
@@ -65,7 +65,7 @@ fn a_refusal_by_the_machine_names_the_flag() {
 
 #[test]
 fn file_variables_and_flags_have_the_same_settings() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let config = dir.path().join("holdfast.toml");
     let path = config.to_str().expect("a path of text");
     std::fs::write(&config, "data = '/tmp'\nvoter-target = 3\n").expect("written");
@@ -84,7 +84,7 @@ fn file_variables_and_flags_have_the_same_settings() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_directory_in_use_is_rejected() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let data = cluster.members[0].data.to_str().expect("a path of text");
     refused(&["verify", "--data", data], 3, &["--data", "another process"]);

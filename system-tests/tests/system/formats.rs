@@ -41,7 +41,7 @@ fn state_hash(data: &Path) -> String {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "makes the folder of this version: once, when it is released"]
 async fn make_the_directory() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
     let mut load = Load::start(&cluster, 3, 60).await;
     load.wait_for(12).await;
@@ -145,7 +145,7 @@ async fn a_released_cluster_is_upgraded_under_load() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_directory_of_the_first_version_opens_and_continues() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let data = unpack(1, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
     let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
@@ -158,7 +158,7 @@ async fn a_directory_of_the_first_version_opens_and_continues() {
     let ticket = seller.create(&[new]).await.expect("a ticket").remove(0);
     let (tally, offer) = (Tally::default(), offer(ticket));
     let mut newcomer = Buyer::sign_up(&client, 0, "newcomer@test.example", "password").await.expect("a buyer");
-    newcomer.buy(&offer, &tally).await.expect("an answer");
+    newcomer.buy(&offer, &tally).await.expect("a response");
     assert_eq!(Tally::read(&tally.bought), 1);
     cluster.stop_all();
     assert_verified(&data);

@@ -10,7 +10,7 @@ use crate::support::{assert_verified, cluster};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_disk_stops_the_node_and_loses_nothing() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let Some(disk) = SmallDisk::mount(dir.path()) else {
         crate::support::skip("mounting a small file system is not allowed here");
         return;
@@ -30,7 +30,7 @@ async fn a_full_disk_stops_the_node_and_loses_nothing() {
     cluster.restart(0).expect("starts again");
     cluster.wait_for_leader().await.expect("leads again");
     for ticket in &acknowledged {
-        let read = client.send(ApiRequest::get(format!("/api/tickets/{ticket}"))).await.expect("an answer");
+        let read = client.send(ApiRequest::get(format!("/api/tickets/{ticket}"))).await.expect("a response");
         assert_eq!(read.status, 200, "ticket {ticket} was acknowledged");
     }
     cluster.stop_all();

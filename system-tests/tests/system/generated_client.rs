@@ -10,12 +10,12 @@ use crate::support::{cluster, program, text};
 
 #[tokio::test]
 async fn a_generated_client_signs_in_pages_and_buys() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let nodes = cluster(dir.path(), 1).await;
     nodes.wait_for_leader().await.expect("a leader");
     let url = nodes.urls().remove(0);
     let document = dir.path().join("openapi.json");
-    let response = reqwest::get(format!("{url}/api/openapi.json")).await.expect("an answer");
+    let response = reqwest::get(format!("{url}/api/openapi.json")).await.expect("a response");
     std::fs::write(&document, response.bytes().await.expect("the document")).expect("a file");
 
     let python = tools::find("openapi/bin/python", &program()).expect("the test tools");
@@ -24,7 +24,7 @@ async fn a_generated_client_signs_in_pages_and_buys() {
     generate.args(["generate", "--meta", "none", "--path"]).arg(&document).arg("--output-path").arg(&generated);
     // The generator formats its code with a program in the same directory.
     let path =
-        format!("{}:{}", python.parent().expect("a folder").display(), std::env::var("PATH").unwrap_or_default());
+        format!("{}:{}", python.parent().expect("a directory").display(), std::env::var("PATH").unwrap_or_default());
     run(generate.env("PATH", path));
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/buy.py");
     let said = run(Command::new(python).arg(script).arg(&url).env("PYTHONPATH", dir.path()));

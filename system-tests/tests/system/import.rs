@@ -29,7 +29,7 @@ pub fn number(output: &Output, row: &str) -> u64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_repeated_import_creates_nothing_twice() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
@@ -47,7 +47,7 @@ async fn a_repeated_import_creates_nothing_twice() {
 
     let second = import(file, &url);
     assert_eq!((number(&second, "created"), number(&second, "known"), number(&second, "refused")), (0, 3, 5));
-    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("an answer");
+    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("a response");
     let listed: Vec<serde_json::Value> = listed.json().await.expect("a list");
     assert_eq!(listed.len(), 3);
 
@@ -59,7 +59,7 @@ async fn a_repeated_import_creates_nothing_twice() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_file_without_ids_is_sold_once() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
@@ -86,7 +86,7 @@ async fn a_file_without_ids_is_sold_once() {
     let accents = import(b"title,price\nBj\xf6rk,20\n", &[]);
     let said = text(&accents.stderr);
     assert!(accents.status.success() && said.contains("read as windows-1252"), "{said}");
-    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("an answer");
+    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("a response");
     let listed: Vec<serde_json::Value> = listed.json().await.expect("a list");
     assert_eq!(listed.len(), 3, "{listed:?}");
 
@@ -98,7 +98,7 @@ async fn a_file_without_ids_is_sold_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_file_without_a_header_is_asked_about() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
@@ -121,14 +121,14 @@ async fn a_file_without_a_header_is_asked_about() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_import_page_knows_the_tickets_of_this_command() {
     const LINES: &str = "title,price,row,seat\nGala,46.50,2,19\nGala,46.50,2,20\nOper,20,2,5\n";
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
     std::fs::write(&file, LINES).expect("written");
     let http = reqwest::Client::builder().cookie_store(true).build().expect("a client");
     let account = serde_json::json!({ "email": "ann@example.com", "password": "correct horse" });
-    let signed_up = http.post(format!("{url}/api/users/signup")).json(&account).send().await.expect("an answer");
+    let signed_up = http.post(format!("{url}/api/users/signup")).json(&account).send().await.expect("a response");
     assert_eq!(signed_up.status(), 201);
     let account = ["--email", "ann@example.com", "--password", "correct horse"];
     let file = file.to_str().expect("a path of text");
@@ -136,16 +136,17 @@ async fn the_import_page_knows_the_tickets_of_this_command() {
     assert!(done.status.success() && number(&done, "created") == 3, "{}", text(&done.stderr));
 
     let page = format!("{url}/sell/import");
-    let empty = http.get(&page).send().await.expect("an answer").text().await.expect("a page");
+    let empty = http.get(&page).send().await.expect("a response").text().await.expect("a page");
     let token = empty.split("name=\"csrf\" value=\"").nth(1).and_then(|rest| rest.split('"').next());
     let fields = [("csrf", token.expect("a form")), ("csv", LINES)];
-    let preview = http.post(&page).form(&fields).send().await.expect("an answer").text().await.expect("a page");
+    let preview = http.post(&page).form(&fields).send().await.expect("a response").text().await.expect("a page");
     assert!(preview.contains("New: 0. Known and unchanged: 3."), "{preview}");
     assert!(preview.contains("<li>Gala: 2 for $93.00</li><li>Oper: 1 for $20.00</li>"), "{preview}");
     assert!(preview.contains("Line 2 is read as “Gala”: 46.50 USD, row 2, seat 19."), "{preview}");
 
     // The file that the page offers to fill in is one that can be read.
-    let columns = http.get(format!("{page}/template.csv")).send().await.expect("an answer").text().await.expect("text");
+    let columns =
+        http.get(format!("{page}/template.csv")).send().await.expect("a response").text().await.expect("text");
     let line = "e1,Cubs at Dodgers,46.19,USD,,\"Dodger Stadium, Los Angeles\",23RS,J,5,2031-07-25 19:10";
     let offered = format!("{}\r\n{line}\r\n", columns.trim_end());
     std::fs::write(file, offered).expect("written");
@@ -155,7 +156,7 @@ async fn the_import_page_knows_the_tickets_of_this_command() {
     assert!(said.contains("seat 5, Fri 25 Jul 2031, 19:10 Los Angeles time"), "{said}");
 
     // The file of the seller's sales has tickets that are sold.
-    let sales = http.get(format!("{url}/sell/sales.csv")).send().await.expect("an answer").text().await.expect("text");
+    let sales = http.get(format!("{url}/sell/sales.csv")).send().await.expect("a response").text().await.expect("text");
     let value = |name: &str| match name {
         "title" => "Gala",
         "price" => "46.50",
@@ -173,7 +174,7 @@ async fn the_import_page_knows_the_tickets_of_this_command() {
 /// The same file is the same tickets on the import page and here.
 #[tokio::test(flavor = "multi_thread")]
 async fn columns_are_found_by_their_usual_names() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let write = |name: &str, text: &str| {
@@ -185,7 +186,7 @@ async fn columns_are_found_by_their_usual_names() {
         "external_id,title,price,currency,venue,section,row,seat,colour\r\ne1,Kolping,20,EUR,Kolpinghaus,A,2,3,red\r\n";
     let done = holdfast(&["import", &write("all.csv", all), "--url", &url]);
     assert!(done.status.success() && text(&done.stderr).contains("not read: colour"), "{}", text(&done.stderr));
-    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("an answer");
+    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("a response");
     let listed: Vec<serde_json::Value> = listed.json().await.expect("a list");
     assert_eq!(
         (&listed[0]["currency"], &listed[0]["venue"], &listed[0]["seat"]),
@@ -210,7 +211,7 @@ async fn columns_are_found_by_their_usual_names() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_import_keeps_the_time_of_each_venue() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("games.csv");
@@ -223,7 +224,7 @@ async fn an_import_keeps_the_time_of_each_venue() {
     let done = holdfast(&["import", file, "--url", &url, "--time-zone-column", "where"]);
     assert!(done.status.success(), "{}", text(&done.stderr));
     assert_eq!((number(&done, "created"), number(&done, "event begun")), (3, 1), "{}", text(&done.stdout));
-    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("an answer");
+    let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("a response");
     let listed: Vec<serde_json::Value> = listed.json().await.expect("a list");
     let times: Vec<_> = listed.iter().map(|ticket| (&ticket["startsAt"], &ticket["timeZone"])).collect();
     let game = |starts: &str, zone: &str| (serde_json::json!(starts), serde_json::json!(zone));
@@ -233,13 +234,13 @@ async fn an_import_keeps_the_time_of_each_venue() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_import_ends_its_own_session_only() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
     let http = reqwest::Client::builder().cookie_store(true).build().expect("a client");
     let account = serde_json::json!({ "email": "ann@example.com", "password": "correct horse" });
-    let signed_up = http.post(format!("{url}/api/users/signup")).json(&account).send().await.expect("an answer");
+    let signed_up = http.post(format!("{url}/api/users/signup")).json(&account).send().await.expect("a response");
     assert_eq!(signed_up.status(), 201);
     // The second one has a line that is rejected.
     for (price, code) in [("20", 0), ("0", 1), ("20", 0)] {
@@ -249,7 +250,7 @@ async fn an_import_ends_its_own_session_only() {
         let done = holdfast(&[&["import", file, "--url", &url], &account[..]].concat());
         assert_eq!(done.status.code(), Some(code), "{}", text(&done.stderr));
     }
-    let sessions = http.get(format!("{url}/api/users/me/sessions")).send().await.expect("an answer");
+    let sessions = http.get(format!("{url}/api/users/me/sessions")).send().await.expect("a response");
     let sessions: Vec<serde_json::Value> = sessions.json().await.expect("a list");
     assert_eq!(sessions.len(), 1, "{sessions:?}");
 }

@@ -60,7 +60,7 @@ fn free_port() -> u16 {
 
 #[test]
 fn dev_listens_on_the_typed_address() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     for (number, typed) in ["localhost:PORT", ":PORT", "PORT", "0.0.0.0:PORT"].iter().enumerate() {
         let port = free_port().to_string();
         let mut node = Running::start(&mut dev(&dir.path().join(number.to_string()), &typed.replace("PORT", &port)));
@@ -72,7 +72,7 @@ fn dev_listens_on_the_typed_address() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_few_files_accepts_writes_despite_idle_connections() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut command = Command::new("sh");
     command.args(["-c", "ulimit -n 256; exec \"$0\" \"$@\""]).arg(program());
     command.args(["dev", "--http", "127.0.0.1:0", "--data"]).arg(dir.path());
@@ -86,7 +86,7 @@ async fn a_node_with_few_files_accepts_writes_despite_idle_connections() {
     for number in 0..4 {
         let ticket =
             ApiRequest::post("/api/tickets", json!({ "title": format!("Seat {number}"), "price": 5 })).by(&seller);
-        client.send(ticket).await.expect("an answer").expect(201, "a ticket").expect("a ticket");
+        client.send(ticket).await.expect("a response").expect(201, "a ticket").expect("a ticket");
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
     assert!(node.child.try_wait().expect("its state").is_none(), "the node has ended");
@@ -95,7 +95,7 @@ async fn a_node_with_few_files_accepts_writes_despite_idle_connections() {
 
 #[test]
 fn the_address_to_ask_is_not_the_address_to_listen_on() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let (any, data) = ("127.0.0.1:0", dir.path().join("node"));
     let listen = ["serve", "--bootstrap", "--http", any, "--peer", any, "--operator", any, "--data"];
     let mut node = Running::start(Command::new(program()).args(listen).arg(&data));
@@ -122,7 +122,7 @@ fn the_address_to_ask_is_not_the_address_to_listen_on() {
 
 #[test]
 fn systemd_hears_of_start_and_stop() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("notify");
     let socket = UnixDatagram::bind(&path).expect("a socket");
     socket.set_read_timeout(Some(WAIT)).expect("a time-out");
@@ -152,7 +152,7 @@ fn systemd_hears_of_start_and_stop() {
 
 #[test]
 fn health_distinguishes_waiting_from_serving() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let http = format!("127.0.0.1:{}", free_port());
     let away = holdfast(&["health", "--http", &http]);
     assert_eq!(away.status.code(), Some(4), "{}", text(&away.stderr));
@@ -170,7 +170,7 @@ fn health_distinguishes_waiting_from_serving() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn clients_get_https_and_http2_with_a_certificate_that_is_renewed() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let (cert, key) = (dir.path().join("cert.pem"), dir.path().join("key.pem"));
     let issue = |name: &str| {
         let made = rcgen::generate_simple_self_signed([name.to_string()]).expect("a certificate");
@@ -195,7 +195,7 @@ async fn clients_get_https_and_http2_with_a_certificate_that_is_renewed() {
     let health = holdfast(&["health", "--https", "--http", &http.to_string()]);
     assert!(health.status.success(), "{}", text(&health.stderr));
     let metrics = format!("http://{}/metrics", cluster.members[0].operator);
-    let shown = self::http(WAIT).get(metrics).send().await.expect("an answer").text().await.expect("text");
+    let shown = self::http(WAIT).get(metrics).send().await.expect("a response").text().await.expect("text");
     let ends = shown.lines().find_map(|line| line.strip_prefix("holdfast_http_certificate_not_after_seconds "));
     assert!(ends.is_some_and(|at| at != "0"), "no alert would come before the certificate ends: {ends:?}");
     issue("second.example");
@@ -208,7 +208,7 @@ async fn clients_get_https_and_http2_with_a_certificate_that_is_renewed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn metrics_need_no_certificate() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(dir.path());
     let (any, metrics) = ("127.0.0.1:0", format!("127.0.0.1:{}", free_port()));
     let mut command = Command::new(program());
@@ -218,17 +218,17 @@ async fn metrics_need_no_certificate() {
     node.says("ready: ");
     let http = http(WAIT);
     let page =
-        http.get(format!("http://{metrics}/metrics")).send().await.expect("an answer").text().await.expect("text");
+        http.get(format!("http://{metrics}/metrics")).send().await.expect("a response").text().await.expect("text");
     for name in ["holdfast_ready 1", "holdfast_open_files ", "holdfast_open_files_max "] {
         assert!(page.contains(name), "{name} is missing: {page}");
     }
-    let policy = http.get(format!("http://{metrics}/cluster/policy")).send().await.expect("an answer");
+    let policy = http.get(format!("http://{metrics}/cluster/policy")).send().await.expect("a response");
     assert_eq!(policy.status(), 404, "nothing else is there");
 }
 
 #[test]
 fn the_doctor_names_obstacles() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
     let taken = taken.local_addr().expect("its address").to_string();
     let data = dir.path().join("node");
@@ -248,14 +248,14 @@ fn the_doctor_names_obstacles() {
     assert_eq!(doctor(&["--http", any, "--voters-target", "4", "--public-url", "here"]), (Some(2), only("settings")));
     assert_eq!(doctor(&["--http", any, "--join", &format!("127.0.0.1:{}", free_port())]), (Some(4), only("--join")));
     assert!(!Path::new(data).exists(), "the doctor only looks");
-    std::fs::create_dir(data).expect("a folder");
+    std::fs::create_dir(data).expect("a directory");
     std::fs::File::create(Path::new(data).join("signing-key")).expect("a file").write_all(b"short").expect("written");
     assert_eq!(doctor(&["--http", any]), (Some(6), only("signing key")));
 }
 
 #[test]
 fn packages_get_completions_and_manual_pages() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     for shell in ["bash", "zsh", "fish"] {
         let script = holdfast(&["completions", shell]);
         assert!(script.status.success() && text(&script.stdout).contains("cluster"), "{shell}");

@@ -34,7 +34,7 @@ async fn a_copy_in_another_language_is_exact_with_debians_broker() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_copy_without_the_first_events_is_reported() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let connection = Nats::new(&[broker.url()], None).expect("a URL").connect().await.expect("a connection");
@@ -48,7 +48,7 @@ async fn a_copy_without_the_first_events_is_reported() {
 }
 
 async fn mirrored(server: &str) {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let server = tools::find(server, &program()).expect("the test tools");
     let mut broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let flags = ["--password-memory-kib", "8", "--password-passes", "1", "--payments", "beside", "--nats"];
@@ -99,7 +99,7 @@ async fn differences(client: &Client, copy: &[Value]) -> Vec<(Value, Value)> {
     }
     for ticket in copy {
         let path = format!("/api/tickets/{}", ticket["id"].as_str().unwrap_or_default());
-        let truth = client.send(ApiRequest::get(path)).await.expect("an answer").body;
+        let truth = client.send(ApiRequest::get(path)).await.expect("a response").body;
         if FIELDS.iter().any(|field| ticket[field] != truth[field]) {
             differ.push((ticket.clone(), truth));
         }

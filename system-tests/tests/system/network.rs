@@ -46,7 +46,7 @@ async fn end(mut cluster: Cluster, load: Load) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_minority_leader_acknowledges_nothing_and_the_majority_continues() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(SOME).await;
@@ -56,8 +56,8 @@ async fn a_minority_leader_acknowledges_nothing_and_the_majority_continues() {
     load.wait_for(SOME).await;
     // The isolated node serves its own state, and reports that it cannot know a newer one.
     let url = |query: &str| format!("http://{}/api/tickets?limit=1{query}", cluster.members[leader].http);
-    assert_eq!(http(WAIT).get(url("")).send().await.expect("an answer").status(), 503);
-    assert_eq!(http(WAIT).get(url("&consistency=stale")).send().await.expect("an answer").status(), 200);
+    assert_eq!(http(WAIT).get(url("")).send().await.expect("a response").status(), 503);
+    assert_eq!(http(WAIT).get(url("&consistency=stale")).send().await.expect("a response").status(), 200);
     // Its connections stay half open when it dies, too.
     cluster.kill(leader);
     cluster.restart(leader).expect("starts again");
@@ -68,7 +68,7 @@ async fn a_minority_leader_acknowledges_nothing_and_the_majority_continues() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_follower_that_was_cut_off_comes_back_without_an_election() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(SOME).await;
@@ -91,7 +91,7 @@ async fn a_follower_that_was_cut_off_comes_back_without_an_election() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_cut_off_in_one_direction_is_replaced() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     for hears in [true, false] {
@@ -111,7 +111,7 @@ async fn a_leader_cut_off_in_one_direction_is_replaced() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_line_to_a_follower_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(SOME).await;
@@ -154,7 +154,7 @@ async fn a_cluster_works_with_a_round_trip_of_150_ms_and_the_doctor_measures_it(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_response_lost_after_the_commit_is_repeated_for_its_key() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(&dir).await;
     let client = Client::new(&cluster.urls(), WAIT).expect("a client");
     let seller = Seller::sign_up(&client, "seller@lost.example", "password").await.expect("a seller");
@@ -178,12 +178,12 @@ async fn a_response_lost_after_the_commit_is_repeated_for_its_key() {
         assert!(started.elapsed() < WAIT, "the request was never carried out");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    let again = lock(cluster.members[1].http.to_string(), &tickets[0]).await.expect("an answer");
+    let again = lock(cluster.members[1].http.to_string(), &tickets[0]).await.expect("a response");
     assert_eq!(again.status(), 201);
     let again: Value = again.json().await.expect("JSON");
     let all = orders().await;
     assert_eq!((all.len(), &all[0]["id"]), (1, &again["id"]), "{again}");
-    let other = lock(cluster.members[2].http.to_string(), &tickets[1]).await.expect("an answer");
+    let other = lock(cluster.members[2].http.to_string(), &tickets[1]).await.expect("a response");
     let status = other.status().as_u16();
     let body: Value = other.json().await.expect("JSON");
     assert!((400..500).contains(&status), "{status}: {body}");

@@ -33,23 +33,23 @@ fn stop(mut child: Child, signal: Signal) -> Option<i32> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn dev_keeps_its_data() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let data = dir.path().join("new").join("node");
     let (child, url) = dev(&data);
     let client = Client::new(&[url], PATIENCE).expect("a client");
     let seller = client.account("a@b.example", "password", 0).await.expect("an account");
     let body = serde_json::json!({ "title": "Kept", "price": "20.00" });
-    let created = client.send(ApiRequest::post("/api/tickets", body).by(&seller)).await.expect("an answer");
+    let created = client.send(ApiRequest::post("/api/tickets", body).by(&seller)).await.expect("a response");
     assert_eq!(created.status, 201, "{}", created.body);
     assert_eq!(stop(child, Signal::TERM), Some(0));
 
     let (child, url) = dev(&data);
     let client = Client::new(&[url], PATIENCE).expect("a client");
     let id = created.body["id"].as_str().expect("an id");
-    let read = client.send(ApiRequest::get(format!("/api/tickets/{id}"))).await.expect("an answer");
+    let read = client.send(ApiRequest::get(format!("/api/tickets/{id}"))).await.expect("a response");
     assert_eq!((read.status, &read.body["title"]), (200, &created.body["title"]));
     // The session outlives the process, because the key does.
-    let me = client.send(ApiRequest::get("/api/users/currentuser").by(&seller)).await.expect("an answer");
+    let me = client.send(ApiRequest::get("/api/users/currentuser").by(&seller)).await.expect("a response");
     assert_eq!(me.body["currentUser"]["id"].as_str(), Some(seller.id.as_str()));
     assert_eq!(stop(child, Signal::INT), Some(0));
     assert_verified(&data);
@@ -57,7 +57,7 @@ async fn dev_keeps_its_data() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stopped_nodes_log_can_be_read_and_replayed() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
     let load = Load::start(&cluster, 2, 100).await;
     load.wait_for(5).await;

@@ -108,7 +108,7 @@ fn alerts_and_dashboard_name_metrics_that_exist() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_under_load_shows_every_metric_of_its_catalogue() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 3).await;
     cluster.wait_for_voters().await.expect("three voters");
     let load = Load::start(&cluster, 2, 20).await;
@@ -120,7 +120,7 @@ async fn a_node_under_load_shows_every_metric_of_its_catalogue() {
     client.account("buyer-0@test.example", "password", 0).await.expect("they sign in instead");
     let get = |path: &'static str| {
         let url = format!("http://{}{path}", cluster.members[leader].operator);
-        async move { reqwest::get(url).await.expect("an answer") }
+        async move { reqwest::get(url).await.expect("a response") }
     };
     // These nodes have no broker, which knows the consumers.
     let wanted = || CATALOGUE.iter().filter(|it| it.of == Of::Node && it.name != "holdfast_consumer_waiting");
@@ -166,7 +166,7 @@ async fn wait_for_gauge(cluster: &Cluster, node: usize, peer: &str, has_value: b
     let began = Instant::now();
     loop {
         let url = format!("http://{}/metrics", cluster.members[node].operator);
-        let shown = reqwest::get(url).await.expect("an answer").text().await.expect("text");
+        let shown = reqwest::get(url).await.expect("a response").text().await.expect("text");
         let value = shown.lines().find_map(|line| line.strip_prefix(&gauge)?.parse::<f64>().ok());
         if value.is_some_and(|value| value.is_nan() != has_value) {
             return shown;
@@ -193,10 +193,10 @@ fn names_in(source: &str, function: &str) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn counters_with_labels_exist_before_their_first_event() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = format!("http://{}/metrics", cluster.members[0].operator);
-    let shown = reqwest::get(url).await.expect("an answer").text().await.expect("text");
+    let shown = reqwest::get(url).await.expect("a response").text().await.expect("text");
     let mut refusals = names_in("ledger/src/outcome.rs", "pub fn code(&self)");
     for function in ["pub fn code(self)", "pub fn code(&self)"] {
         refusals.extend(names_in("ledger/src/transfer_refusal.rs", function));
@@ -218,7 +218,7 @@ async fn counters_with_labels_exist_before_their_first_event() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn counters_begin_at_zero_and_gauges_of_removed_members_end() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let removed = id(&cluster, (leader + 1) % 3).await.to_string();
@@ -230,7 +230,7 @@ async fn counters_begin_at_zero_and_gauges_of_removed_members_end() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_without_a_quorum_is_alive_and_reports_the_reason() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     cluster.wait_for_voters().await.expect("three voters");
     cluster.kill(1);
@@ -238,7 +238,7 @@ async fn a_node_without_a_quorum_is_alive_and_reports_the_reason() {
     let operator = cluster.members[0].operator;
     let started = std::time::Instant::now();
     let lacks = loop {
-        let response = reqwest::get(format!("http://{operator}/readyz?verbose")).await.expect("an answer");
+        let response = reqwest::get(format!("http://{operator}/readyz?verbose")).await.expect("a response");
         if response.status() == 503 {
             break response.json::<Value>().await.expect("JSON");
         }
@@ -249,13 +249,13 @@ async fn a_node_without_a_quorum_is_alive_and_reports_the_reason() {
         lacks["checks"].as_array().expect("checks").iter().filter(|check| check["ok"] == false).collect();
     assert_eq!(failed.len(), 1, "{lacks}");
     assert_eq!(failed[0]["name"], "leader");
-    let alive = reqwest::get(format!("http://{operator}/livez")).await.expect("an answer");
+    let alive = reqwest::get(format!("http://{operator}/livez")).await.expect("a response");
     assert_eq!(alive.status(), 200);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn log_lines_can_be_json() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut plan = plan(dir.path(), 1);
     plan.flags.extend(["--log-format", "json"].map(str::to_string));
     let mut cluster = Cluster::start(plan).await.expect("the cluster forms");
@@ -274,7 +274,7 @@ async fn log_lines_can_be_json() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_busy_node_is_profiled_one_at_a_time() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let load = Load::start(&cluster, 4, 2_000).await;
     load.wait_for(3).await;
@@ -289,7 +289,7 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
     let url = format!("http://{operator}/debug/profile?seconds=1");
     let began = Instant::now();
     loop {
-        let second = reqwest::get(&url).await.expect("an answer");
+        let second = reqwest::get(&url).await.expect("a response");
         match second.status().as_u16() {
             409 => break,
             200 => assert!(began.elapsed() < PATIENCE, "two were taken at once"),
@@ -325,7 +325,7 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
     assert!(functions.iter().any(|(name, _, _)| name.contains("holdfast")), "{functions:?}");
     assert!(!functions.iter().any(|(name, own, _)| name.contains("backtrace::") && *own > 0), "{functions:?}");
     for bad in ["seconds=0", "seconds=61", "seconds=x", "minutes=1"] {
-        let rejected = reqwest::get(format!("http://{operator}/debug/profile?{bad}")).await.expect("an answer");
+        let rejected = reqwest::get(format!("http://{operator}/debug/profile?{bad}")).await.expect("a response");
         assert_eq!(rejected.status(), 400, "{bad}");
     }
     load.end(&cluster).await;
@@ -333,7 +333,7 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_entry_is_logged_with_the_time_of_each_stage() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut plan = plan(dir.path(), 3);
     plan.flags.extend(["--log-format", "json"].map(str::to_string));
     let cluster = Cluster::start(plan).await.expect("the cluster forms");

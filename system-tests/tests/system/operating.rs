@@ -102,22 +102,22 @@ pub fn run(script: &str, dir: &Path, programs: &Path, variables: &[(&str, &str)]
 
 #[test]
 fn the_operators_manual_works() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let script = with_free_ports(&script(&manual()));
     assert!(script.lines().filter(|line| line.starts_with("holdfast ")).count() > 20, "{script}");
-    run(&script, dir.path(), program().parent().expect("a folder"), &[]);
+    run(&script, dir.path(), program().parent().expect("a directory"), &[]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_audit_verifies_and_running_nodes_scan_themselves() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 3).await;
     let http = http(WAIT);
     let url = format!("http://{}/cluster/policy", cluster.members[0].operator);
     // More rows than a page has.
     for count in 1..=110 {
         let policy = serde_json::json!({ "locks_per_user_max": count + 3 });
-        assert_eq!(http.put(&url).json(&policy).send().await.expect("an answer").status(), 200);
+        assert_eq!(http.put(&url).json(&policy).send().await.expect("a response").status(), 200);
     }
     let operators: Vec<String> = cluster.members.iter().map(|member| member.operator.to_string()).collect();
     let verified = holdfast(&["audit", "verify", "--json", "--operator", &operators[0]]);

@@ -14,7 +14,7 @@ const OLD: &str = "mail-of-root";
 /// Returns everything below a directory that belongs to root.
 fn of_root(dir: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for path in fs::read_dir(dir).expect("a folder").flatten().map(|entry| entry.path()) {
+    for path in fs::read_dir(dir).expect("a directory").flatten().map(|entry| entry.path()) {
         let meta = fs::symlink_metadata(&path).expect("readable");
         if meta.is_dir() {
             found.extend(of_root(&path));
@@ -33,14 +33,14 @@ fn succeeds(args: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_files_of_root_belong_to_their_directories_owner() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     if chown(dir.path(), Some(USER), None).is_err() {
         return crate::support::skip("only root can give files to another user");
     }
     let cluster = cluster(&dir.path().join("nodes"), 1).await;
     let [store, data] = ["store", "data"].map(|name| dir.path().join(name));
     for directory in [&store, &data] {
-        fs::create_dir(directory).expect("a folder");
+        fs::create_dir(directory).expect("a directory");
         fs::write(directory.join(OLD), "").expect("written");
         chown(directory, Some(USER), Some(USER)).expect("its owner");
     }

@@ -28,7 +28,7 @@ pub fn make_packages(dir: &Path) -> Vec<PathBuf> {
         program().display(),
         built.display()
     );
-    std::fs::create_dir(&programs).expect("a folder");
+    std::fs::create_dir(&programs).expect("a directory");
     std::fs::write(programs.join("cargo"), compile).expect("written");
     std::fs::set_permissions(programs.join("cargo"), Permissions::from_mode(0o755)).expect("its mode");
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
@@ -74,12 +74,12 @@ async fn buy_a_ticket(root: &Path) {
     let buyer = client.account("bob@example.com", "password", 1).await.expect("an account");
     let ticket =
         client.send(ApiRequest::post("/api/tickets", json!({ "title": "Row 4", "price": "46.19" })).by(&seller)).await;
-    let ticket = ticket.expect("an answer").body["id"].clone();
+    let ticket = ticket.expect("a response").body["id"].clone();
     let order =
         client.send(ApiRequest::post("/api/orders", json!({ "ticketId": ticket, "price": "46.19" })).by(&buyer)).await;
-    let order = order.expect("an answer").body["id"].clone();
+    let order = order.expect("a response").body["id"].clone();
     let body = json!({ "token": "tok_visa", "orderId": order });
-    let paid = client.send(ApiRequest::post("/api/payments", body).by(&buyer)).await.expect("an answer");
+    let paid = client.send(ApiRequest::post("/api/payments", body).by(&buyer)).await.expect("a response");
     assert_eq!(paid.status, 201, "{}", paid.body);
     kill_process(Pid::from_raw(node.id() as i32).expect("a process id"), Signal::TERM).expect("it runs");
     assert_eq!(node.wait().expect("it ends").code(), Some(0));
@@ -87,7 +87,7 @@ async fn buy_a_ticket(root: &Path) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_ticket_is_bought_from_each_package() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     for (number, package) in make_packages(dir.path()).iter().enumerate() {
         let root = dir.path().join(format!("root-{number}"));
         std::fs::create_dir(&root).expect("an empty root");
@@ -109,7 +109,7 @@ async fn a_ticket_is_bought_from_each_package() {
 
 #[test]
 fn addresses_are_taken_as_people_type_them() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     for (number, typed) in ["localhost:0", ":0", "0", "0.0.0.0:0"].into_iter().enumerate() {
         let mut node = Command::new(program())
             .args(["dev", "--http", typed, "--data"])

@@ -161,7 +161,7 @@ async fn service(dir: &Path, cluster: &Cluster, name: &str, flags: &[&str]) -> (
 
 async fn get(url: &str) -> (u16, String) {
     let http = http(PATIENCE);
-    let response = http.get(url).send().await.expect("an answer");
+    let response = http.get(url).send().await.expect("a response");
     (response.status().as_u16(), response.text().await.expect("text"))
 }
 
@@ -179,7 +179,7 @@ async fn restart(broker: &mut NatsServer, flags: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_broker_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut nowhere = broker(&dir).await;
     nowhere.stop();
     let url = nowhere.url();
@@ -191,7 +191,7 @@ async fn a_missing_broker_delays_nobody() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_broker_that_rejects_the_password_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut guarded = broker(&dir).await;
     restart(&mut guarded, &["--user", "relay", "--pass", "another"]).await;
     let url = format!("nats://relay:{PASSWORD}@{}", guarded.address());
@@ -208,7 +208,7 @@ async fn a_broker_that_rejects_the_password_delays_nobody() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_broker_over_tls_is_trusted_only_through_its_authority() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let ([ours, cert, key], [_, wrong_cert, wrong_key]) = (authority(&dir, "right"), authority(&dir, "wrong"));
     let mut secure = broker(&dir).await;
     restart(&mut secure, &["--tls", "--tlscert", &wrong_cert, "--tlskey", &wrong_key]).await;
@@ -245,7 +245,7 @@ fn authority(dir: &TempDir, name: &str) -> [String; 3] {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stream_with_wrong_settings_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let full = broker(&dir).await;
     let stream = "LEDGER_V1_0000";
     let settings = json!({ "name": stream, "subjects": ["ledger.v1.>"], "storage": "file", "retention": "limits",
@@ -273,6 +273,6 @@ fn jetstream(broker: SocketAddr, subject: &str, body: &str) -> Value {
         format!("CONNECT {{\"verbose\":false}}\r\nSUB answer 1\r\nPUB $JS.API.{subject} answer {length}\r\n{body}\r\n");
     stream.write_all(asked.as_bytes()).expect("sent");
     let lines = BufReader::new(stream).lines().map(|line| line.expect("a line"));
-    let response = lines.skip_while(|line| !line.starts_with("MSG answer")).nth(1).expect("an answer");
+    let response = lines.skip_while(|line| !line.starts_with("MSG answer")).nth(1).expect("a response");
     serde_json::from_str(&response).expect("JSON")
 }

@@ -20,7 +20,7 @@ const SIGN_UPS_MAX: usize = 32;
 /// In every round one user gets 201, and all others get 400 `ticket_reserved`.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_thousand_users_at_once_for_one_ticket() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     // The nodes begin with the usual limit of open files, and raise it themselves.
     limit_files(1_024);
     let mut cluster = cluster(dir.path(), 3).await;
@@ -50,7 +50,7 @@ async fn rush(client: &Client, users: &[Arc<Account>], ticket: &str, round: usiz
         asking.spawn(async move {
             start.wait().await;
             let ask = ApiRequest::post("/api/orders", body).key(format!("round-{round}")).by(&user).at(number);
-            let reply = client.send(ask).await.expect("an answer");
+            let reply = client.send(ask).await.expect("a response");
             (reply.status, reply.code().to_string())
         });
     }

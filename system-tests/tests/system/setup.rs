@@ -44,7 +44,7 @@ fn on_system(release: &Path, lines: &str) -> Output {
 
 #[test]
 fn packages_have_the_names_that_each_system_gives_them() {
-    let dir = TempDir::new().expect("a folder");
+    let dir = TempDir::new().expect("a directory");
     let all = systems();
     assert!(all.len() >= 8, "{} systems", all.len());
     for (name, release, packages) in all {
@@ -65,7 +65,7 @@ fn packages_have_the_names_that_each_system_gives_them() {
 /// Makes a directory with the programs of this machine except `left_out`, to be used as `PATH`.
 fn programs_without(dir: &Path, left_out: &[&str]) -> PathBuf {
     let directory = dir.join("programs");
-    fs::create_dir(&directory).expect("a folder");
+    fs::create_dir(&directory).expect("a directory");
     for from in ["/bin", "/usr/bin"] {
         for file in fs::read_dir(from).expect("programs") {
             let path = file.expect("a program").path();
@@ -97,7 +97,7 @@ fn set_up(dir: &Path, programs: &Path, variables: &[(&str, &str)]) -> Output {
 
 #[test]
 fn an_old_rust_and_a_missing_one_are_named_with_the_cure() {
-    let dir = TempDir::new().expect("a folder");
+    let dir = TempDir::new().expect("a directory");
     let programs = programs_without(dir.path(), &["cargo", "rustc"]);
     let said = set_up(dir.path(), &programs, &[]);
     assert_eq!(said.status.code(), Some(1));
@@ -112,12 +112,12 @@ fn an_old_rust_and_a_missing_one_are_named_with_the_cure() {
 
 #[test]
 fn a_libclang_without_headers_does_not_count() {
-    let dir = TempDir::new().expect("a folder");
+    let dir = TempDir::new().expect("a directory");
     let programs = programs_without(dir.path(), &["cargo", "rustc", "apt*", "llvm-config"]);
     fake(&programs, "cargo", "exit 0");
     fake(&programs, "rustc", "echo 'rustc 1.99.0 (0000000 2026-01-01)'");
     let false_friends = dir.path().join("lib");
-    fs::create_dir(&false_friends).expect("a folder");
+    fs::create_dir(&false_friends).expect("a directory");
     fs::write(false_friends.join("libclang-cpp.so.14"), "no library").expect("written");
     let said = set_up(dir.path(), &programs, &[("LIBCLANG_PATH", false_friends.to_str().expect("text"))]);
     assert_eq!(said.status.code(), Some(1));
@@ -127,7 +127,7 @@ fn a_libclang_without_headers_does_not_count() {
 
 #[test]
 fn a_target_directory_that_cannot_be_written_is_named() {
-    let dir = TempDir::new().expect("a folder");
+    let dir = TempDir::new().expect("a directory");
     fs::write(dir.path().join("a target"), "a file, not a folder").expect("written");
     let programs = programs_without(dir.path(), &[]);
     let said = set_up(dir.path(), &programs, &[]);
@@ -137,7 +137,7 @@ fn a_target_directory_that_cannot_be_written_is_named() {
 
 #[test]
 fn sudo_without_a_terminal_is_named_with_its_command() {
-    let dir = TempDir::new().expect("a folder");
+    let dir = TempDir::new().expect("a directory");
     let release = dir.path().join("os-release");
     fs::write(&release, "ID=debian\n").expect("written");
     let programs = programs_without(dir.path(), &["sudo", "id"]);

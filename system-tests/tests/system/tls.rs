@@ -93,7 +93,7 @@ fn refused_node(data: &Path, join: &str, tls: &[String]) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn certificates_are_replaced_under_load_without_an_error() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 3, 500).await;
@@ -119,14 +119,14 @@ async fn certificates_are_replaced_under_load_without_an_error() {
 async fn ends(cluster: &Cluster, authority: &Authority, index: usize) -> f64 {
     let client = tls::client(Some(&authority.operator()), Duration::from_secs(5)).expect("a client");
     let url = format!("{}://{}/metrics", client.scheme, cluster.members[index].operator);
-    let shown = client.http.get(url).send().await.expect("an answer").text().await.expect("text");
+    let shown = client.http.get(url).send().await.expect("a response").text().await.expect("text");
     let line = shown.lines().find(|line| line.starts_with("holdfast_tls_certificate_not_after_seconds "));
     line.and_then(|line| line.rsplit(' ').next()?.parse().ok()).expect("the metric")
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn foreign_certificates_are_rejected() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(&dir.path().join("ours"));
     let other = Authority::new(&dir.path().join("others"));
     let cluster = authority.cluster(dir.path(), 1).await;
@@ -180,7 +180,7 @@ async fn foreign_certificates_are_rejected() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_another_nodes_certificate_does_not_start() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 1).await;
     cluster.stop(0).expect("it stops");
@@ -211,7 +211,7 @@ async fn a_node_with_another_nodes_certificate_does_not_start() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_doctor_uses_the_certificate_of_the_settings_file() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(dir.path());
     let cluster = authority.cluster(dir.path(), 1).await;
     let (flags, free) = (authority.flags("node.pem"), "127.0.0.1:0");
@@ -247,7 +247,7 @@ async fn a_clients_address_is_not_waited_for_as_an_operators() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_join_token_lets_one_node_in() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut plan = plan(dir.path(), 1);
     plan.flags.push("--require-join-token".into());
     let cluster = Cluster::start(plan).await.expect("the cluster forms");
@@ -284,7 +284,7 @@ async fn a_join_token_lets_one_node_in() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn membership_changes_are_audited_with_the_certificate() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 3).await;
     cluster.wait_for_voters().await.expect("three voters");
@@ -310,7 +310,7 @@ async fn membership_changes_are_audited_with_the_certificate() {
     let client = tls::client(Some(&authority.operator()), Duration::from_secs(5)).expect("a client");
     let at_first = |path: &str| format!("{}://{}/{path}", client.scheme, cluster.members[0].operator);
     let policy = client.http.put(at_first("cluster/policy")).json(&serde_json::json!({ "locks_per_user_max": 9 }));
-    assert_eq!(policy.send().await.expect("an answer").status(), 200);
+    assert_eq!(policy.send().await.expect("a response").status(), 200);
     let key = dir.path().join("payments-key").display().to_string();
     let operator = cluster.members[0].operator.to_string();
     let flags = authority.flags("operator.pem");
@@ -320,7 +320,7 @@ async fn membership_changes_are_audited_with_the_certificate() {
     done(&["audit", "verify"]);
 
     let url = format!("{}://{}/audit", client.scheme, cluster.members[1].operator);
-    let page = client.http.post(url).json(&serde_json::json!({})).send().await.expect("an answer");
+    let page = client.http.post(url).json(&serde_json::json!({})).send().await.expect("a response");
     let page: AuditPage = page.json().await.expect("a page");
     let by_operator = authority.audited_operator();
     let (second, third) = (ids[1].clone(), ids[2].clone());
@@ -347,7 +347,7 @@ async fn membership_changes_are_audited_with_the_certificate() {
 /// The script of the manual makes the other membership changes with TLS.
 #[tokio::test(flavor = "multi_thread")]
 async fn members_are_added_and_replaced_with_certificates() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
@@ -405,7 +405,7 @@ fn actions_of(page: &AuditPage, actor: AuditActor) -> Vec<(&'static str, String)
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_authority_is_replaced_while_the_cluster_works() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let old = Authority::new(&dir.path().join("old"));
     let mut cluster = old.cluster(dir.path(), 3).await;
     let read = |path: String| std::fs::read_to_string(path).expect("readable");
@@ -441,7 +441,7 @@ async fn an_authority_is_replaced_while_the_cluster_works() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restored_cluster_gets_certificates_of_its_own() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let path = |name: &str| dir.path().join(name).to_str().expect("text").to_string();
     let from = Cluster::start(plan(&dir.path().join("from"), 1)).await.expect("the cluster forms");
     let operator = from.members[0].operator.to_string();

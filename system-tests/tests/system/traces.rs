@@ -75,7 +75,7 @@ impl Collector {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let (collector, url) = Collector::start().await;
     let otlp = vec!["--otlp".to_string(), url];
     let mut nodes = plan(dir.path(), 3);
@@ -92,14 +92,14 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
     let seller = client.account("seller@test.example", "password", 0).await.expect("an account");
     let buyer = client.account("buyer@test.example", "password", 1).await.expect("an account");
     let ticket = ApiRequest::post("/api/tickets", json!({ "title": "Traced", "price": "20.00" })).by(&seller);
-    let ticket = client.send(ticket).await.expect("an answer").expect(201, "a ticket").expect("a ticket");
+    let ticket = client.send(ticket).await.expect("a response").expect(201, "a ticket").expect("a ticket");
     // The request goes to a node that does not lead, so two processes measure the request and its entry.
     let leader = deployment.cluster.wait_for_leader().await.expect("a leader");
     let order =
         ApiRequest::post("/api/orders", json!({ "ticketId": ticket["id"] })).by(&buyer).at(leader + 1).key("traced");
-    let order = client.send(order).await.expect("an answer").expect(201, "an order").expect("an order");
+    let order = client.send(order).await.expect("a response").expect(201, "an order").expect("an order");
     let pay = json!({ "orderId": order["id"], "token": "tok_visa" });
-    let paid = client.send(ApiRequest::post("/api/payments", pay).by(&buyer).at(leader + 1)).await.expect("an answer");
+    let paid = client.send(ApiRequest::post("/api/payments", pay).by(&buyer).at(leader + 1)).await.expect("a response");
     assert!(matches!(paid.status, 201 | 202), "{}", paid.body);
 
     let stages = ["log entry", "queue", "append", "sync", "commit", "apply"];
@@ -119,7 +119,7 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn traces_name_their_node_and_follow_the_usual_variables() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let (collector, url) = Collector::start().await;
     let port =
         holdfast_cli::testbed::cluster::free_port().and_then(|listener| listener.local_addr()).expect("a port").port();

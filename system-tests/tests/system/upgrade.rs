@@ -36,12 +36,12 @@ fn known(version: &Value) -> Vec<u64> {
 async fn ask_next(cluster: &Cluster, node: usize) -> Value {
     let http = http(WAIT);
     let url = format!("http://{}/next/{}", cluster.members[node].operator, "0".repeat(24));
-    http.post(url).send().await.expect("an answer").json().await.expect("JSON")
+    http.post(url).send().await.expect("a response").json().await.expect("JSON")
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rolling_upgrade_and_rollback_under_load() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(10).await;
@@ -160,7 +160,7 @@ fn contents(data: &std::path::Path) -> Vec<(String, Vec<u8>)> {
     let mut files = Vec::new();
     let mut folders = vec![data.to_path_buf()];
     while let Some(dir) = folders.pop() {
-        for entry in fs::read_dir(dir).expect("a folder") {
+        for entry in fs::read_dir(dir).expect("a directory") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
                 folders.push(path);
@@ -183,7 +183,7 @@ fn refuses_to_start(data: &std::path::Path, words: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_directory_of_a_future_version_is_not_opened_and_not_changed() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
     let data = cluster.members[0].data.clone();

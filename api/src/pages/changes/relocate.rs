@@ -45,7 +45,7 @@ impl MovePage {
         MovePage { chrome: Chrome::new(visit, "sell"), show, sheet, alert, key, review: None }
     }
 
-    /// Returns whether the fields that few moves need have a value or a complaint to show.
+    /// Returns whether the fields that few moves need have a value or an error to show.
     fn has_more(&self) -> bool {
         !self.sheet.is("refundsUntil", "") || ["city", "timeZone"].iter().any(|name| !self.sheet.error(name).is_empty())
     }

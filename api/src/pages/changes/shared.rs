@@ -31,7 +31,7 @@ pub fn to_progress(id: &str) -> Response {
     go(&format!("/sell/shows/{}/changes", encoded(id)))
 }
 
-/// Returns the first complaint that has no field on the page; empty if there is none.
+/// Returns the first error that has no field on the page; empty if there is none.
 pub fn alert(sheet: &FormState, fields: &[&str]) -> String {
     sheet.errors_beside(fields).first().map(|message| message.to_string()).unwrap_or_default()
 }

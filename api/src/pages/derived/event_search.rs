@@ -36,9 +36,9 @@ const TYPO_LETTERS_MIN: usize = 4;
 const INITIALS_MAX: usize = 3;
 
 /// Returns whether every word of a search matches the event. Stop words are skipped.
-pub fn finds(search: &str, evening: &GroupedEvent) -> bool {
+pub fn finds(search: &str, event: &GroupedEvent) -> bool {
     let wanted: Vec<String> = words(search).into_iter().filter(|word| !FILLERS.contains(&word.as_str())).collect();
-    let Some(card) = evening.card() else { return false };
+    let Some(card) = event.card() else { return false };
     let names = [words(&card.name), words(&card.venue)].concat();
     let initials: String = names.iter().filter_map(|name| name.chars().next()).collect();
     // `Sun 25 Jul 2027, 19:10 Los Angeles time`: the date alone.
@@ -107,8 +107,8 @@ mod tests {
             "eventName": "Cubs at Dodgers", "venue": "Dodger Stadium, Los Angeles", "startsAt": "2031-06-27T02:10:00.000Z",
         });
         let ticket: Ticket = serde_json::from_value(ticket).unwrap();
-        let evenings = GroupedEvent::all([&ticket].into_iter());
-        let evening = &evenings[0];
+        let events = GroupedEvent::all([&ticket].into_iter());
+        let event = &events[0];
         for search in [
             "cubs june 26",
             "Cubs vs. Dodgers",
@@ -120,10 +120,10 @@ mod tests {
             "thu 26th jun",
             "thursday cubs 2031",
         ] {
-            assert!(finds(search, evening), "{search}");
+            assert!(finds(search, event), "{search}");
         }
         for search in ["", "vs", "cubs july", "cubs 27", "cubs 10", "mets", "cats", "dodgers mets", "ju", "26x", "ny"] {
-            assert!(!finds(search, evening), "{search}");
+            assert!(!finds(search, event), "{search}");
         }
     }
 }

@@ -18,7 +18,7 @@ const GONE_MAX: usize = 100;
 
 /// Events and tickets that can be bought.
 pub struct Front {
-    evenings: Vec<GroupedEvent>,
+    grouped_events: Vec<GroupedEvent>,
     tickets: Vec<Ticket>,
     /// The list is complete.
     is_whole: bool,
@@ -34,9 +34,9 @@ impl Front {
         response?;
         let stale = [("consistency", "stale")];
         let (mut tickets, is_whole) = api.rows::<Ticket>("/api/tickets", &stale, PAGES_MAX).await?;
-        let evenings = GroupedEvent::all(tickets.iter());
+        let grouped_events = GroupedEvent::all(tickets.iter());
         tickets.retain(|ticket| !ticket.has_event());
-        let mut front = Front { evenings, tickets, is_whole, paused };
+        let mut front = Front { grouped_events, tickets, is_whole, paused };
         if let Some(before) = before {
             front.keep_gone(&before, now_ms);
         }
@@ -49,28 +49,27 @@ impl Front {
         if !self.is_whole {
             return;
         }
-        let known: BTreeSet<&(String, String)> = self.evenings.iter().map(GroupedEvent::key).collect();
-        let gone = before.evenings.iter().filter(|evening| !known.contains(evening.key()));
-        let gone: Vec<GroupedEvent> =
-            gone.filter_map(|evening| evening.without_tickets(now_ms)).take(GONE_MAX).collect();
-        self.evenings.extend(gone);
-        self.evenings.sort_by(|one, other| one.key().cmp(other.key()));
+        let known: BTreeSet<&(String, String)> = self.grouped_events.iter().map(GroupedEvent::key).collect();
+        let gone = before.grouped_events.iter().filter(|event| !known.contains(event.key()));
+        let gone: Vec<GroupedEvent> = gone.filter_map(|event| event.without_tickets(now_ms)).take(GONE_MAX).collect();
+        self.grouped_events.extend(gone);
+        self.grouped_events.sort_by(|one, other| one.key().cmp(other.key()));
     }
 
     /// Returns at most `max` rows after the first `after` ones.
     pub fn rows(&self, after: usize, max: usize) -> (&[GroupedEvent], &[Ticket]) {
-        let evenings = part(&self.evenings, after, max);
-        let tickets = part(&self.tickets, after.saturating_sub(self.evenings.len()), max - evenings.len());
-        (evenings, tickets)
+        let grouped_events = part(&self.grouped_events, after, max);
+        let tickets = part(&self.tickets, after.saturating_sub(self.grouped_events.len()), max - grouped_events.len());
+        (grouped_events, tickets)
     }
 
-    pub fn evenings(&self) -> &[GroupedEvent] {
-        &self.evenings
+    pub fn grouped_events(&self) -> &[GroupedEvent] {
+        &self.grouped_events
     }
 
     /// Returns whether there are more than `rows` rows.
     pub fn is_longer_than(&self, rows: usize) -> bool {
-        self.evenings.len() + self.tickets.len() > rows
+        self.grouped_events.len() + self.tickets.len() > rows
     }
 
     /// Returns whether more can be bought than the list has.

@@ -31,22 +31,22 @@ pub struct GroupedEvent {
 impl GroupedEvent {
     /// Returns the events of these tickets, soonest first.
     pub fn all<'a>(tickets: impl Iterator<Item = &'a Ticket>) -> Vec<GroupedEvent> {
-        let mut evenings: BTreeMap<(String, String), GroupedEvent> = BTreeMap::new();
+        let mut events: BTreeMap<(String, String), GroupedEvent> = BTreeMap::new();
         for ticket in tickets {
             let start = ticket.seat.starts_at.as_ref().and_then(Moment::minute);
             // Sellers may write a name in another case.
             let name = ticket.seat.event_name.as_ref().map(|name| name.to_lowercase());
             let (Some(start), Some(name)) = (start, name) else { continue };
-            match evenings.entry((start, name)) {
+            match events.entry((start, name)) {
                 Entry::Occupied(mut known) => known.get_mut().add(ticket),
                 Entry::Vacant(free) => {
-                    if let Some(evening) = GroupedEvent::new(ticket, free.key().clone()) {
-                        free.insert(evening);
+                    if let Some(event) = GroupedEvent::new(ticket, free.key().clone()) {
+                        free.insert(event);
                     }
                 }
             }
         }
-        evenings.into_values().collect()
+        events.into_values().collect()
     }
 
     fn new(ticket: &Ticket, key: (String, String)) -> Option<GroupedEvent> {
@@ -121,12 +121,12 @@ mod tests {
             ticket(Some("Mets"), july, 5, "EUR"),
             ticket(None, june, 1, "USD"),
         ];
-        let told = |evening: &GroupedEvent| format!("{}: {}", evening.card().unwrap().name, evening.price());
-        let evenings: Vec<String> = GroupedEvent::all(tickets.iter()).iter().map(told).collect();
-        assert_eq!(evenings, ["Cubs: $1,250.00", "Mets: from $45.00"]);
+        let told = |grouped: &GroupedEvent| format!("{}: {}", grouped.card().unwrap().name, grouped.price());
+        let events: Vec<String> = GroupedEvent::all(tickets.iter()).iter().map(told).collect();
+        assert_eq!(events, ["Cubs: $1,250.00", "Mets: from $45.00"]);
 
-        let (evenings, start_ms) = (GroupedEvent::all(tickets.iter()), 1_938_103_200_000);
-        let cubs = &evenings[0];
+        let (events, start_ms) = (GroupedEvent::all(tickets.iter()), 1_938_103_200_000);
+        let cubs = &events[0];
         assert!(cubs.without_tickets(start_ms).is_none(), "it has begun");
         let gone = cubs.without_tickets(start_ms - 2 * GONE_SHOWN_MS).expect("it has just sold out");
         assert!(gone.is_gone() && !cubs.is_gone());

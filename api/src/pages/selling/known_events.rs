@@ -51,7 +51,7 @@ impl KnownEvents {
                 }
                 None => {
                     let (front, search) = (derived_front(visit).await?, search.to_lowercase());
-                    let events = front.evenings().iter().map(|it| KnownEvent::of(&it.seat, it.currency(), true));
+                    let events = front.grouped_events().iter().map(|it| KnownEvent::of(&it.seat, it.currency(), true));
                     (events.filter(|event| event.name.to_lowercase().contains(&search)).collect(), false)
                 }
             };

@@ -120,7 +120,7 @@ pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 }
 
 /// Reads the price of a form on a ticket's page: `null` if its field is empty. The inner error is the page with the
-/// complaint, or with the question whether the price is right.
+/// error, or with the question whether the price is right.
 async fn price_of(visit: &Visit, id: &str, form: &Form) -> Result<Result<Value, Response>, PageError> {
     if form.get("price").is_empty() {
         return Ok(Ok(Value::Null));

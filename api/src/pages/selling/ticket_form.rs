@@ -54,7 +54,7 @@ struct TicketFormPage {
     /// The ticket that is edited; `None` for a new one.
     ticket: Option<Ticket>,
     version: String,
-    /// Complaints about no field of the form.
+    /// Errors about no field of the form.
     alerts: Vec<String>,
     /// The visitor had to sign in between typing and sending.
     kept: bool,
@@ -92,7 +92,7 @@ impl TicketFormPage {
         TicketFormPage { version: version.to_string(), ..self }
     }
 
-    /// Returns the form again, with the complaints. A price that the seller has read in words is not asked about again.
+    /// Returns the form again, with the errors. A price that the seller has read in words is not asked about again.
     fn refused(visit: &Visit, form: &Form, error: &PageError, ticket: Option<Ticket>) -> TicketFormPage {
         let said = PriceText::again(form, form.get("currency"));
         let mut page = TicketFormPage::new(visit, form.refused(error), ticket);

@@ -79,7 +79,7 @@ fn password(raw: Raw<'_>) -> Option<String> {
     Some(fields::text(raw)?.trim().to_string())
 }
 
-/// Reads an address for an account, which every mail server must accept. If the address is rejected, the complaint has
+/// Reads an address for an account, which every mail server must accept. If the address is rejected, the error has
 /// the reason.
 pub fn new_email(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
     let read = intake::email::read(&fields::text(raw).unwrap_or_default());

@@ -77,7 +77,7 @@ pub struct RequestFacts<'a> {
 }
 
 impl ApiError {
-    /// Creates an error with several complaints. The first one's message is the summary.
+    /// Creates an error with several field errors. The first one's message is the summary.
     pub fn new(status: StatusCode, complaints: Vec<FieldError>) -> ApiError {
         assert!(!complaints.is_empty(), "an error has at least one complaint");
         ApiError(Box::new(ErrorResponse {
@@ -97,7 +97,7 @@ impl ApiError {
         ApiError::new(status, vec![FieldError::new(code, message)])
     }
 
-    /// Returns 400 with a complaint about one field.
+    /// Returns 400 with an error about one field.
     pub fn bad_field(field: &'static str, code: &'static str, message: impl Into<Cow<'static, str>>) -> ApiError {
         ApiError::new(StatusCode::BAD_REQUEST, vec![FieldError::on(field, code, message)])
     }
@@ -253,7 +253,7 @@ impl ApiError {
         self.0.outcome_unknown
     }
 
-    /// Returns the first complaint, which names the error.
+    /// Returns the first field error, which names the whole.
     pub fn first(&self) -> &FieldError {
         &self.0.complaints[0]
     }

@@ -191,7 +191,7 @@ fn field_name(field: Field) -> &'static str {
     }
 }
 
-/// Converts a refusal to a complaint, for an error or for one line of a bulk response.
+/// Converts a refusal to a field error, for a response or for one line of a bulk response.
 pub fn complaint(refusal: &Refusal) -> FieldError {
     let field = match refusal {
         Refusal::Invalid { field } => Some(field_name(*field).into()),

@@ -12,12 +12,12 @@ use serde_json::value::RawValue;
 use super::{Members, Raw, text, time_ms, unknown_members, unsigned};
 use crate::wire::error::{ApiError, FieldError};
 
-/// All complaints about one request.
+/// All errors about one request.
 #[derive(Default)]
 pub struct FieldErrors(pub(super) Vec<FieldError>);
 
 impl FieldErrors {
-    /// Returns `value`, and adds a complaint about `field` if there is none.
+    /// Returns `value`, and adds an error about `field` if there is none.
     pub fn require<T>(&mut self, value: Option<T>, field: &'static str, message: &'static str) -> Option<T> {
         if value.is_none() {
             self.add(field, "invalid", message);
@@ -82,7 +82,7 @@ impl FieldErrors {
         None
     }
 
-    /// Reads the object at index `at` of the array `field`. Complaints about it name their path: `prices[2].name`.
+    /// Reads the object at index `at` of the array `field`. Errors about it name their path: `prices[2].name`.
     pub fn element<'a, T: Deserialize<'a> + Members, R>(
         &mut self,
         field: &str,
@@ -115,12 +115,12 @@ impl FieldErrors {
         self.0
     }
 
-    /// Returns the 400 with all complaints. There must be at least one.
+    /// Returns the 400 with all errors. There must be at least one.
     pub fn into_error(self) -> ApiError {
         ApiError::new(http::StatusCode::BAD_REQUEST, self.0)
     }
 
-    /// Returns `value` if there are no complaints. Then every required member exists.
+    /// Returns `value` if there are no errors. Then every required member exists.
     pub fn settle<T>(self, value: Option<T>) -> Result<T, ApiError> {
         if !self.is_empty() {
             return Err(self.into_error());

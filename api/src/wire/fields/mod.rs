@@ -1,7 +1,7 @@
 //! Parses the members of a JSON body one by one, so that one response reports all invalid ones.
 //!
 //! Members are borrowed as raw JSON text. So numbers never pass through a float, and a value of the wrong type is a
-//! complaint about that member, not about the whole body.
+//! error about that member, not about the whole body.
 
 mod errors;
 

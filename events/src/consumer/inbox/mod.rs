@@ -211,7 +211,7 @@ mod tests {
     #[cfg(not(madsim))]
     #[test]
     fn a_file_survives_a_torn_end() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("inbox");
         let mut inbox = FileInbox::open(&path, 100).expect("a new file");
         inbox.raise(3).expect("written");
@@ -230,7 +230,7 @@ mod tests {
     #[cfg(not(madsim))]
     #[test]
     fn a_file_is_rewritten_when_most_records_are_outdated() {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("inbox");
         let mut inbox = FileInbox::open(&path, 10).expect("a new file");
         for version in 0..20_000 {

@@ -2,7 +2,7 @@ use super::*;
 
 #[test]
 fn tables_and_ranges_and_checkpoints() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     let engine = RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens");
     crate::engine::simulated::tests::exercise(&engine);
     engine.checkpoint("copy").expect("made");
@@ -16,7 +16,7 @@ fn tables_and_ranges_and_checkpoints() {
 
 #[test]
 fn a_database_without_one_of_its_files_never_loses_rows_silently() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     let put = |number: u8| {
         let engine = RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens");
         let key = Bytes::copy_from_slice(&[number]);
@@ -56,7 +56,7 @@ fn a_database_without_one_of_its_files_never_loses_rows_silently() {
 
 #[test]
 fn one_handle_at_a_time() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     let first = RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens");
     assert!(matches!(RocksEngine::open(root.path(), "db", Purpose::State, None), Err(EngineError::Io { .. })));
     drop(first);

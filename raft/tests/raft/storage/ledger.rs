@@ -97,7 +97,7 @@ fn stories_on_the_simulated_disk() {
 #[cfg(not(madsim))]
 #[test]
 fn stories_on_rocksdb() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     let disk = Arc::new(holdfast_raft::disk::FsDisk::open(root.path()).expect("opens"));
     tell_all(|number| disk.open_engine(&number.to_string(), Purpose::State).expect("opens"));
 }

@@ -38,7 +38,7 @@ fn log_file(root: &Path, suffix: &str) -> PathBuf {
 
 #[tokio::test]
 async fn a_life_with_restarts() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     let script = script::write(11, 60);
     let mut storage = open(root.path()).await;
     let mut snapshot = None;
@@ -73,7 +73,7 @@ async fn a_life_with_restarts() {
 
 #[tokio::test]
 async fn a_snapshot_travels_to_another_directory() {
-    let (here, there) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let (here, there) = (tempfile::tempdir().expect("a directory"), tempfile::tempdir().expect("a directory"));
     let mut leader = open(here.path()).await;
     let script = script::write(12, 40);
     for step in &script.steps {
@@ -113,7 +113,7 @@ async fn filled(root: &Path) {
 
 #[tokio::test]
 async fn a_corrupt_write_ahead_log_is_noticed_and_left_as_it_is() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     filled(root.path()).await;
     let path = log_file(root.path(), ".log");
     let mut content = fs::read(&path).expect("reads");
@@ -135,7 +135,7 @@ async fn a_corrupt_write_ahead_log_is_noticed_and_left_as_it_is() {
 
 #[tokio::test]
 async fn a_write_ahead_log_cut_short_is_noticed() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     filled(root.path()).await;
     let path = log_file(root.path(), ".log");
     let content = fs::read(&path).expect("reads");
@@ -146,7 +146,7 @@ async fn a_write_ahead_log_cut_short_is_noticed() {
 
 #[tokio::test]
 async fn a_missing_write_ahead_log_is_noticed() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     filled(root.path()).await;
     fs::remove_file(log_file(root.path(), ".log")).expect("removed");
     let found = fault(root.path()).await;
@@ -157,7 +157,7 @@ async fn a_missing_write_ahead_log_is_noticed() {
 #[tokio::test]
 async fn a_missing_manifest_damages_the_log_and_rebuilds_the_state() {
     for gone in ["MANIFEST-", "CURRENT"] {
-        let root = tempfile::tempdir().expect("a folder");
+        let root = tempfile::tempdir().expect("a directory");
         filled(root.path()).await;
         let lose = |database: &str| {
             let files =
@@ -176,7 +176,7 @@ async fn a_missing_manifest_damages_the_log_and_rebuilds_the_state() {
 
 #[tokio::test]
 async fn a_corrupt_table_file_is_noticed() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     filled(root.path()).await;
     // Opening a database writes the rows of its write-ahead log to a table.
     drive::close(open(root.path()).await).await;
@@ -191,7 +191,7 @@ async fn a_corrupt_table_file_is_noticed() {
 
 #[tokio::test]
 async fn one_process_at_a_time() {
-    let root = tempfile::tempdir().expect("a folder");
+    let root = tempfile::tempdir().expect("a directory");
     let mut storage = open(root.path()).await;
     assert!(matches!(fault(root.path()).await, StorageFault::Storage { doing: "opening the log", .. }));
     assert_eq!(storage.log.read_vote().await.expect("reads"), None, "the first one is none the worse");

@@ -77,7 +77,7 @@ fn openraft_storage_suite_on_the_simulated_disk() {
 #[test]
 fn openraft_storage_suite_on_rocksdb() {
     run(|| {
-        let root = tempfile::tempdir().expect("a folder");
+        let root = tempfile::tempdir().expect("a directory");
         let disk = holdfast_raft::disk::FsDisk::open(root.path()).expect("opens");
         (root, Arc::new(disk) as SharedDisk)
     });

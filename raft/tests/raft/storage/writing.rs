@@ -39,7 +39,7 @@ async fn waiting_appends_share_a_sync_and_are_answered_in_order() {
     // When one append is acknowledged, all earlier ones have been.
     for at in [50, 99] {
         let (earlier, this) = responses.split_at_mut(at);
-        (&mut this[0]).await.expect("answered").expect("durable");
+        (&mut this[0]).await.expect("a response").expect("durable");
         if at == 50 {
             assert!(earlier.iter_mut().all(|response| response.now_or_never().is_some()));
         } else {

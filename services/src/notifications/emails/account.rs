@@ -41,16 +41,16 @@ async fn send_link(mailer: &Mailer, about: About<'_>, user: UserId, request: Req
         return Ok(());
     };
     let span = duration(link.expires_at.ms.saturating_sub(about.time_ms));
-    let letter = match link.purpose.as_str() {
+    let content = match link.purpose.as_str() {
         "reset" => EmailContent::new(RESET, about, "Choose a new password".into(), REQUESTED)
             .says(format!("With this link you can choose a new password. It works once, and for {span}."))
             .leads("Choose a new password", link.url),
         "verify" => EmailContent::new(VERIFICATION, about, "Is this your address?".into(), REQUESTED)
             .says(format!("With this link you confirm that this is your address. It works once, and for {span}."))
             .leads("Confirm the address", link.url),
-        other => return Err(HandlerError::Failed(format!("no letter is known for a link of the purpose {other:?}"))),
+        other => return Err(HandlerError::Failed(format!("no email is known for a link of the purpose {other:?}"))),
     };
-    mailer.send(user, &letter).await
+    mailer.send(user, &content).await
 }
 
 fn key_created(about: About<'_>) -> EmailContent {

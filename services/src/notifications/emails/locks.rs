@@ -46,11 +46,11 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     let (purchase, span) = (order.purchase(), duration(end_ms.saturating_sub(about.time_ms)));
     let label = if purchase.is_free { "Confirm now" } else { "Pay now" };
     let reason = "You receive this because you joined the waiting list for this event.";
-    let letter = EmailContent::new(TURN, about, format!("It is your turn: {}", purchase.event), reason)
+    let content = EmailContent::new(TURN, about, format!("It is your turn: {}", purchase.event), reason)
         .says(format!("Tickets have become free, and are held for you for {span}."))
         .says("After that they go to the next on the waiting list.")
         .about_order(about, label, purchase);
-    mailer.send(order.buyer, &letter).await
+    mailer.send(order.buyer, &content).await
 }
 
 /// The handler of the delaying consumer.
@@ -100,14 +100,14 @@ impl Handler for Unpaid {
 }
 
 fn locked(about: About<'_>, purchase: Purchase, span: &str) -> EmailContent {
-    let letter = EmailContent::new(LOCKED, about, format!("Held for {span}: {}", purchase.event), BUYER);
+    let content = EmailContent::new(LOCKED, about, format!("Held for {span}: {}", purchase.event), BUYER);
     if purchase.is_free {
-        return letter
+        return content
             .says(format!("These free tickets are held for you for another {span}."))
             .says("If you do not confirm your order in this time, others can have them.")
             .about_order(about, "Confirm now", purchase);
     }
-    letter
+    content
         .says(format!("These tickets are held for you for another {span}, and their price is fixed."))
         .says("If you do not pay in this time, they go back on sale and you pay nothing.")
         .about_order(about, "Pay now", purchase)

@@ -1,6 +1,6 @@
 //! The emails, in one file for each feature.
 //!
-//! A file has `TEMPLATES`, its kinds of letters, and `handle`, which gets every event and ignores those of others.
+//! A file has `TEMPLATES`, its kinds of emails, and `handle`, which gets every event and ignores those of others.
 
 mod account;
 mod changes;
@@ -17,7 +17,7 @@ use prelude::{HandlerError, Mailer, Received, Template};
 
 macro_rules! features {
     ($($feature:ident,)+) => {
-        /// Returns all kinds of letters.
+        /// Returns all kinds of emails.
         pub(super) fn templates() -> Vec<Template> {
             [$($feature::TEMPLATES),+].concat()
         }

@@ -103,7 +103,7 @@ impl Notices {
         };
         let tickets = if held.is_empty() { None } else { mailer.tickets(&held).await? };
         let listed = Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| show.listed()) };
-        let letter = match notice.kind {
+        let content = match notice.kind {
             NoticeKind::Cancellation => cancelled(about, notice, &show, listed),
             NoticeKind::Move => moved(about, notice, &show, listed, now_ms),
             NoticeKind::Message => message(about, notice, &show, listed),
@@ -111,9 +111,9 @@ impl Notices {
             NoticeKind::Reminder => reminder(about, notice, &show, listed),
         };
         if held.is_empty() {
-            return mailer.send(user, &letter).await;
+            return mailer.send(user, &content).await;
         }
-        mailer.send_with_tickets(user, letter, &held, None).await
+        mailer.send_with_tickets(user, content, &held, None).await
     }
 
     /// Waits until the rate limit allows this notice.
@@ -140,75 +140,75 @@ fn begin(template: Template, about: About<'_>, notice: &Notice, title: &str, lis
 }
 
 /// Adds the organiser's message, if there is one.
-fn with_message(letter: EmailContent, show: &Announcement) -> EmailContent {
-    if show.message.is_empty() { letter } else { letter.quotes(&show.message) }
+fn with_message(content: EmailContent, show: &Announcement) -> EmailContent {
+    if show.message.is_empty() { content } else { content.quotes(&show.message) }
 }
 
 /// Adds the list, and links a holder to their tickets and anybody else to their order.
-fn finish(letter: EmailContent, about: About<'_>, notice: &Notice, listed: Purchase) -> EmailContent {
+fn finish(content: EmailContent, about: About<'_>, notice: &Notice, listed: Purchase) -> EmailContent {
     let shown = listed.groups.iter().map(|group| group.lines.len()).sum::<usize>() as u32;
-    let letter = letter.lists(listed);
+    let content = content.lists(listed);
     let has_more = shown > 0 && notice.tickets_held as usize > notice.ticket_ids.len();
-    let letter =
-        if has_more { letter.line("Further tickets", (notice.tickets_held - shown).to_string()) } else { letter };
+    let content =
+        if has_more { content.line("Further tickets", (notice.tickets_held - shown).to_string()) } else { content };
     match notice.order_id {
         _ if notice.tickets_held > 0 && notice.kind != NoticeKind::Cancellation => {
-            letter.leads_in(about, "Show your tickets", &format!("/my/tickets/{}", notice.show_id))
+            content.leads_in(about, "Show your tickets", &format!("/my/tickets/{}", notice.show_id))
         }
-        Some(order) => letter.leads_in(about, "Show the order", &format!("/orders/{order}")),
-        None => letter.leads("Show the event", format!("{}/shows/{}", about.site, notice.show_id)),
+        Some(order) => content.leads_in(about, "Show the order", &format!("/orders/{order}")),
+        None => content.leads("Show the event", format!("{}/shows/{}", about.site, notice.show_id)),
     }
 }
 
 fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
-    let letter = begin(CANCELLED, about, notice, "Cancelled", &listed)
+    let content = begin(CANCELLED, about, notice, "Cancelled", &listed)
         .says("This event is cancelled, and its tickets are no longer valid.");
     let sums: Vec<String> = notice.refunds.iter().map(|sum| money(sum.amount, sum.currency)).collect();
-    let letter = match notice.order_id {
-        _ if !sums.is_empty() => letter.says(format!(
+    let content = match notice.order_id {
+        _ if !sums.is_empty() => content.says(format!(
             "We are refunding {} to the card that you paid with. You do not have to do anything. Your bank may take a \
              few days to show it.",
             sums.join(" and ")
         )),
-        None if !notice.free => letter.says("The money goes back to the person who paid for your tickets."),
-        _ => letter,
+        None if !notice.free => content.says("The money goes back to the person who paid for your tickets."),
+        _ => content,
     };
-    finish(with_message(letter, show), about, notice, listed)
+    finish(with_message(content, show), about, notice, listed)
 }
 
 fn moved(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase, now_ms: u64) -> EmailContent {
-    let letter = begin(MOVED, about, notice, "Moved", &listed).says(format!(
+    let content = begin(MOVED, about, notice, "Moved", &listed).says(format!(
         "This event now takes place on {}, at {}. All tickets stay valid.",
         show.time(show.starts_at),
         show.venue
     ));
     let may_return = notice.order_id.is_some() && notice.tickets_held > 0 && !notice.free;
-    let letter = match show.refunds_end_at.filter(|end| may_return && now_ms < end.ms) {
-        Some(end) => letter.says(format!(
+    let content = match show.refunds_end_at.filter(|end| may_return && now_ms < end.ms) {
+        Some(end) => content.says(format!(
             "If you cannot come, ask for a refund on the page of your order before {}. It is granted at once for \
              the tickets that you paid for and still hold.",
             show.time(end)
         )),
-        None => letter,
+        None => content,
     };
-    let letter = finish(with_message(letter, show), about, notice, listed);
+    let content = finish(with_message(content, show), about, notice, listed);
     match notice.order_id {
-        Some(order) => letter.leads_in(about, "Show the order", &format!("/orders/{order}")),
-        None => letter,
+        Some(order) => content.leads_in(about, "Show the order", &format!("/orders/{order}")),
+        None => content,
     }
 }
 
 fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
-    let letter = begin(MESSAGE, about, notice, "From the organiser", &listed);
-    finish(with_message(letter, show), about, notice, listed)
+    let content = begin(MESSAGE, about, notice, "From the organiser", &listed);
+    finish(with_message(content, show), about, notice, listed)
 }
 
 fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
-    let letter = begin(REMINDER, about, notice, "Reminder", &listed)
+    let content = begin(REMINDER, about, notice, "Reminder", &listed)
         .says(format!("This event starts on {}. Show your code at the door.", show.time(show.starts_at)));
-    let letter = match show.doors_at {
-        Some(doors) => letter.line("Doors open", show.time(doors)),
-        None => letter,
+    let content = match show.doors_at {
+        Some(doors) => content.line("Doors open", show.time(doors)),
+        None => content,
     };
-    finish(letter, about, notice, listed)
+    finish(content, about, notice, listed)
 }

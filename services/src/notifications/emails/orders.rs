@@ -51,20 +51,20 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
     let purchase = order.purchase();
     let thanks = if purchase.is_free { "Thank you for your order." } else { "Thank you for your payment." };
-    let letter = EmailContent::new(CONFIRMED, about, format!("Your tickets: {}", purchase.event), BUYER)
+    let content = EmailContent::new(CONFIRMED, about, format!("Your tickets: {}", purchase.event), BUYER)
         .says(thanks)
         .about_order(about, "Show your tickets", purchase);
-    let letter = mailer.with_tickets(order.buyer, letter, &order.ticket_ids(), Some(order.id)).await?;
+    let content = mailer.with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await?;
     let show = show_of(mailer, order).await;
     // The tickets do not wait for a picture, so a failed request leaves it out.
     let picture = show.as_ref().ok().and_then(|show| show.as_ref()?.picture.as_ref());
     let picture_url = picture.map(|paths| format!("{}{}", about.site, paths.small));
     // The notice of the cancellation may have been sent already, and has to stay the newest email.
-    if letter.passes.as_ref().is_some_and(Vec::is_empty) && show?.is_some_and(|show| show.status == "cancelled") {
+    if content.passes.as_ref().is_some_and(Vec::is_empty) && show?.is_some_and(|show| show.status == "cancelled") {
         return Ok(());
     }
-    let letter = EmailContent { picture_url, ..letter };
-    mailer.send(order.buyer, &letter).await
+    let content = EmailContent { picture_url, ..content };
+    mailer.send(order.buyer, &content).await
 }
 
 /// Returns the show that all tickets of the order are for.
@@ -77,35 +77,35 @@ fn sale(about: About<'_>, purchase: Purchase) -> EmailContent {
     let state = if purchase.is_free { "taken, free of charge" } else { "sold and paid for" };
     let reason = "You receive this because you sell tickets with this address. In your account you can choose one \
         summary a day instead.";
-    let letter = EmailContent::new(SALE, about, format!("Sold: {}", purchase.event), reason)
+    let content = EmailContent::new(SALE, about, format!("Sold: {}", purchase.event), reason)
         .says(format!("These tickets of yours are {state}."))
         .lists(purchase)
         .leads("Show your sales", format!("{}/sell/sales", about.site));
-    EmailContent { is_in_summary: true, unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
+    EmailContent { is_in_summary: true, unsubscribe: Some(format!("{}/account/emails", about.site)), ..content }
 }
 
 fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
-    let letter = EmailContent::new(EXPIRED, about, format!("No longer held: {}", purchase.event), BUYER);
-    let letter = match (purchase.is_free, is_restored) {
-        (true, _) => letter.says("Your time to confirm has run out, so others can have these tickets."),
-        (false, false) => letter
+    let content = EmailContent::new(EXPIRED, about, format!("No longer held: {}", purchase.event), BUYER);
+    let content = match (purchase.is_free, is_restored) {
+        (true, _) => content.says("Your time to confirm has run out, so others can have these tickets."),
+        (false, false) => content
             .says("Your time to pay has run out, so these tickets are on sale again. You have paid nothing.")
             .says(RESERVED),
         (false, true) => {
-            letter.says("Your time to pay has run out, so these tickets are no longer held.").says(MAY_HAVE_PAID)
+            content.says("Your time to pay has run out, so these tickets are no longer held.").says(MAY_HAVE_PAID)
         }
     };
-    letter.about_order(about, "Show the order", purchase)
+    content.about_order(about, "Show the order", purchase)
 }
 
 /// Returns the email about a lock that has ended with its seller's account or listing.
 fn unavailable(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
-    let letter = EmailContent::new(UNAVAILABLE, about, format!("No longer available: {}", purchase.event), BUYER)
+    let content = EmailContent::new(UNAVAILABLE, about, format!("No longer available: {}", purchase.event), BUYER)
         .says("Tickets of this order are no longer for sale, so the order is cancelled.");
-    let letter = match (purchase.is_free, is_restored) {
-        (true, _) => letter,
-        (false, false) => letter.says(format!("You have paid nothing. {RESERVED}")),
-        (false, true) => letter.says(MAY_HAVE_PAID),
+    let content = match (purchase.is_free, is_restored) {
+        (true, _) => content,
+        (false, false) => content.says(format!("You have paid nothing. {RESERVED}")),
+        (false, true) => content.says(MAY_HAVE_PAID),
     };
-    letter.about_order(about, "Show the order", purchase)
+    content.about_order(about, "Show the order", purchase)
 }

@@ -79,12 +79,12 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             _ => Ok(()),
         },
         (EventType::PaymentUpdated, Body::Payment(payment)) => {
-            let Some(letter) = of_payment(payment) else { return Ok(()) };
+            let Some(content) = of_payment(payment) else { return Ok(()) };
             let is_lost = payment.dispute == Some(DisputeStatus::Lost);
             if !is_lost && !MoneyBack::read(mailer, payment.order_id).await?.refunds.is_empty() {
                 return Ok(());
             }
-            mailer.tell_buyer(payment.order_id, |order| letter(about, order.purchase())).await
+            mailer.tell_buyer(payment.order_id, |order| content(about, order.purchase())).await
         }
         _ => Ok(()),
     }
@@ -105,11 +105,11 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
     let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
     let (purchase, amount) = (order.purchase_of(&tickets), money(refund.amount, refund.currency));
     let takes_tickets = entities::RefundReason::from(refund.reason).takes_tickets_back();
-    let letter = match refund.status {
+    let content = match refund.status {
         RefundState::Failed => refund_failed(about, purchase).line("Refund", amount),
         _ => refund_done(about, refund, purchase, tickets.len() < order.ticket_ids().len()),
     };
-    let told = mailer.send(order.buyer, &letter).await;
+    let told = mailer.send(order.buyer, &content).await;
     if refund.status == RefundState::Failed || !takes_tickets {
         return told;
     }
@@ -139,8 +139,8 @@ async fn tell_of_request(mailer: &Mailer, about: About<'_>, id: OrderId) -> Resu
     let request = MoneyBack::read(mailer, id).await?.refund_request;
     let Some(request) = request.filter(|request| !request.open_ticket_ids.is_empty()) else { return Ok(()) };
     let Some(order) = mailer.order(id).await? else { return Ok(()) };
-    let letter = |purchase| refund_asked(about, purchase, request.reason.as_deref());
-    tell_sellers_of(mailer, &order, &request.open_ticket_ids, letter).await
+    let content = |purchase| refund_asked(about, purchase, request.reason.as_deref());
+    tell_sellers_of(mailer, &order, &request.open_ticket_ids, content).await
 }
 
 /// Writes to the sellers of some tickets of an order, each about their own.
@@ -148,7 +148,7 @@ async fn tell_sellers_of(
     mailer: &Mailer,
     order: &Order,
     tickets: &[TicketId],
-    letter: impl Fn(Purchase) -> EmailContent + Send,
+    content: impl Fn(Purchase) -> EmailContent + Send,
 ) -> Result<(), HandlerError> {
     let (sales, mut told) = (order.sales(), Ok(()));
     for (seller, sold) in &sales {
@@ -157,9 +157,9 @@ async fn tell_sellers_of(
         if own.is_empty() {
             continue;
         }
-        let letter = letter(order.purchase_of(&own));
-        let letter = if sales.len() == 1 { letter } else { letter.with_reader(*seller) };
-        told = told.and(mailer.send(*seller, &letter).await);
+        let content = content(order.purchase_of(&own));
+        let content = if sales.len() == 1 { content } else { content.with_reader(*seller) };
+        told = told.and(mailer.send(*seller, &content).await);
     }
     told
 }
@@ -186,12 +186,12 @@ fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others
 }
 
 fn refund_asked(about: About<'_>, purchase: Purchase, reason: Option<&str>) -> EmailContent {
-    let mut letter = EmailContent::new(REFUND_ASKED, about, format!("Refund request: {}", purchase.event), SELLER)
+    let mut content = EmailContent::new(REFUND_ASKED, about, format!("Refund request: {}", purchase.event), SELLER)
         .says("The buyer of these tickets asks for the money back, and waits for your answer.");
     if let Some(reason) = reason {
-        letter = letter.says("Their reason:").quotes(reason);
+        content = content.says("Their reason:").quotes(reason);
     }
-    letter.lists(purchase).leads("Answer the request", format!("{}/refund-requests", about.site))
+    content.lists(purchase).leads("Answer the request", format!("{}/refund-requests", about.site))
 }
 
 /// A dispute changes the payment again after its refund, and the buyer already has an email about that. Once the seller
@@ -244,12 +244,12 @@ fn charged_back(about: About<'_>, purchase: Purchase) -> EmailContent {
 fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> EmailContent {
     let purchase = if tickets.is_empty() { order.purchase() } else { order.purchase_of(tickets) };
     let rejected = if tickets.is_empty() { "this order" } else { "these tickets" };
-    let mut letter = EmailContent::new(REFUND_REFUSED, about, format!("No refund: {}", purchase.event), BUYER)
+    let mut content = EmailContent::new(REFUND_REFUSED, about, format!("No refund: {}", purchase.event), BUYER)
         .says(format!("You have asked for your money back. We cannot refund {rejected}."));
     if let Some(reason) = &order.refusal {
-        letter = letter.says("The reason:").quotes(reason);
+        content = content.says("The reason:").quotes(reason);
     }
-    letter.says("Your tickets stay valid.").about_order(about, "Show the order", purchase)
+    content.says("Your tickets stay valid.").about_order(about, "Show the order", purchase)
 }
 
 fn sale_refunded(about: About<'_>, purchase: Purchase) -> EmailContent {

@@ -35,7 +35,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     let seller = UserId(about.entity);
     let path = format!("/api/services/users/{seller}/sales-summary?version={}", about.version);
     let Some(summary) = found(mailer.api.get::<SummaryView>(&path).await)? else { return Ok(()) };
-    mailer.send(seller, &letter(about, summary)).await
+    mailer.send(seller, &content(about, summary)).await
 }
 
 fn tickets(count: u64) -> String {
@@ -56,17 +56,17 @@ fn total(lines: &[LineView]) -> String {
     sums.collect::<Vec<_>>().join(" and ")
 }
 
-fn letter(about: About<'_>, SummaryView { from, lines }: SummaryView) -> EmailContent {
+fn content(about: About<'_>, SummaryView { from, lines }: SummaryView) -> EmailContent {
     let (sold, total) = (tickets(lines.iter().map(|line| line.tickets).sum()), total(&lines));
     let since = Zone::utc().show(from.ms).map(|shown| shown.to_string()).unwrap_or_default();
     let reason = "You receive this because you chose one summary a day. You can change that in your account.";
-    let mut letter = EmailContent::new(SALES_SUMMARY, about, format!("Your sales: {sold} for {total}"), reason)
+    let mut content = EmailContent::new(SALES_SUMMARY, about, format!("Your sales: {sold} for {total}"), reason)
         .says(format!("These are your sales since {since}, before refunds."));
     for LineView { name, starts_at, time_zone, tickets: count, amount, currency } in lines {
         let show = Details { title: name.unwrap_or("Other events".into()), starts_at, time_zone, ..Details::default() };
-        letter = letter.line(format!("{} · {}", show.event_and_day(), tickets(count)), money(amount, currency));
+        content = content.line(format!("{} · {}", show.event_and_day(), tickets(count)), money(amount, currency));
     }
-    EmailContent { unsubscribe: Some(format!("{}/account/emails", about.site)), ..letter }
+    EmailContent { unsubscribe: Some(format!("{}/account/emails", about.site)), ..content }
         .line("Total", total)
         .leads("Show your sales", format!("{}/sell/sales", about.site))
 }

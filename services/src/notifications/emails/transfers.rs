@@ -69,12 +69,12 @@ async fn invite(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Resul
     let Some(purchase) = mailer.tickets(&tickets).await? else { return Ok(()) };
     let sender = invitation.sender_email.as_deref().unwrap_or("Somebody");
     let span = duration(transfer.expires_at.ms.saturating_sub(about.time_ms));
-    let letter = EmailContent::new(OFFERED, about, format!("Tickets for you: {}", purchase.event), INVITED)
+    let content = EmailContent::new(OFFERED, about, format!("Tickets for you: {}", purchase.event), INVITED)
         .says(format!("{sender} offers you {}. It costs nothing, and you need no account.", count(&tickets)))
         .says(format!("The link works once, for {span}. Whoever opens it first can accept, so do not pass it on."))
         .lists(purchase)
         .leads("See the offer", invitation.link);
-    mailer.send_to_address(&invitation.email, &letter).await
+    mailer.send_to_address(&invitation.email, &content).await
 }
 
 /// Sends the recipient their codes, and tells the sender that theirs are void.
@@ -99,48 +99,48 @@ async fn accepted(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Res
 async fn expired(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Result<(), HandlerError> {
     let kept = mailer.held(transfer.sender_id, &ids(transfer)).await?;
     let Some((purchase, first)) = mailer.tickets(&kept).await?.zip(kept.first()) else { return Ok(()) };
-    let letter =
+    let content =
         EmailContent::new(EXPIRED, about, format!("Nobody accepted your transfer: {}", purchase.event), SENDER)
             .says(format!("The link has expired. You still hold {}, and your code is unchanged.", count(&kept)))
             .lists(purchase)
             .leads_in(about, "Show your tickets", &page(*first));
-    mailer.send(transfer.sender_id, &letter).await
+    mailer.send(transfer.sender_id, &content).await
 }
 
 async fn voided(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Result<(), HandlerError> {
     let Some((holder, purchase)) = transfer.recipient_id.zip(mailer.tickets(&ids(transfer)).await?) else {
         return Ok(());
     };
-    let letter =
+    let content =
         EmailContent::new(VOIDED, about, format!("Your ticket is no longer valid: {}", purchase.event), RECIPIENT)
             .says("The person who bought this ticket has got the money back, or their payment failed.")
             .says("Its code no longer works. Ask whoever sent it to you.")
             .lists(purchase)
             .leads_in(about, "Show your other tickets", "/my/tickets");
-    mailer.send(holder, &letter).await
+    mailer.send(holder, &content).await
 }
 
 async fn listed(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), HandlerError> {
     let Some(purchase) = mailer.tickets(&[resale.ticket_id]).await? else { return Ok(()) };
     let price = money(resale.price, resale.currency);
-    let letter = EmailContent::new(LISTED, about, format!("Listed for resale: {}", purchase.event), RESELLER)
+    let content = EmailContent::new(LISTED, about, format!("Listed for resale: {}", purchase.event), RESELLER)
         .says(format!("When it sells, {price} is refunded to the card that you paid with."))
         .says("Your code does not work while the ticket is listed. To use it yourself, withdraw the listing.")
         .lists(purchase)
         .leads_in(about, "Show the listing", &format!("{}/resell", page(resale.ticket_id)));
-    mailer.send(resale.user_id, &letter).await
+    mailer.send(resale.user_id, &content).await
 }
 
 /// Without a refund for the resale, another refund returns all the money, and has its own email.
 async fn sold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), HandlerError> {
     let Some(refund) = resale.refund.map(|refund| money(refund, resale.currency)) else { return Ok(()) };
     let Some(purchase) = mailer.tickets(&[resale.ticket_id]).await? else { return Ok(()) };
-    let letter = EmailContent::new(SOLD, about, format!("Your ticket has sold: {}", purchase.event), RESELLER)
+    let content = EmailContent::new(SOLD, about, format!("Your ticket has sold: {}", purchase.event), RESELLER)
         .says(format!("We are refunding {refund} to the card that you paid with."))
         .says("The buyer has a code of their own. Yours no longer works, in an email or on paper.")
         .lists(purchase)
         .leads_in(about, "Show the order", &format!("/orders/{}", resale.order_id));
-    mailer.send(resale.user_id, &letter).await
+    mailer.send(resale.user_id, &content).await
 }
 
 /// Tells the reseller if their code works again. After a refund or a cancellation it does not.
@@ -152,10 +152,10 @@ async fn unsold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<()
         Some(OfferEnd::Expired) => "Nobody bought it in time, so the listing has ended.",
         _ => "The listing has ended, because your payment cannot be refunded for a resale at the moment.",
     };
-    let letter = EmailContent::new(UNSOLD, about, format!("Your ticket was not resold: {}", purchase.event), RESELLER)
+    let content = EmailContent::new(UNSOLD, about, format!("Your ticket was not resold: {}", purchase.event), RESELLER)
         .says(why)
         .says("The ticket is still yours, and your code works again.")
         .lists(purchase)
         .leads_in(about, "Show your ticket", &page(resale.ticket_id));
-    mailer.send(resale.user_id, &letter).await
+    mailer.send(resale.user_id, &content).await
 }

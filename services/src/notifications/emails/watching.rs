@@ -22,7 +22,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     }
 }
 
-/// Writes to each watcher of the ticket. If one letter fails temporarily, the event is redelivered, and those who have
+/// Writes to each watcher of the ticket. If one email fails temporarily, the event is redelivered, and those who have
 /// theirs are skipped.
 async fn tell_watchers(
     mailer: &Mailer,
@@ -32,21 +32,21 @@ async fn tell_watchers(
 ) -> Result<(), HandlerError> {
     let ticket = TicketId(about.entity);
     let path = format!("/api/services/tickets/{ticket}/watchers");
-    let (mut cursor, mut letter, mut told) = (None::<String>, None::<EmailContent>, Ok(()));
+    let (mut cursor, mut content, mut told) = (None::<String>, None::<EmailContent>, Ok(()));
     loop {
         let page = found(mailer.api.page::<UserId>(&path, cursor.as_deref()).await)?;
         let Some((watchers, next)) = page else { return Ok(()) };
         // Most tickets have no watchers, so the ticket is looked up only if there is one.
-        if letter.is_none() && !watchers.is_empty() {
+        if content.is_none() && !watchers.is_empty() {
             debounce(received)?;
             let view = TicketView::read(&mailer.api, ticket).await?;
             let Some(mut view) = view.filter(|view| view.price_version <= about.version) else { return Ok(()) };
             view.price = price;
-            letter = Some(price_changed(about, ticket, &view));
+            content = Some(price_changed(about, ticket, &view));
         }
         for watcher in watchers {
-            let Some(letter) = letter.clone() else { break };
-            told = told.and(mailer.send(watcher, &letter.with_reader(watcher)).await);
+            let Some(content) = content.clone() else { break };
+            told = told.and(mailer.send(watcher, &content.with_reader(watcher)).await);
         }
         match next {
             Some(next) => cursor = Some(next),
@@ -58,9 +58,9 @@ async fn tell_watchers(
 fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> EmailContent {
     let subject = format!("Now {}: {}", money(view.price, view.currency), view.details.event_and_day());
     let reason = "You receive this because you watch this ticket. You can stop that on its page.";
-    let letter = EmailContent::new(PRICE_CHANGED, about, subject, reason)
+    let content = EmailContent::new(PRICE_CHANGED, about, subject, reason)
         .says("The price of a ticket that you watch has changed.");
-    about_ticket(letter, "Show the ticket", ticket, view)
+    about_ticket(content, "Show the ticket", ticket, view)
 }
 
 async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Result<(), HandlerError> {
@@ -70,14 +70,14 @@ async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Resul
     let Some(view) = TicketView::read(&mailer.api, place.ticket_id).await? else { return Ok(()) };
     let span = duration(until.ms.saturating_sub(about.time_ms));
     let reason = "You receive this because you are in the line for this ticket. You can leave the line on its page.";
-    let letter = EmailContent::new(OFFER, about, format!("It is your turn: {}", view.details.event_and_day()), reason)
+    let content = EmailContent::new(OFFER, about, format!("It is your turn: {}", view.details.event_and_day()), reason)
         .says(format!("The ticket that you are waiting for is free again. It is kept for you for {span}."))
         .says("After that it is offered to the next in line.");
-    mailer.send(place.user_id, &about_ticket(letter, "Buy it", place.ticket_id, &view)).await
+    mailer.send(place.user_id, &about_ticket(content, "Buy it", place.ticket_id, &view)).await
 }
 
-/// Ends the letter with a ticket and a link to its page, where the recipient can also stop such emails.
-fn about_ticket(letter: EmailContent, label: &'static str, ticket: TicketId, view: &TicketView) -> EmailContent {
-    let url = format!("{}/tickets/{ticket}", letter.site);
-    EmailContent { unsubscribe: Some(url.clone()), ..letter }.lists(view.on_sale(ticket)).leads(label, url)
+/// Ends the email with a ticket and a link to its page, where the recipient can also stop such emails.
+fn about_ticket(content: EmailContent, label: &'static str, ticket: TicketId, view: &TicketView) -> EmailContent {
+    let url = format!("{}/tickets/{ticket}", content.site);
+    EmailContent { unsubscribe: Some(url.clone()), ..content }.lists(view.on_sale(ticket)).leads(label, url)
 }

@@ -22,8 +22,8 @@ async fn every_email_reads_as_agreed() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
     let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
     routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
-    let dir = tempfile::tempdir().expect("a folder");
-    let post = Arc::new(DirectoryTransport::new(dir.path()).expect("a folder"));
+    let dir = tempfile::tempdir().expect("a directory");
+    let post = Arc::new(DirectoryTransport::new(dir.path()).expect("a directory"));
     let mut running = Running::start(&routes, post, SentLog::memory(100), false).await;
     let link_path = format!("POST /api/services/users/{}/link", buyer());
     let events = [
@@ -276,7 +276,7 @@ async fn events_that_are_delivered_twice_are_mailed_once() {
 #[tokio::test]
 async fn emails_from_before_a_restart_are_not_repeated() {
     let routes = Routes::with_buyer("Floor");
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let sent = || SentLog::open(&dir.path().join("sent"), 100).expect("a file");
     let first = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(first.clone()), sent(), false).await;

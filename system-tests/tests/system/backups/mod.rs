@@ -54,7 +54,7 @@ async fn leader_metric(cluster: &Cluster, name: &str) -> f64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backup_under_load_is_restored_with_the_same_hash() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let (store, restored) = (dir.path().join("store"), dir.path().join("restored"));
     let mut from = cluster(&dir.path().join("from"), 3).await;
     let load = Load::start(&from, 4, 2_000).await;
@@ -63,7 +63,7 @@ async fn a_backup_under_load_is_restored_with_the_same_hash() {
     let follower = from.members[(leader + 1) % 3].operator.to_string();
     let create = ["backup", "create", "--operator", &follower, "--to", str_of(&store)];
     let first = said(&create, 0);
-    let mode = fs::metadata(&store).expect("a folder").permissions().mode();
+    let mode = fs::metadata(&store).expect("a directory").permissions().mode();
     assert_eq!(mode & 0o777, 0o700, "only its owner can read the ledger");
     load.wait_for(10).await;
     let second = said(&create, 0);
@@ -96,12 +96,12 @@ async fn a_backup_under_load_is_restored_with_the_same_hash() {
     let client = Client::new(&to.urls(), WAIT).expect("a client");
     let seller = client.account("new@restored.example", "password", 0).await.expect("an account");
     let ticket = serde_json::json!({ "title": "After", "price": "20.00" });
-    let created = client.send(ApiRequest::post("/api/tickets", ticket).by(&seller)).await.expect("an answer");
+    let created = client.send(ApiRequest::post("/api/tickets", ticket).by(&seller)).await.expect("a response");
     assert_eq!(created.status, 201, "{}", created.body);
     assert!(created.body["id"].as_str().is_some_and(|id| id.starts_with("0001")), "{}", created.body);
     let last = second["manifest"]["event_seq"].as_u64().expect("a number");
     let url = format!("http://{}/events/rows?after={last}", to.members[0].operator);
-    let rows: Value = http(WAIT).get(url).send().await.expect("an answer").json().await.expect("JSON");
+    let rows: Value = http(WAIT).get(url).send().await.expect("a response").json().await.expect("JSON");
     assert_eq!(
         (rows["rows"][0]["seq"].as_u64(), rows["rows"][0]["lineage"].as_u64()),
         (Some(last + 1), Some(1)),
@@ -113,7 +113,7 @@ async fn a_backup_under_load_is_restored_with_the_same_hash() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn another_node_drills_a_scheduled_backup() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let store = dir.path().join("store");
     let mut plan = plan(&dir.path().join("nodes"), 2);
     plan.flags.extend(["--backup-to", str_of(&store), "--backup-interval-s", "5"].map(str::to_string));
@@ -125,10 +125,10 @@ async fn another_node_drills_a_scheduled_backup() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_corrupt_backup_is_not_restored() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let store = dir.path().join("store");
     let cluster = cluster(&dir.path().join("from"), 1).await;
-    fs::create_dir(&store).expect("a folder");
+    fs::create_dir(&store).expect("a directory");
     said(&["backup", "verify", "--from", str_of(&store)], 3);
     let load = Load::start(&cluster, 1, 50).await;
     load.wait_for(2).await;
@@ -161,7 +161,7 @@ async fn a_corrupt_backup_is_not_restored() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lost_quorum_is_recovered_from_one_member() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 4, 5_000).await;
     load.wait_for(10).await;
@@ -201,7 +201,7 @@ async fn a_lost_quorum_is_recovered_from_one_member() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_directory_that_has_less_than_another_is_not_recovered() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
     let (data, older) = (cluster.members[0].data.clone(), dir.path().join("older"));
@@ -226,7 +226,7 @@ async fn a_directory_that_has_less_than_another_is_not_recovered() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn backups_in_a_store_that_speaks_s3_are_made_checked_restored_and_pruned() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let s3 = S3::start(dir.path()).await;
     let cluster = cluster(&dir.path().join("from"), 1).await;
     let load = Load::start(&cluster, 2, 200).await;
@@ -262,7 +262,7 @@ async fn backups_in_a_store_that_speaks_s3_are_made_checked_restored_and_pruned(
     let object = format!("{}/backups/some/prefix/blobs/{sha256}", s3.url);
     let content = vec![b'x'; file["bytes"].as_u64().expect("a length") as usize];
     let put =
-        http(WAIT).put(&object).header("authorization", "AWS key:any").body(content).send().await.expect("an answer");
+        http(WAIT).put(&object).header("authorization", "AWS key:any").body(content).send().await.expect("a response");
     assert!(put.status().is_success(), "{}", put.status());
     let error = of_store(&["backup", "verify"], 6)["error"]["message"].to_string();
     assert!(error.contains(name) && error.contains(sha256), "{error}");

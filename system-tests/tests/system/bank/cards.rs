@@ -32,7 +32,7 @@ fn talkative(dir: &Path, name: &str, program: &Path, before: &str) -> PathBuf {
 /// Files below `dir` whose names end with `end` and that contain `text`.
 fn files_with(dir: &Path, end: &str, text: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    for entry in std::fs::read_dir(dir).expect("a folder") {
+    for entry in std::fs::read_dir(dir).expect("a directory") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             found.extend(files_with(&path, end, text));
@@ -88,7 +88,7 @@ async fn at_the_worker(url: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn card_numbers_are_rejected_and_stored_nowhere() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let (secret, emails) = (dir.path().join("webhook.secret"), dir.path().join("mails"));
     std::fs::write(&secret, WEBHOOK_SECRET).expect("written");
@@ -108,7 +108,7 @@ async fn card_numbers_are_rejected_and_stored_nowhere() {
     for node in deployment.cluster.urls() {
         for attempt in attempts(&node, &bought.order, &bought.buyer) {
             let asked = format!("{attempt:?}");
-            let response = attempt.send().await.expect("an answer");
+            let response = attempt.send().await.expect("a response");
             assert!(response.status().is_client_error(), "{}: {asked}", response.status());
         }
     }

@@ -12,19 +12,19 @@ use crate::support::{PATIENCE, http};
 const LOCK_MS: u64 = 6_000;
 
 async fn house_with_bank() -> Shop {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let bank = Stripe::bank(dir.path()).await;
     Shop::start(dir, bank).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_last_declined_card_frees_the_ticket_and_costs_nothing() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let stripe = Stripe::start(dir.path()).await;
     let shop = Shop::start(dir, stripe).await;
     shop.people.rule(json!({ "payment_attempts_max": 1 })).await;
     let declined = shop.people.lock_one().await;
-    let reply = declined.pay("tok_chargeDeclined").await.expect("answered");
+    let reply = declined.pay("tok_chargeDeclined").await.expect("a response");
     assert_eq!((reply.status, reply.code()), (402, "payment_declined"), "{reply:?}");
     declined.until("cancelled").await;
     let next = shop.people.lock(&declined.ticket).await;
@@ -38,7 +38,7 @@ async fn a_declined_buyer_keeps_the_ticket_and_pays_with_the_third_card() {
     let shop = house_with_bank().await;
     let buyer = shop.people.lock_one().await;
     for (card, attempts_left) in [("tok_chargeDeclined", 2), ("tok_chargeDeclinedLostCard", 1)] {
-        let reply = buyer.pay(card).await.expect("answered");
+        let reply = buyer.pay(card).await.expect("a response");
         assert_eq!((reply.status, &reply.body["attemptsLeft"]), (402, &json!(attempts_left)), "{reply:?}");
         assert_eq!(buyer.shown().await["status"], "created");
     }

@@ -25,7 +25,7 @@ async fn out_of_time(shop: &Shop) -> (Locked, Caught) {
 }
 
 async fn shop() -> Shop {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let stripe = Stripe::start(dir.path()).await;
     Shop::start(dir, stripe).await
 }

@@ -40,7 +40,7 @@ async fn payment_of(locked: &Locked) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn repeated_late_and_forged_webhooks_are_harmless() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let bank = Stripe::bank(dir.path()).await;
     let shop = Shop::start(dir, bank).await;
     let url = shop.deployment.payments[0].url.clone();

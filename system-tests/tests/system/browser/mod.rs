@@ -48,7 +48,7 @@ impl Shop {
 
     /// Opens a shop whose nodes have these flags.
     async fn open_with(nodes: usize, flags: &[&str]) -> Shop {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let mut plan = plan(dir.path(), nodes);
         plan.flags.extend(flags.iter().map(ToString::to_string));
         let cluster = Cluster::start(plan).await.expect("the cluster forms");
@@ -150,7 +150,7 @@ impl Shop {
     }
 
     async fn ask(&self, ask: ApiRequest<'_>, status: u16) -> Value {
-        let reply = self.client.send(ask).await.expect("an answer");
+        let reply = self.client.send(ask).await.expect("a response");
         assert_eq!(reply.status, status, "{}", reply.body);
         reply.body
     }
@@ -159,7 +159,7 @@ impl Shop {
     async fn rule(&self, rules: Value) {
         let http = http(WAIT);
         let url = format!("http://{}/cluster/policy", self.cluster.members[0].operator);
-        let response = http.put(url).json(&rules).send().await.expect("an answer");
+        let response = http.put(url).json(&rules).send().await.expect("a response");
         assert!(response.status().is_success(), "{rules}: {}", response.status());
     }
 }

@@ -43,7 +43,7 @@ async fn take(browser: &Browser, name: &str, shape: &str) {
     }
     let (name, picture) = (format!("{name}-{shape}"), browser.picture().await.expect("a picture"));
     let folder = folder(&name);
-    std::fs::create_dir_all(&folder).expect("a folder");
+    std::fs::create_dir_all(&folder).expect("a directory");
     std::fs::write(folder.join(name + ".png"), picture).expect("written");
 }
 

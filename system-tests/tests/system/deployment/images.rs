@@ -20,7 +20,7 @@ fn the_build_gets_every_crate() {
     let manifest: toml::Table = read("../Cargo.toml").parse().expect("TOML");
     let sent = read("../.dockerignore");
     for member in manifest["workspace"]["members"].as_array().expect("members") {
-        let member = member.as_str().expect("a folder");
+        let member = member.as_str().expect("a directory");
         assert!(sent.lines().any(|line| line == format!("!{member}")), ".dockerignore leaves {member} out");
     }
 }

@@ -81,7 +81,7 @@ pub fn examples() -> Vec<String> {
 
 /// Renders an overlay with these settings in place of those that it asks for. `None` without `kubectl`.
 fn render(overlay: &str, settings: &[String]) -> Option<Output> {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let copied = Command::new("cp").arg("-r").arg(deploy().join("kubernetes")).arg(dir.path()).status();
     assert!(copied.expect("cp").success());
     let overlays = dir.path().join("kubernetes/overlays");

@@ -83,7 +83,7 @@ impl Drop for Pod {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn manifest_nodes_form_one_cluster_and_survive_restarts() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let authority = Authority::new(dir.path());
     let containers = containers(&documents(&rendered("production")));
     let (_, node) = containers.iter().find(|(name, _)| name == "holdfast").expect("the nodes");

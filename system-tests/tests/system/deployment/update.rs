@@ -11,10 +11,10 @@ use crate::support::text;
 /// Runs the update of pods that are old and ready or not. Returns the log of what happened to them, or the script's
 /// message.
 fn update(ready: [bool; 3], members: &str) -> Result<Vec<String>, String> {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let path = |name: &str| dir.path().join(name);
     for directory in ["pods", "bin"] {
-        fs::create_dir(path(directory)).expect("a folder");
+        fs::create_dir(path(directory)).expect("a directory");
     }
     let kubectl = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/deployment/kubectl.sh");
     symlink(kubectl, path("bin/kubectl")).expect("a link");

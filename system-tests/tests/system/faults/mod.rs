@@ -106,7 +106,7 @@ const USUAL: Setting =
 
 impl Drill {
     async fn start(setting: Setting) -> Drill {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let stripe = Stripe::start(dir.path()).await;
         let mail = SmtpServer::start(dir.path(), setting.mails_refused, setting.mails_dropped).await;
         let secret = dir.path().join("stripe.key");

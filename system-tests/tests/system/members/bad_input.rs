@@ -11,7 +11,7 @@ use crate::support::{cluster, holdfast, plan, small_disk, text};
 /// Returns every file below a directory with its content.
 fn contents(dir: &Path) -> Vec<(String, Vec<u8>)> {
     let mut found = Vec::new();
-    for entry in fs::read_dir(dir).expect("a folder").flatten() {
+    for entry in fs::read_dir(dir).expect("a directory").flatten() {
         let path = entry.path();
         match path.is_dir() {
             true => found.extend(contents(&path)),
@@ -37,7 +37,7 @@ fn not_started(data: &Path, more: &[&str], code: i32, words: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_newer_or_missing_identity_ends_a_node_and_changes_nothing() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
     let data = cluster.members[0].data.clone();
@@ -61,7 +61,7 @@ async fn a_newer_or_missing_identity_ends_a_node_and_changes_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_of_two_clusters_do_not_mix() {
-    let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+    let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
     let one = Cluster::start(plan(dirs[0].path(), 1)).await.expect("one cluster");
     let other = Cluster::start(plan(dirs[1].path(), 1)).await.expect("another cluster");
     let operator = other.members[0].operator.to_string();
@@ -77,7 +77,7 @@ async fn nodes_of_two_clusters_do_not_mix() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_and_events_end_with_the_exit_codes_of_the_table() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let operator = cluster.members[0].operator.to_string();
     let (gone, nats) = ("127.0.0.1:1", "nats://127.0.0.1:1");
@@ -116,7 +116,7 @@ fn a_directory_that_cannot_be_written_is_named() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_read_only_disk_is_reported_in_one_line() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let Some(disk) = small_disk::SmallDisk::mount(dir.path()) else {
         crate::support::skip("mounting a small file system is not allowed here");
         return;

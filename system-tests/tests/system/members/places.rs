@@ -10,7 +10,7 @@ use crate::support::{Load, WAIT, assert_verified, cluster, holdfast, http, text}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_wiped_node_gets_a_new_id_and_votes_only_in_the_dead_ones_place() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 4, 5_000).await;
     load.wait_for(5).await;
@@ -36,7 +36,7 @@ async fn a_wiped_node_gets_a_new_id_and_votes_only_in_the_dead_ones_place() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn waiting_nodes_are_added_in_a_dead_ones_place_and_as_learners() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     let old = id(&cluster, 2).await;
     cluster.kill(2);
@@ -60,7 +60,7 @@ async fn waiting_nodes_are_added_in_a_dead_ones_place_and_as_learners() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_lost_its_log_takes_no_part_until_it_rejoins_under_a_new_id() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 4, 5_000).await;
     load.wait_for(5).await;
@@ -90,7 +90,7 @@ async fn a_node_that_lost_its_log_takes_no_part_until_it_rejoins_under_a_new_id(
     }
     assert!(
         !fs::read_dir(&data)
-            .expect("a folder")
+            .expect("a directory")
             .flatten()
             .any(|it| it.file_name().to_string_lossy().starts_with("aside-"))
     );
@@ -113,7 +113,7 @@ async fn a_node_that_lost_its_log_takes_no_part_until_it_rejoins_under_a_new_id(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_learner_that_stays_one_serves_stale_reads_and_never_votes() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
     let first = cluster.members[0].operator.to_string();
     let learner = cluster.grow(vec!["--join".into(), first, "--learner".into()]).expect("starts");
@@ -123,9 +123,9 @@ async fn a_learner_that_stays_one_serves_stale_reads_and_never_votes() {
     let url = format!("http://{}/api/tickets?consistency=stale", cluster.members[learner].http);
     let http = http(Duration::from_secs(10));
     // A node reports that it is ready only once it serves.
-    assert_eq!(http.get(&url).send().await.expect("an answer").status(), 200);
+    assert_eq!(http.get(&url).send().await.expect("a response").status(), 200);
     cluster.kill(0);
-    assert_eq!(http.get(url).send().await.expect("an answer").status(), 200);
+    assert_eq!(http.get(url).send().await.expect("a response").status(), 200);
     cluster.restart(0).expect("starts again");
     cluster.wait_for_leader().await.expect("leads again");
     done(&cluster, 0, &["promote", &learns, "--wait", "30"]);

@@ -17,7 +17,7 @@ use crate::support::{WAIT, cluster, holdfast, program, text};
 /// Returns the files below a directory with their lengths.
 fn files(dir: &Path) -> BTreeMap<PathBuf, u64> {
     let mut found = BTreeMap::new();
-    for entry in fs::read_dir(dir).expect("a folder").flatten() {
+    for entry in fs::read_dir(dir).expect("a directory").flatten() {
         match entry.metadata().expect("readable") {
             meta if meta.is_dir() => found.extend(files(&entry.path())),
             meta => drop(found.insert(entry.path(), meta.len())),
@@ -41,7 +41,7 @@ async fn wait_for_log(log: &Path, is_wanted: impl Fn(&str) -> bool) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_quorum_is_named_and_nothing_is_moved() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 2).await;
     wait_for_voters(&cluster, 0, 2).await;
     let operator = cluster.members[0].operator.to_string();
@@ -94,7 +94,7 @@ async fn a_missing_quorum_is_named_and_nothing_is_moved() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_first_operators_token_is_given_until_it_was_used() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let printed = cluster.operator_token().await.expect("the node prints one");
     let given = done(&cluster, 0, &["claim-token"])["token"].as_str().expect("a token").to_string();
@@ -103,7 +103,7 @@ async fn the_first_operators_token_is_given_until_it_was_used() {
     let account = client.account("first@operator.example", "password", 0).await.expect("an account");
     let claim = async |token: &str| {
         let ask = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&account);
-        client.send(ask).await.expect("an answer").status
+        client.send(ask).await.expect("a response").status
     };
     assert_eq!(claim(&printed).await, 400, "the one before it counts no more");
     assert_eq!(claim(&given).await, 200);

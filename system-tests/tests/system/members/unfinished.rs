@@ -56,12 +56,12 @@ async fn interrupt(cluster: &mut Cluster, newcomer: usize) -> usize {
 }
 
 async fn status(http: &reqwest::Client, url: &str) -> StatusView {
-    http.get(url).send().await.expect("an answer").json().await.expect("a status")
+    http.get(url).send().await.expect("a response").json().await.expect("a status")
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_change_that_was_left_half_way_is_undone_or_resumed() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = Cluster::start_on(Net::default(), plan(dir.path(), 3)).await.expect("the cluster forms");
     let first = cluster.members[0].operator.to_string();
     let newcomer = cluster.grow(vec!["--join".into(), first]).expect("starts");

@@ -33,7 +33,7 @@ impl Provider {
 
     pub async fn charges(&self) -> Vec<ChargeView> {
         let http = http(WAIT);
-        let response = http.get(format!("{}/sandbox/charges", self.url)).send().await.expect("an answer");
+        let response = http.get(format!("{}/sandbox/charges", self.url)).send().await.expect("a response");
         response.json().await.expect("the book")
     }
 }

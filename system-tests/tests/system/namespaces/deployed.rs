@@ -59,7 +59,7 @@ impl Deployed {
         site.guest("stranger", json!({}));
         site.guest("mail.example.org", json!({}));
         let (desk, mails) = (dir.join("desk"), dir.join("mails"));
-        fs::create_dir(&desk).expect("a folder");
+        fs::create_dir(&desk).expect("a directory");
         let start = |guest: &str, words: &[&str]| {
             let [ip, args @ ..] = in_network_of(guest);
             let args = args.into_iter().chain(words.iter().map(ToString::to_string));
@@ -153,7 +153,7 @@ impl Deployed {
     /// Returns the expiry time of the first node's certificate, in seconds since the Unix epoch.
     async fn certificate_ends(&self) -> f64 {
         let url = format!("http://{}:7000/metrics", self.site.pods["holdfast-0"].address);
-        let shown = http(WAIT).get(url).send().await.expect("an answer").text().await.expect("text");
+        let shown = http(WAIT).get(url).send().await.expect("a response").text().await.expect("text");
         let line = shown.lines().find(|line| line.starts_with("holdfast_tls_certificate_not_after_seconds "));
         line.and_then(|line| line.rsplit(' ').next()?.parse().ok()).expect("the metric")
     }
@@ -166,7 +166,7 @@ impl Deployed {
     /// Runs a line at the operator's desk, where the certificates are.
     fn operate(&self, line: &str) -> Output {
         let nodes: Vec<String> = self.nodes().iter().map(|pod| format!("{pod}.holdfast:5000")).collect();
-        let path = format!("{}:/usr/sbin:/usr/bin:/sbin:/bin", program().parent().expect("a folder").display());
+        let path = format!("{}:/usr/sbin:/usr/bin:/sbin:/bin", program().parent().expect("a directory").display());
         let [ip, args @ ..] = in_network_of("operator");
         Command::new(ip)
             .args(args)

@@ -80,7 +80,7 @@ impl Docker {
     /// Makes a volume. It gets the owner of the image's directory, which a test of the `Dockerfile` checks.
     fn mount(&self, volume: &str, at: &str) -> Mount {
         let from = self.folder.join("volumes").join(volume);
-        fs::create_dir_all(&from).expect("a folder");
+        fs::create_dir_all(&from).expect("a directory");
         chown(&from, Some(USER), Some(USER)).expect("its owner");
         Mount { from, at: at.into(), read_only: false }
     }

@@ -37,7 +37,7 @@ impl Front {
 /// Makes a key and a certificate for a name or an address. All containers trust it that have the directory `trust`.
 pub fn trusted_pair(name: &str, trust: &Path) -> String {
     let CertifiedKey { cert, signing_key } = rcgen::generate_simple_self_signed([name.to_string()]).expect("a key");
-    fs::create_dir_all(trust).expect("a folder");
+    fs::create_dir_all(trust).expect("a directory");
     let authorities = File::options().create(true).append(true).open(trust.join("ca-certificates.crt"));
     authorities.expect("a file").write_all(cert.pem().as_bytes()).expect("written");
     signing_key.serialize_pem() + &cert.pem()

@@ -50,8 +50,8 @@ fn the_operators_manual_works_on_machines_with_tls() {
         network.add_address(machine, Ipv4Addr::new(10, 77, 2, number));
     }
     let (desk, programs) = (folder.join("desk"), folder.join("programs"));
-    fs::create_dir(&desk).expect("a folder");
-    fs::create_dir(&programs).expect("a folder");
+    fs::create_dir(&desk).expect("a directory");
+    fs::create_dir(&programs).expect("a directory");
     let wrapper = programs.join("holdfast");
     fs::write(&wrapper, PROGRAM).expect("written");
     fs::set_permissions(&wrapper, fs::Permissions::from_mode(0o755)).expect("its mode");

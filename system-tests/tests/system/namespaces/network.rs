@@ -38,7 +38,7 @@ impl Network {
     /// Sets up the network of a new namespace. Its files are kept in `dir`.
     pub fn new(dir: &Path) -> Network {
         let names = dir.join("names");
-        fs::create_dir(&names).expect("a folder");
+        fs::create_dir(&names).expect("a directory");
         ip("link set lo up");
         ip("link add pods type bridge");
         ip(&format!("address add {GATEWAY}/16 dev pods"));

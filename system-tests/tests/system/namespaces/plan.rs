@@ -141,7 +141,7 @@ impl Site {
 
 /// Makes a directory that a group may write to.
 fn shared(dir: PathBuf, group: u32) -> PathBuf {
-    fs::create_dir_all(&dir).expect("a folder");
+    fs::create_dir_all(&dir).expect("a directory");
     chown(&dir, None, Some(group)).expect("given to the group");
     fs::set_permissions(&dir, fs::Permissions::from_mode(0o2770)).expect("its mode");
     dir

@@ -91,7 +91,7 @@ impl Pod {
     /// Starts the container in the namespace that has the pod's name. Its root and its log are kept in `dir`.
     pub fn start(plan: Plan, address: Ipv4Addr, dir: &Path, names: &Path) -> Pod {
         let root = dir.join("root");
-        fs::create_dir_all(&root).expect("a folder");
+        fs::create_dir_all(&root).expect("a directory");
         let log = dir.join("log");
         let file = File::options().create(true).append(true).open(&log).expect("a log");
         let security = &plan.spec["securityContext"];

@@ -41,7 +41,7 @@ impl Deployed {
         // This store would take the first part of a host's name for the bucket.
         self.stand_ins.push(("https://s3.example.org", format!("https://{address}")));
         let files = self.desk.join("deploy");
-        fs::create_dir(&files).expect("a folder");
+        fs::create_dir(&files).expect("a directory");
         let copied = Command::new("cp").arg("-r").arg(deploy().join("kubernetes")).arg(&files).status();
         assert!(copied.expect("cp").success());
         let settings = files.join("kubernetes/overlays/production/settings.env");
@@ -65,7 +65,7 @@ impl Deployed {
         let authority = reqwest::Certificate::from_pem(made.cert.pem().as_bytes()).expect("a certificate");
         let visitor = reqwest::Client::builder().no_proxy().tls_certs_only([authority]);
         let visitor = visitor.resolve(host, (address, 443).into()).build().expect("a client");
-        let response = visitor.get(format!("https://{host}/api/tickets")).send().await.expect("an answer");
+        let response = visitor.get(format!("https://{host}/api/tickets")).send().await.expect("a response");
         assert_eq!(response.status(), 200);
     }
 
@@ -83,7 +83,7 @@ impl Deployed {
         for line in commands_to("delete everything but the ledger") {
             self.follow(&line).await;
         }
-        for entry in fs::read_dir(&self.site.folder).expect("a folder").flatten() {
+        for entry in fs::read_dir(&self.site.folder).expect("a directory").flatten() {
             if entry.file_name().to_string_lossy().starts_with("claim-") {
                 fs::remove_dir_all(entry.path()).expect("lost");
             }

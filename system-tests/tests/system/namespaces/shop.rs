@@ -42,9 +42,9 @@ impl Deployed {
         let email = format!("buyer-{}@test.example", self.sold);
         let buyer = Buyer::sign_up(&shop.client, 0, &email, "password").await;
         let mut buyer = buyer.expect("a buyer");
-        let locked = buyer.lock(&offer, &shop.tally).await.expect("an answer").expect("a lock");
+        let locked = buyer.lock(&offer, &shop.tally).await.expect("a response").expect("a lock");
         meanwhile(self).await;
-        let paid = buyer.pay(&offer, &locked, &shop.tally).await.expect("an answer");
+        let paid = buyer.pay(&offer, &locked, &shop.tally).await.expect("a response");
         assert!(matches!(paid, Attempt::Bought(_)), "{paid:?}");
         self.sold += 1;
         self.wait_for_mail(&email).await;
@@ -61,7 +61,7 @@ impl Deployed {
         let started = Instant::now();
         let is_theirs = |email: &String| email.contains(to) && email.contains("https://tickets.example.org/orders/");
         loop {
-            let mails = fs::read_dir(&self.mails).expect("a folder").flatten().map(|email| email.path());
+            let mails = fs::read_dir(&self.mails).expect("a directory").flatten().map(|email| email.path());
             let whole = mails.filter(|email| email.extension().is_some_and(|extension| extension == "eml"));
             if whole.filter_map(|email| fs::read(email).ok()).map(|email| text(&email)).any(|email| is_theirs(&email)) {
                 return;

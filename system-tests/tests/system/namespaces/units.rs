@@ -54,7 +54,7 @@ fn make_root(machine: &Path, desk: &Path, hosts: &Path) -> PathBuf {
 
 /// Unpacks the archive on a machine, and returns the commands that are left to do there.
 fn unpack(root: &Path, guide: &str) -> String {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let packages = make_packages(dir.path());
     let archive = packages.iter().find(|package| package.extension().is_some_and(|kind| kind == "gz"));
     let mut unpack = Command::new("tar");
@@ -75,10 +75,10 @@ fn the_guide_for_systemd_makes_a_cluster() {
         network.name(&format!("{machine}.internal"), address);
     }
     let (desk, hosts) = (folder.join("desk"), network.names.join("hosts"));
-    std::fs::create_dir(&desk).expect("a folder");
+    std::fs::create_dir(&desk).expect("a directory");
     succeeds(Command::new("mount").arg("--bind").arg(&hosts).arg("/etc/hosts"));
     let program = program();
-    let programs = program.parent().expect("a folder");
+    let programs = program.parent().expect("a directory");
     let issue = commands("## Certificates").remove(0);
     run(&format!("{issue}cp authority/ca.pem ca.pem"), &desk, programs, &[]);
 

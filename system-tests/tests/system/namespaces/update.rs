@@ -17,7 +17,7 @@ impl Deployed {
         let path = |name: &str| self.desk.join(name);
         let (pods, log, output) = (path("pods"), path("update.log"), path("update.out"));
         for dir in [&pods, &path("bin")] {
-            fs::create_dir(dir).expect("a folder");
+            fs::create_dir(dir).expect("a directory");
         }
         let kubectl = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/deployment/kubectl.sh");
         symlink(kubectl, path("bin/kubectl")).expect("a link");

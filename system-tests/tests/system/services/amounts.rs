@@ -14,7 +14,7 @@ async fn buyers_are_charged_the_price_in_every_special_currency() {
         ("700", "JPY", "700 JPY"),
     ] {
         let locked = shop.lock(price, currency).await;
-        assert_eq!(locked.pay("pm_card_visa").await.expect("answered").status, 201, "{currency}");
+        assert_eq!(locked.pay("pm_card_visa").await.expect("a response").status, 201, "{currency}");
         locked.settled("captured").await;
         assert_eq!(shop.charges(&locked.order).await, [("succeeded".to_string(), charged.to_string())]);
     }

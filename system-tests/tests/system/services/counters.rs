@@ -7,7 +7,7 @@ use crate::support::{WAIT, http};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_counters_of_new_services_are_at_zero() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     shop.pay_with(&["--public-url", "https://tickets.example"]).await;
@@ -31,7 +31,7 @@ async fn the_counters_of_new_services_are_at_zero() {
         for (name, labels) in wanted {
             // The service listens a moment before it begins to work.
             until(name, async || {
-                let shown = http(WAIT).get(&url).send().await.expect("an answer").text().await.expect("text");
+                let shown = http(WAIT).get(&url).send().await.expect("a response").text().await.expect("text");
                 counter(&shown, name, labels) == Some(0)
             })
             .await;

@@ -7,7 +7,7 @@ use crate::support::stand_in::StandIn;
 
 /// Opens a shop without a payments service, whose key for Stripe is this one.
 async fn shop_with(secret_key: &str) -> Shop {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let shop = Shop::closed(dir, stripe).await;
     std::fs::write(shop.dir.path().join("stripe.key"), secret_key).expect("written");
@@ -54,11 +54,11 @@ async fn live_cards_are_declined_at_once_if_the_bank_cannot_ask() {
         assert_eq!(shop.log(warning), 1, "{warning}");
     }
     let locked = shop.lock("20", "USD").await;
-    let reply = locked.pay("authenticationRequired").await.expect("answered");
+    let reply = locked.pay("authenticationRequired").await.expect("a response");
     assert_eq!((reply.status, &reply.body["attemptsLeft"]), (402, &json!(2)), "{reply:?}");
     assert_eq!(locked.payment().await["failure"], "authentication_required");
     assert_eq!(locked.shown().await["status"], "created", "the buyer keeps their ticket");
-    assert_eq!(locked.pay("anotherCard").await.expect("answered").status, 201);
+    assert_eq!(locked.pay("anotherCard").await.expect("a response").status, 201);
     locked.settled("captured").await;
 }
 

@@ -9,7 +9,7 @@ use crate::support::{PATIENCE, http};
 
 /// Starts a shop that sends its emails to the server at `smtp`.
 async fn shop(smtp: &StandIn, from: &str) -> Shop {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     let (nats, flags) = (shop.deployment.broker.url(), ["--smtp", &smtp.url, "--from", from].map(str::to_string));
@@ -20,7 +20,7 @@ async fn shop(smtp: &StandIn, from: &str) -> Shop {
 /// Requests a link to choose a new password.
 async fn ask_for_link(shop: &Shop, email: &str) {
     let reply = shop.people.client.send(ApiRequest::post("/api/users/reset", json!({ "email": email }))).await;
-    assert!(reply.expect("an answer").status < 300);
+    assert!(reply.expect("a response").status < 300);
 }
 
 async fn wait_for(smtp: &mut StandIn, words: &str) {
@@ -29,7 +29,7 @@ async fn wait_for(smtp: &mut StandIn, words: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn emails_wait_until_the_server_accepts_them() {
-    let log = tempfile::tempdir().expect("a folder");
+    let log = tempfile::tempdir().expect("a directory");
     let dir = log.path().join("mails").display().to_string();
     let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir, "--only-from", "other.example"]).await;
     let address = smtp.address().to_string();
@@ -49,12 +49,12 @@ async fn emails_wait_until_the_server_accepts_them() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn domains_beyond_ascii_get_their_emails() {
-    let log = tempfile::tempdir().expect("a folder");
+    let log = tempfile::tempdir().expect("a directory");
     let dir = log.path().join("mails").display().to_string();
     let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir]).await;
     let shop = shop(&smtp, "tickets@shop.example").await;
     let account = json!({ "email": "info@müller.de", "password": "correct horse" });
-    shop.people.client.send(ApiRequest::post("/api/users/signup", account)).await.expect("an answer");
+    shop.people.client.send(ApiRequest::post("/api/users/signup", account)).await.expect("a response");
     ask_for_link(&shop, "info@müller.de").await;
     wait_for(&mut smtp, "to info@xn--mller-kva.de").await;
 }
@@ -62,7 +62,7 @@ async fn domains_beyond_ascii_get_their_emails() {
 /// The server takes longer for its reply than an event may stay unacknowledged, and two instances of the service run.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_server_gets_each_email_once() {
-    let log = tempfile::tempdir().expect("a folder");
+    let log = tempfile::tempdir().expect("a directory");
     let directory = log.path().join("mails").display().to_string();
     let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &directory, "--accept-after", "9"]).await;
     let dir = tempfile::tempdir().expect("a directory");

@@ -39,7 +39,7 @@ struct Shop {
 impl Shop {
     /// Opens a shop with one payments service, which receives Stripe's webhooks.
     async fn open() -> Shop {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let stripe = StandIn::start(dir.path(), "stripe", &["--account-rate", "100"]).await;
         let mut shop = Shop::closed(dir, stripe).await;
         shop.pay_with(&["--public-url", "https://tickets.example"]).await;
@@ -97,7 +97,7 @@ impl Shop {
     /// Lets a new buyer pay for a new ticket. Returns the order and the response to their request.
     async fn buy(&self, card: &str) -> (Locked, Reply) {
         let locked = self.lock("20", "USD").await;
-        let reply = locked.pay(card).await.expect("answered");
+        let reply = locked.pay(card).await.expect("a response");
         (locked, reply)
     }
 

@@ -42,7 +42,7 @@ impl Drill {
     /// Lets all of them pay, and reconciles ledger and provider. Stripe must not reject a request because of its
     /// limits.
     async fn run(self) {
-        let dir = tempfile::tempdir().expect("a folder");
+        let dir = tempfile::tempdir().expect("a directory");
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
         let mut shop = Shop::closed(dir, stripe).await;
         std::fs::write(shop.dir.path().join("stripe.key"), self.secret_key).expect("written");
@@ -71,7 +71,7 @@ impl Drill {
     /// Lets one buyer pay, up to and including the 3-D Secure challenge.
     async fn pay(&self, shop: &Shop) {
         let locked = shop.lock("20", "USD").await;
-        let reply = locked.pay(self.card).await.expect("answered");
+        let reply = locked.pay(self.card).await.expect("a response");
         let is_asked = |payment: &Value| payment["nextAction"]["url"].is_string();
         let asked = match is_asked(&reply.body) {
             true => reply.body,
@@ -101,7 +101,7 @@ async fn five_hundred_buyers_with_3d_secure_stay_below_stripes_limits() {
 /// more.
 #[tokio::test(flavor = "multi_thread")]
 async fn buyers_are_seen_after_a_long_time_at_their_bank() {
-    let dir = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a directory");
     let stripe = StandIn::start(dir.path(), "stripe", &["--updates-an-hour", "4"]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     for _ in 0..2 {

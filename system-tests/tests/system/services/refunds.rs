@@ -9,13 +9,13 @@ use crate::support::people::Locked;
 /// Checks a signed ticket as the door does.
 async fn at_the_door(shop: &Shop, token: &str) -> Value {
     let ask = ApiRequest::post("/api/tickets/verify", json!({ "token": token }));
-    shop.people.client.send(ask).await.expect("an answer").expect(200, "the check").expect("checked")
+    shop.people.client.send(ask).await.expect("a response").expect(200, "the check").expect("checked")
 }
 
 /// Returns the first signed ticket of an order.
 async fn token_of(shop: &Shop, bought: &Locked) -> String {
     let ask = ApiRequest::get(format!("/api/orders/{}/tickets", bought.order)).by(&bought.buyer);
-    let tickets = shop.people.client.send(ask).await.expect("an answer").expect(200, "the tickets").expect("shown");
+    let tickets = shop.people.client.send(ask).await.expect("a response").expect(200, "the tickets").expect("shown");
     tickets[0]["token"].as_str().expect("a signed ticket").to_string()
 }
 

@@ -42,7 +42,7 @@ impl People {
         let operator = client.account("office@test.example", PASSWORD, 0).await.expect("an operator");
         let token = cluster.operator_token().await.expect("the first operator's token");
         let claim = ApiRequest::post("/api/users/claim-operator", json!({ "token": token })).by(&operator);
-        client.send(claim).await.expect("an answer").expect(200, "the claim").expect("claimed");
+        client.send(claim).await.expect("a response").expect(200, "the claim").expect("claimed");
         let office = format!("http://{}", cluster.members[0].operator);
         People { client, seller, operator, office, buyers: AtomicUsize::new(0) }
     }
@@ -62,7 +62,7 @@ impl People {
 
     /// Sends the seller's request to put a ticket on sale.
     pub async fn sell(&self, ticket: Value) -> Reply {
-        self.client.send(ApiRequest::post("/api/tickets", ticket).by(&self.seller)).await.expect("an answer")
+        self.client.send(ApiRequest::post("/api/tickets", ticket).by(&self.seller)).await.expect("a response")
     }
 
     /// Lets a new buyer lock the ticket. They try until nobody else has it.
@@ -73,7 +73,7 @@ impl People {
         let started = Instant::now();
         loop {
             let ask = ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).by(&buyer).at(number);
-            let reply = self.client.send(ask).await.expect("an answer");
+            let reply = self.client.send(ask).await.expect("a response");
             if let (201, Some(order)) = (reply.status, reply.body["id"].as_str()) {
                 let (order, ticket) = (order.to_string(), ticket.to_string());
                 return Locked { order, ticket, buyer, client: self.client.clone() };
@@ -91,7 +91,7 @@ impl People {
 
     /// Sends a request as the operator.
     pub async fn as_operator(&self, ask: ApiRequest<'_>) -> Reply {
-        self.client.send(ask.by(&self.operator)).await.expect("an answer")
+        self.client.send(ask.by(&self.operator)).await.expect("a response")
     }
 
     /// Ends an order's lock as the operator.
@@ -106,7 +106,7 @@ impl People {
 
     async fn office(&self, order: &str, what: &str, status: u16) {
         let ask = ApiRequest::post(format!("/api/operator/orders/{order}/{what}"), json!({})).by(&self.operator);
-        self.client.send(ask).await.expect("an answer").expect(status, what).expect("done");
+        self.client.send(ask).await.expect("a response").expect(status, what).expect("done");
     }
 }
 
@@ -116,7 +116,7 @@ impl Locked {
         let body = json!({ "token": token, "orderId": self.order });
         let (client, buyer, key) = (self.client.clone(), self.buyer.clone(), format!("pay-{}-{token}", self.order));
         tokio::spawn(async move {
-            client.send(ApiRequest::post("/api/payments", body).key(key).by(&buyer)).await.expect("an answer")
+            client.send(ApiRequest::post("/api/payments", body).key(key).by(&buyer)).await.expect("a response")
         })
     }
 
@@ -161,7 +161,7 @@ impl Locked {
     }
 
     async fn get(&self, path: &str) -> Value {
-        let reply = self.client.send(ApiRequest::get(path).by(&self.buyer)).await.expect("an answer");
+        let reply = self.client.send(ApiRequest::get(path).by(&self.buyer)).await.expect("a response");
         reply.expect(200, path).expect("shown")
     }
 }
