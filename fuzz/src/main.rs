@@ -5,6 +5,7 @@
 
 mod mutate;
 mod targets;
+mod watchdog;
 mod worker;
 
 use std::path::PathBuf;

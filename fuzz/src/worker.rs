@@ -12,11 +12,11 @@ use std::time::Duration;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use rustix::time::{ClockId, clock_gettime};
 
 use crate::Args;
 use crate::mutate::mutate;
 use crate::targets::{Outcome, Target};
+use crate::watchdog::{Watchdog, cpu_time};
 
 pub const HEADER: &str = "target                inputs   accepted   outcomes    CPU s   slowest ms";
 /// The maximum number of inputs in the corpus.
@@ -26,10 +26,11 @@ const KEPT_BYTES_MAX: usize = 8 << 10;
 
 pub fn run(target: &Target, args: &Args) -> io::Result<()> {
     let seeds = (target.seeds)();
+    let watchdog = Watchdog::start(Duration::from_secs(args.input_seconds));
     if let Some(file) = &args.replay {
         let input = fs::read(file)?;
         limit_process(args)?;
-        let (outcome, spent) = run_limited(target, &input, args)?;
+        let (outcome, spent) = watchdog.run(|| (target.run)(&input));
         println!("{}: {outcome:?} after {} ms", target.name, spent.as_millis());
         return Ok(());
     }
@@ -45,7 +46,7 @@ pub fn run(target: &Target, args: &Args) -> io::Result<()> {
         let input = seed.cloned().unwrap_or_else(|| mutate(&mut rng, parents, target.tokens));
         file.write_all_at(&input, 0)?;
         file.set_len(input.len() as u64)?;
-        let (outcome, spent) = run_limited(target, &input, args)?;
+        let (outcome, spent) = watchdog.run(|| (target.run)(&input));
         assert!(seed.is_none() || outcome.is_ok(), "a seed is valid: {outcome:?}");
         (inputs, accepted, slowest) = (inputs + 1, accepted + u64::from(outcome.is_ok()), slowest.max(spent));
         if corpus.len() < CORPUS_MAX && input.len() <= KEPT_BYTES_MAX && kinds.insert(kind(&outcome)) {
@@ -63,21 +64,8 @@ fn limit_process(args: &Args) -> io::Result<()> {
     set_limit(Resource::Data, args.memory_mb << 20)
 }
 
-/// Runs one input. The kernel ends the process with `SIGXCPU` if that takes too long. CPU time does not depend on the
-/// load of the machine.
-fn run_limited(target: &Target, input: &[u8], args: &Args) -> io::Result<(Outcome, Duration)> {
-    let before = cpu_time();
-    set_limit(Resource::Cpu, before.as_secs() + args.input_seconds)?;
-    let outcome = (target.run)(input);
-    Ok((outcome, cpu_time() - before))
-}
-
 fn set_limit(resource: Resource, value: u64) -> io::Result<()> {
     Ok(setrlimit(resource, Rlimit { current: Some(value), ..getrlimit(resource) })?)
-}
-
-fn cpu_time() -> Duration {
-    clock_gettime(ClockId::ProcessCPUTime).try_into().expect("CPU time is not negative")
 }
 
 /// Returns the words of an outcome without what it quotes from the input.

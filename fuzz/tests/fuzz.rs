@@ -31,7 +31,7 @@ fn every_parser_survives_a_short_seeded_run() {
 fn an_input_that_exceeds_the_time_limit_is_kept_as_a_finding() {
     let out = tempfile::tempdir().unwrap();
     let (is_ok, printed) = fuzz(out.path(), &["--target", "csv", "--input-seconds", "0"]);
-    assert!(!is_ok && printed.contains("SIGXCPU"), "{printed}");
+    assert!(!is_ok && printed.contains("exceeded its limit of 0 CPU seconds"), "{printed}");
     let finding = out.path().join("csv-1.input");
     let (is_ok, printed) = fuzz(out.path(), &["--target", "csv", "--replay", finding.to_str().unwrap()]);
     assert!(is_ok, "it passes with the usual limit: {printed}");
