@@ -120,8 +120,9 @@ fn addresses_are_taken_as_people_type_them() {
             .stderr(Stdio::null())
             .spawn()
             .expect("the program starts");
-        let mut line = String::new();
-        BufReader::new(node.stdout.take().expect("piped")).read_line(&mut line).expect("a line");
+        // Another task prints the first operator's token, sooner or later.
+        let mut lines = BufReader::new(node.stdout.take().expect("piped")).lines().map_while(Result::ok);
+        let line = lines.find(|line| !line.starts_with("first operator: ")).expect("a line");
         assert!(line.starts_with("Holdfast is ready: "), "--http {typed}: {line}");
         kill_process(Pid::from_raw(node.id() as i32).expect("a process id"), Signal::TERM).expect("it runs");
         assert_eq!(node.wait().expect("it ends").code(), Some(0));

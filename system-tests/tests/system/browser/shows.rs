@@ -55,7 +55,7 @@ async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_seven_taps() {
     shop.sample(&GAME).await;
     shop.sample(&CONCERT).await;
     let browser = shop.visitor(DESK).await;
-    for (device, seats) in SCREENS.into_iter().zip(["row A, seats 6–7", "row A, seats 4–5"]) {
+    for (device, seats) in SCREENS.into_iter().zip(["row A, seats 7–8", "row A, seats 5–6"]) {
         become_new(&browser, device).await;
         let mut taps = Taps::from_front_page(&browser).await;
         assert!(browser.run("return document.querySelector('.show-card').offsetTop < innerHeight / 2").await == true);
