@@ -197,6 +197,7 @@ impl<'a> Category<'a> {
 
     /// Tries every window of adjacent seats, and returns the best free one. It leaves no single seat if that can be
     /// avoided. Then it has the best rank, is in the first run of free seats, and is nearest to its segment's middle.
+    /// Of two such windows, one that leaves even numbers of seats wins.
     pub fn best_seats(&self, state: &State, party: usize) -> Option<&[&'a str]> {
         let taken: BTreeSet<&str> = state.orders.values().flat_map(|hold| hold.tickets).map(String::as_str).collect();
         let is_free = |ticket: &&&str| !taken.contains(**ticket);
@@ -206,8 +207,9 @@ impl<'a> Category<'a> {
                 let left = seats[..first].iter().rev().take_while(is_free).count();
                 let right = seats[first + party..].iter().take_while(is_free).count();
                 let distance = (2 * first + party).abs_diff(seats.len());
+                let place = (distance, left % 2 + right % 2, first);
                 if window.iter().all(|ticket| is_free(&ticket)) {
-                    windows.push(((left == 1 || right == 1, *rank, number, first - left, distance, first), window));
+                    windows.push(((left == 1 || right == 1, *rank, number, first - left, place), window));
                 }
             }
         }
