@@ -11,7 +11,6 @@ crates=$(cd "$here/../.." && cargo metadata --locked --format-version 1 --filter
     tr '"' '\n' | sed -n 's|/Cargo.toml$||p' | grep -E '/(librocksdb|lz4)-sys-[^/]*$')
 rocksdb=$(echo "$crates" | grep librocksdb)
 lz4=$(echo "$crates" | grep lz4-sys)
-version=$(basename "$rocksdb")
 
 # The linker drops functions that are never called, and only these need the files below.
 unused='^(utilities/(agg_merge|backup|blob_db|cache_dump_load|cassandra|env_mirror|leveldb_options|option_change_migration|persistent_cache|secondary_index|simulator_cache|sorted_run_builder|transactions/[^s])|test_util/)'
@@ -21,8 +20,14 @@ flags="-std=c++20 -O2 -fPIC -ffunction-sections -fdata-sections -w -include cstd
     \"-I$rocksdb/rocksdb/include\" \"-I$rocksdb/rocksdb\" \"-I$rocksdb\" \"-I$lz4/liblz4/lib\"
     -DLZ4=1 -DNDEBUG=1 -DHAVE_ALIGNED_NEW -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX -DROCKSDB_LIB_IO_POSIX
     -DROCKSDB_SCHED_GETCPU_PRESENT -DROCKSDB_AUXV_GETAUXVAL_PRESENT -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT"
-[ "$(uname -m)" != x86_64 ] || flags="$flags -msse4.2 -mpclmul"
-[ "$(uname -m)" != aarch64 ] || flags="$flags -march=armv8-a+crc+crypto"
+# SSE 4.2 has the instruction for checksums. With PCLMULQDQ, RocksDB would use that one too without testing the CPU, and
+# common CPU types of virtual machines lack it.
+cpu=""
+[ "$(uname -m)" != x86_64 ] || cpu="-msse4.2"
+[ "$(uname -m)" != aarch64 ] || cpu="-march=armv8-a+crc+crypto"
+flags="$flags $cpu"
+# A library that was compiled for another CPU is compiled again.
+version="$(basename "$rocksdb") $cpu"
 
 [ "$(cat "$out/version" 2>/dev/null)" = "$version" ] || rm -rf "$out"
 [ -e "$out/librocksdb.a" ] && exit 0
