@@ -1,4 +1,4 @@
-//! The choice of the best available tickets, as functions of counters and bitmaps. `entry/runs.rs` keeps the index.
+//! The choice of the best available tickets, as functions of counters and bitmaps. `entry/shows/runs.rs` keeps the index.
 //!
 //! A *run* is a maximal stretch of free seats in a segment. A party of N takes the best-ranked run of exactly N seats,
 //! or of N + 2 and more. Only if there is none does it take a run of N + 1, which leaves a single seat.

@@ -1,4 +1,4 @@
-//! The arithmetic of one order's refunds. `entry/owed_refunds.rs` writes the results.
+//! The arithmetic of one order's refunds. `entry/refunds/owed_refunds.rs` writes the results.
 //!
 //! The price of each line is divided into four parts: refunds that are done, money that went back outside the ledger,
 //! refunds that are reserved (in progress or failed), and what is left. Every change keeps the first three within the

@@ -9,11 +9,11 @@ use crate::entities::{
     Holding, Order, OrderStatus, Payment, PaymentStatus, Place, PlaceStatus, RefundRequest, Ticket, User,
 };
 use crate::entry::Entry;
-use crate::entry::custody::CustodyRows;
 use crate::entry::emit::{Emitted, order_event, payment_event, place_event, ticket_event, user_event};
-use crate::entry::open_shows::indexed_seat;
-use crate::entry::section_words::{indexed_section, section_of};
-use crate::entry::stock::Footprint;
+use crate::entry::shows::open_shows::indexed_seat;
+use crate::entry::shows::section_words::{indexed_section, section_of};
+use crate::entry::shows::stock::Footprint;
+use crate::entry::transfers::custody::CustodyRows;
 use crate::event::{EventBody, EventType, More};
 use crate::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
 use crate::identity;
@@ -284,7 +284,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Writes a new place at the end of a line. The caller updates the counters (see `waitlist.rs`).
+    /// Writes a new place at the end of a line. The caller updates the counters (see `ticket_line.rs`).
     pub fn create_place(&mut self, id: PlaceId, place: &Place) -> Result<(), StoreError> {
         assert!(place.status == PlaceStatus::Waiting, "a place begins with waiting");
         self.state.insert(Table::Places, id.as_bytes(), place)?;
@@ -294,7 +294,7 @@ impl<S: Write> Entry<'_, S> {
         self.emit(place_event(EventType::LineJoined, id, place))
     }
 
-    /// Changes a live place. The caller updates the counters (see `waitlist.rs`).
+    /// Changes a live place. The caller updates the counters (see `ticket_line.rs`).
     pub fn update_place(
         &mut self,
         id: PlaceId,

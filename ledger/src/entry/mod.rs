@@ -3,48 +3,20 @@
 //! The caller's session was checked when the request arrived, but may be out of date. So the actor is checked against
 //! the state again: an earlier ban or sign-out counts. Then come the idempotency key and the command.
 
-mod administrators;
-pub(crate) mod admissions;
-pub(crate) mod audit;
-mod cancellation;
+pub(crate) mod accounts;
 pub(crate) mod changes;
-mod closing_sellers;
-mod cooldown;
-pub(crate) mod custody;
-pub(crate) mod email_index;
+pub(crate) mod cluster;
+pub(crate) mod door;
 pub(crate) mod emit;
-pub(crate) mod guest_lists;
-pub(crate) mod guests;
 pub(crate) mod history;
 pub(crate) mod idempotency;
-pub(crate) mod leases;
-pub(crate) mod locks;
-pub(crate) mod migration;
-pub(crate) mod open_shows;
-pub(crate) mod outbox;
-pub(crate) mod owed_refunds;
-mod quotas;
-pub(crate) mod refund_queue;
-pub(crate) mod refund_requests;
+pub(crate) mod orders;
+pub(crate) mod payments;
 pub(crate) mod refunds;
-pub(crate) mod requests;
-mod resales;
 pub(crate) mod rooms;
-pub(crate) mod runs;
-pub(crate) mod sales;
-pub(crate) mod sales_summaries;
-pub(crate) mod search_words;
-pub(crate) mod section_words;
-pub(crate) mod sessions;
-pub(crate) mod show_jobs;
-mod show_reminders;
 pub(crate) mod shows;
-pub(crate) mod stock;
-pub(crate) mod ticket_changes;
-mod transfers;
-pub(crate) mod waiting_lists;
-pub(crate) mod waitlist;
-pub(crate) mod watches;
+pub(crate) mod tickets;
+pub(crate) mod transfers;
 
 use std::collections::BTreeMap;
 

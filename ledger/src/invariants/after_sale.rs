@@ -13,7 +13,7 @@ impl<S: Read> Scan<'_, S> {
         let id = OrderId(self.id(Table::RefundRequests, key, ID_BYTES)?);
         let order: Order = self.state.row_required(Table::Orders, id.as_bytes())?;
         let is_open = request.answer.is_none();
-        for (table, key) in crate::entry::refund_requests::index_keys(id, request) {
+        for (table, key) in crate::entry::refunds::refund_requests::index_keys(id, request) {
             self.index(table, &key, &())?;
         }
         let fits = order.status == OrderStatus::Complete || (order.status == OrderStatus::Refunded && !is_open);

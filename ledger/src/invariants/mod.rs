@@ -36,9 +36,9 @@ mod sales;
 mod sales_summaries;
 mod show_jobs;
 mod shows;
+mod ticket_line;
 mod trade;
 mod transfers;
-mod waitlist;
 
 /// The highest number of violations in a report.
 pub const VIOLATIONS_MAX: usize = 100;
@@ -377,7 +377,7 @@ impl<S: Read> Scan<'_, S> {
         let personal: Personal = self.state.row_required(Table::Personal, key)?;
         self.index(Table::Personal, key, &personal)?;
         if self.state.email_is_indexed(id) {
-            let parts = crate::entry::email_index::index_keys(id, &personal.email);
+            let parts = crate::entry::accounts::email_index::index_keys(id, &personal.email);
             parts.iter().try_for_each(|part| self.index(Table::UsersByEmailPart, part, &()))?;
         }
         self.holds(personal.password_hash.is_empty() == user.guest.is_some(), || {

@@ -2,7 +2,7 @@
 
 use super::Scan;
 use crate::entities::{AuditRow, Change};
-use crate::entry::audit::row_digest;
+use crate::entry::cluster::audit::row_digest;
 use crate::event::{Event, EventType};
 use crate::id::{ID_BYTES, Id};
 use crate::storage::event_row::EventRow;

@@ -7,7 +7,7 @@ use crate::entities::{
     Order, OrderRefund, OrderStatus, Payment, PaymentStatus, PaymentStep, RefundCounts, RefundStatus, RefundSums,
     Takings,
 };
-use crate::entry::refund_queue::{amounts_by_show, lane, queue_key};
+use crate::entry::refunds::refund_queue::{amounts_by_show, lane, queue_key};
 use crate::id::{OrderId, RefundId};
 use crate::limits::REFUNDS_REQUESTED_MAX;
 use crate::refund_book::RefundBook;

@@ -2,7 +2,7 @@
 
 use super::Scan;
 use crate::entities::{Category, JobKind, JobStage, Show, ShowJob, StockClass, Ticket};
-use crate::entry::show_jobs::due_key;
+use crate::entry::shows::show_jobs::due_key;
 use crate::id::{ID_BYTES, JobId, ShowId, TicketId};
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};

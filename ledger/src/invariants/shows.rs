@@ -8,11 +8,11 @@ use crate::entities::{
     Allocation, Category, CategoryKind, Organiser, Picture, PictureSize, Segment, SegmentSeats, Show, Stock,
     StockClass, Ticket, User, WaitingParty,
 };
-use crate::entry::open_shows::indexed_seat;
-use crate::entry::search_words::section_index_words;
-use crate::entry::section_words::indexed_section;
 use crate::entry::shows::index_keys;
-use crate::entry::stock::Footprint;
+use crate::entry::shows::open_shows::indexed_seat;
+use crate::entry::shows::section_words::indexed_section;
+use crate::entry::shows::stock::Footprint;
+use crate::entry::tickets::search_words::section_index_words;
 use crate::id::{CategoryId, ID_BYTES, ShowId, TicketId, UserId};
 use crate::identity;
 use crate::limits::{PARTY_MAX, RUN_CLASSES};

@@ -234,7 +234,7 @@ fn finds_changes_of_the_audit() {
         two(m);
         m.change(Table::Audit, first, |row: &mut AuditRow| {
             row.index += 1;
-            row.hash = crate::entry::audit::row_digest(1, row);
+            row.hash = crate::entry::cluster::audit::row_digest(1, row);
         });
     });
     finds("the audit ends with row 1", |m| {

@@ -7,7 +7,7 @@ use super::Scan;
 use crate::entities::{
     Custody, Holding, Offer, Order, Resale, ResaleOf, ResaleStatus, Ticket, Transfer, TransferStatus, User,
 };
-use crate::entry::custody::CustodyRows;
+use crate::entry::transfers::custody::CustodyRows;
 use crate::id::{ResaleId, TicketId, TransferId, UserId};
 use crate::query;
 use crate::storage::keys;

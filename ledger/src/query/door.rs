@@ -3,8 +3,8 @@
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
 use crate::entities::{Admission, Conflict, Door, DoorCounts, Gate, Order, Show, Ticket, User};
-use crate::entry::admissions::check_gate;
-use crate::entry::guest_lists::expected_at;
+use crate::entry::door::admissions::check_gate;
+use crate::entry::door::guest_lists::expected_at;
 use crate::folding::folded;
 use crate::id::{GateId, ID_BYTES, OrderId, TicketId, UserId};
 use crate::outcome::Refusal;

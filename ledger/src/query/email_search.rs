@@ -4,7 +4,7 @@ use super::orders::orders_of_user;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::email;
 use crate::entities::{Order, Personal, User};
-use crate::entry::email_index::{SUFFIX_BYTES_MAX, SUFFIX_BYTES_MIN, index_keys};
+use crate::entry::accounts::email_index::{SUFFIX_BYTES_MAX, SUFFIX_BYTES_MIN, index_keys};
 use crate::id::{ID_BYTES, OrderId, UserId};
 use crate::limits::PAGE_ROWS_MAX;
 use crate::state::State;

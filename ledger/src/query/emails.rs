@@ -1,7 +1,7 @@
 //! Queries that decide which emails a user gets.
 
 use crate::entities::{SalesSummary, SummaryChoice};
-use crate::entry::sales_summaries::summary_key;
+use crate::entry::payments::sales_summaries::summary_key;
 use crate::id::{OrderId, UserId};
 use crate::state::State;
 use crate::storage::store::{Read, StoreError};

@@ -28,9 +28,9 @@ mod services;
 mod show_jobs;
 mod shows;
 mod takings;
+mod ticket_line;
 mod tickets;
 mod transfers;
-mod waitlist;
 
 pub use accounts::{
     api_key, api_keys_of_user, bootstrap, is_remembered, personal, request, session, sessions_of_user, user,
@@ -73,6 +73,7 @@ pub use shows::{
 pub use takings::{
     TakingsRow, takings_by_day, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show,
 };
+pub use ticket_line::{Position, line_position, place, places_of_user};
 pub use tickets::{
     SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, ticket, ticket_by_external_id, tickets_available,
     tickets_of_seller, watchers, watches_of_user,
@@ -81,7 +82,6 @@ pub use transfers::{
     HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer, valid_code,
     validity,
 };
-pub use waitlist::{Position, line_position, place, places_of_user};
 
 #[cfg(test)]
 mod tests;

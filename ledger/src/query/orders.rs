@@ -3,7 +3,7 @@
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
 use crate::entities::{Order, Payment, TicketChange};
-use crate::entry::ticket_changes::unseen_in;
+use crate::entry::tickets::ticket_changes::unseen_in;
 use crate::id::{OrderId, PaymentId, UserId};
 use crate::state::State;
 use crate::storage::store::{Order as Direction, Read, StoreError};

@@ -2,7 +2,7 @@
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::entities::{ShowJob, StockClass};
-pub use crate::entry::show_jobs::Stake;
+pub use crate::entry::shows::show_jobs::Stake;
 use crate::id::{JobId, ShowId, TicketId};
 use crate::state::State;
 use crate::storage::keys;

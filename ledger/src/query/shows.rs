@@ -3,8 +3,8 @@
 use super::pages::{Cursor, List, Page, id_at_end, page, page_between};
 use super::tickets::SEARCH_WORDS_MAX;
 use crate::entities::{Organiser, Picture, PictureSize, Show, User};
-use crate::entry::search_words::{folded_words, show_index_words};
 use crate::entry::shows::why_closed;
+use crate::entry::tickets::search_words::{folded_words, show_index_words};
 use crate::id::{ID_BYTES, ShowId, UserId};
 use crate::identity;
 use crate::limits::PAGE_SCAN_MAX;

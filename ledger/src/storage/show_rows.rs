@@ -1,4 +1,4 @@
-//! The rows about shows that one entry caches. `entry/shows.rs` changes and writes them.
+//! The rows about shows that one entry caches. `entry/shows/mod.rs` changes and writes them.
 
 use std::collections::BTreeMap;
 

@@ -41,11 +41,15 @@ fn stories_are_the_same_on_another_store() {
 /// Every command's file names its stories, and these exist.
 #[test]
 fn commands_name_their_stories() {
-    let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src/commands"));
+    let commands = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src/commands"));
     let told: BTreeSet<String> =
         all().iter().map(|path| path.file_stem().expect("a name").to_string_lossy().replace('_', " ")).collect();
-    for file in std::fs::read_dir(folder).expect("the folder of the commands") {
-        let path = file.expect("a file").path();
+    let mut paths = vec![commands.to_path_buf()];
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(std::fs::read_dir(path).expect("a directory").map(|file| file.expect("a file").path()));
+            continue;
+        }
         let text = std::fs::read_to_string(&path).expect("a source");
         let head: String = text.lines().take_while(|line| line.starts_with("//!")).map(|line| &line[3..]).collect();
         let Some((_, named)) = head.split_once("Story:").or_else(|| head.split_once("Stories:")) else {

@@ -1,0 +1,56 @@
+//! `EraseUser`: erases a user's personal data. By the user, an operator or the cluster.
+//!
+//! - The email address and the password hash are deleted, and the address can be used again. Sessions, requests,
+//!   watches and places in lines end.
+//! - The reasons of requests for a refund are deleted.
+//! - Live orders are cancelled. Orders and tickets remain, under an id without a name. Nobody can lock the user's
+//!   tickets, as with a banned seller.
+//!
+//! Stories: "erased user leaves orders and no name", "a ban or an erasure ends the places".
+
+use crate::email;
+use crate::entities::{CancelReason, LeftReason, Personal};
+use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::event::EventType;
+use crate::id::UserId;
+use crate::outcome::{Refusal, Reply};
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -> Decided {
+    if caller.user() != Ok(id) {
+        caller.operator()?;
+    }
+    if entry.user(id)?.ok_or(Refusal::UserNotFound)?.erased {
+        return unchanged();
+    }
+    erase(entry, id)
+}
+
+/// Erases a user who is not erased yet.
+pub(crate) fn erase<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
+    entry.reclaim_user(id)?;
+    entry.leave_waiting_lists(id)?;
+    entry.leave_lines(id, LeftReason::Erased)?;
+    entry.cancel_orders_of(id, CancelReason::Buyer)?;
+    entry.end_offers_of(id)?;
+    entry.unwatch_all(id)?;
+    let personal: Personal = entry.state.row_required(Table::Personal, id.as_bytes())?;
+    entry.state.remove(Table::Personal, id.as_bytes())?;
+    entry.index_email(id, &personal.email, "")?;
+    let mut user = entry.user_required(id)?;
+    if user.guest.is_none() {
+        entry.state.remove(Table::UsersByEmail, email::folded(&personal.email).as_bytes())?;
+    }
+    entry.close_sessions(id, &mut user)?;
+    entry.end_api_keys(id)?;
+    entry.drop_requests(id, &mut user, |_| true)?;
+    entry.erase_refund_reasons(id)?;
+    entry.update_user(id, &mut user, EventType::UserUpdated, |user| {
+        user.erased = true;
+        user.verified = false;
+        user.epoch += 1;
+    })?;
+    entry.close_seller(id)?;
+    Ok(Reply::Done)
+}

@@ -1,0 +1,20 @@
+//! The commands of the cluster itself: its time, version, keys, settings and webhooks.
+
+pub(super) mod ack_outbox;
+pub(super) mod disable_webhook;
+pub(super) mod enable_webhook;
+pub(super) mod note_operation;
+pub(super) mod put_webhook;
+pub(super) mod raise_lineage;
+pub(super) mod raise_version;
+pub(super) mod register_node_key;
+pub(super) mod register_service_key;
+pub(super) mod remove_webhook;
+pub(super) mod retire_node_key;
+pub(super) mod revoke_service_key;
+pub(super) mod set_bootstrap_token;
+pub(super) mod set_branding;
+pub(super) mod set_deployment;
+pub(super) mod set_policy;
+pub(super) mod set_quotas;
+pub(super) mod tick;

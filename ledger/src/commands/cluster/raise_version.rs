@@ -1,0 +1,51 @@
+//! `RaiseVersion`: raises the cluster to a newer version. There is no way back. By an operator, through the leader,
+//! which has checked that every member knows the version.
+//!
+//! With version 2 a buyer may try several cards, unless an operator has already set rules. The words of the search lose
+//! accents and widths. With version 6 the sweep brings tickets into shows: see `entry/shows/migration.rs`.
+//!
+//! Stories: "the version is raised once and audited", "a ticket is found without its accents".
+
+use crate::entities::{Policy, Quotas};
+use crate::entry::{Caller, Decided, Entry};
+use crate::id::TicketId;
+use crate::meta::{Meta, Migration, WordIndex};
+use crate::outcome::{Field, Refusal, Reply};
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
+use crate::version::{Feature, Version};
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) -> Decided {
+    caller.operator()?;
+    let meta = entry.meta();
+    if to <= meta.version {
+        return Err(Refusal::Invalid { field: Field::Version }.into());
+    }
+    if !Feature::FoldedSearchWords.enabled(meta.version) {
+        begin_second(meta);
+    }
+    if Feature::Shows.enabled(to) && !Feature::Shows.enabled(meta.version) {
+        meta.shows.migration =
+            if meta.tickets == 0 { Migration::Done } else { Migration::Tickets { upto: TicketId::default() } };
+    }
+    if Feature::EmailIndex.enabled(to) && !Feature::EmailIndex.enabled(meta.version) {
+        meta.shows.emails_upto = Some(Default::default());
+    }
+    let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
+    meta.version = to;
+    if is_new && Feature::Quotas.enabled(to) {
+        entry.state.put(Table::Quotas, &[], &Quotas::NEW_CLUSTER)?;
+    }
+    Ok(Reply::Done)
+}
+
+/// The number of card attempts for an order in clusters that reach version 2 with the rules of version 1.
+const PAYMENT_ATTEMPTS: u32 = 3;
+
+/// Applies the changes of version 2 to the meta row. The sweep updates the existing tickets.
+fn begin_second(meta: &mut Meta) {
+    if meta.policy == Policy::default() {
+        meta.policy.payment_attempts_max = PAYMENT_ATTEMPTS;
+    }
+    meta.words = if meta.tickets == 0 { WordIndex::Folded } else { WordIndex::Folding { upto: TicketId::default() } };
+}

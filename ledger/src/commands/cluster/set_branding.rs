@@ -1,0 +1,44 @@
+//! `SetBranding`: sets the shop's name and colour, or its logo. By an operator or the cluster. Since version 6 of the
+//! cluster.
+//!
+//! Story: "operators name the shop".
+
+use crate::entities::{Branding, BrandingChange, LogoInfo};
+use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::limits::{PICTURE_SMALL_BYTES_MAX, SHOP_NAME_LETTERS_MAX};
+use crate::outcome::{Field, Refusal, Reply};
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
+use crate::validate::is_name;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, change: &BrandingChange) -> Decided {
+    caller.operator()?;
+    let mut branding: Branding = entry.state.row(Table::Branding, &[])?.unwrap_or_default();
+    branding.version += 1;
+    match change {
+        BrandingChange::NameAndColour { name, colour } => {
+            if name.as_ref().is_some_and(|name| !is_name(name, SHOP_NAME_LETTERS_MAX)) {
+                return Err(Refusal::Invalid { field: Field::Name }.into());
+            }
+            if (&branding.name, &branding.colour) == (name, colour) {
+                return unchanged();
+            }
+            (branding.name, branding.colour) = (name.clone(), *colour);
+        }
+        BrandingChange::Logo { picture, width, height } => {
+            if !(1..=PICTURE_SMALL_BYTES_MAX).contains(&picture.0.len()) {
+                return Err(Refusal::Invalid { field: Field::Picture }.into());
+            }
+            entry.state.put(Table::Logo, &[], picture)?;
+            branding.logo = Some(LogoInfo { version: branding.version, width: *width, height: *height });
+        }
+        BrandingChange::RemoveLogo => {
+            if branding.logo.take().is_none() {
+                return unchanged();
+            }
+            entry.state.remove(Table::Logo, &[])?;
+        }
+    }
+    entry.state.put(Table::Branding, &[], &branding)?;
+    Ok(Reply::Done)
+}

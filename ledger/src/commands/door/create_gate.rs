@@ -1,0 +1,37 @@
+//! `CreateGate`: adds a gate to the caller's door of a show. By the organiser, or a seller with tickets in an open show.
+//! Since version 6 of the cluster.
+//!
+//! Names need not differ, so that a lost phone's gate can be revoked and made again.
+//!
+//! Story: "a gate admits the tickets of its door".
+
+use crate::entities::{Gate, GateSecret};
+use crate::entry::{Caller, Decided, Entry};
+use crate::id::{GateId, ShowId};
+use crate::limits::{GATE_LETTERS_MAX, GATES_PER_DOOR_MAX};
+use crate::outcome::{Bound, Field, Refusal, Reply};
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
+use crate::validate::is_name;
+
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    show: ShowId,
+    name: &str,
+    secret: GateSecret,
+) -> Decided {
+    let door = entry.own_door(caller, show)?;
+    if !is_name(name, GATE_LETTERS_MAX) {
+        return Err(Refusal::Invalid { field: Field::Name }.into());
+    }
+    if entry.state.door_counts(door)?.gates >= GATES_PER_DOOR_MAX {
+        return Err(Refusal::TooMany { what: Bound::Gates, max: GATES_PER_DOOR_MAX }.into());
+    }
+    let id = GateId(entry.mint());
+    let gate = Gate { door, name: name.into(), secret, created_ms: entry.now_ms(), revoked_ms: None, admitted: 0 };
+    entry.state.insert(Table::Gates, id.as_bytes(), &gate)?;
+    entry.state.mark(Table::GatesByDoor, &[&door.key()[..], id.as_bytes()].concat())?;
+    entry.change_door(door, |counts| counts.gates += 1)?;
+    Ok(Reply::Gate { gate: id })
+}

@@ -1,0 +1,8 @@
+//! The commands that lock tickets, and extend or end a lock.
+
+pub(super) mod cancel_order;
+pub(super) mod confirm_order;
+pub(super) mod extend_lock;
+pub(super) mod place_best_order;
+pub(super) mod place_order;
+pub(super) mod release_lock;

@@ -1,0 +1,173 @@
+//! `PlaceOrder` and `PlaceSeatOrder`: lock tickets of one currency for a buyer, all or none.
+//!
+//! - A ticket can be locked if it is on sale, and free or offered to the buyer. Its seller must be in good standing,
+//!   and must not be the buyer.
+//! - The price must be the one that the buyer saw. Otherwise the refusal contains the new price. The lock freezes the
+//!   price.
+//! - The policy limits tickets per order and live locks per user. It applies a cool-down after expired locks, and
+//!   rejects new locks while the outbox is full.
+//! - A seat of an organised show takes its category's price, standard or named. The show must be on sale, and its
+//!   limit for each buyer applies. Its waiting room requires a pass. Standing tickets cannot be named.
+//!
+//! Stories: "two buyers one ticket", "price raised between page and purchase", "multi ticket order all or none",
+//! "seller cannot buy own ticket", "cool down after expiries", "the next in line is offered the ticket".
+
+use crate::command::{Seen, Wanted};
+use crate::entities::{Holding, Ticket};
+use crate::entry::orders::locks::{Pick, count_by_show};
+use crate::entry::{Caller, Decided, Entry, Stop};
+use crate::id::{OrderId, TicketId, UserId};
+use crate::limits::ORDER_TICKETS_MAX;
+use crate::outcome::{Field, Refusal};
+use crate::planted::{Bug, at_work};
+use crate::storage::store::Write;
+use crate::validate::check_loose;
+
+/// `wanted` has the name of each ticket's price, or `None` for the standard one.
+pub(crate) fn run<'a, S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    wanted: impl Iterator<Item = (&'a Wanted, Option<&'a str>)>,
+) -> Decided {
+    let user = caller.user()?;
+    let wanted: Vec<_> = wanted.collect();
+    check_list(&wanted)?;
+    let mut picks = Vec::with_capacity(wanted.len());
+    let mut seller_checked = None;
+    for (wanted, price_name) in wanted {
+        let id = wanted.ticket;
+        let ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
+        if ticket.is_standing() {
+            check_loose(id, &ticket)?;
+        }
+        entry.check_not_cancelled(ticket.show)?;
+        check_lockable(entry, user, id, &ticket, &mut seller_checked)?;
+        entry.check_listing(user, id, &ticket)?;
+        let ticket = checked_in_show(entry, user, wanted, ticket)?;
+        let pick = entry.pick(id, ticket, price_name)?;
+        check_seen(wanted, &pick)?;
+        picks.push(pick);
+    }
+    if picks.iter().any(|pick| pick.ticket.currency != picks[0].ticket.currency) {
+        return Err(Refusal::CurrenciesDiffer.into());
+    }
+    for (show, quantity) in count_by_show(picks.iter().map(|pick| &pick.ticket)) {
+        entry.check_buyer(show, user, quantity)?;
+    }
+    entry.check_limits(user, picks.len() as u32)?;
+    let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
+    Ok(entry.lock(user, picks, ttl_ms)?)
+}
+
+/// Checks that the show of a category's seat sells it now.
+///
+/// A category's new price raises no version of its tickets. So for a buyer who names a version, the ticket first takes
+/// that price in a change of its own, which the check of the version then finds.
+fn checked_in_show<S: Write>(
+    entry: &mut Entry<S>,
+    user: UserId,
+    wanted: &Wanted,
+    mut ticket: Ticket,
+) -> Result<Ticket, Stop> {
+    let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok(ticket) };
+    entry.check_on_sale(show, user)?;
+    if !at_work(Bug::OrderByIdSkipsRoom) {
+        entry.check_pass(show, user)?;
+    }
+    if ticket.is_listing() {
+        return Ok(ticket);
+    }
+    let category = entry.category_required(allocation.category)?;
+    let price_minor = category.price_minor;
+    if category.is_promised() {
+        return Err(Refusal::AllHeld { largest: 0 }.into());
+    }
+    if matches!(wanted.seen, Seen::Version(_)) && ticket.price_minor != price_minor {
+        entry.update_ticket(wanted.ticket, &mut ticket, None, |ticket| ticket.set_price(price_minor))?;
+    }
+    Ok(ticket)
+}
+
+fn check_list(wanted: &[(&Wanted, Option<&str>)]) -> Result<(), Refusal> {
+    if wanted.len() > ORDER_TICKETS_MAX {
+        return Err(Refusal::TooManyTickets { max: ORDER_TICKETS_MAX as u32 });
+    }
+    let twice = |at: usize| wanted[..at].iter().any(|(other, _)| other.ticket == wanted[at].0.ticket);
+    if wanted.is_empty() || (0..wanted.len()).any(twice) {
+        return Err(Refusal::Invalid { field: Field::Tickets });
+    }
+    Ok(())
+}
+
+/// Checks that the ticket can be locked. `seller_checked` is the last seller found in good standing, because the
+/// tickets of an order often have the same one.
+fn check_lockable<S: Write>(
+    entry: &mut Entry<S>,
+    user: UserId,
+    id: TicketId,
+    ticket: &Ticket,
+    seller_checked: &mut Option<UserId>,
+) -> Result<(), Stop> {
+    if ticket.withdrawn {
+        return Err(Refusal::TicketWithdrawn { ticket: id }.into());
+    }
+    match ticket.holding {
+        Holding::Free => {}
+        Holding::Offered { user: next, .. } if next == user => {}
+        Holding::Offered { deadline_ms, .. } => return Err(Refusal::TicketReserved { ticket: id, deadline_ms }.into()),
+        Holding::Sold { .. } => return Err(Refusal::TicketSold { ticket: id }.into()),
+        Holding::Locked { .. } if at_work(Bug::CheckApartFromLock) => {}
+        Holding::Locked { order } => return Err(reserved(entry, user, id, order)?.into()),
+    }
+    if ticket.sale_ends_ms(entry.state.meta.version).is_some_and(|ends_ms| entry.now_ms() >= ends_ms) {
+        return Err(Refusal::SaleEnded { ticket: id }.into());
+    }
+    if *seller_checked != Some(ticket.seller) {
+        if !entry.user_required(ticket.seller)?.in_good_standing() {
+            return Err(Refusal::SellerBanned { ticket: id }.into());
+        }
+        *seller_checked = Some(ticket.seller);
+    }
+    if ticket.seller == user {
+        return Err(Refusal::OwnTicket { ticket: id }.into());
+    }
+    Ok(())
+}
+
+fn reserved<S: Write>(entry: &Entry<S>, user: UserId, ticket: TicketId, id: OrderId) -> Result<Refusal, Stop> {
+    let order = entry.order_required(id)?;
+    Ok(match order.user == user {
+        true => Refusal::TicketReservedByYou { ticket, order: id },
+        false => Refusal::TicketReserved { ticket, deadline_ms: order.deadline_ms },
+    })
+}
+
+/// Checks the ticket's price against the price or version that the buyer saw, if they named one.
+fn check_seen(wanted: &Wanted, pick: &Pick) -> Result<(), Refusal> {
+    let ticket = &pick.ticket;
+    let in_minor = |price: crate::money::Decimal| {
+        price.to_minor(ticket.currency).map_err(|_| Refusal::Invalid { field: Field::Price })
+    };
+    let (seen_minor, holds) = match wanted.seen {
+        Seen::Nothing => (None, true),
+        Seen::Price(price) => {
+            let seen_minor = in_minor(price)?;
+            (Some(seen_minor), pick.price_minor == seen_minor)
+        }
+        Seen::PriceMax(price) => {
+            let seen_minor = in_minor(price)?;
+            (Some(seen_minor), pick.price_minor <= seen_minor)
+        }
+        Seen::Version(version) => (None, ticket.price_version <= version),
+    };
+    if holds {
+        return Ok(());
+    }
+    Err(Refusal::PriceChanged {
+        ticket: wanted.ticket,
+        seen_minor,
+        price_minor: pick.price_minor,
+        currency: ticket.currency,
+        version: ticket.version,
+    })
+}

@@ -1,0 +1,30 @@
+//! `RecordVoided`: records that the provider has released the money.
+//!
+//! Either the ledger had requested this void, or the provider has ended an abandoned attempt by itself. For an order
+//! that still waits for the payment, this is a failure.
+//!
+//! Story: "late authorisation is voided".
+
+use crate::entities::{PaymentStatus, PaymentStep};
+use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::event::EventType;
+use crate::id::PaymentId;
+use crate::outcome::{Refusal, Reply};
+use crate::storage::store::Write;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId) -> Decided {
+    caller.payments()?;
+    let mut payment = entry.payment(id)?.ok_or(Refusal::PaymentNotFound)?;
+    match (payment.status, payment.next) {
+        (PaymentStatus::Requested, _) | (PaymentStatus::Authorized, Some(PaymentStep::Void)) => {}
+        (PaymentStatus::Voided, _) => return unchanged(),
+        _ => return Err(Refusal::PaymentConflict.into()),
+    }
+    entry.reclaim_user(payment.user)?;
+    entry.update_payment(id, &mut payment, EventType::PaymentUpdated, |payment| {
+        payment.status = PaymentStatus::Voided;
+        payment.next = None;
+    })?;
+    entry.payment_failed(payment.order, id)?;
+    Ok(Reply::Done)
+}

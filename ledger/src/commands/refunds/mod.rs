@@ -1,0 +1,11 @@
+//! The commands that request, grant and record refunds.
+
+pub(super) mod answer_refund_request;
+pub(super) mod ask_ticket_refund;
+pub(super) mod record_dispute;
+pub(super) mod record_lost_refund;
+pub(super) mod record_outside_refunds;
+pub(super) mod record_refund_result;
+pub(super) mod refund_lines;
+pub(super) mod retry_refund;
+pub(super) mod whole_order;

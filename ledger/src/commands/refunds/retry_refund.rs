@@ -1,0 +1,23 @@
+//! `RetryRefund`: owes a failed refund again. By an operator or the cluster. Since version 6 of the cluster.
+//!
+//! It keeps its id, and gets a new idempotency key. A refund that has not failed stays as it is.
+//!
+//! Story: "a failed refund keeps its money reserved".
+
+use crate::entities::RefundStatus;
+use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::id::{OrderId, RefundId};
+use crate::outcome::{Refusal, Reply};
+use crate::storage::store::Write;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, order: OrderId, id: RefundId) -> Decided {
+    caller.operator()?;
+    let mut refunding = entry.open_refunds(order, entry.order(order)?.ok_or(Refusal::OrderNotFound)?)?;
+    let refund = refunding.book.get_mut(id).ok_or(Refusal::RefundNotFound)?;
+    if refund.status != RefundStatus::Failed {
+        return unchanged();
+    }
+    refund.retry();
+    entry.save_refunds(refunding)?;
+    Ok(Reply::Refund { refund: id, order })
+}

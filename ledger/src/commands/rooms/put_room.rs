@@ -1,0 +1,71 @@
+//! `PutRoom` and `CloseRoom`: activate a show's waiting room or change its mode, and close it. By the organiser or an
+//! operator. Since version 6 of the cluster.
+//!
+//! - The first `PutRoom` fixes the secrets. Later ones keep them, and the frontier too.
+//! - The room opens with the sale, or at once if that has begun.
+//! - A closed room keeps its record, and the show is sold without passes.
+//!
+//! Story: "a waiting room guards every lock".
+
+use crate::entities::{Room, RoomCounts, RoomMode, RoomPace, RoomQueue, RoomSecrets};
+use crate::entry::rooms::opening_ms;
+use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
+use crate::id::ShowId;
+use crate::outcome::{Refusal, Reply, RoomRefusal};
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
+
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    id: ShowId,
+    mode: RoomMode,
+    secrets: RoomSecrets,
+) -> Decided {
+    let is_active = check_manager(entry, caller, id)?;
+    entry.check_not_cancelled(Some(id))?;
+    let now_ms = entry.now_ms();
+    match entry.cached.rooms.get(entry.state, *id.as_bytes())?.map(|room| room.mode) {
+        Some(current) if current == mode && is_active => return unchanged(),
+        Some(_) => entry.change_room(id, |room| room.mode = mode)?,
+        None => {
+            let room = Room {
+                mode,
+                secrets,
+                created_ms: now_ms,
+                opens_ms: opening_ms(entry.show_required(id)?, now_ms),
+                queue: RoomQueue::default(),
+                pace: RoomPace { passes_per_s: 1, unused_max: 0 },
+                counts: RoomCounts::default(),
+                paced_until_us: 0,
+                full_ms: 0,
+                full_since_ms: Some(now_ms),
+            };
+            entry.cached.rooms.insert(*id.as_bytes(), room);
+        }
+    }
+    entry.show_counters(id)?.room_active = true;
+    entry.state.set_mark(Table::RoomsActive, id.as_bytes(), true)?;
+    Ok(Reply::Done)
+}
+
+pub(crate) fn close<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -> Decided {
+    if !check_manager(entry, caller, id)? {
+        entry.cached.rooms.get(entry.state, *id.as_bytes())?.ok_or(RoomRefusal::NotFound)?;
+        return unchanged();
+    }
+    entry.change_room(id, |room| room.counts.closures = room.counts.closures.saturating_add(1))?;
+    entry.show_counters(id)?.room_active = false;
+    entry.state.unmark(Table::RoomsActive, id.as_bytes())?;
+    Ok(Reply::Done)
+}
+
+/// Checks that the caller may manage the room of this organised show. Returns whether it is active.
+fn check_manager<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -> Result<bool, Stop> {
+    let seller = if caller.operator().is_ok() { None } else { Some(caller.seller()?) };
+    let show = entry.show(id)?.ok_or(Refusal::ShowNotFound)?;
+    match show.organiser {
+        Some(organiser) if seller.is_none_or(|seller| seller == organiser) => Ok(show.room_active),
+        _ => Err(Refusal::NotOwner.into()),
+    }
+}

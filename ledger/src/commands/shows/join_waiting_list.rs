@@ -1,0 +1,44 @@
+//! `JoinWaitingList`: waits for a category that cannot seat a party. By a user with an account. Since version 6 of the
+//! cluster.
+//!
+//! The show must be on sale, and must allow the user that many tickets. Joining again with the same quantity keeps the
+//! place; another quantity goes to the end. `entry/shows/waiting_lists.rs` serves the list.
+//! A place leads to a lock, so an active waiting room requires a pass.
+//!
+//! Story: "freed stock goes to the waiting list".
+
+use crate::best_available::check_quantity;
+use crate::entities::WaitingParty;
+use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::id::CategoryId;
+use crate::limits::WAITING_LISTS_PER_USER_MAX;
+use crate::outcome::{Bound, Refusal, Reply};
+use crate::storage::keys;
+use crate::storage::store::Write;
+use crate::storage::tables::Table;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryId, quantity: u32) -> Decided {
+    let user = caller.user()?;
+    check_quantity(quantity)?;
+    let category = entry.category(id)?.ok_or(Refusal::CategoryNotFound)?;
+    let (show, is_available) = (category.show, category.largest_party() >= quantity && !category.is_promised());
+    entry.check_on_sale(show, user)?;
+    let before: Option<WaitingParty> = entry.state.row(Table::WaitingByUser, &keys::pair(user.0, id.0))?;
+    if before.is_some_and(|party| party.quantity == quantity) {
+        return unchanged();
+    }
+    entry.check_pass(show, user)?;
+    if is_available {
+        return Err(Refusal::StockAvailable.into());
+    }
+    entry.check_buyer(show, user, quantity)?;
+    entry.check_cooldown(user)?;
+    let max = WAITING_LISTS_PER_USER_MAX;
+    if before.is_some() {
+        entry.remove_party(user, id)?;
+    } else if entry.state.categories_awaited(user)?.len() >= max {
+        return Err(Refusal::TooMany { what: Bound::Places, max: max as u32 }.into());
+    }
+    entry.add_party(user, id, quantity)?;
+    Ok(Reply::Done)
+}

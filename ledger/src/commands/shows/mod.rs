@@ -1,0 +1,14 @@
+//! The commands of organised shows, their categories, seats and waiting lists.
+
+pub(super) mod add_seats;
+pub(super) mod cancel_show;
+pub(super) mod create_show;
+pub(super) mod join_waiting_list;
+pub(super) mod leave_waiting_list;
+pub(super) mod message_buyers;
+pub(super) mod publish_show;
+pub(super) mod put_category;
+pub(super) mod put_picture;
+pub(super) mod revise_show;
+pub(super) mod set_organiser;
+pub(super) mod set_show_policy;

@@ -1,0 +1,111 @@
+//! `PutCategory`: creates or changes a category of a show. By its organiser. Since version 6 of the cluster.
+//!
+//! - A ticket takes its category's price when it is locked, so a new price is one write and changes no live lock.
+//! - A category stays seated or standing. A capacity cannot be set below the locked and sold tickets.
+//! - Names are unique in a show. Creating the same category again returns the first, so an import may be repeated.
+//!
+//! Story: "standing tickets are counted".
+
+use super::create_show::own_show;
+use crate::command::NewCategory;
+use crate::entities::{Category, CategoryKind, NamedPrice, Show, Stock};
+use crate::entry::{Caller, Decided, Entry, Stop};
+use crate::id::{CategoryId, ShowId};
+use crate::identity::normalised;
+use crate::limits::{
+    CAPACITY_MAX, CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_LETTERS_MAX, NAMED_PRICES_MAX, PRICE_NAME_LETTERS_MAX,
+};
+use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
+use crate::outcome::{Bound, Field, Refusal, Reply};
+use crate::storage::store::{StoreError, Write};
+use crate::validate::is_name;
+
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    show_id: ShowId,
+    id: Option<CategoryId>,
+    new: &NewCategory,
+) -> Decided {
+    let show = own_show(entry, caller, show_id)?;
+    entry.check_not_cancelled(Some(show_id))?;
+    if id.is_some_and(|id| !show.categories.contains(&id)) {
+        return Err(Refusal::CategoryNotFound.into());
+    }
+    let new = checked(show_id, show.currency, new)?;
+    let namesake = named(entry, &show, &new.name)?.filter(|other| Some(*other) != id);
+    let Some(category) = id.or(namesake) else { return create(entry, &show, new) };
+    let old = entry.category_required(category)?;
+    let is_same = (&old.name, old.price_minor, &old.prices, old.by_name_only, old.capacity())
+        == (&new.name, new.price_minor, &new.prices, new.by_name_only, new.capacity());
+    match namesake {
+        _ if is_same => Ok(Reply::Category { category, version: old.version }),
+        Some(category) => Err(Refusal::CategoryExists { category }.into()),
+        None => {
+            let changed = changed(old, new)?;
+            let version = changed.version;
+            entry.put_category(category, changed)?;
+            Ok(Reply::Category { category, version })
+        }
+    }
+}
+
+fn create<S: Write>(entry: &mut Entry<S>, show: &Show, new: Category) -> Decided {
+    if show.categories.len() >= CATEGORIES_PER_SHOW_MAX {
+        return Err(Refusal::TooMany { what: Bound::Categories, max: CATEGORIES_PER_SHOW_MAX as u32 }.into());
+    }
+    let category = CategoryId(entry.mint());
+    entry.put_category(category, new)?;
+    Ok(Reply::Category { category, version: 0 })
+}
+
+fn named<S: Write>(entry: &mut Entry<S>, show: &Show, name: &str) -> Result<Option<CategoryId>, StoreError> {
+    let name = normalised(name);
+    for id in &show.categories {
+        if normalised(&entry.category_required(*id)?.name) == name {
+            return Ok(Some(*id));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns a category with the new values and the old counters.
+fn changed(old: &Category, new: Category) -> Result<Category, Stop> {
+    let (mut kind, mut stock) = (old.kind.clone(), old.stock);
+    match (&mut kind, new.capacity()) {
+        (CategoryKind::Seated { .. }, None) => {}
+        (CategoryKind::Standing { capacity, .. }, Some(wanted)) => {
+            let taken = stock.locked + stock.sold;
+            stock.free = wanted.checked_sub(taken).ok_or(Refusal::CapacityTooLow { taken })?;
+            *capacity = wanted;
+        }
+        _ => return Err(Refusal::Invalid { field: Field::Capacity }.into()),
+    }
+    Ok(Category { version: old.version + 1, kind, stock, waiting: old.waiting, ..new })
+}
+
+/// Returns the category as it would be created.
+fn checked(show: ShowId, currency: Currency, new: &NewCategory) -> Result<Category, Refusal> {
+    let invalid = |field| Refusal::Invalid { field };
+    let minor = |price: Decimal| price.to_minor(currency).ok().filter(|minor| *minor <= PRICE_MINOR_MAX);
+    if !is_name(&new.name, CATEGORY_NAME_LETTERS_MAX) {
+        return Err(invalid(Field::Name));
+    }
+    let price_minor = minor(new.price).ok_or(invalid(Field::Price))?;
+    let mut prices: Vec<NamedPrice> = Vec::new();
+    for (name, price) in &new.prices {
+        let fits = prices.len() < NAMED_PRICES_MAX
+            && is_name(name, PRICE_NAME_LETTERS_MAX)
+            && prices.iter().all(|other| normalised(&other.name) != normalised(name));
+        let price_minor = minor(*price).filter(|_| fits).ok_or(invalid(Field::Prices))?;
+        prices.push(NamedPrice { name: name.clone(), price_minor });
+    }
+    let kind = match new.capacity {
+        Some(capacity) if capacity > CAPACITY_MAX => return Err(invalid(Field::Capacity)),
+        Some(capacity) => CategoryKind::Standing { capacity, minted: 0 },
+        None => CategoryKind::Seated { runs: Box::default(), best_rank: u32::MAX },
+    };
+    let stock = Stock { free: new.capacity.unwrap_or(0), ..Stock::default() };
+    let (name, by_name_only) = (new.name.clone(), new.by_name_only);
+    Ok(Category { version: 0, show, name, price_minor, prices, by_name_only, kind, stock, waiting: Default::default() })
+}

@@ -1,0 +1,49 @@
+//! `RelistTicket`: puts a refunded or withdrawn ticket on sale again. By its seller. Since version 2 of the cluster.
+//!
+//! The seller may change the price of a loose ticket at the same time. Since version 6, its seat must still be free.
+//! A resold ticket and the listing of a resale never come back on sale.
+//!
+//! Story: "a refunded seat is sold again".
+
+use crate::entry::{Caller, Decided, Entry};
+use crate::id::TicketId;
+use crate::money::Decimal;
+use crate::outcome::{Refusal, Reply};
+use crate::planted::{Bug, at_work};
+use crate::storage::store::Write;
+use crate::validate::{check_loose, price_minor};
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId, price: Option<Decimal>) -> Decided {
+    let seller = caller.seller()?;
+    let mut ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
+    if ticket.seller != seller {
+        return Err(Refusal::NotOwner.into());
+    }
+    let revives = ticket.is_resold() && at_work(Bug::RelistResoldTicket);
+    if !revives {
+        crate::validate::check_in_stock(id, &ticket)?;
+    }
+    entry.check_not_cancelled(ticket.show)?;
+    if !ticket.withdrawn {
+        return Err(Refusal::TicketNotWithdrawn { ticket: id }.into());
+    }
+    if ticket.closing {
+        return Err(Refusal::LineClosed { ticket: id }.into());
+    }
+    if price.is_some() {
+        check_loose(id, &ticket)?;
+    }
+    if ticket.allocation.is_none() && !revives {
+        entry.check_seat(seller, &ticket.details)?;
+    }
+    let price = price.map(|price| price_minor(price, ticket.currency)).transpose()?;
+    entry.change_ticket(id, &mut ticket, None, |ticket| {
+        ticket.withdrawn = false;
+        ticket.refunded = None;
+        ticket.custody.resold_as = None;
+        if let Some(price_minor) = price {
+            ticket.set_price(price_minor);
+        }
+    })?;
+    Ok(Reply::Ticket { ticket: id, version: ticket.version })
+}

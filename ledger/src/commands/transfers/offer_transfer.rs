@@ -1,0 +1,44 @@
+//! `OfferTransfer`: offers tickets to whoever presents the transfer's link. By their holder. Since version 6 of the
+//! cluster.
+//!
+//! - No ticket may be admitted, being refunded, listed or in another open transfer, and its show must allow transfers.
+//! - The sender's codes stay valid until the transfer is accepted.
+//! - The transfer expires after a week, or when the first of its tickets can no longer be transferred.
+//!
+//! Story: "a ticket is given to a friend".
+
+use crate::email;
+use crate::entities::{Transfer, TransferStatus};
+use crate::entry::{Caller, Decided, Entry};
+use crate::id::{TicketId, TransferId};
+use crate::limits::{TRANSFER_TICKETS_MAX, TRANSFER_TTL_MS};
+use crate::outcome::{Field, Refusal, Reply};
+use crate::storage::store::Write;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, ids: &[TicketId], to: Option<&str>) -> Decided {
+    let sender = caller.user()?;
+    if ids.len() > TRANSFER_TICKETS_MAX {
+        return Err(Refusal::TooManyTickets { max: TRANSFER_TICKETS_MAX as u32 }.into());
+    }
+    if ids.is_empty() || (0..ids.len()).any(|at| ids[..at].contains(&ids[at])) {
+        return Err(Refusal::Invalid { field: Field::Tickets }.into());
+    }
+    if to.is_some_and(|to| !email::is_plausible(to)) {
+        return Err(Refusal::Invalid { field: Field::Email }.into());
+    }
+    let now_ms = entry.now_ms();
+    let (mut tickets, mut ends_ms) = (Vec::with_capacity(ids.len()), now_ms + TRANSFER_TTL_MS);
+    for &id in ids {
+        let sold = entry.purchase(id)?;
+        let closes_ms = sold.check_offer(entry.state, sender, now_ms)?.map_err(|why| Refusal::of_ticket(id, why))?;
+        ends_ms = ends_ms.min(closes_ms);
+        tickets.push((id, sold.ticket.custody.issue));
+    }
+    entry.check_open_offers(sender, ids[0])?;
+    let (id, email) = (TransferId(entry.mint()), to.map(String::from));
+    entry.create_transfer(
+        id,
+        &Transfer { version: 0, sender, status: TransferStatus::Offered, tickets, email, ends_ms },
+    )?;
+    Ok(Reply::Transfer { transfer: id })
+}

@@ -1,0 +1,141 @@
+//! The rules that all commands at the door share: who may scan, and which scan admits a holder.
+
+use crate::command::Scanner;
+use crate::entities::{Admission, Door, Gate, Holding, LastScan, Show, Ticket, User};
+use crate::entry::door::guest_lists::expected_at;
+use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
+use crate::id::{GateId, ShowId, TicketId, UserId};
+use crate::limits::GATE_LETTERS_MAX;
+use crate::outcome::{Refusal, Reply};
+use crate::planted::{Bug, at_work};
+use crate::state::State;
+use crate::storage::keys;
+use crate::storage::store::{Read, StoreError, Write};
+use crate::storage::tables::Table;
+use crate::validate::in_one_line;
+use crate::validity::Code;
+use crate::version::Feature;
+
+/// A scanner whose right to scan was checked.
+pub(crate) struct Checkpoint {
+    /// `None`: tickets of any show.
+    show: Option<ShowId>,
+    /// `None`: tickets of any seller.
+    seller: Option<UserId>,
+    pub gate: Option<GateId>,
+    pub name: String,
+}
+
+impl Checkpoint {
+    pub fn door(&self) -> Option<Door> {
+        Some(Door { show: self.show?, seller: self.seller? })
+    }
+}
+
+impl<S: Read> State<S> {
+    /// Returns why a door does not exist. A seller has one if they organise the show, or have tickets in it.
+    pub(crate) fn check_door(&self, door: Door, show: Option<&Show>) -> Result<Result<(), Refusal>, StoreError> {
+        let Some(show) = show else { return Ok(Err(Refusal::ShowNotFound)) };
+        let sells = match show.organiser {
+            Some(organiser) => organiser == door.seller,
+            None => !self.keys(Table::Lots, &keys::pair(door.show.0, door.seller.0), 1)?.is_empty(),
+        };
+        Ok(if sells { Ok(()) } else { Err(Refusal::NotOwner) })
+    }
+}
+
+/// Checks that a gate's link works. It ends with its revocation, and while its seller is banned or erased.
+pub(crate) fn check_gate(gate: &Gate, seller: &User) -> Result<(), Refusal> {
+    if gate.revoked_ms.is_none() && seller.in_good_standing() { Ok(()) } else { Err(Refusal::GateRevoked) }
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Returns the caller's door of a show.
+    pub fn own_door(&mut self, caller: &Caller, show: ShowId) -> Result<Door, Stop> {
+        let door = Door { show, seller: caller.user()? };
+        let row = self.show(show)?.cloned();
+        self.state.check_door(door, row.as_ref())??;
+        Ok(door)
+    }
+
+    /// Checks that the caller may scan.
+    pub fn checkpoint(&mut self, caller: &Caller, scanner: &Scanner) -> Result<Checkpoint, Stop> {
+        let (show, name) = match scanner {
+            Scanner::Account { show, gate } => (*show, gate),
+            Scanner::Gate(id) => {
+                let gate: Gate = self.state.row(Table::Gates, id.as_bytes())?.ok_or(Refusal::GateNotFound)?;
+                let Door { show, seller } = gate.door;
+                check_gate(&gate, &self.user_required(seller)?)?;
+                return Ok(Checkpoint { show: Some(show), seller: Some(seller), gate: Some(*id), name: gate.name });
+            }
+        };
+        let seller = if show.is_none() && caller.operator().is_ok() { None } else { Some(caller.user()?) };
+        Ok(Checkpoint { show, seller, gate: None, name: in_one_line(name, GATE_LETTERS_MAX)? })
+    }
+
+    /// Returns a ticket, if it is for this checkpoint.
+    pub fn ticket_at(&mut self, checkpoint: &Checkpoint, id: TicketId) -> Result<Ticket, Stop> {
+        let ticket = self.ticket(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
+        if checkpoint.seller.is_some_and(|seller| seller != ticket.seller) {
+            return Err(Refusal::NotOwner.into());
+        }
+        if checkpoint.show.is_some() && checkpoint.show != ticket.show {
+            return Err(Refusal::OtherShow { ticket: id }.into());
+        }
+        Ok(ticket)
+    }
+
+    /// Admits the holder of a code. Replies `Unchanged` to a retry of the scan that has admitted them.
+    pub fn admit(&mut self, checkpoint: &Checkpoint, code: Code, scan: Option<u64>, admitted_ms: u64) -> Decided {
+        let (id, key) = (code.ticket, code.ticket.as_bytes());
+        let ticket = self.ticket_at(checkpoint, id)?;
+        let admission: Option<Admission> = self.state.row(Table::Admissions, key)?;
+
+        match self.last_scan(checkpoint, code, scan)? {
+            Some(last) if last.is_undone => return Err(Refusal::ScanUndone.into()),
+            Some(_) if admission.is_some() => return unchanged(),
+            _ => self.check_code(code, &ticket)?,
+        }
+        if let Some(Admission { gate, admitted_ms, .. }) = admission {
+            if at_work(Bug::AdmitTwice) {
+                return Ok(Reply::Done);
+            }
+            return Err(Refusal::AlreadyAdmitted { ticket: id, admitted_ms, gate }.into());
+        }
+        let admission = Admission { order: code.order, gate: checkpoint.name.clone(), admitted_ms };
+        self.state.insert(Table::Admissions, key, &admission)?;
+        if !Feature::Gates.enabled(self.state.meta.version) {
+            return Ok(Reply::Done);
+        }
+        let before: Option<LastScan> = self.state.row(Table::LastScans, key)?;
+        let undos = before.filter(|before| before.order == code.order).map_or(0, |before| before.undos);
+        let Code { order, issue, .. } = code;
+        let last = LastScan { id: scan, gate: checkpoint.gate, order, issue, is_undone: false, undos };
+        self.state.put(Table::LastScans, key, &last)?;
+        if let Some((door, _)) = expected_at(&ticket) {
+            self.count_admission(door, id, 1)?;
+        }
+        Ok(Reply::Done)
+    }
+
+    /// Returns the last scan that admitted a ticket, if it is this one.
+    pub fn last_scan(
+        &self,
+        checkpoint: &Checkpoint,
+        code: Code,
+        scan: Option<u64>,
+    ) -> Result<Option<LastScan>, StoreError> {
+        let last: Option<LastScan> = self.state.row(Table::LastScans, code.ticket.as_bytes())?;
+        let this = (scan, checkpoint.gate, code.order, code.issue);
+        Ok(last.filter(|last| scan.is_some() && (last.id, last.gate, last.order, last.issue) == this))
+    }
+
+    fn check_code(&mut self, code: Code, ticket: &Ticket) -> Result<(), Stop> {
+        if ticket.holding != (Holding::Sold { order: code.order }) {
+            // The rejection names the order's status, so a lock that is due ends first.
+            let buyer = self.order(code.order)?.ok_or(Refusal::OrderNotFound)?.user;
+            self.reclaim_user(buyer)?;
+        }
+        Ok(self.validity(code)?.map(drop).map_err(|void| void.refusal(&code))?)
+    }
+}

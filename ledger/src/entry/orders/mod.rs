@@ -1,0 +1,5 @@
+//! The rules that all ways to a lock share, and how locks end.
+
+mod cooldown;
+pub(crate) mod leases;
+pub(crate) mod locks;

@@ -1,0 +1,100 @@
+//! Records sales and refunds as facts. Since version 6 of the cluster.
+//!
+//! A refund of ours names its tickets. Money that goes back at the provider does not, and is shared among the order's
+//! sales in proportion. So what all sellers lose is exactly what went back.
+
+use crate::entities::{Order, RefundCause, Sale, SaleRefund, Takings};
+use crate::entry::Entry;
+use crate::id::{OrderId, TicketId, UserId};
+use crate::refund_book::shares;
+use crate::storage::keys;
+use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+use crate::takings::Scope;
+
+impl<S: Write> Entry<'_, S> {
+    /// Records the sales of an order, unless it has them. An older order may already have a refunded amount.
+    pub fn record_sales(&mut self, id: OrderId, order: &Order, sold_ms: u64) -> Result<(), StoreError> {
+        if !self.has_shows() {
+            return Ok(());
+        }
+        for (at, line) in order.lines.iter().enumerate() {
+            let ticket = self.ticket_required(line.ticket)?;
+            let key = keys::sale(ticket.seller, id, line.ticket);
+            if at == 0 && self.state.store.get(Table::Sales, &key)?.is_some() {
+                return Ok(());
+            }
+            let sale = Sale {
+                title: line.title.clone(),
+                details: ticket.details,
+                zone: ticket.timing.zone,
+                show: ticket.show,
+                price_minor: line.price_minor,
+                currency: order.currency,
+                sold_ms,
+                refunded_minor: 0,
+                refunds: 0,
+            };
+            self.state.insert(Table::Sales, &key, &sale)?;
+            self.count_takings(ticket.seller, &sale, Takings::of_sale(&sale), sold_ms)?;
+        }
+        Ok(())
+    }
+
+    /// Records that `refunded_minor` of an order have gone back in all, at `refunded_ms`.
+    pub fn record_refund(
+        &mut self,
+        id: OrderId,
+        order: &Order,
+        (refunded_minor, cause): (u64, RefundCause),
+        refunded_ms: u64,
+    ) -> Result<(), StoreError> {
+        if !self.has_shows() {
+            return Ok(());
+        }
+        let mut sales = Vec::with_capacity(order.lines.len());
+        for line in &order.lines {
+            let key = keys::sale(self.ticket_required(line.ticket)?.seller, id, line.ticket);
+            sales.push(self.state.row_required::<Sale>(Table::Sales, &key)?);
+        }
+        let was_minor: u64 = sales.iter().map(|sale| sale.refunded_minor).sum();
+        let sign = if refunded_minor < was_minor { -1 } else { 1 };
+        let room = |sale: &Sale| if sign < 0 { sale.refunded_minor } else { sale.price_minor - sale.refunded_minor };
+        let weights: Vec<u64> = sales.iter().map(room).collect();
+        let shares = shares(refunded_minor.abs_diff(was_minor), &weights, order.currency);
+        for (line, share) in order.lines.iter().zip(shares).filter(|(_, share)| *share > 0) {
+            self.record_sale_refund(id, line.ticket, (sign * share as i64, cause), refunded_ms)?;
+        }
+        Ok(())
+    }
+
+    /// Records money of one sale that went back. A negative amount is a reversal, whatever its cause.
+    pub(in crate::entry) fn record_sale_refund(
+        &mut self,
+        order: OrderId,
+        ticket: TicketId,
+        (amount_minor, cause): (i64, RefundCause),
+        refunded_ms: u64,
+    ) -> Result<(), StoreError> {
+        let seller = self.ticket_required(ticket)?.seller;
+        let key = keys::sale(seller, order, ticket);
+        let mut sale: Sale = self.state.row_required(Table::Sales, &key)?;
+        let cause = if amount_minor < 0 { RefundCause::Reversal } else { cause };
+        let refund = SaleRefund { amount_minor, cause, refunded_ms };
+        self.state.insert(Table::SaleRefunds, &keys::sale_refund(&key, sale.refunds), &refund)?;
+        let was_minor = sale.refunded_minor;
+        sale.refunds += 1;
+        sale.refunded_minor = sale.refunded_minor.saturating_add_signed(amount_minor);
+        self.state.put(Table::Sales, &key, &sale)?;
+        let is_whole = [was_minor, sale.refunded_minor].map(|minor| minor == sale.price_minor);
+        self.count_takings(seller, &sale, Takings::of_refund(&refund, is_whole), refunded_ms)
+    }
+
+    fn count_takings(&mut self, seller: UserId, sale: &Sale, more: Takings, time_ms: u64) -> Result<(), StoreError> {
+        for scope in Scope::all_of(seller, sale) {
+            let key = scope.key(time_ms, sale.currency);
+            self.cached.takings.change(self.state, key, Some(Takings::default()))?.add(&more);
+        }
+        Ok(())
+    }
+}

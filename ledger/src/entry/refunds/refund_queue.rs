@@ -1,0 +1,137 @@
+//! The rows of refunds with their events and sums, and the queue in front of the payments service. Since version 6 of
+//! the cluster.
+//!
+//! At most [`REFUNDS_REQUESTED_MAX`] refunds wait for the service at a time, so the refunds of a cancelled show leave
+//! most of the provider's rate limit to buyers. They also queue behind all other refunds.
+
+use std::collections::BTreeMap;
+
+use crate::entities::{Order, OrderRefund, RefundReason, RefundStatus, RefundSums};
+use crate::entry::Entry;
+use crate::entry::emit::Emitted;
+use crate::event::{EventBody, EventType, More};
+use crate::id::{OrderId, RefundId, ShowId};
+use crate::limits::REFUNDS_REQUESTED_MAX;
+use crate::money::Currency;
+use crate::refund_book::RefundBook;
+use crate::storage::keys;
+use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+
+/// The lanes of the queue, in the order in which they are served. The numbers are part of stored keys.
+const SINGLE: u8 = 0;
+const CANCELLATIONS: u8 = 1;
+
+pub(crate) fn queue_key(lane: u8, order: OrderId) -> Vec<u8> {
+    [&[lane][..], order.as_bytes()].concat()
+}
+
+/// Returns the lane in which an order waits, or `None` if it has no refund that could be requested now.
+pub(crate) fn lane(book: &RefundBook, is_captured: bool) -> Option<u8> {
+    let lane = |reason| if reason == RefundReason::Cancellation { CANCELLATIONS } else { SINGLE };
+    let first = book.with_status(RefundStatus::Owed).map(|(_, refund)| lane(refund.reason)).min();
+    first.filter(|_| is_captured && book.current().is_none())
+}
+
+pub(crate) fn sums_key(show: ShowId, currency: Currency) -> Vec<u8> {
+    keys::text(show.0, currency.code())
+}
+
+/// Returns the keys of the sums in which a refund is counted, each with its amount.
+pub(crate) fn amounts_by_show(refund: &OrderRefund) -> BTreeMap<Vec<u8>, u64> {
+    let mut amounts = BTreeMap::new();
+    for line in refund.lines.iter().filter(|line| line.amount_minor > 0) {
+        if let Some(show) = line.show {
+            *amounts.entry(sums_key(show, refund.currency)).or_default() += line.amount_minor;
+        }
+    }
+    amounts
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Writes a new or changed refund, after its order has followed it.
+    pub(in crate::entry) fn write_refund(
+        &mut self,
+        (order_id, order): (OrderId, &Order),
+        id: RefundId,
+        stored: Option<&OrderRefund>,
+        mut refund: OrderRefund,
+    ) -> Result<(), StoreError> {
+        refund.changed_ms = self.now_ms();
+        refund.created_ms = stored.map_or(self.now_ms(), |stored| stored.created_ms);
+        refund.version = stored.map_or(0, |stored| stored.version + 1);
+        if refund.status == RefundStatus::Done && stored.is_none_or(|stored| stored.status != RefundStatus::Done) {
+            refund.order_version = Some(order.version);
+        }
+        if let Some(stored) = stored {
+            self.count_refund(stored, -1)?;
+        }
+        self.count_refund(&refund, 1)?;
+        let body = EventBody::Refund {
+            order: order_id,
+            payment: order.payments.last().copied(),
+            user: order.user,
+            reason: refund.reason,
+            status: refund.status,
+            lines: refund.lines.clone(),
+            currency: refund.currency,
+            attempt: refund.attempt,
+            failure: refund.failure.clone(),
+        };
+        let event_type = if stored.is_none() { EventType::RefundRequested } else { EventType::RefundUpdated };
+        self.emit(Emitted { event_type, entity: id.0, version: refund.version, body, more: More::Nothing })?;
+        self.state.put(Table::Refunds, &keys::pair(order_id.0, id.0), &refund)
+    }
+
+    /// Adds a refund to the counters, or takes it from them if `sign` is -1.
+    fn count_refund(&mut self, refund: &OrderRefund, sign: i64) -> Result<(), StoreError> {
+        let count = self.meta().shows.refunds.of(refund.status);
+        *count = count.saturating_add_signed(sign);
+        for (key, amount_minor) in amounts_by_show(refund) {
+            let mut sums: RefundSums = self.state.row(Table::RefundSums, &key)?.unwrap_or_default();
+            let sum = sums.of(refund.status);
+            sum.refunds = sum.refunds.saturating_add_signed(sign);
+            sum.amount_minor = sum.amount_minor.saturating_add_signed(sign * amount_minor as i64);
+            match sums == RefundSums::default() {
+                true => self.state.remove(Table::RefundSums, &key)?,
+                false => self.state.put(Table::RefundSums, &key, &sums)?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Puts an order into its lane of the queue, or takes it out.
+    pub(in crate::entry) fn queue_refunds(
+        &mut self,
+        id: OrderId,
+        book: &RefundBook,
+        is_captured: bool,
+    ) -> Result<(), StoreError> {
+        let wanted = lane(book, is_captured);
+        for lane in [SINGLE, CANCELLATIONS] {
+            let is = wanted == Some(lane);
+            let was = self.state.set_mark(Table::RefundQueue, &queue_key(lane, id), is)?;
+            let queued = &mut self.meta().shows.refunds.orders_queued;
+            *queued = *queued + u64::from(is) - u64::from(was);
+        }
+        Ok(())
+    }
+
+    /// Requests the oldest owed refund of the first orders in the queue, as far as there is room. It fills all the
+    /// room, so nothing stays due for a later entry.
+    pub fn sweep_refunds(&mut self) -> Result<(), StoreError> {
+        let counts = self.state.meta.shows.refunds;
+        let room = REFUNDS_REQUESTED_MAX.saturating_sub(counts.requested).min(counts.orders_queued);
+        if room == 0 {
+            return Ok(());
+        }
+        for id in self.state.ids_under(Table::RefundQueue, &[], room as usize)?.into_iter().map(OrderId) {
+            let mut refunding = self.open_refunds(id, self.order_required(id)?)?;
+            let mut refunds = refunding.book.refunds.iter_mut().map(|(_, refund)| refund);
+            let owed = refunds.find(|refund| refund.status == RefundStatus::Owed);
+            owed.expect("a queued order has an owed refund").status = RefundStatus::Requested;
+            self.save_refunds(refunding)?;
+        }
+        Ok(())
+    }
+}
