@@ -9,7 +9,7 @@
 //! form of a row depends on the cluster's version at that entry, and never on the build's abilities. Otherwise the
 //! state hash would differ between builds. A row's first byte is the version that introduced its form. It stays 1 for
 //! rows that have not changed since. Commands are only ever added: a command with another meaning or shape is a new
-//! one, which [needs](crate::command::Command::needs) a version.
+//! one, which [needs](crate::command::Properties::needs) a version.
 //!
 //! A version cannot be taken back, because an older build cannot read the newer rows.
 

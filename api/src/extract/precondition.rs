@@ -36,7 +36,10 @@ pub async fn check(
     command: &Command,
 ) -> Result<(), ApiError> {
     let Some(wanted) = if_match(headers)? else { return Ok(()) };
-    let entity = command.target(caller.signed_in.user);
+    let entity = match command.properties().target {
+        Target::Caller => Target::User(caller.signed_in.user),
+        target => target,
+    };
     let find = |state: &Ledger| {
         let is_repeat = match key {
             Some(key) => query::is_remembered(state, caller.signed_in.user, &key.key)?,
@@ -116,7 +119,8 @@ fn version(state: &Ledger, entity: &Target, wanted: u64) -> Result<Option<u64>, 
         Target::Payment(id) => query::payment(state, *id)?.map(|payment| payment.version),
         Target::User(id) => query::user(state, *id)?.map(|user| user.version),
         Target::Show(id) => query::show(state, *id)?.map(|show| show.version),
-        Target::Checked => None,
+        // The ledger compares the first, and `check` has replaced the second by the caller's id.
+        Target::Checked | Target::Caller => None,
         // It never had a tag, so none matches.
         Target::Untagged => Some(if wanted == 0 { u64::MAX } else { 0 }),
     })

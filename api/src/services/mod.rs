@@ -45,7 +45,7 @@ pub fn routes() -> OpenApiRouter<App> {
 
 /// Rejects a command that needs a higher cluster version.
 fn check_version(app: &App, command: &Command) -> Result<(), ApiError> {
-    let needs = command.needs();
+    let needs = command.properties().needs;
     if needs == FIRST {
         return Ok(());
     }

@@ -6,11 +6,11 @@
 
 mod actor;
 mod arguments;
-mod classes;
 mod door;
+mod properties;
 mod refunds;
 mod shows;
-mod target;
+mod table;
 
 use serde::{Deserialize, Serialize};
 
@@ -21,15 +21,16 @@ use crate::entities::{
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, CategoryId, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId};
 use crate::money::{Currency, Decimal};
-use crate::version::Version;
+use crate::version::{FIRST, Feature, Version};
 
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
 pub use door::{OfflineScan, Scanner};
+pub(crate) use properties::AuditedEntity;
+pub use properties::{Properties, Target};
 pub use refunds::{RefundPart, RefundResult};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
-pub use target::Target;
 
 /// One entry of the log: one or more commands, stamped with the leader's time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +48,14 @@ pub struct Submitted {
     pub actor: Actor,
     pub idempotency: Option<IdempotencyKey>,
     pub command: Command,
+}
+
+impl Submitted {
+    /// Returns the lowest cluster version that accepts the command from this actor.
+    pub fn needs(&self) -> Version {
+        let actor = if matches!(self.actor, Actor::ApiKey(_)) { Feature::ApiKeys.since() } else { FIRST };
+        self.command.properties().needs.max(actor)
+    }
 }
 
 /// A caller's key for a request, and the hash of the request. Keys are scoped to the user.

@@ -23,7 +23,7 @@ mod transfers;
 
 /// Decides `command` of `caller`.
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Command) -> Decided {
-    let (needs, version) = (command.needs(), entry.state.meta.version);
+    let (needs, version) = (command.properties().needs, entry.state.meta.version);
     if needs > version {
         return Err(Refusal::VersionTooLow { needs, version }.into());
     }

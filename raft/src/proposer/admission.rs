@@ -1,7 +1,7 @@
 //! Admission control for the proposal queue.
 //!
 //! A request that cannot be served soon is shed at once, and not after a long wait. Only commands that
-//! [begin](holdfast_ledger::command::Command::begins) something new are shed. Buyers who hold a lock can
+//! [begin](holdfast_ledger::command::Properties::begins) something new are shed. Buyers who hold a lock can
 //! still pay for it or release it, because a part of the room is kept for them.
 //!
 //! A long wait alone is no overload. Proposals also wait for the next leader, and then one entry carries them all. So a

@@ -19,7 +19,7 @@ const LENGTH_BYTES: usize = 4;
 pub struct Group {
     commands: Vec<Bytes>,
     bytes: usize,
-    /// Whether all commands [begin](holdfast_ledger::command::Command::begins) something new.
+    /// Whether all commands [begin](holdfast_ledger::command::Properties::begins) something new.
     begins: bool,
     /// Whether the ledger applies each command at most once, however often it is proposed.
     is_idempotent: bool,
@@ -34,7 +34,7 @@ impl Group {
         });
         // The ledger records idempotency keys for users only.
         let has_key = |it: &Submitted| it.idempotency.is_some() && matches!(it.actor, Actor::User(_));
-        let group = Group::of(encoded.collect(), commands.iter().all(|submitted| submitted.command.begins()));
+        let group = Group::of(encoded.collect(), commands.iter().all(|submitted| submitted.command.properties().begins));
         Group { is_idempotent: commands.iter().all(has_key), ..group }
     }
 
@@ -119,7 +119,7 @@ pub fn decode_groups(mut from: Bytes, known: Versions) -> Result<Vec<Group>, Mes
             }
             let command = from.split_to(length);
             let submitted = known.read::<Submitted>(&command).map_err(crate::format::FormatError::from)?;
-            begins &= submitted.command.begins();
+            begins &= submitted.command.properties().begins;
             commands.push(command);
         }
         groups.push(Group::of(commands, begins));

@@ -9,8 +9,7 @@
 
 use sha2::{Digest, Sha256};
 
-use crate::command::Command;
-use crate::command::Scanner;
+use crate::command::{AuditedEntity, Command, Scanner};
 use crate::entities::{AuditAction, AuditActor, AuditRow, AuditSubject};
 use crate::entry::{Caller, Entry};
 use crate::outcome::{Reply, Settled};
@@ -32,18 +31,7 @@ impl<S: Write> Entry<'_, S> {
     /// Adds a row to the audit, if an operator's command has changed something.
     pub fn audit(&mut self, caller: &Caller, command: &Command, settled: &Settled) -> Result<(), StoreError> {
         let Ok(reply) = settled else { return Ok(()) };
-        if *reply == Reply::Unchanged {
-            return Ok(());
-        }
-        // Sellers who let in the holders of their own tickets do not act as operators.
-        if let Command::AdmitTicket { ticket, .. } = command
-            && caller.user() == Ok(self.ticket_required(*ticket)?.seller)
-        {
-            return Ok(());
-        }
-        if let Command::AdmitIssue { scanner, code, .. } = command
-            && (matches!(scanner, Scanner::Gate(_)) || caller.user() == Ok(self.ticket_required(code.ticket)?.seller))
-        {
+        if *reply == Reply::Unchanged || self.is_ordinary_use(caller, command)? {
             return Ok(());
         }
         let Some((action, subject)) = audited(caller, command, reply) else { return Ok(()) };
@@ -71,6 +59,22 @@ impl<S: Write> Entry<'_, S> {
         self.trim_audit()
     }
 
+    /// Returns whether `caller` does not act as an operator with a command that operators can send too.
+    fn is_ordinary_use(&mut self, caller: &Caller, command: &Command) -> Result<bool, StoreError> {
+        Ok(match command {
+            // Sellers let in the holders of their own tickets, and decide about their refunds.
+            Command::AdmitTicket { ticket, .. } => caller.user() == Ok(self.ticket_required(*ticket)?.seller),
+            Command::AdmitIssue { scanner: Scanner::Gate(_), .. } => true,
+            Command::AdmitIssue { code, .. } => caller.user() == Ok(self.ticket_required(code.ticket)?.seller),
+            Command::AnswerRefundRequest { .. } => caller.operator().is_err(),
+            Command::EraseUser { user } => caller.user() == Ok(*user),
+            // Nodes and the payments service send these by themselves.
+            Command::SetDeployment { .. } | Command::SettleLostCharge { .. } => caller.user().is_err(),
+            Command::RetryCapture { .. } => matches!(caller, Caller::Service(_)),
+            _ => false,
+        })
+    }
+
     fn trim_audit(&mut self) -> Result<(), StoreError> {
         let meta = &self.state.meta;
         let excess = (meta.audit_seq - meta.audit_dropped).saturating_sub(meta.policy.audit_rows_max);
@@ -85,148 +89,16 @@ impl<S: Write> Entry<'_, S> {
     }
 }
 
-/// Returns the audit's name of a command and its subject; `None` for commands of other users.
-#[deny(clippy::wildcard_enum_match_arm)]
+/// Returns the audit's name of a command and its subject; `None` if the audit does not record the command.
 fn audited(caller: &Caller, command: &Command, reply: &Reply) -> Option<(AuditAction, AuditSubject)> {
-    let key = |key_id: &String| AuditSubject::Key(key_id.clone());
-    Some(match command {
-        Command::SetRoles { user, .. } => (AuditAction::SetRoles, AuditSubject::User(*user)),
-        Command::BanUser { user } => (AuditAction::BanUser, AuditSubject::User(*user)),
-        Command::UnbanUser { user } => (AuditAction::UnbanUser, AuditSubject::User(*user)),
-        // Users who erase their own account do not act as operators.
-        Command::EraseUser { user } if caller.user() == Ok(*user) => return None,
-        Command::EraseUser { user } => (AuditAction::EraseUser, AuditSubject::User(*user)),
-        Command::ClaimOperator { .. } => (AuditAction::ClaimOperator, AuditSubject::User(caller.user().ok()?)),
-        Command::ReleaseLock { order } => (AuditAction::ReleaseLock, AuditSubject::Order(*order)),
-        Command::RequestRefund { order } => (AuditAction::RequestRefund, AuditSubject::Order(*order)),
-        Command::RegisterServiceKey { key_id, .. } => (AuditAction::RegisterServiceKey, key(key_id)),
-        Command::RevokeServiceKey { key_id } => (AuditAction::RevokeServiceKey, key(key_id)),
-        Command::RetireNodeKey { key_id } => (AuditAction::RetireNodeKey, key(key_id)),
-        Command::PutWebhook { .. } => {
-            let Reply::Webhook { webhook } = reply else { return None };
-            (AuditAction::PutWebhook, AuditSubject::Webhook(*webhook))
-        }
-        Command::RemoveWebhook { webhook } => (AuditAction::RemoveWebhook, AuditSubject::Webhook(*webhook)),
-        Command::SetPolicy(_) | Command::SetQuotas(_) => (AuditAction::SetPolicy, AuditSubject::Cluster),
-        Command::SetBootstrapToken { .. } => (AuditAction::SetBootstrapToken, AuditSubject::Cluster),
-        Command::SetDeployment { .. } | Command::SettleLostCharge { .. } if caller.user().is_err() => return None,
-        Command::SetDeployment { .. } => (AuditAction::SetDeployment, AuditSubject::Cluster),
-        Command::SettleLostCharge { intent_id, .. } => (AuditAction::SettleLostCharge, key(intent_id)),
-        Command::RaiseLineage { .. } => (AuditAction::RaiseLineage, AuditSubject::Cluster),
-        Command::NoteOperation { operation, step, node, .. } => {
-            (AuditAction::Operate(*operation, *step), node.map_or(AuditSubject::Cluster, AuditSubject::Node))
-        }
-        Command::RaiseVersion { .. } => (AuditAction::RaiseVersion, AuditSubject::Cluster),
-        Command::CorrectEmail { user, .. } => (AuditAction::CorrectEmail, AuditSubject::User(*user)),
-        // The payments service retries captures by itself.
-        Command::RetryCapture { .. } if matches!(caller, Caller::Service(_)) => return None,
-        Command::RetryCapture { .. } => {
-            let Reply::Payment { order, .. } = reply else { return None };
-            (AuditAction::RetryCapture, AuditSubject::Order(*order))
-        }
-        Command::DisableWebhook { webhook, .. } => (AuditAction::DisableWebhook, AuditSubject::Webhook(*webhook)),
-        Command::EnableWebhook { webhook } => (AuditAction::EnableWebhook, AuditSubject::Webhook(*webhook)),
-        Command::RefuseRefund { order, .. } => (AuditAction::RefuseRefund, AuditSubject::Order(*order)),
-        Command::RefundLines { order, .. } | Command::RetryRefund { order, .. } => {
-            (AuditAction::RequestRefund, AuditSubject::Order(*order))
-        }
-        // Sellers who decide about their own tickets do not act as operators.
-        Command::AnswerRefundRequest { .. } if caller.operator().is_err() => return None,
-        Command::AnswerRefundRequest { order, grant, .. } => {
-            (if *grant { AuditAction::RequestRefund } else { AuditAction::RefuseRefund }, AuditSubject::Order(*order))
-        }
-        Command::AdmitTicket { order, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(*order)),
-        Command::AdmitIssue { code, .. } => (AuditAction::AdmitTicket, AuditSubject::Order(code.order)),
-        Command::UndoAdmission { ticket, .. } => (AuditAction::UndoAdmission, AuditSubject::Ticket(*ticket)),
-        Command::CreateGate { .. } | Command::RevokeGate { .. } | Command::UploadScans { .. } => return None,
-        Command::CancelShow { show, .. } => (AuditAction::CancelShow, AuditSubject::Show(*show)),
-        Command::MessageBuyers { show, .. } => (AuditAction::MessageBuyers, AuditSubject::Show(*show)),
-        Command::ReviseShow { .. } | Command::MoveShow { .. } => {
-            let Reply::ShowJob { show, .. } = reply else { return None };
-            (AuditAction::MoveShow, AuditSubject::Show(*show))
-        }
-        Command::PutRoom { show, .. } => (AuditAction::PutRoom, AuditSubject::Show(*show)),
-        Command::CloseRoom { show } => (AuditAction::CloseRoom, AuditSubject::Show(*show)),
-        Command::SetRoomCeiling { .. } => (AuditAction::SetRoomCeiling, AuditSubject::Cluster),
-        Command::CountTokens { .. } | Command::AdvanceRoom { .. } | Command::EnterRoom { .. } => return None,
-        Command::SetShowPolicy(_) => (AuditAction::SetShowPolicy, AuditSubject::Cluster),
-        Command::SetBranding(_) => (AuditAction::SetBranding, AuditSubject::Cluster),
-        Command::SetOrganiser { user, .. } => (AuditAction::SetOrganiser, AuditSubject::User(*user)),
-        Command::SignUp { .. }
-        | Command::SignIn { .. }
-        | Command::SignOut { .. }
-        | Command::RefreshSession
-        | Command::ChangeEmail { .. }
-        | Command::ChangePassword { .. }
-        | Command::RequestReset { .. }
-        | Command::ResetPassword { .. }
-        | Command::RequestVerification
-        | Command::VerifyEmail { .. }
-        | Command::CreateTicket(_)
-        | Command::CreateTickets(_)
-        | Command::EditTicket { .. }
-        | Command::SchedulePrice { .. }
-        | Command::WithdrawTicket { .. }
-        | Command::PlaceOrder { .. }
-        | Command::CancelOrder { .. }
-        | Command::ExtendLock { .. }
-        | Command::JoinLine { .. }
-        | Command::LeaveLine { .. }
-        | Command::WatchTicket { .. }
-        | Command::UnwatchTicket { .. }
-        | Command::BeginPayment { .. }
-        | Command::RecordIntent { .. }
-        | Command::RecordAction { .. }
-        | Command::RecordAuthorized { .. }
-        | Command::RecordDeclined { .. }
-        | Command::RecordCaptured { .. }
-        | Command::RecordCaptureFailed { .. }
-        | Command::RecordVoided { .. }
-        | Command::RecordRefunded { .. }
-        | Command::Tick
-        | Command::RecordReconciled { .. }
-        | Command::RecordProviderRate { .. }
-        | Command::RecordLostCharge { .. }
-        | Command::RegisterNodeKey { .. }
-        | Command::AckOutbox { .. }
-        | Command::ListTicket { .. }
-        | Command::ListTickets(_)
-        | Command::ReviseTicket { .. }
-        | Command::RelistTicket { .. }
-        | Command::RecordRefundPending { .. }
-        | Command::RecordRefundFailed { .. }
-        | Command::RecordExternalRefund { .. }
-        | Command::RecordRefundResult { .. }
-        | Command::RecordLostRefund { .. }
-        | Command::RecordOutsideRefunds { .. }
-        | Command::AskTicketRefund { .. }
-        | Command::RecordDispute { .. }
-        | Command::RecordAuthorizationCancelled { .. }
-        | Command::RecordFault { .. }
-        | Command::CreateApiKey { .. }
-        | Command::RevokeApiKey { .. }
-        | Command::AskRefund { .. }
-        | Command::CreateShow { .. }
-        | Command::OfferTransfer { .. }
-        | Command::AcceptTransfer { .. }
-        | Command::CancelTransfer { .. }
-        | Command::ListResale { .. }
-        | Command::WithdrawResale { .. }
-        | Command::AddSeats { .. }
-        | Command::PutPicture { .. }
-        | Command::PlaceBestOrder { .. }
-        | Command::PlaceSeatOrder { .. }
-        | Command::JoinWaitingList { .. }
-        | Command::BeginGuest { .. }
-        | Command::PublishShow { .. }
-        | Command::PutCategory { .. }
-        | Command::ConfirmOrder { .. }
-        | Command::LeaveWaitingList { .. }
-        | Command::SetSalesSummary { .. }
-        | Command::SetGuestEmail { .. }
-        | Command::ResumeGuest { .. }
-        | Command::ClaimGuest { .. } => return None,
-        #[cfg(feature = "next-version")]
-        Command::ForgetLocks { .. } => return None,
-    })
+    let (action, entity) = command.properties().audit?;
+    let subject = match (entity, reply) {
+        (AuditedEntity::Named(subject), _) => subject,
+        (AuditedEntity::Caller, _) => AuditSubject::User(caller.user().ok()?),
+        (AuditedEntity::InReply, Reply::Webhook { webhook }) => AuditSubject::Webhook(*webhook),
+        (AuditedEntity::InReply, Reply::Payment { order, .. }) => AuditSubject::Order(*order),
+        (AuditedEntity::InReply, Reply::ShowJob { show, .. }) => AuditSubject::Show(*show),
+        (AuditedEntity::InReply, _) => return None,
+    };
+    Some((action, subject))
 }

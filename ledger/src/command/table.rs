@@ -1,0 +1,193 @@
+//! The [`Properties`] of every command, one row for each, in the order of [`Command`]. The match has no wildcard, so a
+//! new command does not compile until it has its row.
+
+#![deny(clippy::wildcard_enum_match_arm)]
+
+use super::Command;
+use super::properties::{Properties, Target};
+use crate::entities::{AuditAction as Action, AuditSubject as Subject};
+use crate::event_type::EventType;
+use crate::version::{FIRST, Feature, Version};
+
+/// Begins the row of a command that every cluster accepts.
+fn original() -> Properties {
+    Properties::of_version(FIRST)
+}
+
+/// Begins the row of a command that came with `feature`.
+fn since(feature: Feature) -> Properties {
+    Properties::of_version(feature.since())
+}
+
+/// Returns the lowest version at which a webhook can subscribe to `event_types`. Released builds accept the types of
+/// versions up to 5 at any version.
+fn subscription_needs(event_types: &[EventType]) -> Version {
+    let versions = event_types.iter().map(|kind| kind.since());
+    versions.filter(|version| Feature::Shows.enabled(*version)).max().unwrap_or(FIRST)
+}
+
+impl Command {
+    /// Returns what the cluster has to know about the command, apart from its rules.
+    pub fn properties(&self) -> Properties {
+        use Command::*;
+        match self {
+            SignUp { .. } => original().begins(),
+            SignIn { .. } => original(),
+            SignOut { .. } => original(),
+            RefreshSession => original(),
+            ChangeEmail { .. } => original().changes(Target::Caller),
+            ChangePassword { .. } => original().changes(Target::Caller),
+            RequestReset { .. } => original(),
+            ResetPassword { .. } => original(),
+            RequestVerification => original().changes(Target::Caller),
+            VerifyEmail { .. } => original(),
+            ClaimOperator { .. } => original().changes(Target::Caller).audited(Action::ClaimOperator),
+            SetRoles { user, .. } => original().changes(Target::User(*user)).audited(Action::SetRoles),
+            BanUser { user, .. } => original().changes(Target::User(*user)).audited(Action::BanUser),
+            UnbanUser { user, .. } => original().changes(Target::User(*user)).audited(Action::UnbanUser),
+            EraseUser { user, .. } => original().changes(Target::User(*user)).audited(Action::EraseUser),
+            CreateTicket(_) => original().begins(),
+            CreateTickets(_) => original().begins(),
+            EditTicket { .. } => original().changes(Target::Checked),
+            SchedulePrice { ticket, .. } => original().changes(Target::Ticket(*ticket)),
+            WithdrawTicket { ticket, .. } => original().changes(Target::Ticket(*ticket)),
+            PlaceOrder { .. } => original().begins(),
+            CancelOrder { .. } => original().changes(Target::Checked),
+            ExtendLock { order, .. } => original().changes(Target::Order(*order)),
+            ReleaseLock { order, .. } => original().changes(Target::Order(*order)).audited(Action::ReleaseLock),
+            JoinLine { ticket, .. } => original().begins().changes(Target::Ticket(*ticket)),
+            LeaveLine { ticket, .. } => original().changes(Target::Ticket(*ticket)),
+            WatchTicket { ticket, .. } => original().begins().changes(Target::Ticket(*ticket)),
+            UnwatchTicket { ticket, .. } => original().changes(Target::Ticket(*ticket)),
+            BeginPayment { order, .. } => original().changes(Target::Order(*order)),
+            RecordIntent { .. } => original(),
+            RecordAction { .. } => original(),
+            RecordAuthorized { .. } => original(),
+            RecordDeclined { .. } => original(),
+            RecordCaptured { .. } => original(),
+            RecordCaptureFailed { .. } => original(),
+            RecordVoided { .. } => original(),
+            RequestRefund { order, .. } => original().changes(Target::Order(*order)).audited(Action::RequestRefund),
+            RecordRefunded { .. } => original(),
+            RegisterServiceKey { key_id, .. } => {
+                original().audited_as(Action::RegisterServiceKey, Subject::Key(key_id.clone()))
+            }
+            RevokeServiceKey { key_id, .. } => {
+                original().audited_as(Action::RevokeServiceKey, Subject::Key(key_id.clone()))
+            }
+            PutWebhook { event_types, .. } => {
+                Properties::of_version(subscription_needs(event_types)).audited_by_reply(Action::PutWebhook)
+            }
+            RemoveWebhook { webhook, .. } => original().audited_as(Action::RemoveWebhook, Subject::Webhook(*webhook)),
+            RetireNodeKey { key_id, .. } => original().audited_as(Action::RetireNodeKey, Subject::Key(key_id.clone())),
+            Tick => original(),
+            SetPolicy(_) => original().audited_as(Action::SetPolicy, Subject::Cluster),
+            RegisterNodeKey { .. } => original(),
+            AckOutbox { .. } => original(),
+            SetBootstrapToken { .. } => original().audited_as(Action::SetBootstrapToken, Subject::Cluster),
+            RaiseLineage { .. } => original().audited_as(Action::RaiseLineage, Subject::Cluster),
+            NoteOperation { operation, step, node, .. } => {
+                original().audited_as(Action::Operate(*operation, *step), node.map_or(Subject::Cluster, Subject::Node))
+            }
+            RaiseVersion { .. } => original().audited_as(Action::RaiseVersion, Subject::Cluster),
+            ListTicket { .. } => since(Feature::TicketTiming).begins(),
+            ListTickets(_) => since(Feature::TicketTiming).begins(),
+            ReviseTicket { .. } => since(Feature::TicketTiming).changes(Target::Checked),
+            RelistTicket { ticket, .. } => since(Feature::TicketTiming).changes(Target::Ticket(*ticket)),
+            RecordRefundPending { .. } => since(Feature::OrderRefunds),
+            RecordRefundFailed { .. } => since(Feature::OrderRefunds),
+            RecordExternalRefund { .. } => since(Feature::OrderRefunds),
+            RecordDispute { .. } => since(Feature::OrderRefunds),
+            RecordAuthorizationCancelled { .. } => since(Feature::OrderRefunds),
+            RecordFault { .. } => since(Feature::OrderRefunds),
+            RetryCapture { payment, .. } => {
+                since(Feature::OrderRefunds).changes(Target::Payment(*payment)).audited_by_reply(Action::RetryCapture)
+            }
+            CorrectEmail { user, .. } => {
+                since(Feature::OperatorCorrections).changes(Target::User(*user)).audited(Action::CorrectEmail)
+            }
+            CreateApiKey { .. } => since(Feature::ApiKeys),
+            RevokeApiKey { .. } => since(Feature::ApiKeys),
+            DisableWebhook { webhook, .. } => {
+                since(Feature::OperatorCorrections).audited_as(Action::DisableWebhook, Subject::Webhook(*webhook))
+            }
+            EnableWebhook { webhook, .. } => {
+                since(Feature::OperatorCorrections).audited_as(Action::EnableWebhook, Subject::Webhook(*webhook))
+            }
+            AskRefund { order, .. } => since(Feature::RefundRequests).changes(Target::Order(*order)),
+            RefuseRefund { order, .. } => {
+                since(Feature::RefundRequests).changes(Target::Order(*order)).audited(Action::RefuseRefund)
+            }
+            AdmitTicket { ticket, order, .. } => since(Feature::DoorAdmissions)
+                .changes(Target::Ticket(*ticket))
+                .audited_as(Action::AdmitTicket, Subject::Order(*order)),
+            SetQuotas(_) => since(Feature::Quotas).audited_as(Action::SetPolicy, Subject::Cluster),
+            SetDeployment { .. } => since(Feature::Deployment).audited_as(Action::SetDeployment, Subject::Cluster),
+            RecordReconciled { .. } => since(Feature::Deployment),
+            RecordLostCharge { .. } => since(Feature::Deployment),
+            SettleLostCharge { intent_id, .. } => {
+                since(Feature::Deployment).audited_as(Action::SettleLostCharge, Subject::Key(intent_id.clone()))
+            }
+            CreateShow { .. } => since(Feature::Shows).begins(),
+            ReviseShow { .. } => since(Feature::Shows).changes(Target::Checked).audited_by_reply(Action::MoveShow),
+            PublishShow { show, .. } => since(Feature::Shows).changes(Target::Show(*show)),
+            PutPicture { show, .. } => since(Feature::Shows).begins().changes(Target::Show(*show)),
+            PutCategory { .. } => since(Feature::Shows),
+            AddSeats { .. } => since(Feature::Shows).begins(),
+            PlaceBestOrder(_) => since(Feature::Shows).begins(),
+            PlaceSeatOrder { .. } => since(Feature::Shows).begins(),
+            ConfirmOrder { order, .. } => since(Feature::Shows).changes(Target::Order(*order)),
+            JoinWaitingList { .. } => since(Feature::Shows).begins(),
+            LeaveWaitingList { .. } => since(Feature::Shows),
+            BeginGuest { .. } => since(Feature::Shows).begins(),
+            SetGuestEmail { .. } => since(Feature::Shows).changes(Target::Caller),
+            ResumeGuest { .. } => since(Feature::Shows),
+            ClaimGuest { .. } => since(Feature::Shows).changes(Target::Caller),
+            SetShowPolicy(_) => since(Feature::Shows).audited_as(Action::SetShowPolicy, Subject::Cluster),
+            SetBranding(_) => since(Feature::Branding).audited_as(Action::SetBranding, Subject::Cluster),
+            SetOrganiser { user, .. } => since(Feature::Shows).audited_as(Action::SetOrganiser, Subject::User(*user)),
+            OfferTransfer { .. } => since(Feature::Transfers).begins(),
+            AcceptTransfer { .. } => since(Feature::Transfers),
+            CancelTransfer { .. } => since(Feature::Transfers),
+            ListResale { ticket, .. } => since(Feature::Transfers).begins().changes(Target::Ticket(*ticket)),
+            WithdrawResale { ticket, .. } => since(Feature::Transfers).changes(Target::Ticket(*ticket)),
+            RefundLines { order, .. } => {
+                since(Feature::LineRefunds).changes(Target::Order(*order)).audited(Action::RequestRefund)
+            }
+            RetryRefund { order, .. } => {
+                since(Feature::LineRefunds).changes(Target::Order(*order)).audited(Action::RequestRefund)
+            }
+            AskTicketRefund { order, .. } => since(Feature::LineRefunds).changes(Target::Order(*order)),
+            AnswerRefundRequest { order, grant, .. } => since(Feature::LineRefunds)
+                .changes(Target::Order(*order))
+                .audited(if *grant { Action::RequestRefund } else { Action::RefuseRefund }),
+            RecordRefundResult { .. } => since(Feature::LineRefunds),
+            RecordLostRefund { .. } => since(Feature::LineRefunds),
+            RecordOutsideRefunds { .. } => since(Feature::LineRefunds),
+            CreateGate { .. } => since(Feature::Gates),
+            RevokeGate { .. } => since(Feature::Gates),
+            AdmitIssue { code, .. } => since(Feature::Gates)
+                .changes(Target::Ticket(code.ticket))
+                .audited_as(Action::AdmitTicket, Subject::Order(code.order)),
+            UploadScans { .. } => since(Feature::Gates),
+            UndoAdmission { ticket, .. } => {
+                since(Feature::Gates).audited_as(Action::UndoAdmission, Subject::Ticket(*ticket))
+            }
+            SetSalesSummary { .. } => since(Feature::SalesSummaries),
+            MoveShow { .. } => since(Feature::Shows).changes(Target::Checked).audited_by_reply(Action::MoveShow),
+            CancelShow { show, .. } => since(Feature::Shows).changes(Target::Show(*show)).audited(Action::CancelShow),
+            MessageBuyers { show, .. } => {
+                since(Feature::Shows).changes(Target::Show(*show)).audited(Action::MessageBuyers)
+            }
+            PutRoom { show, .. } => since(Feature::WaitingRooms).audited_as(Action::PutRoom, Subject::Show(*show)),
+            CloseRoom { show, .. } => since(Feature::WaitingRooms).audited_as(Action::CloseRoom, Subject::Show(*show)),
+            CountTokens { .. } => since(Feature::WaitingRooms),
+            AdvanceRoom { .. } => since(Feature::WaitingRooms),
+            EnterRoom { .. } => since(Feature::WaitingRooms).begins(),
+            SetRoomCeiling { .. } => since(Feature::WaitingRooms).audited_as(Action::SetRoomCeiling, Subject::Cluster),
+            RecordProviderRate { .. } => since(Feature::Deployment),
+            #[cfg(feature = "next-version")]
+            ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
+        }
+    }
+}
