@@ -37,6 +37,7 @@ mod listing;
 mod lottery;
 mod meta;
 mod refund_book;
+mod refusal_codes;
 mod room_refusal;
 mod sweep;
 mod takings;

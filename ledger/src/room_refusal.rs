@@ -28,21 +28,3 @@ pub enum RoomRefusal {
     /// The advance does not start at the current frontier.
     StaleAdvance,
 }
-
-impl RoomRefusal {
-    /// Returns the stable code for clients.
-    pub fn code(&self) -> &'static str {
-        match self {
-            RoomRefusal::NotFound => "room_not_found",
-            RoomRefusal::PassRequired { .. } => "pass_required",
-            RoomRefusal::PassHasOrder { .. } => "pass_has_order",
-            RoomRefusal::NotYourTurn => "not_your_turn",
-            RoomRefusal::Full => "room_full",
-            RoomRefusal::TurnMissed => "turn_missed",
-            RoomRefusal::RankUsed => "rank_used",
-            RoomRefusal::ForeignToken => "foreign_token",
-            RoomRefusal::AccountTooNew { .. } => "account_too_new",
-            RoomRefusal::StaleAdvance => "stale_advance",
-        }
-    }
-}

@@ -61,46 +61,7 @@ pub enum Obstacle {
     Migrating,
 }
 
-impl Obstacle {
-    /// Returns the stable code for clients.
-    pub fn code(self) -> &'static str {
-        match self {
-            Obstacle::NotHolder => "not_holder",
-            Obstacle::Admitted => "ticket_admitted",
-            Obstacle::Offered => "ticket_offered",
-            Obstacle::Listed => "ticket_listed",
-            Obstacle::Resold => "ticket_resold",
-            Obstacle::Transferred => "ticket_transferred",
-            Obstacle::Refunded => "ticket_refunded",
-            Obstacle::ShowCancelled => "show_cancelled",
-            Obstacle::Closed => "transfer_closed",
-            Obstacle::ResaleForbidden => "resale_forbidden",
-            Obstacle::NotCaptured => "charge_not_captured",
-            Obstacle::Disputed => "charge_disputed",
-            Obstacle::ChargeTooOld => "charge_too_old",
-            Obstacle::NothingPaid => "nothing_paid",
-            Obstacle::TooManyOffers => "too_many_offers",
-            Obstacle::IsListing => "ticket_is_listing",
-            Obstacle::Migrating => "resale_not_ready",
-        }
-    }
-}
-
 impl TransferRefusal {
-    /// Returns the stable code for clients.
-    pub fn code(&self) -> &'static str {
-        match self {
-            TransferRefusal::NotFound => "transfer_not_found",
-            TransferRefusal::Used => "transfer_used",
-            TransferRefusal::Expired => "transfer_expired",
-            TransferRefusal::Cancelled => "transfer_cancelled",
-            TransferRefusal::Own => "own_transfer",
-            TransferRefusal::ResaleNotFound => "resale_not_found",
-            TransferRefusal::PriceTooHigh { .. } => "resale_price_too_high",
-            TransferRefusal::Ticket { obstacle, .. } => obstacle.code(),
-        }
-    }
-
     /// Returns whether the reason passes without the caller's doing, so that a retry may succeed.
     pub(crate) fn is_temporary(&self) -> bool {
         matches!(self, TransferRefusal::Ticket { obstacle: Obstacle::NotCaptured | Obstacle::Migrating, .. })

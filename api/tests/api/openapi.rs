@@ -101,10 +101,8 @@ fn codes(list: &Value) -> impl Iterator<Item = &str> {
 #[tokio::test]
 async fn every_error_code_of_the_ledger_and_of_an_operation_has_a_meaning() {
     let (document, _) = document().await;
-    let refusals = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../ledger/src/outcome.rs")).unwrap();
-    let of_ledger = refusals.split_once("pub fn code").expect("the codes of refusals").1.split("=> \"").skip(1);
-    let mut used: BTreeSet<&str> = of_ledger.filter_map(|rest| rest.split('"').next()).collect();
-    assert!(used.contains("ticket_reserved"), "{used:?}");
+    let mut used: BTreeSet<&str> = holdfast_ledger::outcome::REFUSAL_CODES.iter().map(|(code, _)| *code).collect();
+    used.extend(codes(&document["components"]["schemas"]["ErrorCode"]["x-general"]));
     used.extend(operations(&document).into_iter().flat_map(|(_, _, operation)| codes(&operation["x-error-codes"])));
     used.retain(|code| document["components"]["schemas"]["ErrorCode"]["x-meanings"][*code].is_null());
     assert!(used.is_empty(), "add them to api/src/openapi/error_codes.rs: {used:?}");

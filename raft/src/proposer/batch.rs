@@ -34,7 +34,8 @@ impl Group {
         });
         // The ledger records idempotency keys for users only.
         let has_key = |it: &Submitted| it.idempotency.is_some() && matches!(it.actor, Actor::User(_));
-        let group = Group::of(encoded.collect(), commands.iter().all(|submitted| submitted.command.properties().begins));
+        let group =
+            Group::of(encoded.collect(), commands.iter().all(|submitted| submitted.command.properties().begins));
         Group { is_idempotent: commands.iter().all(has_key), ..group }
     }
 

@@ -183,29 +183,17 @@ pub fn counter(shown: &str, name: &str, labels: &[(&str, &str)]) -> Option<u64> 
     of_name.filter(|(has, _)| has_all(has)).find_map(|(_, value)| value.parse().ok())
 }
 
-/// Returns the texts in a function that gives each variant of an enum its name.
-fn names_in(source: &str, function: &str) -> Vec<String> {
-    let source = fs::read_to_string(root().join(source)).expect("readable source");
-    let (_, body) = source.split_once(function).expect("the function");
-    let body = body.split("\n    }\n").next().expect("its end");
-    body.split('"').skip(1).step_by(2).map(str::to_string).collect()
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn counters_with_labels_exist_before_their_first_event() {
     let dir = tempfile::tempdir().expect("a directory");
     let cluster = cluster(dir.path(), 1).await;
     let url = format!("http://{}/metrics", cluster.members[0].operator);
     let shown = reqwest::get(url).await.expect("a response").text().await.expect("text");
-    let mut refusals = names_in("ledger/src/outcome.rs", "pub fn code(&self)");
-    for function in ["pub fn code(self)", "pub fn code(&self)"] {
-        refusals.extend(names_in("ledger/src/transfer_refusal.rs", function));
-    }
-    let failures = names_in("raft/src/response.rs", "pub fn name(&self)");
-    assert!(refusals.len() > 50 && failures.len() > 5, "{refusals:?} {failures:?}");
+    let refusals: Vec<_> = holdfast_ledger::outcome::REFUSAL_CODES.iter().map(|(code, _)| code.to_string()).collect();
+    let failures = ["no_leader", "unknown", "overloaded", "too_large", "stopping", "version", "removed"];
     for (name, label, values) in [
         ("holdfast_refusals_total", "code", refusals),
-        ("holdfast_proposals_failed_total", "reason", failures),
+        ("holdfast_proposals_failed_total", "reason", failures.map(str::to_string).to_vec()),
         ("holdfast_commands_total", "outcome", ["done", "refused", "unavailable"].map(str::to_string).to_vec()),
         ("holdfast_tls_reloads_total", "outcome", ["done", "failed"].map(str::to_string).to_vec()),
     ] {

@@ -1,0 +1,199 @@
+//! The stable code of every refusal, with its meaning. The API's description and the metrics derive from this table.
+
+use crate::id::TicketId;
+use crate::outcome::{Bound, Closed, Obstacle, Refusal, RoomRefusal, SegmentFault, TransferRefusal};
+
+macro_rules! refusal_codes {
+    ($($refusals:pat => $code:literal, $meaning:literal;)+) => {
+        /// The code and the meaning of every refusal.
+        pub const REFUSAL_CODES: &[(&str, &str)] = &[$(($code, $meaning),)+];
+
+        impl Refusal {
+            /// Returns the stable code for clients.
+            pub fn code(&self) -> &'static str {
+                use Refusal::*;
+                match self {
+                    $($refusals => $code,)+
+                }
+            }
+        }
+    };
+}
+
+impl Obstacle {
+    /// Returns the stable code for clients, which is the same for every ticket.
+    pub fn code(self) -> &'static str {
+        Refusal::of_ticket(TicketId::default(), self).code()
+    }
+}
+
+refusal_codes! {
+    NotSignedIn => "not_signed_in", "There is no valid session, API key or service token";
+    Banned => "banned", "The account is banned";
+    Forbidden => "forbidden", "The caller's role does not allow this";
+    NotOwner => "not_owner", "The entity belongs to another user";
+    TicketNotFound { .. } => "ticket_not_found", "There is no such ticket";
+    OrderNotFound => "order_not_found", "There is no such order";
+    PaymentNotFound => "payment_not_found", "There is no such payment";
+    UserNotFound => "user_not_found", "There is no such user";
+    RequestNotFound => "request_not_found", "The request for an email is used or expired";
+    KeyNotFound => "key_not_found", "There is no such key";
+    WebhookNotFound => "webhook_not_found", "There is no such webhook";
+    PlaceNotFound => "place_not_found", "The caller is not waiting for this";
+    EmailInUse => "email_in_use", "Another account has this email address";
+    BootstrapClaimed => "bootstrap_claimed", "The cluster has its first operator";
+    BootstrapRefused => "bootstrap_refused", "The bootstrap token is wrong";
+    TooMany { what: Bound::ServiceKeys, .. } => "too_many_service_keys", "There are `max` keys of services";
+    TooMany { what: Bound::Webhooks, .. } => "too_many_webhooks", "There are `max` webhooks";
+    TooMany { what: Bound::Requests, .. } => "too_many_requests", "`max` such requests are open already";
+    TooMany { what: Bound::Watchers, .. } => "too_many_watchers", "`max` users watch the ticket";
+    TooMany { what: Bound::Watches, .. } => "too_many_watches", "The caller watches `max` tickets";
+    TooMany { what: Bound::Line, .. } => "line_full", "The line for the ticket is full";
+    TooMany { what: Bound::Places, .. } => "too_many_places", "The caller waits in `max` lines or waiting lists";
+    TooMany { what: Bound::Refunds, .. } => "too_many_refunds",
+        "The order has 50 refunds; its tickets, or all that is left, can still be refunded";
+    TooMany { what: Bound::ApiKeys, .. } => "too_many_api_keys", "The account has `max` API keys";
+    TooMany { what: Bound::Listings, .. } => "too_many_listings", "The seller has listed `max` tickets";
+    TooMany { what: Bound::Shows, .. } => "too_many_shows", "The organiser has `max` shows";
+    TooMany { what: Bound::Categories, .. } => "too_many_categories", "The show has `max` categories";
+    TooMany { what: Bound::Seats, .. } => "too_many_seats", "The show would have more than `max` seats";
+    TooMany { what: Bound::GuestOrders, .. } => "too_many_guest_orders", "The guest has placed `max` orders";
+    TooMany { what: Bound::Gates, .. } => "too_many_gates", "The show has reached its limit of gates";
+    TooMany { what: Bound::Undos, .. } => "too_many_undos", "The ticket's admissions were undone too often";
+    TooMany { what: Bound::Moves, .. } => "too_many_moves", "The show has reached its limit of moves";
+    TooMany { what: Bound::Messages, .. } => "too_many_messages",
+        "The show has reached its limit of messages to buyers";
+    TooMany { what: Bound::Offers, .. }
+    | Transfer(TransferRefusal::Ticket { obstacle: Obstacle::TooManyOffers, .. }) => "too_many_offers",
+        "The ticket was offered 100 times, or the caller has 50 open transfers and resales";
+    VersionMismatch { .. } => "version_mismatch", "The entity has changed since the version in `If-Match`";
+    TicketReserved { .. } => "ticket_reserved", "Another buyer has locked the ticket, until `reservedUntil`";
+    TicketReservedByYou { .. } => "ticket_reserved_by_you", "The caller's order `orderId` has locked the ticket";
+    TicketSold { .. } => "ticket_sold", "The ticket is sold";
+    TicketWithdrawn { .. } => "ticket_withdrawn", "The ticket was taken off sale";
+    SaleEnded { .. } | NotOnSale { reason: Closed::Ended, .. } => "sale_ended", "The sale has ended";
+    SellerBanned { .. } | NotOnSale { reason: Closed::Organiser, .. } => "seller_banned",
+        "The seller or organiser is banned or erased";
+    OwnTicket { .. } | OwnShow => "own_ticket", "Sellers and organisers cannot buy their own tickets";
+    PriceChanged { .. } => "price_changed", "The price is not the one that the buyer saw; see `price`";
+    CurrenciesDiffer => "currencies_differ", "The tickets of one order have several currencies";
+    TooManyTickets { .. } => "too_many_tickets", "The request has too many tickets";
+    TooManyLocks { .. } => "too_many_locks", "The buyer would hold more than `max` unpaid tickets";
+    CoolingDown { .. } => "cooling_down", "The buyer has held tickets for too long without paying; see `retryAt`";
+    TicketNotEditable { .. } => "ticket_not_editable", "A buyer has the ticket";
+    TicketAvailable { .. } => "ticket_available", "The ticket can be ordered now, so there is nothing to wait for";
+    LineClosed { .. } => "line_closed", "The line is closing; retry in a moment";
+    OrderExpired { .. } => "order_expired", "The order's lock has expired";
+    OrderCancelled { .. } => "order_cancelled", "The order is cancelled";
+    OrderComplete { .. } => "order_complete", "The order is paid";
+    PaymentInProgress { .. } => "payment_in_progress", "A payment of the order is in flight";
+    ExtensionsUsedUp { .. } => "extensions_used_up", "The lock cannot be extended again";
+    AttemptsUsedUp { .. } => "attempts_used_up", "No further payment can be tried for the order";
+    StaleFence => "stale_fence", "The result belongs to an earlier lock";
+    PaymentConflict => "payment_conflict", "The payment's status does not allow this";
+    NotRefundable { .. } => "not_refundable", "Nothing was charged for the order, or it is being refunded";
+    IdempotencyKeyReused => "idempotency_key_reused", "The `Idempotency-Key` was used for another request";
+    TooManyIdempotencyKeys { .. } => "too_many_idempotency_keys", "The account has too many live idempotency keys";
+    OutboxFull => "outbox_full", "No new locks are granted until the broker is back";
+    EntryTooLarge => "entry_too_large", "The log entry has too many commands";
+    VersionTooLow { .. } => "version_too_low", "An operator has to raise the cluster's version first";
+    OrderRefunded { .. } => "order_refunded", "The order was refunded";
+    TicketNotWithdrawn { .. } => "ticket_not_withdrawn", "The ticket is on sale, or a buyer has it";
+    RefundAsked => "refund_asked", "The buyer's refund request awaits a decision";
+    RefundRefused => "refund_refused", "The buyer's refund request was already refused";
+    RefundNotAsked => "refund_not_asked", "No refund request awaits a decision";
+    RefundNotFound => "refund_not_found", "The order has no such refund";
+    RefundTooLarge { .. } => "refund_too_large", "The amount is above what is left of the order; see `refundable`";
+    AlreadyRefunded { .. } => "already_refunded", "The ticket was refunded, or is being refunded; see `ticketId`";
+    RefundFailed { .. } => "refund_failed", "A failed refund covers these and other tickets; see `refundId`";
+    RefundDeadlinePassed { .. } => "refund_deadline_passed",
+        "The show accepts no more refund requests; see `refundsEndAt`";
+    AlreadyAdmitted { .. } => "already_admitted", "The ticket's holder was already admitted";
+    GateNotFound => "gate_not_found", "There is no such gate, or the token is wrong";
+    GateRevoked => "gate_revoked", "The gate's link was revoked, or its seller is banned";
+    OtherShow { .. } => "other_show", "The ticket is for another show than the door's";
+    ScanUndone => "scan_undone", "The scan is a retry of one that was undone";
+    NotAdmitted { .. } => "not_admitted", "The ticket is not used, or another scan has used it";
+    ShowNotFound => "show_not_found", "There is no such show, or it is another user's draft";
+    CategoryNotFound => "category_not_found", "The show has no such category";
+    SeatTaken { .. } | InvalidSegment { fault: SegmentFault::SeatTaken { .. }, .. } => "seat_taken",
+        "Another ticket of the show has this seat";
+    ShowIsOrganised { .. } => "show_is_organised", "An organised show has this name, venue and start";
+    ShowExists { .. } => "show_exists", "Another show has this name, venue and start";
+    CategoryExists { .. } => "category_exists", "The show has another category of this name";
+    OrganiserNotApproved => "organiser_not_approved", "Only approved accounts may organise shows";
+    CapacityTooLow { .. } => "capacity_too_low", "More tickets are locked or sold than the new capacity";
+    ManagedByShow { .. } => "managed_by_show", "The ticket's show and category decide this";
+    NotOnSale { reason: Closed::Draft, .. } => "show_not_published", "The show is a draft";
+    NotOnSale { reason: Closed::NotStarted { .. }, .. } => "sale_not_started", "The show's sale has not started";
+    NotOnSale { reason: Closed::Cancelled, .. }
+    | Transfer(TransferRefusal::Ticket { obstacle: Obstacle::ShowCancelled, .. }) => "show_cancelled",
+        "The show is cancelled";
+    AllHeld { .. } => "all_held", "Live locks or waiting parties hold the stock; retry soon";
+    SoldOut { .. } => "sold_out", "Too few tickets are left";
+    NoAdjacentSeats { .. } => "no_adjacent_seats", "Enough seats are free, but not side by side";
+    AboveMaxPrice { .. } => "above_max_price", "The party can be seated only above `maxPrice`";
+    BuyerLimit { .. } => "buyer_limit", "The order would exceed the show's limit for one buyer";
+    StockAvailable => "stock_available", "The party can be seated now, so there is nothing to wait for";
+    TicketChanged { .. } => "ticket_changed",
+        "The show, date or seat changed during the lock; the next payment is accepted";
+    NothingToPay { .. } => "nothing_to_pay", "The order's total is 0";
+    PaymentRequired { .. } => "payment_required", "The order's total is not 0";
+    AccountRequired => "account_required", "Guests cannot do this";
+    VerifiedAccountRequired => "verified_account_required", "This needs an account with a verified email address";
+    EmailRequired => "email_required", "A guest must send `email` with the payment";
+    EmailNotProven => "email_not_proven", "The guest's session was not started from the emailed link";
+    GuestHasOrder { .. } => "guest_has_order", "A guest has one live order at a time; see `orderId`";
+    ShowsNotReady => "shows_not_ready", "Existing tickets are still being assigned to their shows";
+    Transfer(TransferRefusal::NotFound) => "transfer_not_found",
+        "There is no such transfer, or its token is incomplete or forged";
+    Transfer(TransferRefusal::Used) => "transfer_used", "Somebody has accepted the transfer";
+    Transfer(TransferRefusal::Expired) => "transfer_expired", "The transfer has expired";
+    Transfer(TransferRefusal::Cancelled) => "transfer_cancelled", "The transfer was cancelled";
+    Transfer(TransferRefusal::Own) => "own_transfer", "The sender cannot accept their own transfer";
+    Transfer(TransferRefusal::ResaleNotFound) => "resale_not_found", "The ticket is not listed for resale";
+    Transfer(TransferRefusal::PriceTooHigh { .. }) => "resale_price_too_high",
+        "The price is above what the reseller has paid; see `priceMax`";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::NotHolder, .. }) => "not_holder",
+        "The caller does not hold the ticket";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Admitted, .. }) => "ticket_admitted",
+        "The ticket was used at the door";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Offered, .. }) => "ticket_offered",
+        "The ticket is in an open transfer";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Listed, .. }) => "ticket_listed",
+        "The ticket is listed for resale, so its code is suspended";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Resold, .. }) => "ticket_resold", "The ticket was resold";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Transferred, .. }) => "ticket_transferred",
+        "The ticket was transferred to another holder";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Refunded, .. }) => "ticket_refunded",
+        "The ticket was refunded, or is being refunded";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Closed, .. }) => "transfer_closed",
+        "The time for transfers and resales is over";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::ResaleForbidden, .. }) => "resale_forbidden",
+        "The organiser does not allow resale";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::NotCaptured, .. }) => "charge_not_captured",
+        "The ticket's payment is not captured yet; retry later";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Disputed, .. }) => "charge_disputed",
+        "The ticket's payment is disputed, so a resale cannot refund it";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::ChargeTooOld, .. }) => "charge_too_old",
+        "The ticket's payment is more than 180 days old, so a resale cannot refund it";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::NothingPaid, .. }) => "nothing_paid",
+        "The ticket was free, or its whole price was refunded";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::IsListing, .. }) => "ticket_is_listing",
+        "The ticket is a resale listing, which its seller cannot change";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Migrating, .. }) => "resale_not_ready",
+        "The cluster is still migrating its orders to version 6; retry later";
+    Room(RoomRefusal::NotFound) => "room_not_found", "The show has no waiting room, or it is closed";
+    Room(RoomRefusal::PassRequired { .. }) => "pass_required",
+        "The show is sold through a waiting room, and the caller has no live pass";
+    Room(RoomRefusal::PassHasOrder { .. }) => "pass_has_order", "The pass already has the live order `orderId`";
+    Room(RoomRefusal::NotYourTurn) => "not_your_turn", "The waiting room has not called the token's rank yet";
+    Room(RoomRefusal::Full) => "room_full", "The rank was called, but the waiting room issues no pass at the moment";
+    Room(RoomRefusal::TurnMissed) => "turn_missed", "The rank was called too long ago, or its pass has expired";
+    Room(RoomRefusal::RankUsed) => "rank_used", "The token's rank was exchanged for another user's pass";
+    Room(RoomRefusal::ForeignToken) => "foreign_token", "The waiting room's token was issued to another account";
+    Room(RoomRefusal::AccountTooNew { .. }) => "account_too_new",
+        "The account was created after the waiting room's cut-off";
+    Room(RoomRefusal::StaleAdvance) => "stale_advance", "Another advance of the waiting room came first";
+    Invalid { .. } | InvalidSegment { .. } => "invalid", "The value of `field` is missing, malformed or out of bounds";
+}
