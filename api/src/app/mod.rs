@@ -28,7 +28,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use holdfast_events::overview::Overview;
 use holdfast_ledger::State;
 use holdfast_ledger::command::{Actor, Command, IdempotencyKey, Submitted};
 use holdfast_ledger::entities::{Session, SignedIn};
@@ -40,6 +39,7 @@ use holdfast_ledger::version::Version;
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 use holdfast_raft::shown::{Shown, Subject};
 use holdfast_raft::state::StateStore;
+use holdfast_relay::overview::Overview;
 use http::HeaderValue;
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};

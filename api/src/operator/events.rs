@@ -3,8 +3,8 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::broker::ConsumerState;
-use holdfast_events::overview::Following;
-use holdfast_events::relay::{Phase, Status};
+use holdfast_relay::overview::Following;
+use holdfast_relay::publisher::{Phase, Status};
 use http::StatusCode;
 use serde::Serialize;
 use utoipa::ToSchema;

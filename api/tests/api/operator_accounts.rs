@@ -8,10 +8,10 @@ use holdfast_events::broker::{
     Connection, DEAD_STREAM, Message, PullSettings, SharedBroker, StartAt, StreamSettings, ledger_stream,
 };
 use holdfast_events::memory::Memory;
-use holdfast_events::outbox::NodeOutbox;
-use holdfast_events::overview::Overview;
-use holdfast_events::relay::{self, Relay};
 use holdfast_ledger::command::Command;
+use holdfast_relay::outbox::NodeOutbox;
+use holdfast_relay::overview::Overview;
+use holdfast_relay::publisher::{self, Relay};
 use serde_json::json;
 
 use crate::client::{Client, PASSWORD, new_email};
@@ -117,7 +117,8 @@ async fn the_last_answer_is_shown_and_missed_events_are_sent_again() {
         ack_pending_max: 10,
     };
     connection.pull(&ledger_stream(0), follower).await.expect("a consumer");
-    let relay = Relay::new(NodeOutbox::new(World::shared().node.clone()), broker.clone(), relay::Settings::default());
+    let relay =
+        Relay::new(NodeOutbox::new(World::shared().node.clone()), broker.clone(), publisher::Settings::default());
     let events = Some(Arc::new(Overview::new(broker, relay.watch())));
     let url = World::shared().with(Settings { events, ..settings() });
     let mut there = operator.at(&url);

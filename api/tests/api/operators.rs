@@ -7,10 +7,10 @@ use std::time::Duration;
 use holdfast_api::Settings;
 use holdfast_events::broker::{Message, PullSettings, SharedBroker, StartAt, StreamSettings, ledger_stream};
 use holdfast_events::memory::Memory;
-use holdfast_events::outbox::NodeOutbox;
-use holdfast_events::overview::Overview;
-use holdfast_events::relay::{self, Relay};
 use holdfast_ledger::entities::Roles;
+use holdfast_relay::outbox::NodeOutbox;
+use holdfast_relay::overview::Overview;
+use holdfast_relay::publisher::{self, Relay};
 use serde_json::{Value, json};
 
 use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
@@ -238,7 +238,8 @@ async fn consumers_and_a_missing_broker_are_shown() {
 
     let memory = Memory::new(1, 1_000_000);
     let broker: SharedBroker = Arc::new(memory.clone());
-    let relay = Relay::new(NodeOutbox::new(World::shared().node.clone()), broker.clone(), relay::Settings::default());
+    let relay =
+        Relay::new(NodeOutbox::new(World::shared().node.clone()), broker.clone(), publisher::Settings::default());
     let events = Some(Arc::new(Overview::new(broker.clone(), relay.watch())));
     let _relaying = tokio::spawn(async move { relay.run().await });
     let url = World::shared().with(Settings { events, ..settings() });

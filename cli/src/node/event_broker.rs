@@ -7,10 +7,10 @@ use std::time::Duration;
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::memory::Memory;
 use holdfast_events::nats::Nats;
-use holdfast_events::outbox::NodeOutbox;
-use holdfast_events::overview::Overview;
-use holdfast_events::relay::{self, Relay, StatusWatch};
 use holdfast_raft::node::Node;
+use holdfast_relay::outbox::NodeOutbox;
+use holdfast_relay::overview::Overview;
+use holdfast_relay::publisher::{self, Relay, StatusWatch};
 
 use crate::failure::Failure;
 
@@ -65,7 +65,7 @@ impl RelayTask {
         let outbox = NodeOutbox::new(node);
         let is_external = broker.as_ref().is_some_and(|broker| broker.is_external());
         let carried = broker.map(|broker| {
-            let relay = Relay::new(outbox.clone(), broker.clone(), relay::Settings::default());
+            let relay = Relay::new(outbox.clone(), broker.clone(), publisher::Settings::default());
             let overview = Arc::new(Overview::new(broker, relay.watch()));
             (relay, overview)
         });
@@ -87,10 +87,10 @@ impl RelayTask {
     pub async fn run(self) {
         match self.relay {
             Some(relay) if self.is_external => {
-                tokio::join!(relay.run(), relay::claim_outbox(self.outbox, relay.watch(), CLAIM_INTERVAL));
+                tokio::join!(relay.run(), publisher::claim_outbox(self.outbox, relay.watch(), CLAIM_INTERVAL));
             }
             Some(relay) => relay.run().await,
-            None => relay::acknowledge_alone(self.outbox, ACK_INTERVAL).await,
+            None => publisher::acknowledge_alone(self.outbox, ACK_INTERVAL).await,
         }
     }
 }

@@ -148,7 +148,7 @@ impl Message {
 
 /// Returns the body of a message as this build writes it, without the fields that only other builds know. `None` if it
 /// cannot be read.
-pub(crate) fn rewritten<'a>(of: impl Fn(&str) -> Option<&'a str>, body: &[u8]) -> Option<Vec<u8>> {
+pub fn rewritten<'a>(of: impl Fn(&str) -> Option<&'a str>, body: &[u8]) -> Option<Vec<u8>> {
     let message = Message::read(of, body).ok()?;
     serde_json::to_vec(&message.body).ok()
 }

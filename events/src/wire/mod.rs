@@ -31,7 +31,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use time::rfc3339;
 
-pub(crate) use message::rewritten;
+pub use message::rewritten;
 pub use message::{Body, Envelope, Malformed, Message};
 pub use values::{Price, Time, name};
 

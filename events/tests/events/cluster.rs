@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use holdfast_events::broker::{SharedBroker, ledger_stream};
 use holdfast_events::nats::Nats;
-use holdfast_events::relay::Settings;
+use holdfast_relay::publisher::Settings;
 
 use super::servers::{Server, VERSIONS, cluster};
 use super::support::{Ledger, eventually, is_complete, quick, relay};

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use holdfast_events::broker::{Message, SharedBroker, ledger_stream};
 use holdfast_events::nats::Nats;
-use holdfast_events::relay::{Phase, Settings};
+use holdfast_relay::publisher::{Phase, Settings};
 
 use super::servers::{Server, VERSIONS, copy_folder};
 use super::support::{Ledger, eventually, is_complete, quick, relay};

@@ -11,9 +11,9 @@ use holdfast_events::broker::{
     SharedBroker, Stored, StreamSettings, StreamState, ledger_stream,
 };
 use holdfast_events::memory::Faults;
-use holdfast_events::outbox::Outbox;
-use holdfast_events::relay::Phase;
 use holdfast_events::wire::publish;
+use holdfast_relay::outbox::Outbox;
+use holdfast_relay::publisher::Phase;
 
 use tokio::sync::Barrier;
 
@@ -96,7 +96,7 @@ async fn the_outbox_keeps_events_that_the_broker_lost() {
     eventually("the loss is known", || async { ledger.losses() == 1 && memory.last(&ledger_stream(0)) == 10 }).await;
     assert_eq!((ledger.trim(60), ledger.acked()), (11, 10));
     // The report of an older session comes too late.
-    holdfast_events::outbox::Outbox::acknowledge(&ledger, 100, 0).await.unwrap();
+    holdfast_relay::outbox::Outbox::acknowledge(&ledger, 100, 0).await.unwrap();
     assert_eq!(ledger.trim(60), 11);
     memory.set_faults(Faults::default());
     relay.has_published(100).await;

@@ -5,14 +5,14 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use holdfast_events::broker::SharedBroker;
-use holdfast_events::check::{OutboxRows, Report, check};
 use holdfast_events::memory::Memory;
-use holdfast_events::outbox::{Outbox, OutboxStats, Rows};
-use holdfast_events::relay::{Phase, Relay, Settings};
 use holdfast_ledger::entities::Holding;
 use holdfast_ledger::event::{Event, EventBody, EventType};
 use holdfast_ledger::id::{Id, UserId};
 use holdfast_raft::node::Unavailable;
+use holdfast_relay::check::{OutboxRows, Report, check};
+use holdfast_relay::outbox::{Outbox, OutboxStats, Rows};
+use holdfast_relay::publisher::{Phase, Relay, Settings};
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use holdfast_events::relay::StatusWatch;
 use holdfast_ledger::version::{Version, Versions};
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::{Node, Options, Start};
@@ -15,6 +14,7 @@ use holdfast_raft::settings::Settings;
 use holdfast_raft::state::StateSettings;
 use holdfast_raft::storage::StorageSettings;
 use holdfast_raft::transport::sim::SimNetwork;
+use holdfast_relay::publisher::StatusWatch;
 
 use super::archive::Archive;
 use super::backup::Backup;

@@ -8,14 +8,14 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use holdfast_api::{App, PasswordCost, SigningKey};
-use holdfast_events::outbox::NodeOutbox;
-use holdfast_events::relay::{self, Relay};
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_raft::clock::Clock;
 use holdfast_raft::identity::{Identity, MemberId};
 use holdfast_raft::membership_plan::ChangeRefusal;
 use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Node, Options, Start};
 use holdfast_raft::types::Intent;
+use holdfast_relay::outbox::NodeOutbox;
+use holdfast_relay::publisher::{self, Relay};
 use madsim::net::Endpoint;
 use tokio::time::sleep;
 
@@ -117,14 +117,14 @@ fn app(env: &Environment, number: u32, node: Node) -> App {
 
 /// Runs the machine's relay with short timeouts, so that a short run sees it fail and start again often.
 async fn relay(env: Arc<Environment>, number: u32, node: Node) {
-    let settings = relay::Settings {
+    let settings = publisher::Settings {
         window_max: 32,
         ack_timeout: Duration::from_secs(1),
         mirror_events: 128,
         mirror_interval: Duration::from_secs(1),
         backoff_max: Duration::from_secs(1),
         stopped_backoff: Duration::from_secs(2),
-        ..relay::Settings::default()
+        ..publisher::Settings::default()
     };
     let relay = Relay::new(NodeOutbox::new(node), env.broker.broker(), settings);
     env.relays().insert(number, relay.watch());

@@ -36,7 +36,8 @@ fn sources(dir: &Path) -> String {
 }
 
 fn code() -> String {
-    let crates = ["ledger", "raft", "events", "api", "services", "cli", "sim", "intake", "fuzz", "system-tests"];
+    let crates =
+        ["ledger", "raft", "events", "relay", "api", "services", "cli", "sim", "intake", "fuzz", "system-tests"];
     crates.iter().map(|name| sources(&root().join(name))).collect()
 }
 

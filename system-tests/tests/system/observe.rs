@@ -62,7 +62,7 @@ fn measured(text: &str) -> BTreeMap<String, Kind> {
 #[test]
 fn every_metric_is_in_the_catalogue_and_is_measured() {
     let mut sources = Vec::new();
-    for dir in ["raft/src", "events/src", "api/src", "services/src", "cli/src"] {
+    for dir in ["raft/src", "events/src", "relay/src", "api/src", "services/src", "cli/src"] {
         files(&root().join(dir), &["rs"], &mut sources);
     }
     let mut written = BTreeMap::new();

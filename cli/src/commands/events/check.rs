@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use clap::Args;
-use holdfast_events::check::{CheckError, RowPage, Rows, check};
+use holdfast_relay::check::{CheckError, RowPage, Rows, check};
 use serde_json::Value;
 
 use super::{BrokerArgs, RESPONSE_TIMEOUT, failed};

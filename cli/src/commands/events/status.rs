@@ -1,7 +1,7 @@
 //! `holdfast events status`: shows the progress of a node's relay.
 
 use clap::Args;
-use holdfast_events::relay::{Phase, Status};
+use holdfast_relay::publisher::{Phase, Status};
 
 use super::RESPONSE_TIMEOUT;
 use crate::failure::Failure;

@@ -9,8 +9,8 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use holdfast_api::health;
-use holdfast_events::overview::Overview;
 use holdfast_raft::node::Node;
+use holdfast_relay::overview::Overview;
 use metrics_exporter_prometheus::PrometheusHandle;
 
 use super::sample::sample;

@@ -5,10 +5,10 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use holdfast_events::overview::Overview;
 use holdfast_events::wire;
 use holdfast_ledger::entities::PaymentStatus;
 use holdfast_raft::node::{Consistency, Node, NodeStats, Status};
+use holdfast_relay::overview::Overview;
 use rustix::fs::statvfs;
 
 use crate::node::open_files;

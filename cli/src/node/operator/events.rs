@@ -4,10 +4,10 @@ use axum::extract::{Query, State};
 use axum::http::StatusCode;
 use axum::routing::get;
 use axum::{Json, Router};
-use holdfast_events::check::{OutboxRows, RowPage, Rows};
-use holdfast_events::outbox::NodeOutbox;
-use holdfast_events::relay::{Status, StatusWatch};
 use holdfast_raft::node::Node;
+use holdfast_relay::check::{OutboxRows, RowPage, Rows};
+use holdfast_relay::outbox::NodeOutbox;
+use holdfast_relay::publisher::{Status, StatusWatch};
 use serde::Deserialize;
 
 use super::error_response::ErrorResponse;

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_events::outbox::{NodeOutbox, Outbox};
-use holdfast_events::relay::acknowledge_alone;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities::Roles;
 use holdfast_ledger::version::Feature;
+use holdfast_relay::outbox::{NodeOutbox, Outbox};
+use holdfast_relay::publisher::acknowledge_alone;
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;

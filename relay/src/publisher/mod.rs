@@ -24,11 +24,11 @@ pub use status::{Phase, Status};
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_events::backoff::{Backoff, jittered};
+use holdfast_events::broker::{BrokerError, SharedBroker};
 use holdfast_raft::node::Unavailable;
 use tokio::time::sleep;
 
-use crate::backoff::{Backoff, jittered};
-use crate::broker::{BrokerError, SharedBroker};
 use crate::outbox::Outbox;
 use status::SharedStatus;
 

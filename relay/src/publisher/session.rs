@@ -8,17 +8,17 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, try_join_all};
 use futures_util::stream::{FuturesOrdered, StreamExt};
+use holdfast_events::broker::{
+    Acknowledged, BrokerError, Connection, Message, Stored, StreamSettings, ledger_stream, newest_lineage,
+};
+use holdfast_events::wire;
 use holdfast_ledger::event::Event;
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_raft::node::Unavailable;
 use tokio::time::{Instant, sleep_until};
 
 use super::{Relay, RelayError};
-use crate::broker::{
-    Acknowledged, BrokerError, Connection, Message, Stored, StreamSettings, ledger_stream, newest_lineage,
-};
 use crate::outbox::{Outbox, OutboxStats};
-use crate::wire;
 
 /// The number of outbox rows per read.
 const PAGE_ROWS: usize = 100;

@@ -9,13 +9,13 @@
 use std::future::Future;
 use std::time::Duration;
 
+use holdfast_events::broker::{BrokerError, Connection, Message, PullSettings, StartAt, Stored, ledger_stream};
+use holdfast_events::wire::{self, header};
 use holdfast_ledger::event::Event;
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::broker::{BrokerError, Connection, Message, PullSettings, StartAt, Stored, ledger_stream};
 use crate::outbox::Outbox;
-use crate::wire::{self, header};
 
 /// The maximum number of differences that are listed. Further ones are only counted.
 pub const NAMED_MAX: usize = 100;
@@ -246,7 +246,7 @@ impl<R: Rows> RowReader<'_, R> {
 
 /// The messages of a stream, each once and in order.
 struct Messages {
-    pull: Box<dyn crate::broker::Pull>,
+    pull: Box<dyn holdfast_events::broker::Pull>,
     page: std::vec::IntoIter<Stored>,
     next: u64,
     last: u64,

@@ -7,12 +7,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_events::broker::{
+    BrokerError, Connection, ConsumerState, SharedBroker, StreamState, ledger_stream, newest_lineage,
+};
+use holdfast_events::dead;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
-use crate::broker::{BrokerError, Connection, ConsumerState, SharedBroker, StreamState, ledger_stream, newest_lineage};
-use crate::dead;
-use crate::relay::{Status, StatusWatch};
+use crate::publisher::{Status, StatusWatch};
 
 /// How long the broker's response is cached.
 const FRESH: Duration = Duration::from_secs(1);
