@@ -1,9 +1,12 @@
 //! Times on the wire: RFC 3339 in UTC, to the millisecond.
 
 use holdfast_ledger::limits::TIME_MS_MAX;
+use jiff::SignedDuration;
+use jiff::civil::DateTime;
 use serde::{Serialize, Serializer};
 
-const DAY_MS: u64 = 86_400_000;
+/// Civil times reach the end of the year 9999, which the timestamps of `jiff` do not.
+const EPOCH: DateTime = DateTime::constant(1970, 1, 1, 0, 0, 0, 0);
 
 /// `2026-01-31T12:00:00.000Z`, without an allocation, because every order has three times.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -23,22 +26,20 @@ impl Serialize for Rfc3339 {
 
 /// Formats `time_ms` since the Unix epoch. Times past the year 9999 are shown as its last second.
 pub fn rfc3339(time_ms: u64) -> Rfc3339 {
-    let time_ms = time_ms.min(TIME_MS_MAX);
-    let (year, month, day) = civil_from_days((time_ms / DAY_MS) as i64);
-    let ms = time_ms % DAY_MS;
+    let time = EPOCH + SignedDuration::from_millis(time_ms.min(TIME_MS_MAX) as i64);
     let mut text = *b"0000-00-00T00:00:00.000Z";
-    let mut write = |range: std::ops::Range<usize>, mut value: u64| {
+    let mut write = |range: std::ops::Range<usize>, mut value: i16| {
         for digit in text[range].iter_mut().rev() {
             (*digit, value) = (b'0' + (value % 10) as u8, value / 10);
         }
     };
-    write(0..4, year as u64);
-    write(5..7, month as u64);
-    write(8..10, day as u64);
-    write(11..13, ms / 3_600_000);
-    write(14..16, ms / 60_000 % 60);
-    write(17..19, ms / 1_000 % 60);
-    write(20..23, ms % 1_000);
+    write(0..4, time.year());
+    write(5..7, time.month().into());
+    write(8..10, time.day().into());
+    write(11..13, time.hour().into());
+    write(14..16, time.minute().into());
+    write(17..19, time.second().into());
+    write(20..23, time.millisecond());
     Rfc3339(text)
 }
 
@@ -55,14 +56,11 @@ pub fn parse_rfc3339(text: &str) -> Option<u64> {
     }
     let (year, month, day) = (number(&text[0..4])?, number(&text[5..7])?, number(&text[8..10])?);
     let (hour, minute, second) = (number(&text[11..13])?, number(&text[14..16])?, number(&text[17..19])?);
-    if !(1..=12).contains(&month) || !(1..=days_in_month(year, month)).contains(&day) {
-        return None;
-    }
-    if hour > 23 || minute > 59 || second > 60 {
-        return None;
-    }
+    // A leap second counts as the second before it.
+    let second = if second == 60 { 59 } else { second };
+    let civil = DateTime::new(year as i16, month as i8, day as i8, hour as i8, minute as i8, second as i8, 0).ok()?;
     let (milli, zone) = fraction(&text[19..])?;
-    let seconds = days_from_civil(year, month, day) * 86_400 + hour * 3_600 + minute * 60 + second.min(59);
+    let seconds = civil.duration_since(EPOCH).as_secs();
     let ms = (seconds - offset_s(zone)?).checked_mul(1_000)?.checked_add(milli)?;
     u64::try_from(ms).ok().filter(|ms| *ms <= TIME_MS_MAX)
 }
@@ -98,39 +96,6 @@ fn offset_s(zone: &str) -> Option<i64> {
     }
     let (hours, minutes) = (number(hours)?, number(minutes)?);
     (hours < 24 && minutes < 60).then_some(sign * (hours * 3_600 + minutes * 60))
-}
-
-fn days_in_month(year: i64, month: i64) -> i64 {
-    match month {
-        4 | 6 | 9 | 11 => 30,
-        2 if year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) => 29,
-        2 => 28,
-        _ => 31,
-    }
-}
-
-/// Returns the days since 1970-01-01 of a proleptic Gregorian date (Howard Hinnant, "chrono-Compatible Low-Level Date
-/// Algorithms").
-fn days_from_civil(year: i64, month: i64, day: i64) -> i64 {
-    let year = if month <= 2 { year - 1 } else { year };
-    let era = year.div_euclid(400);
-    let year_of_era = year.rem_euclid(400);
-    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    era * 146_097 + day_of_era - 719_468
-}
-
-/// Returns the date of a day, as the inverse of [`days_from_civil`].
-fn civil_from_days(days: i64) -> (i64, i64, i64) {
-    let days = days + 719_468;
-    let era = days.div_euclid(146_097);
-    let day_of_era = days.rem_euclid(146_097);
-    let year_of_era = (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let shifted = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * shifted + 2) / 5 + 1;
-    let month = if shifted < 10 { shifted + 3 } else { shifted - 9 };
-    (era * 400 + year_of_era + i64::from(month <= 2), month, day)
 }
 
 #[cfg(test)]

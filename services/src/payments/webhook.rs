@@ -75,7 +75,7 @@ pub fn sign(secret: &[u8], body: &[u8], time_s: u64) -> String {
 fn signature(secret: &[u8], time: &str, body: &[u8]) -> String {
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
     let tag = hmac::sign(&key, &[time.as_bytes(), b".", body].concat());
-    tag.as_ref().iter().map(|byte| format!("{byte:02x}")).collect()
+    data_encoding::HEXLOWER.encode(tag.as_ref())
 }
 
 /// Ids that were handled.

@@ -68,7 +68,7 @@ fn tests_in_documents_exist() {
     let functions = functions(&code);
     for entry in fs::read_dir(root().join("docs")).expect("docs").flatten() {
         let name = entry.file_name().into_string().expect("a name");
-        if !name.ends_with(".md") || GENERATED.contains(&name.as_str()) || name == "COMPARISON.md" {
+        if !name.ends_with(".md") || GENERATED.contains(&name.as_str()) {
             continue;
         }
         let text = page(&name);
@@ -108,34 +108,6 @@ fn links_between_documents_lead_somewhere() {
             assert!(dir.join(target).exists(), "{name} links to {target}, which does not exist");
         }
     }
-}
-
-#[test]
-fn our_column_of_the_comparison_names_tests() {
-    let (page, code) = (page("COMPARISON.md"), code());
-    let functions = functions(&code);
-    let cells = page.lines().filter(|line| line.starts_with("| ")).skip(1).filter_map(|row| row.split('|').nth(2));
-    let cells: Vec<&str> = cells.collect();
-    assert!(cells.len() >= 25 && cells.iter().all(|cell| cell.contains('`')), "{cells:?}");
-    for test in cells.iter().flat_map(|cell| quoted(cell)) {
-        assert!(functions.contains(test), "no test is named {test}");
-    }
-}
-
-#[test]
-fn other_columns_of_the_comparison_link_to_a_manual() {
-    let page = page("COMPARISON.md");
-    let cells = page.lines().filter(|line| line.starts_with("| ")).skip(1).flat_map(|row| row.split('|').skip(3));
-    let mut linked = 0;
-    for cell in cells.map(str::trim).filter(|cell| !cell.is_empty()) {
-        let manual = cell.strip_suffix(']').and_then(|cell| cell.rsplit_once("][")).map(|(_, manual)| manual);
-        match manual {
-            Some(manual) => assert!(page.contains(&format!("\n[{manual}]: https://")), "{cell} has no page"),
-            None => assert_eq!(cell, "not found"),
-        }
-        linked += usize::from(manual.is_some());
-    }
-    assert!(linked > 80, "only {linked} cells have a link");
 }
 
 /// Runs the commands as they are, apart from the port, against a new `holdfast dev`.
