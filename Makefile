@@ -116,10 +116,10 @@ sim-build: setup
 screens: tools-tests
 	cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 
-# Measures the build that people install, and rewrites the tables of docs/PERFORMANCE.md. QUICK=1 has fewer rounds and
+# Measures the build that people install, and rewrites the tables of docs/reference/PERFORMANCE.md. QUICK=1 has fewer rounds and
 # shorter loads.
 RELEASE := $(CARGO_TARGET_DIR)/release
-WRITE := --write docs/PERFORMANCE.md
+WRITE := --write docs/reference/PERFORMANCE.md
 bench: bench-compare bench-sale bench-room bench-failover
 
 bench-build: tools-bench tools-run

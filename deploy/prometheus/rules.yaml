@@ -1,4 +1,4 @@
-# Alerts on the metrics in docs/METRICS.md. The replication alerts follow etcd's mixin; the others cover tickets and money.
+# Alerts on the metrics in docs/reference/METRICS.md. The replication alerts follow etcd's mixin; the others cover tickets and money.
 # `job` is the name under which Prometheus scrapes the operator listeners of the nodes. tests.yaml has a case for each rule.
 groups:
   - name: holdfast.replication
@@ -31,7 +31,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Too few nodes respond to form a quorum, so sales have stopped.
-          action: "Start the nodes that are down; `holdfast cluster status` names them. If they are lost for good, see the end of docs/BACKUPS.md."
+          action: "Start the nodes that are down; `holdfast cluster status` names them. If they are lost for good, see the end of docs/operating/BACKUPS.md."
       - alert: HoldfastNoLeader
         expr: holdfast_has_leader == 0
         for: 30s
@@ -75,7 +75,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: A call to a node's disk does not return; the node is treated as failed.
-          action: Check the device. If it does not come back, replace the node as docs/CLUSTER.md describes.
+          action: Check the device. If it does not come back, replace the node as docs/operating/CLUSTER.md describes.
       - alert: HoldfastSnapshotTransferFails
         expr: holdfast_problems{kind="snapshot_fails"} > 0
         for: 5m

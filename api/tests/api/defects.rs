@@ -1,4 +1,4 @@
-//! The D rows of `docs/COMPATIBILITY.md`: defects of the original application that HTTP shows and no other file tests.
+//! The D rows of `docs/reference/COMPATIBILITY.md`: defects of the original application that HTTP shows and no other file tests.
 
 use futures_util::future::join_all;
 use serde_json::{Value, json};

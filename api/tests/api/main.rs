@@ -1,4 +1,4 @@
-//! The interface as a client meets it: a real server on a real port. Each row of `docs/COMPATIBILITY.md` has a test
+//! The interface as a client meets it: a real server on a real port. Each row of `docs/reference/COMPATIBILITY.md` has a test
 //! named after it.
 #![cfg(not(madsim))]
 

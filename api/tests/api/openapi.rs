@@ -9,7 +9,7 @@ use crate::client::{Client, NO_SUCH_ID};
 use crate::server::World;
 
 const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/openapi.json");
-const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/API.md");
+const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/API.md");
 /// The end of the guide's hand-written part.
 const MARK: &str = "<!-- operations: made by a test -->\n";
 
@@ -55,7 +55,7 @@ async fn the_guide_to_the_interface_lists_every_operation() {
     }
     assert!(
         listed == served,
-        "docs/API.md is not what is served: run this with UPDATE_GOLDENFILES=1 and read the diff"
+        "docs/reference/API.md is not what is served: run this with UPDATE_GOLDENFILES=1 and read the diff"
     );
 }
 

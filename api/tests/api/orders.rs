@@ -1,4 +1,4 @@
-//! Rows O1 to O16 of `docs/COMPATIBILITY.md`, as far as HTTP shows them, and the further rules of orders.
+//! Rows O1 to O16 of `docs/reference/COMPATIBILITY.md`, as far as HTTP shows them, and the further rules of orders.
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;

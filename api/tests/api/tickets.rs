@@ -1,4 +1,4 @@
-//! Rows T1 to T17 of `docs/COMPATIBILITY.md`, and the further rules of tickets.
+//! Rows T1 to T17 of `docs/reference/COMPATIBILITY.md`, and the further rules of tickets.
 
 use serde_json::{Value, json};
 

@@ -1,5 +1,5 @@
 //! Checks the structure of the repository: imports between files, and the paths and dependencies that documents name.
-//! `docs/ARCHITECTURE.md` also lists words that a directory must not contain.
+//! `docs/internals/ARCHITECTURE.md` also lists words that a directory must not contain.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -218,7 +218,8 @@ fn the_check_sees_a_planted_word_and_no_comment() {
 #[test]
 fn paths_in_documents_exist() {
     let mut checked = 0;
-    for page in fs::read_dir(root().join("docs")).expect("docs").flatten().map(|entry| entry.path()) {
+    let entries = |dir: PathBuf| fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path());
+    for page in entries(root().join("docs")).flat_map(entries) {
         if page.extension().is_none_or(|extension| extension != "md") {
             continue;
         }
@@ -238,9 +239,10 @@ fn paths_in_documents_exist() {
 
 #[test]
 fn every_rule_is_in_the_architecture_document() {
-    let document = fs::read_to_string(root().join("docs/ARCHITECTURE.md")).expect("docs/ARCHITECTURE.md");
+    let document =
+        fs::read_to_string(root().join("docs/internals/ARCHITECTURE.md")).expect("docs/internals/ARCHITECTURE.md");
     for rule in ABSENCES {
-        assert!(document.contains(rule.name), "docs/ARCHITECTURE.md does not state: {}", rule.name);
+        assert!(document.contains(rule.name), "docs/internals/ARCHITECTURE.md does not state: {}", rule.name);
     }
 }
 
@@ -277,7 +279,8 @@ fn the_shipped_program_has_no_test_features() {
 
 #[test]
 fn every_direct_dependency_has_its_line() {
-    let document = fs::read_to_string(root().join("docs/ARCHITECTURE.md")).expect("docs/ARCHITECTURE.md");
+    let document =
+        fs::read_to_string(root().join("docs/internals/ARCHITECTURE.md")).expect("docs/internals/ARCHITECTURE.md");
     let manifest = fs::read_to_string(root().join("Cargo.toml")).expect("Cargo.toml");
     let dependencies = manifest
         .split("[workspace.dependencies]")
@@ -286,26 +289,33 @@ fn every_direct_dependency_has_its_line() {
         .expect("the workspace's dependencies");
     for name in dependencies.lines().filter_map(|line| line.split_once('=')).map(|(name, _)| name.trim()) {
         if !name.starts_with('#') && !name.starts_with("holdfast") {
-            assert!(document.contains(&format!("`{name}`")), "docs/ARCHITECTURE.md has no line for `{name}`");
+            assert!(document.contains(&format!("`{name}`")), "docs/internals/ARCHITECTURE.md has no line for `{name}`");
         }
     }
 }
 
 #[test]
 fn every_directory_is_in_the_architecture_document() {
-    let document = fs::read_to_string(root().join("docs/ARCHITECTURE.md")).expect("docs/ARCHITECTURE.md");
+    let document =
+        fs::read_to_string(root().join("docs/internals/ARCHITECTURE.md")).expect("docs/internals/ARCHITECTURE.md");
     for name in LAYERED {
         let section = document.split(&format!("\n## `{name}/`\n")).nth(1).and_then(|rest| rest.split("\n## ").next());
-        let section = section.unwrap_or_else(|| panic!("docs/ARCHITECTURE.md has no section about {name}/"));
+        let section = section.unwrap_or_else(|| panic!("docs/internals/ARCHITECTURE.md has no section about {name}/"));
         let sources = root().join(name).join("src");
         for entry in fs::read_dir(&sources).expect("a crate's sources").flatten().filter(|entry| entry.path().is_dir())
         {
             let dir = entry.file_name().into_string().expect("a name");
-            assert!(section.contains(&format!("`{dir}/`")), "docs/ARCHITECTURE.md does not list {name}/src/{dir}/");
+            assert!(
+                section.contains(&format!("`{dir}/`")),
+                "docs/internals/ARCHITECTURE.md does not list {name}/src/{dir}/"
+            );
         }
         let cells = section.lines().filter(|line| line.starts_with("| `")).filter_map(|row| row.split('|').nth(1));
         for dir in cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)) {
-            assert!(sources.join(dir).is_dir(), "docs/ARCHITECTURE.md lists {name}/src/{dir}, which does not exist");
+            assert!(
+                sources.join(dir).is_dir(),
+                "docs/internals/ARCHITECTURE.md lists {name}/src/{dir}, which does not exist"
+            );
         }
     }
 }

@@ -1,7 +1,7 @@
 apiVersion: v1
 data:
   nats.conf: |
-    # One broker. The ledger fills it again if it loses something: see docs/EVENTS.md.
+    # One broker. The ledger fills it again if it loses something: see docs/reference/EVENTS.md.
     listen: 0.0.0.0:4222
     http: 0.0.0.0:8222
     jetstream {

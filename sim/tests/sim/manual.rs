@@ -1,4 +1,4 @@
-//! The worked example, the faults and the shrunk schedule that `docs/SIMULATION.md` shows can be run.
+//! The worked example, the faults and the shrunk schedule that `docs/internals/SIMULATION.md` shows can be run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -15,8 +15,8 @@ use crate::{directory, printed, sim_in};
 const OTHERS: [&str; 7] = ["arrive", "depart", "lying_disk", "restore", "restore_again", "stale", "start_twice"];
 
 fn document(name: &str) -> String {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name);
-    fs::read_to_string(path).unwrap_or_else(|error| panic!("docs/{name}: {error}"))
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/internals").join(name);
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("docs/internals/{name}: {error}"))
 }
 
 /// Returns the manual from a heading to the next chapter.

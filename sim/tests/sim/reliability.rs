@@ -1,4 +1,4 @@
-//! The tables of `docs/RELIABILITY.md` are complete, and name only things that exist.
+//! The tables of `docs/reference/RELIABILITY.md` are complete, and name only things that exist.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -15,7 +15,8 @@ fn repository() -> PathBuf {
 
 /// Returns the lines of one section of the page.
 fn section(title: &str) -> Vec<String> {
-    let page = fs::read_to_string(repository().join("docs/RELIABILITY.md")).expect("docs/RELIABILITY.md");
+    let page =
+        fs::read_to_string(repository().join("docs/reference/RELIABILITY.md")).expect("docs/reference/RELIABILITY.md");
     let lines = page.lines().skip_while(|line| *line != format!("## {title}")).skip(1);
     let lines: Vec<String> = lines.take_while(|line| !line.starts_with("## ")).map(str::to_string).collect();
     assert!(!lines.is_empty(), "there is no section {title}");

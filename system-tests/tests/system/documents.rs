@@ -9,7 +9,7 @@ use crate::operating::{blocks, run};
 use crate::support::program;
 
 /// Generated pages, which other tests check.
-const GENERATED: [&str; 2] = ["API.md", "METRICS.md"];
+const GENERATED: [&str; 2] = ["reference/API.md", "reference/METRICS.md"];
 /// The tests of the HTTP interface carry the number of a row in `COMPATIBILITY.md`.
 const NUMBERED: &str = "api/tests/api";
 
@@ -19,6 +19,15 @@ fn root() -> PathBuf {
 
 fn page(name: &str) -> String {
     fs::read_to_string(root().join("docs").join(name)).unwrap_or_else(|error| panic!("docs/{name}: {error}"))
+}
+
+/// Returns the paths of the manual's pages, relative to `docs/`.
+fn pages() -> Vec<String> {
+    let in_directory = |dir: &'static str| {
+        let names = fs::read_dir(root().join("docs").join(dir)).expect(dir).flatten().map(|entry| entry.file_name());
+        names.map(move |name| format!("{dir}/{}", name.display())).filter(|name| name.ends_with(".md"))
+    };
+    ["selling", "operating", "reference", "internals"].into_iter().flat_map(in_directory).collect()
 }
 
 /// Returns the text of all sources below a directory.
@@ -66,11 +75,7 @@ fn rows_of(test: &str) -> impl Iterator<Item = String> {
 fn tests_in_documents_exist() {
     let code = code();
     let functions = functions(&code);
-    for entry in fs::read_dir(root().join("docs")).expect("docs").flatten() {
-        let name = entry.file_name().into_string().expect("a name");
-        if !name.ends_with(".md") || GENERATED.contains(&name.as_str()) {
-            continue;
-        }
+    for name in pages().into_iter().filter(|name| !GENERATED.contains(&name.as_str())) {
         let text = page(&name);
         // Names of tests are long; metrics, fields and codes are in the sources as strings.
         for test in quoted(&text).filter(|text| text.matches('_').count() >= 3 && !text.contains([' ', '/', '.'])) {
@@ -82,11 +87,11 @@ fn tests_in_documents_exist() {
 
 #[test]
 fn numbered_tests_have_a_row_in_the_compatibility_page() {
-    let (page, code) = (page("COMPATIBILITY.md"), sources(&root().join(NUMBERED)));
+    let (page, code) = (page("reference/COMPATIBILITY.md"), sources(&root().join(NUMBERED)));
     let mut numbered = 0;
     for test in functions(&code) {
         for row in rows_of(test) {
-            assert!(page.contains(&format!("\n| {row} |")), "{test}: docs/COMPATIBILITY.md has no row {row}");
+            assert!(page.contains(&format!("\n| {row} |")), "{test}: docs/reference/COMPATIBILITY.md has no row {row}");
             numbered += 1;
         }
     }
@@ -95,14 +100,10 @@ fn numbered_tests_have_a_row_in_the_compatibility_page() {
 
 #[test]
 fn links_between_documents_lead_somewhere() {
-    let pages = [("README.md", root()), ("deploy/README.md", root().join("deploy"))]
-        .map(|(name, dir)| (name.to_string(), dir, fs::read_to_string(root().join(name)).expect("a readable page")));
-    let docs = fs::read_dir(root().join("docs")).expect("docs").flatten().filter_map(|entry| {
-        let name = entry.file_name().into_string().ok().filter(|name| name.ends_with(".md"))?;
-        let text = page(&name);
-        Some((name, root().join("docs"), text))
-    });
-    for (name, dir, text) in pages.into_iter().chain(docs) {
+    let others = ["README.md", "CHANGELOG.md", "SECURITY.md", "deploy/README.md"].map(String::from);
+    for name in pages().iter().map(|page| format!("docs/{page}")).chain(others) {
+        let path = root().join(&name);
+        let (dir, text) = (path.parent().expect("a directory"), fs::read_to_string(&path).expect("a readable page"));
         let targets = text.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
         for target in targets.filter(|target| !target.is_empty() && !target.contains(':')) {
             assert!(dir.join(target).exists(), "{name} links to {target}, which does not exist");

@@ -77,11 +77,11 @@ fn every_metric_is_in_the_catalogue_and_is_measured() {
 
 #[test]
 fn the_metrics_page_is_made_from_the_catalogue() {
-    let path = root().join("docs/METRICS.md");
+    let path = root().join("docs/reference/METRICS.md");
     if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
-        fs::write(&path, catalogue::document()).expect("docs/METRICS.md");
+        fs::write(&path, catalogue::document()).expect("docs/reference/METRICS.md");
     }
-    let page = fs::read_to_string(&path).expect("docs/METRICS.md");
+    let page = fs::read_to_string(&path).expect("docs/reference/METRICS.md");
     assert_eq!(page, catalogue::document(), "write it again with UPDATE_GOLDENFILES=1");
 }
 

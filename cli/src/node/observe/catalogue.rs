@@ -1,4 +1,4 @@
-//! All metrics: name, kind, unit, help. `docs/METRICS.md` is generated from this list. Tests compare it with the alert
+//! All metrics: name, kind, unit, help. `docs/reference/METRICS.md` is generated from this list. Tests compare it with the alert
 //! rules, the dashboard and the sources.
 
 use std::fmt::Write as _;
@@ -207,7 +207,7 @@ pub const CATALOGUE: &[Metric] = &[
         .of_services(),
 ];
 
-/// Returns the text of `docs/METRICS.md`.
+/// Returns the text of `docs/reference/METRICS.md`.
 pub fn document() -> String {
     let mut page = String::from(
         "# Metrics\n\nThe metrics of a node at `/metrics` of its operator listener, and of a service at `/metrics` of `--listen`, as Prometheus text.\n\

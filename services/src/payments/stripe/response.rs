@@ -57,7 +57,7 @@ impl Response {
     fn rejection(&self) -> ProviderError {
         match (self.status.as_u16(), self.error()) {
             (401, _) => ProviderError::Fault("Stripe does not accept the secret key".into()),
-            (403, _) => ProviderError::Fault("the secret key lacks a right: see docs/SERVICES.md".into()),
+            (403, _) => ProviderError::Fault("the secret key lacks a right: see docs/operating/SERVICES.md".into()),
             (400..=499, Some(error)) if !matches!(self.status.as_u16(), 408 | 409 | 424 | 429) => error.meaning(),
             (status, _) => ProviderError::Unreachable(format!("status {status}")),
         }

@@ -4,7 +4,7 @@
 //! and none for others, and no charge is left authorised. Every email has the right id.
 //!
 //! `cargo test -p holdfast --test cli fault_table -- --ignored --nocapture` runs them all and prints the table of
-//! `docs/RELIABILITY.md`.
+//! `docs/reference/RELIABILITY.md`.
 
 mod acks;
 mod broker;
