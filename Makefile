@@ -30,25 +30,29 @@ THIS := $(MAKE) --no-print-directory
 STAGE := deploy/setup/stage.sh
 NEXTEST_PATH := export PATH="$$PATH:$(CARGO_TARGET_DIR)/tools/nextest/bin"
 # Many tests wait for brokers, providers and clocks, so more run at once than there are cores.
-NEXTEST := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2))" \
-	--no-fail-fast --cargo-profile quick $(CARGO_FLAGS)
+NEXTEST_OF := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2))" \
+	--no-fail-fast --cargo-profile quick
+NEXTEST := $(NEXTEST_OF) $(CARGO_FLAGS)
 
 # Steps build on each other, and cargo uses all CPUs by itself. So `make -j8` must not start them together.
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover
+.PHONY: run check test-crate test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover
 
 run: tools-run build
 	"$(PROGRAM)" demo
 
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
-# Small codegen units let the compiler reuse most of its work after a change.
-check: export CARGO_PROFILE_QUICK_CODEGEN_UNITS := 256
 check: tools-check
 	@$(STAGE) format cargo fmt --all --check
 	@$(STAGE) build $(THIS) unit-build
 	@$(NEXTEST_PATH); $(STAGE) tests env $(NEXTEST) --profile check
+
+# The tests of one crate, with the libraries of `make check`: CRATE=web, and TESTS=seat_map for those with that in their name.
+test-crate: tools-check
+	@$(NEXTEST_PATH); $(STAGE) tests env $(NEXTEST_OF) --locked -p holdfast-features --features holdfast-features/tests \
+		-p $(patsubst holdfast-cli,holdfast,holdfast-$(CRATE)) $(TESTS)
 
 # The other programs come first, because they are fetched while RocksDB is compiled. The simulator's tests compute all the
 # time, while the others often wait for brokers and clocks. So both run side by side, and the others have priority.
@@ -64,7 +68,7 @@ test:
 
 # Builds the program, and checks that it has no feature that only tests turn on.
 build: setup
-	cargo build --profile quick --locked -p holdfast
+	cargo build --profile quick --locked -p holdfast -p holdfast-features
 	@"$(PROGRAM)" version --json | grep -q '"plays":null' || { echo "this build can play a version that is for tests alone"; exit 1; }
 
 # Makes the packages for users: an archive and a Debian package in $(CARGO_TARGET_DIR)/packages.

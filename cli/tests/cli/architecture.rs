@@ -1,6 +1,7 @@
 //! Checks the structure of the repository: imports between files, and the paths and dependencies that documents name.
 //! `docs/internals/ARCHITECTURE.md` also lists words that a directory must not contain.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -246,27 +247,20 @@ fn every_rule_is_in_the_architecture_document() {
     }
 }
 
+/// Returns the packages that `selection` needs, each on a line with its features.
+fn cargo_tree(selection: &str) -> String {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["tree", "--locked", "--offline", "--prefix", "none", "--format", "{p}:{f}"]);
+    let output = cargo.args(selection.split(' ')).current_dir(root()).output().expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).expect("text")
+}
+
 /// Planted bugs, and the version for tests of upgrades, are features that only the simulator and the tests turn on.
 /// Cargo reports the features of an ordinary build of the binary.
 #[test]
 fn the_shipped_program_has_no_test_features() {
-    let tree = |features: &str| {
-        let mut cargo = Command::new(env!("CARGO"));
-        cargo.args([
-            "tree",
-            "--locked",
-            "--offline",
-            "--package",
-            "holdfast",
-            "--prefix",
-            "none",
-            "--format",
-            "{p}:{f}",
-        ]);
-        let said = cargo.args(["--edges", features]).current_dir(root()).output().expect("cargo runs");
-        assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
-        String::from_utf8(said.stdout).expect("text")
-    };
+    let tree = |edges: &str| cargo_tree(&format!("-p holdfast --edges {edges}"));
     let of_tests = |tree: &str| {
         let ours = tree.lines().filter(|line| line.starts_with("holdfast"));
         ours.filter(|line| line.contains("next-version") || line.contains("planted")).count()
@@ -275,6 +269,31 @@ fn the_shipped_program_has_no_test_features() {
     assert!(shipped.contains("holdfast-ledger"), "{shipped}");
     assert_eq!(of_tests(&shipped), 0, "{shipped}");
     assert!(of_tests(&tree("normal,dev")) > 0, "the tests have it, and so would be seen here");
+}
+
+/// Returns every library that cargo compiles for `selection`, with its features.
+fn libraries(selection: &str) -> BTreeSet<String> {
+    cargo_tree(selection)
+        .lines()
+        .filter(|line| !line.starts_with("holdfast"))
+        .map(|line| line.replace(" (*)", ""))
+        .collect()
+}
+
+#[test]
+fn libraries_are_compiled_with_one_set_of_features() {
+    let shared = libraries("--workspace --edges normal,build,dev");
+    let tests =
+        ["raft", "events", "api", "services"].map(|name| format!("-p holdfast-{name} --edges normal,build,dev"));
+    for selection in tests.iter().map(String::as_str).chain(["-p holdfast --edges normal,build"]) {
+        let compiled = libraries(&format!("-p holdfast-features {selection}"));
+        let again: Vec<_> = compiled.difference(&shared).collect();
+        assert!(
+            again.is_empty(),
+            "{selection}: give these the workspace's features in features/Cargo.toml: {again:#?}"
+        );
+    }
+    assert!(!libraries("-p holdfast-raft --edges normal").is_subset(&shared), "other features would be seen");
 }
 
 #[test]

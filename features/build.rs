@@ -1,0 +1,3 @@
+//! Does nothing. Cargo compiles build dependencies only for a package with a build script.
+
+fn main() {}

@@ -1,0 +1,1 @@
+//! Has no code: `Cargo.toml` says what the package is for.
