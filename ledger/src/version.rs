@@ -126,7 +126,7 @@ pub struct Versions {
 
 impl Versions {
     /// The versions of this build, as it is shipped.
-    pub const SHIPPED: Versions = Versions { min: 1, max: 6 };
+    pub const SHIPPED: Versions = Versions { min: 1, max: 7 };
 
     pub fn contains(&self, version: Version) -> bool {
         (self.min..=self.max).contains(&version)
