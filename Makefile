@@ -85,7 +85,7 @@ clippy: setup
 
 scripts: tools-tests
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/biome" lint
-	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/tsc" -p api/assets/jsconfig.json
+	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/tsc" -p web/assets/jsconfig.json
 
 unit: tools-tests
 	$(NEXTEST_PATH); $(NEXTEST)

@@ -141,7 +141,7 @@ balancers() {
 
 # Installs the linter and the type checker of the pages' scripts.
 script_linters() {
-    assets="$here/../api/assets"
+    assets="$here/../web/assets"
     fresh javascript "$assets/package-lock.json" && return
     echo "setup: installing biome and typescript"
     mkdir -p "$tools/javascript"

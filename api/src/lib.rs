@@ -6,23 +6,19 @@
 //! `docs/reference/COMPATIBILITY.md`). The member `code` distinguishes the cases that the original could not.
 //!
 //! The layers, from the bottom up: `wire` has headers, errors and values, and `app` the shared state. `extract` has the
-//! parts of a request that handlers need. Above them are `routes`, `services`, `operator`, `openapi` and `pages`. Each
-//! imports only from those before it.
+//! parts of a request that handlers need. Above them are `routes`, `services`, `operator` and `openapi`. Each imports
+//! only from those before it. The HTML pages are the crate `holdfast-web`, which uses [`for_pages`].
 //!
 //! This crate decides nothing. Whether a ticket is free, a price has changed or a caller may act is decided by the
 //! ledger when it applies the command.
 
-// The simulator requests no pages, so its build leaves them out, and with them the only callers of some functions.
-#![cfg_attr(madsim, allow(dead_code, unused_imports))]
-
 pub mod app;
 mod cors;
 mod extract;
+pub mod for_pages;
 mod middleware;
 mod openapi;
 mod operator;
-#[cfg(not(madsim))]
-mod pages;
 mod room_driver;
 mod router;
 mod routes;
@@ -38,7 +34,7 @@ pub use app::password::PasswordCost;
 pub use app::signing_key::SigningKey;
 pub use app::visitor::TrustedProxies;
 pub use app::{App, Settings};
-pub use router::router;
+pub use router::{router, router_with_pages};
 pub use routes::health;
 pub use routes::users::new_operator_token;
 pub use wire::error::ApiError;

@@ -1,4 +1,4 @@
-//! The routes of the API and the pages around them.
+//! The routes of the API, and the layers around them.
 
 use axum::Router;
 use axum::middleware::from_fn_with_state;
@@ -49,8 +49,21 @@ fn routes() -> OpenApiRouter<App> {
         .merge(openapi::routes())
 }
 
-/// Returns the router, ready to serve. It accepts paths with and without a trailing slash, and opens no sockets.
+/// Returns the API, ready to serve. It accepts paths with and without a trailing slash, and opens no sockets.
 pub fn router(app: App) -> Router {
+    served(api(&app), app)
+}
+
+/// Like [`router`], with pages under the same load shedding. `pages` gets the API that they are clients of, and returns
+/// their routes with a fallback for unknown paths.
+pub fn router_with_pages(app: App, pages: fn(Router, App) -> Router) -> Router {
+    let api = api(&app);
+    // One table for the API and the pages: a request is looked up once.
+    served(pages(api.clone(), app.clone()).merge(api.reset_fallback()), app)
+}
+
+/// Returns the routes of the API with their middleware.
+fn api(app: &App) -> Router {
     openapi::describe_with(|| routes().into_openapi());
     let (router, described) = routes().split_for_parts();
     for (route, item) in &described.paths.paths {
@@ -64,18 +77,17 @@ pub fn router(app: App) -> Router {
         let present = methods.into_iter().filter(|(_, operation)| operation.is_some());
         present.for_each(|(method, _)| RequestMetrics::begin(method, route));
     }
-    let api = router
+    router
         .route_layer(from_fn_with_state(Bodiless::of(&described), no_body::reject))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
-        .with_state(app.clone());
-    // One table for the API and the pages: a request is looked up once.
-    #[cfg(not(madsim))]
-    let site = crate::pages::around(api.clone(), app.clone()).merge(api.reset_fallback());
-    #[cfg(madsim)]
-    let site = api;
-    // A path that is not in it is looked up again without its trailing slash.
+        .with_state(app.clone())
+}
+
+/// Adds what comes before all routes of a site.
+fn served(site: Router, app: App) -> Router {
+    // An unknown path is looked up again without its trailing slash.
     let trimmed = NormalizePathLayer::trim_trailing_slash().layer(site.clone());
     let site = site.reset_fallback().fallback_service(trimmed);
     // Simulated time does not depend on the CPU, so latency there does not indicate overload.

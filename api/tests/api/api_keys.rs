@@ -5,7 +5,6 @@ use holdfast_ledger::entities::{Scopes, SignedIn};
 use serde_json::{Value, json};
 
 use crate::client::{Client, PASSWORD, TestResponse, a_ticket_and_a_buyer};
-use crate::pages::Browser;
 use crate::server::World;
 
 const KEYS: &str = "/api/users/me/keys";
@@ -116,25 +115,6 @@ async fn a_key_needs_a_name_and_scopes() {
         let mut other = Client::anonymous(&World::shared().url).with("authorization", format!("Bearer {token}"));
         other.get("/api/orders").await.is(401);
     }
-}
-
-#[tokio::test]
-async fn keys_are_created_and_revoked_on_the_account_page() {
-    let (browser, email) = Browser::signed_up().await;
-    let mut user = Client::anonymous(&World::shared().url);
-    user.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
-    user.until(KEYS, |response| response.status == 200).await;
-    let nothing =
-        browser.submit("/account", "/account/keys", &[("name", "Box office"), ("password", PASSWORD)]).await.is(400);
-    nothing.has("Choose at least one").has("value=\"Box office\"");
-    let made = browser
-        .submit("/account", "/account/keys", &[("name", "Box office"), ("sell", "on"), ("password", PASSWORD)])
-        .await
-        .is(201);
-    made.has("hfk_").has("Box office").has("Put tickets on sale and change them");
-    let id = user.get(KEYS).await.is(200).body[0]["id"].as_str().expect("an id").to_string();
-    browser.submit("/account", &format!("/account/keys/{id}/revoke"), &[]).await.is(303);
-    assert_eq!(user.get(KEYS).await.is(200).body, json!([]));
 }
 
 #[tokio::test]

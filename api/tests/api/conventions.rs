@@ -4,12 +4,8 @@ use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
 use serde_json::json;
 
-use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer, new_email, send_bytes};
+use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer, new_email, nobody, send_bytes};
 use crate::server::{World, limited, service_key};
-
-fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
-}
 
 #[tokio::test]
 async fn x2_every_error_has_the_one_body() {
@@ -92,8 +88,6 @@ async fn a_slash_at_the_end_changes_nothing() {
     let order = buyer.post("/api/orders/", json!({"ticketId": ticket})).await.is(201).id();
     buyer.get("/api/orders/?limit=1").await.is(200);
     buyer.delete(&format!("/api/orders/{order}/")).await.is(204);
-    let page = nobody().with("accept", "text/html").get(&format!("/tickets/{ticket}/")).await.is(200);
-    assert!(page.header("content-type").starts_with("text/html"));
     nobody().get("/api/nothing/").await.is(404);
 }
 

@@ -2,61 +2,15 @@
 //! the reason.
 
 use std::sync::Arc;
-use std::time::Duration;
 
-use holdfast_api::{App, SigningKey};
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::Roles;
-use holdfast_ledger::version::Versions;
-use holdfast_raft::clock::SystemClock;
 use holdfast_raft::disk::SimDisk;
-use holdfast_raft::node::{Node, Options, Start};
-use holdfast_raft::state::StateSettings;
-use holdfast_raft::storage::StorageSettings;
-use holdfast_raft::transport::memory::MemoryNetwork;
+use holdfast_raft::node::Start;
 use serde_json::json;
-use tokio::net::TcpListener;
 
 use crate::client::{Client, PASSWORD};
-use crate::server::{SEED, carry_payments, service_key, settings};
-
-/// Starts a single node whose build knows the versions up to `max`, and returns it with the address of its server.
-pub async fn at_version(max: u8) -> (Node, String) {
-    let (node, url) = start(Arc::new(SimDisk::new(1)), max, Start::Bootstrap).await;
-    while node.cluster_version() < max {
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
-    (node, url)
-}
-
-async fn start(disk: Arc<SimDisk>, max: u8, start: Start) -> (Node, String) {
-    let versions = Versions { min: 1, max };
-    let options = Options {
-        disk,
-        transport: Arc::new(MemoryNetwork::default()),
-        clock: Arc::new(SystemClock),
-        peer_listen: "node-1:4000".into(),
-        peer_addr: None,
-        http_addr: "127.0.0.1:0".into(),
-        settings: Default::default(),
-        storage: StorageSettings {
-            state: StateSettings { versions, ..StateSettings::default() },
-            ..StorageSettings::default()
-        },
-        start,
-    };
-    let node = Node::start(options).await.expect("the node starts");
-    for command in [SigningKey::from_seed(&SEED).register(), service_key().register()] {
-        let register = Submitted { actor: Actor::System, idempotency: None, command };
-        node.propose(register).await.expect("a lone node leads");
-    }
-    let app = App::new(node.clone(), SigningKey::from_seed(&SEED), settings());
-    tokio::spawn(carry_payments(app.clone(), Arc::default()));
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let url = format!("http://{}", listener.local_addr().unwrap());
-    tokio::spawn(holdfast_api::server::serve(listener, holdfast_api::router(app), std::future::pending()));
-    (node, url)
-}
+use crate::harness::old_cluster::{at_version, start};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn tickets_are_listed_and_edited_without_zones() {
@@ -82,31 +36,6 @@ async fn tickets_are_listed_and_edited_without_zones() {
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
     seller.delete(&path).await.is(200);
     assert_eq!(seller.post(&format!("{path}/relist"), json!({})).await.is(409).code(), "version_too_low");
-    node.shutdown().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn money_is_asked_back_by_email_and_tickets_are_checked_alone() {
-    let (node, url) = at_version(1).await;
-    let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);
-    let ticket = seller.ticket("20").await;
-    let order = buyer.order(&ticket).await;
-    buyer.pay(&order, "tok_visa").await.is(201);
-    let asked = buyer.post(&format!("/api/orders/{order}/refund-request"), json!({})).await.is(409);
-    assert_eq!(asked.code(), "version_too_low");
-    let admitted = seller.post(&format!("/api/tickets/{ticket}/admit"), json!({ "orderId": order })).await.is(409);
-    assert_eq!(admitted.code(), "version_too_low");
-
-    let signed = buyer.get(&format!("/api/orders/{order}/tickets")).await.is(200).body;
-    let token = signed[0]["token"].as_str().expect("a signed ticket");
-    assert!(signed[0].get("code").is_none(), "a node of an older build cannot check a code");
-    buyer.get(signed[0]["qr"].as_str().expect("an image")).await.is(200);
-    // The response of a page may set a cookie, so each page has its own client.
-    let checked = seller.clone().get(&format!("/verify?token={token}")).await.is(200);
-    assert!(checked.text.contains("Checking does not use a ticket up"), "{}", checked.text);
-    let page = buyer.clone().get(&format!("/orders/{order}")).await.is(200);
-    assert!(page.text.contains("and name the order <strong>"), "{}", page.text);
-    assert!(!page.text.contains("refund-request"), "{}", page.text);
     node.shutdown().await;
 }
 

@@ -1,71 +1,14 @@
 //! While a payment waits on a node, new arrivals run a few at a time, and buyers who hold tickets pass them.
 
 use std::future::pending;
-use std::pin::pin;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use futures_util::FutureExt;
 use holdfast_api::app::arrivals::Arrival;
 use holdfast_api::app::priority::Priority;
-use serde_json::json;
-use tokio::sync::SemaphorePermit;
-use tokio::task::unconstrained;
 
 use crate::client::Client;
-use crate::server::{World, service_key};
-
-async fn until(condition: impl Fn() -> bool) {
-    let polling = async {
-        while !condition() {
-            tokio::time::sleep(Duration::from_millis(2)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(60), polling).await.expect("the condition holds in the end");
-}
-
-fn all_slots(priority: &Priority, arrival: Arrival) -> Vec<SemaphorePermit<'_>> {
-    std::iter::from_fn(|| unconstrained(priority.slot(arrival)).now_or_never()).collect()
-}
-
-#[tokio::test]
-async fn holders_and_services_pass_the_arrivals_that_wait_for_a_slot() {
-    let world = World::shared();
-    let app = world.app();
-    let url = world.serve(app.clone());
-    let (mut seller, mut buyer, mut late) =
-        (Client::signed_up(&url).await, Client::signed_up(&url).await, Client::signed_up(&url).await);
-    let (paid, released, wanted) =
-        (seller.ticket("20.00").await, seller.ticket("20.00").await, seller.ticket("20.00").await);
-    let (to_pay, to_release) = (buyer.order(&paid).await, buyer.order(&released).await);
-    let (mut visitor, page) = (Client::anonymous(&url), format!("/tickets/{wanted}"));
-
-    let slots = [Arrival::Look, Arrival::Begin].map(|arrival| all_slots(&app.priority, arrival));
-    // Without a payment, nobody needs a slot.
-    visitor.get(&page).await.is(200);
-    let _payment = app.priority.payment();
-    let mut arrivals = pin!(async {
-        tokio::select! {
-            _ = visitor.get(&page) => {}
-            _ = late.post("/api/orders", json!({ "ticketId": wanted })) => {}
-        }
-    });
-    let holders = async {
-        until(|| [Arrival::Look, Arrival::Begin].map(|arrival| app.priority.in_flight(arrival)) == [1, 1]).await;
-        let status = buyer.pay(&to_pay, "tok_visa").await.status;
-        assert!([201, 202].contains(&status), "{status}");
-        buyer.delete(&format!("/api/orders/{to_release}")).await.is(204);
-        buyer.get(&format!("/orders/{to_pay}")).await.is(200);
-        let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
-        let token = format!("Bearer {}", service_key().token("holdfast", now_s));
-        Client::anonymous(&url).with("authorization", token).get(&format!("/api/tickets/{wanted}")).await.is(200);
-    };
-    tokio::select! {
-        () = &mut arrivals => panic!("an arrival ran without a slot"),
-        () = holders => {}
-    }
-    drop(slots);
-    arrivals.await;
-}
+use crate::harness::slots::{all_slots, until};
+use crate::server::World;
 
 #[tokio::test]
 async fn arrivals_are_limited_as_long_as_a_buyer_waits_for_the_provider() {

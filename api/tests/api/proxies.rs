@@ -3,14 +3,10 @@
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
 use serde_json::json;
 
-use crate::client::{Client, PASSWORD, new_email};
+use crate::client::{Client, PASSWORD, new_email, nobody};
 use crate::server::{World, settings};
 
 const PUBLIC_URL: &str = "https://tickets.example";
-
-fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
-}
 
 /// Starts a server that trusts a proxy on this machine, and allows each address `requests`.
 fn behind_a_proxy(requests: u32) -> String {
@@ -108,15 +104,4 @@ async fn the_password_of_a_proxy_is_not_ours() {
     let ticket = || json!({ "title": "x", "price": 1 });
     user.clone().post("/api/tickets", ticket()).await.is(201);
     user.with("origin", "https://evil.example").post("/api/tickets", ticket()).await.is(403);
-}
-
-#[tokio::test]
-async fn a_form_at_the_wrong_address_names_the_right_one() {
-    let url = World::shared().with(Settings { public_url: PUBLIC_URL.into(), ..settings() });
-    let http = reqwest::Client::new();
-    let form = [("email", new_email()), ("password", PASSWORD.to_string()), ("csrf", String::new())];
-    let sent = http.post(format!("{url}/auth/signin")).header("origin", &url).form(&form).send().await.unwrap();
-    assert_eq!(sent.status(), 403);
-    let page = sent.text().await.unwrap();
-    assert!(page.contains("This service is to be reached at https://tickets.example"), "{page}");
 }

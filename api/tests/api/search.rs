@@ -3,7 +3,6 @@
 use serde_json::{Value, json};
 
 use crate::client::Client;
-use crate::pages::Browser;
 use crate::server::World;
 
 #[tokio::test]
@@ -27,14 +26,6 @@ async fn every_word_on_a_ticket_finds_it() {
         let titles: Vec<&Value> = found.as_array().unwrap().iter().map(|ticket| &ticket["title"]).collect();
         assert_eq!(titles.len(), count, "{words}: {titles:?}");
     }
-}
-
-#[tokio::test]
-async fn a_price_filter_without_a_currency_finds_euros() {
-    let mut seller = Client::new().await;
-    seller.post("/api/tickets", json!({"title": "Quokka night", "price": 20, "currency": "EUR"})).await.is(201);
-    Browser::new().get("/?q=quokka&maxPrice=50").await.is(200).has("Quokka night").has("€20.00");
-    Browser::new().get("/?q=quokka&maxPrice=19,99").await.is(200).has("Nothing found");
 }
 
 #[tokio::test]

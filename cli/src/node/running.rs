@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use holdfast_api::{App, SigningKey, router, server};
+use holdfast_api::{App, SigningKey, server};
 use holdfast_events::broker::SharedBroker;
 use holdfast_ledger::command::{Actor, Submitted};
 use holdfast_ledger::entities::NodeKey;
@@ -152,7 +152,7 @@ impl Running {
         }
         let Secrets { signing, payments, notifications } = secrets;
         let app = self.app(signing, relay_task.overview());
-        let routes = router(app.clone());
+        let routes = holdfast_web::router(app.clone());
         // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
         let tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;

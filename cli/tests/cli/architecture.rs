@@ -51,19 +51,37 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "openraft is named in raft/ alone",
-        folders: &["ledger/src", "intake/src", "events/src", "services/src", "api/src", "cli/src", "sim/src"],
+        folders: &[
+            "ledger/src",
+            "intake/src",
+            "events/src",
+            "services/src",
+            "api/src",
+            "web/src",
+            "cli/src",
+            "sim/src",
+        ],
         words: &["openraft"],
         except: &[],
     },
     Absence {
         name: "RocksDB is named in raft/ alone",
-        folders: &["ledger/src", "intake/src", "events/src", "services/src", "api/src", "cli/src", "sim/src"],
+        folders: &[
+            "ledger/src",
+            "intake/src",
+            "events/src",
+            "services/src",
+            "api/src",
+            "web/src",
+            "cli/src",
+            "sim/src",
+        ],
         words: &["rocksdb"],
         except: &[],
     },
     Absence {
         name: "bincode is named in one file",
-        folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "cli/src", "sim/src"],
+        folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "web/src", "cli/src", "sim/src"],
         words: &["bincode"],
         except: &["ledger/src/storage/codec.rs"],
     },
@@ -75,13 +93,13 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "pages use the ledger only through the interface",
-        folders: &["api/src/pages"],
+        folders: &["web/src"],
         words: &["propose", "app.node", "app.read", "holdfast_raft", "holdfast_ledger::query"],
         except: &[],
     },
     Absence {
         name: "the NATS client is named in one directory",
-        folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "cli/src", "sim/src"],
+        folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "web/src", "cli/src", "sim/src"],
         words: &["async_nats"],
         except: &[
             // The names of its log lines.
@@ -102,7 +120,7 @@ const ABSENCES: &[Absence] = &[
 ];
 
 /// Crates in which an import cycle has at most [`CIRCLE_FILES_MAX`] files, all in one top-level module.
-const LAYERED: &[&str] = &["api", "bench", "cli", "events", "intake", "ledger", "raft", "services", "sim"];
+const LAYERED: &[&str] = &["api", "bench", "cli", "events", "intake", "ledger", "raft", "services", "sim", "web"];
 const CIRCLE_FILES_MAX: usize = 7;
 
 /// The directories and files of `api/src` from the bottom up. Each imports only from those before it.
@@ -116,10 +134,13 @@ const API_FLOORS: &[&str] = &[
     "openapi",
     "cors",
     "middleware",
-    "pages",
+    "for_pages",
     "room_driver",
     "router",
 ];
+
+/// The same for `web/src`.
+const WEB_FLOORS: &[&str] = &["client", "ui", "shop", "wallet", "seller", "door", "account", "operator", "router"];
 
 /// Returns the top-level directory or file of its crate that a module belongs to.
 fn room(module: &str) -> &str {
@@ -200,14 +221,24 @@ fn circles_of_files_stay_within_a_room() {
     assert!(crosses(&["disk", "disk::folder", "engine::rocks"]) && !crosses(&["disk", "disk::folder"]));
 }
 
-#[test]
-fn api_directories_import_downwards() {
-    let imports = Imports::of(&root().join("api/src"));
-    let floor = |module: &str| API_FLOORS.iter().position(|floor| *floor == room(module));
+/// Asserts that no directory of a crate imports from one above it. `known` is an import that the crate has.
+fn assert_imports_downwards(name: &str, floors: &[&str], known: (&str, &str)) {
+    let imports = Imports::of(&root().join(name).join("src"));
+    let floor = |module: &str| floors.iter().position(|floor| *floor == room(module));
     let upward = |(from, to): &(&str, &str)| floor(to).is_some_and(|to| floor(from).is_some_and(|from| to > from));
     let found: Vec<_> = imports.edges().filter(upward).collect();
     assert!(found.is_empty(), "imports from a room above: {found:#?}");
-    assert!(imports.edges().any(|(from, to)| (from, to) == ("routes::orders", "wire::error")), "imports are found");
+    assert!(imports.edges().any(|edge| edge == known), "imports are found");
+}
+
+#[test]
+fn api_directories_import_downwards() {
+    assert_imports_downwards("api", API_FLOORS, ("routes::orders", "wire::error"));
+}
+
+#[test]
+fn web_directories_import_downwards() {
+    assert_imports_downwards("web", WEB_FLOORS, ("shop::orders", "client::error"));
 }
 
 #[test]

@@ -46,7 +46,7 @@ fn sources(dir: &Path) -> String {
 
 fn code() -> String {
     let crates =
-        ["ledger", "raft", "events", "relay", "api", "services", "cli", "sim", "intake", "fuzz", "system-tests"];
+        ["ledger", "raft", "events", "relay", "api", "web", "services", "cli", "sim", "intake", "fuzz", "system-tests"];
     crates.iter().map(|name| sources(&root().join(name))).collect()
 }
 

@@ -35,7 +35,6 @@ use serde::{Deserialize, Serialize};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-#[cfg(not(madsim))]
 pub use self::emailed::CalendarKey;
 use crate::app::ticket_code;
 use crate::app::token::Purpose;

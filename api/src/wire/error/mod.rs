@@ -18,7 +18,6 @@ mod show_refusals;
 mod transfer_refusals;
 
 pub use refusals::{complaint, payment_refused, refused};
-#[cfg(not(madsim))]
 pub use transfer_refusals::obstacle_words;
 use utoipa::ToSchema;
 

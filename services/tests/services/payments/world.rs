@@ -177,7 +177,7 @@ impl World {
 /// Returns the routes in front of a node.
 fn router(node: &Node, settings: Settings) -> Router {
     let settings = Settings { password_cost: PasswordCost::LOWEST, ..settings };
-    holdfast_api::router(App::new(node.clone(), SigningKey::from_seed(&SEED), settings))
+    holdfast_web::router(App::new(node.clone(), SigningKey::from_seed(&SEED), settings))
 }
 
 /// Returns the key of a service. Only that of the payments service is registered.

@@ -1,0 +1,38 @@
+//! What the HTML pages need besides the routes. They read and change the ledger only through those.
+
+pub use crate::routes::branding::DEFAULT_NAME as DEFAULT_SHOP_NAME;
+pub use crate::routes::door::staff::GATE_TOKEN;
+pub use crate::routes::payments::PRICE_FAULTS;
+pub use crate::routes::room::cookie_name as room_cookie_name;
+pub use crate::routes::shows::transcode::transcode;
+pub use crate::routes::signed_ticket::CalendarKey;
+pub use crate::routes::signed_ticket::check::Rejection;
+pub use crate::routes::transfers::{Role, Status};
+pub use crate::wire::colour::Colour;
+pub use crate::wire::error::obstacle_words;
+pub use crate::wire::headers::{NEXT_CURSOR, REQUEST_ID, Tag};
+
+/// Reading a bounded request body.
+pub mod body {
+    pub use crate::extract::body::{BODY_BYTES_MAX, read};
+}
+
+/// The tokens by which a form proves its origin.
+pub mod csrf {
+    pub use crate::extract::csrf::{FIELD, FormToken, check, issue};
+}
+
+/// The hours in which a show's door admits.
+pub mod entry_window {
+    pub use crate::routes::door::entry_window::around;
+}
+
+/// The middleware around every route: request ids, sessions, limits and metrics.
+pub mod middleware {
+    pub use crate::middleware::outermost;
+}
+
+/// The sender of a request.
+pub mod session {
+    pub use crate::extract::session::{Identity, cookies, identify, replace_cookie};
+}

@@ -1,0 +1,255 @@
+//! The visitor's own account: address, password, sessions, API keys, and its deletion. Also the page on which the first
+//! operator claims the role.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use http::{StatusCode, Uri};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde_json::json;
+
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::password::{with_new_password, with_our_words};
+use crate::ui::visit::{Visit, go};
+use crate::ui::when::Moment;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Me {
+    email: String,
+    verified: bool,
+    created_at: Moment,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Session {
+    id: String,
+    created_at: Moment,
+    refreshed_at: Moment,
+    device: String,
+    current: bool,
+}
+
+/// The scopes of an API key, and what each allows.
+const SCOPES: [(&str, &str); 3] = [
+    ("read", "See your tickets, orders and sales"),
+    ("sell", "Put tickets on sale and change them"),
+    ("buy", "Order tickets and pay for them"),
+];
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Key {
+    id: String,
+    name: String,
+    scopes: Vec<String>,
+    created_at: Moment,
+    /// Shown once, when the key is new.
+    token: Option<String>,
+}
+
+impl Key {
+    /// Describes what the key allows.
+    fn allows(&self) -> String {
+        let has = |scope: &str| self.scopes.iter().any(|own| own == scope);
+        let words = SCOPES.iter().filter(|(scope, _)| has(scope)).map(|(_, words)| *words);
+        words.collect::<Vec<_>>().join(" · ")
+    }
+}
+
+#[derive(Template)]
+#[template(path = "account.html")]
+struct AccountPage {
+    chrome: Chrome,
+    me: Me,
+    /// The visitor has listed tickets, which outlive the account.
+    is_seller: bool,
+    sessions: Vec<Session>,
+    /// `None`: the cluster version has no API keys yet.
+    keys: Option<Vec<Key>>,
+    /// The key that was just created, with its token.
+    new_key: Option<Key>,
+    scopes: &'static [(&'static str, &'static str)],
+    notice: &'static str,
+    /// The name of the form that was rejected, and its sheet.
+    refused: &'static str,
+    sheet: FormState,
+    empty: FormState,
+    /// The idempotency key of a changed password: the change is made once, however often the form is sent.
+    key: String,
+}
+
+impl AccountPage {
+    /// Returns the sheet of one of this page's forms.
+    fn sheet_of(&self, form: &str) -> &FormState {
+        if self.refused == form { &self.sheet } else { &self.empty }
+    }
+}
+
+/// `GET /account`
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let notice = match uri.query() {
+        Some("done=email") => "Your address is changed. We have sent a link to confirm it.",
+        Some("done=password") => "Your password is changed. Other devices are signed out.",
+        Some("done=verification") => "A link is on its way to your address.",
+        Some("done=session") => "That device is signed out.",
+        Some("done=key") => "The API key is revoked. Programs that use it are refused from now on.",
+        _ => "",
+    };
+    ok(&found(&visit, notice, "", FormState::default()).await?)
+}
+
+async fn found(
+    visit: &Visit,
+    notice: &'static str,
+    refused: &'static str,
+    sheet: FormState,
+) -> Result<AccountPage, PageError> {
+    visit.signed_in()?;
+    let me = visit.api.get("/api/users/me").json().await?;
+    let sessions = visit.api.get("/api/users/me/sessions").json().await?;
+    let keys = match visit.api.get("/api/users/me/keys").json().await {
+        Ok(keys) => Some(keys),
+        Err(error) if error.code() == "version_too_low" => None,
+        Err(error) => return Err(error),
+    };
+    let listed: Vec<IgnoredAny> = visit.api.get("/api/tickets?seller=me&limit=1").uncounted().json().await?;
+    Ok(AccountPage {
+        chrome: Chrome::new(visit, "account"),
+        me,
+        is_seller: !listed.is_empty(),
+        sessions,
+        keys,
+        new_key: None,
+        scopes: &SCOPES,
+        notice,
+        refused,
+        sheet,
+        empty: FormState::default(),
+        key: fresh_key(),
+    })
+}
+
+/// Returns the response to a form of this page: the next page, or this one with the reasons why the form was rejected.
+async fn settled(
+    visit: &Visit,
+    form: &Form,
+    name: &'static str,
+    done: Result<&str, PageError>,
+) -> Result<Response, PageError> {
+    match done {
+        Ok(path) => Ok(go(path)),
+        Err(error) if error.is_correctable() => {
+            let sheet = form.refused(&with_our_words(error.clone()));
+            page(error.status, &found(visit, "", name, sheet).await?)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// `POST /account/email`
+pub async fn email(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let body = json!({ "email": form.get("email"), "password": form.raw("password") });
+    let done = visit.api.put("/api/users/me/email", body).send().await;
+    settled(&visit, &form, "email", done.map(|_| "/account?done=email")).await
+}
+
+/// `POST /account/password`
+pub async fn password(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let body = json!({ "password": form.raw("password"), "newPassword": form.raw("newPassword") });
+    let request = visit.api.put("/api/users/me/password", body).once(form.get("key"));
+    let done = with_new_password(&form, "newPassword", request).await;
+    settled(&visit, &form, "password", done.map(|_| "/account?done=password")).await
+}
+
+/// `POST /account/verification`: sends another link to confirm the address.
+pub async fn verification(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let done = visit.api.post("/api/users/me/verification", json!({})).send().await;
+    settled(&visit, &form, "verification", done.map(|_| "/account?done=verification")).await
+}
+
+/// `POST /account/sessions/{id}/revoke`
+pub async fn revoke(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let done = visit.api.delete(format!("/api/users/me/sessions/{}", encoded(&id))).send().await;
+    settled(&visit, &form, "sessions", done.map(|_| "/account?done=session")).await
+}
+
+/// `POST /account/sessions/revoke`: signs out on all devices, including this one.
+pub async fn revoke_all(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let done = visit.api.delete("/api/users/me/sessions").send().await;
+    settled(&visit, &form, "sessions", done.map(|_| "/auth/signin?done=everywhere")).await
+}
+
+/// `POST /account/keys`: creates an API key, after checking the password. The response is the page itself, because the
+/// token can be shown only now.
+pub async fn create_key(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    // The API route creates a key without a password, for released clients.
+    if form.get("password").is_empty() {
+        let error = PageError::field("password", "required", "Enter your current password");
+        return settled(&visit, &form, "keys", Err(error)).await;
+    }
+    let scopes = SCOPES.iter().map(|(scope, _)| *scope).filter(|scope| !form.get(scope).is_empty());
+    let body =
+        json!({ "name": form.get("name"), "scopes": scopes.collect::<Vec<_>>(), "password": form.raw("password") });
+    match visit.api.post("/api/users/me/keys", body).json::<Key>().await {
+        Ok(key) => {
+            let mut account = found(&visit, "", "", FormState::default()).await?;
+            account.new_key = Some(key);
+            page(StatusCode::CREATED, &account)
+        }
+        Err(error) => settled(&visit, &form, "keys", Err(error)).await,
+    }
+}
+
+/// `POST /account/keys/{id}/revoke`
+pub async fn revoke_key(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let done = visit.api.delete(format!("/api/users/me/keys/{}", encoded(&id))).send().await;
+    settled(&visit, &form, "keys", done.map(|_| "/account?done=key")).await
+}
+
+/// `POST /account/erase`
+pub async fn erase(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let body = json!({ "password": form.raw("password") });
+    let done = visit.api.delete("/api/users/me").with(body).send().await;
+    settled(&visit, &form, "erase", done.map(|_| "/auth/signin?done=erased")).await
+}
+
+#[derive(Template)]
+#[template(path = "claim.html")]
+struct ClaimPage {
+    chrome: Chrome,
+    email: String,
+    sheet: FormState,
+}
+
+/// `GET /operator/claim`: asks for the first operator's token.
+pub async fn claim(visit: Visit) -> Result<Response, PageError> {
+    let email = visit.signed_in()?.email.clone();
+    ok(&ClaimPage { chrome: Chrome::new(&visit, "operator"), email, sheet: FormState::default() })
+}
+
+/// `POST /operator/claim`
+pub async fn claimed(visit: Visit, form: Form) -> Result<Response, PageError> {
+    let email = visit.signed_in()?.email.clone();
+    match visit.api.post("/api/users/claim-operator", json!({ "token": form.get("token") })).send().await {
+        Ok(_) => Ok(go("/operator?done=claimed")),
+        Err(error) if error.is_correctable() => {
+            let (chrome, sheet) = (Chrome::new(&visit, "operator"), form.refused(&error));
+            page(error.status, &ClaimPage { chrome, email, sheet })
+        }
+        Err(error) => Err(error),
+    }
+}

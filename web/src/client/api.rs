@@ -1,0 +1,306 @@
+//! The API client of the pages: in-process requests to the router, and their responses.
+
+use std::sync::{Arc, Mutex, OnceLock};
+
+use axum::Router;
+use axum::body::Body;
+use axum::extract::Query;
+use bytes::Bytes;
+use holdfast_api::app::limits::Peer;
+use holdfast_api::app::visitor;
+use holdfast_api::for_pages::{NEXT_CURSOR, REQUEST_ID, Tag};
+use http::request::Parts;
+use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
+use http_body_util::BodyExt;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use tower::ServiceExt;
+
+use super::error::PageError;
+
+/// The headers of the visitor's request that are forwarded. They identify the visitor.
+const CARRIED: [HeaderName; 6] = [
+    header::COOKIE,
+    header::USER_AGENT,
+    header::ACCEPT_LANGUAGE,
+    REQUEST_ID,
+    header::FORWARDED,
+    visitor::FORWARDED_FOR,
+];
+
+/// An API client that acts for one visitor.
+#[derive(Clone)]
+pub struct Api {
+    router: Router,
+    carried: HeaderMap,
+    peer: Option<Peer>,
+    /// Cookies that responses have set, to be forwarded to the browser.
+    cookies: Arc<Mutex<Vec<HeaderValue>>>,
+    /// The reason why this visitor's form may change nothing.
+    barred: Arc<OnceLock<PageError>>,
+}
+
+/// A successful API response.
+#[derive(Debug)]
+pub struct ApiResponse {
+    pub status: StatusCode,
+    pub headers: HeaderMap,
+    body: Bytes,
+}
+
+impl ApiResponse {
+    /// Parses the body as `T`. Any other shape is a bug in this service, and is shown as one.
+    pub fn json<T: DeserializeOwned>(&self) -> Result<T, PageError> {
+        serde_json::from_slice(&self.body).map_err(|error| {
+            tracing::error!(%error, "a page could not parse an API response");
+            PageError::ours()
+        })
+    }
+
+    pub fn bytes(&self) -> &Bytes {
+        &self.body
+    }
+
+    /// Parses the error in a failed response.
+    fn error(&self) -> PageError {
+        let retry_after = self.headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok());
+        PageError::read(self.status, retry_after.and_then(|text| text.parse().ok()), &self.body)
+    }
+
+    /// Returns the cursor of a list's next page.
+    pub fn next_cursor(&self) -> Option<String> {
+        self.headers.get(NEXT_CURSOR)?.to_str().ok().map(str::to_string)
+    }
+}
+
+/// Rows of one page, where a list is read whole.
+const ROWS: &str = "100";
+
+/// One request to the API.
+pub struct ApiCall<'a> {
+    api: &'a Api,
+    method: Method,
+    path: String,
+    body: Bytes,
+    content_type: &'static str,
+    key: Option<&'a str>,
+    /// The version that the visitor saw.
+    version: Option<u64>,
+    /// Whether it counts towards the visitor's rate limit.
+    is_counted: bool,
+}
+
+impl Api {
+    /// Returns a client for the sender of a request.
+    pub fn new(router: Router, parts: &Parts) -> Api {
+        let mut api = Api::of_nobody(router);
+        for name in CARRIED {
+            for value in parts.headers.get_all(&name) {
+                api.carried.append(name.clone(), value.clone());
+            }
+        }
+        api.peer = parts.extensions.get::<Peer>().copied();
+        api
+    }
+
+    /// Returns an anonymous client.
+    pub fn of_nobody(router: Router) -> Api {
+        Api { router, carried: HeaderMap::new(), peer: None, cookies: Arc::default(), barred: Arc::default() }
+    }
+
+    /// Returns the same client with an additional header in each request.
+    pub fn with_header(&self, name: HeaderName, value: HeaderValue) -> Api {
+        let mut api = self.clone();
+        api.carried.insert(name, value);
+        api
+    }
+
+    pub fn get(&self, path: impl Into<String>) -> ApiCall<'_> {
+        self.ask(Method::GET, path)
+    }
+
+    pub fn post(&self, path: impl Into<String>, body: Value) -> ApiCall<'_> {
+        self.ask(Method::POST, path).with(body)
+    }
+
+    pub fn put(&self, path: impl Into<String>, body: Value) -> ApiCall<'_> {
+        self.ask(Method::PUT, path).with(body)
+    }
+
+    pub fn patch(&self, path: impl Into<String>, body: Value) -> ApiCall<'_> {
+        self.ask(Method::PATCH, path).with(body)
+    }
+
+    /// Returns a PUT whose body is a file.
+    pub fn put_file(&self, path: impl Into<String>, file: Vec<u8>) -> ApiCall<'_> {
+        ApiCall { body: file.into(), content_type: "application/octet-stream", ..self.ask(Method::PUT, path) }
+    }
+
+    pub fn delete(&self, path: impl Into<String>) -> ApiCall<'_> {
+        self.ask(Method::DELETE, path)
+    }
+
+    fn ask(&self, method: Method, path: impl Into<String>) -> ApiCall<'_> {
+        let (body, content_type) = (Bytes::new(), "application/json");
+        ApiCall { api: self, method, path: path.into(), body, content_type, key: None, version: None, is_counted: true }
+    }
+
+    /// Reads a list from its first row, in at most `pages_max` pages of 100 rows. The second value tells whether that
+    /// is all of it.
+    pub async fn rows<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        pairs: &[(&str, &str)],
+        pages_max: usize,
+    ) -> Result<(Vec<T>, bool), PageError> {
+        let (mut rows, mut cursor) = (Vec::new(), String::new());
+        for _ in 0..pages_max {
+            let asked = query(&[pairs, &[("limit", ROWS), ("cursor", cursor.as_str())]].concat());
+            let response = self.get(format!("{path}{asked}")).uncounted().send().await?;
+            rows.extend(response.json::<Vec<T>>()?);
+            match response.next_cursor() {
+                Some(next) => cursor = next,
+                None => return Ok((rows, true)),
+            }
+        }
+        Ok((rows, false))
+    }
+
+    /// Blocks this visitor's writes: every mutating request fails with `error`. The page can still show what was typed,
+    /// as after any other rejection.
+    pub fn bar(&self, error: PageError) {
+        // The first reason is as good as any later one.
+        let _ = self.barred.set(error);
+    }
+
+    /// Returns whether this visitor's form may change nothing.
+    pub fn is_barred(&self) -> bool {
+        self.barred.get().is_some()
+    }
+
+    /// Returns the cookies that were set since the last call.
+    pub fn take_cookies(&self) -> Vec<HeaderValue> {
+        std::mem::take(&mut *self.cookies.lock().expect("no panic while cookies are held"))
+    }
+
+    /// Adds a cookie of the page's own.
+    pub fn set_cookie(&self, cookie: HeaderValue) {
+        self.cookies.lock().expect("no panic while cookies are held").push(cookie);
+    }
+}
+
+impl<'a> ApiCall<'a> {
+    /// Sets the idempotency key, so that the request is executed once however often it is sent.
+    pub fn once(mut self, key: &'a str) -> ApiCall<'a> {
+        self.key = (!key.is_empty()).then_some(key);
+        self
+    }
+
+    /// Adds a body to a request that usually has none.
+    pub fn with(mut self, body: Value) -> ApiCall<'a> {
+        self.body = body.to_string().into();
+        self
+    }
+
+    /// Sets `If-Match`, so that the request is rejected if the entity has changed since this version.
+    pub fn matching(mut self, version: &str) -> ApiCall<'a> {
+        self.version = version.parse().ok();
+        self
+    }
+
+    /// Exempts the request from the visitor's rate limit. It is one of many that a page sends internally.
+    pub fn uncounted(mut self) -> ApiCall<'a> {
+        self.is_counted = false;
+        self
+    }
+
+    /// Sends the request. Any unsuccessful status is an error.
+    pub async fn send(self) -> Result<ApiResponse, PageError> {
+        let api = self.api;
+        if let Some(error) = api.barred.get().filter(|_| !self.method.is_safe()) {
+            return Err(error.clone());
+        }
+        let mut request = Request::new(Body::from(self.body));
+        *request.method_mut() = self.method;
+        *request.uri_mut() = self.path.parse().map_err(|_| PageError::no_page())?;
+        *request.headers_mut() = api.carried.clone();
+        request.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(self.content_type));
+        if let Some(key) = self.key.and_then(|key| HeaderValue::try_from(format!("\"{key}\"")).ok()) {
+            request.headers_mut().insert("idempotency-key", key);
+        }
+        if let Some(version) = self.version {
+            request.headers_mut().insert(header::IF_MATCH, Tag::of(version).value());
+        }
+        if let Some(peer) = api.peer.filter(|_| self.is_counted) {
+            request.extensions_mut().insert(peer);
+        }
+        let response = api.router.clone().oneshot(request).await.unwrap_or_else(|never| match never {});
+        let (parts, body) = response.into_parts();
+        for cookie in parts.headers.get_all(header::SET_COOKIE) {
+            api.set_cookie(cookie.clone());
+        }
+        // The response was produced in this process: it is complete, and bounded by its page size.
+        let body = body.collect().await.map_err(|_| PageError::ours())?.to_bytes();
+        let reply = ApiResponse { status: parts.status, headers: parts.headers, body };
+        if reply.status.is_success() { Ok(reply) } else { Err(reply.error()) }
+    }
+
+    /// Sends the request and parses the body.
+    pub async fn json<T: DeserializeOwned>(self) -> Result<T, PageError> {
+        self.send().await?.json()
+    }
+}
+
+/// Makes a linearizable read, or a stale one while the cluster is unavailable. The second value tells which.
+pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Result<ApiResponse, PageError>, bool) {
+    match api.get(format!("{path}{}", query(pairs))).send().await {
+        Err(error) if error.is_pause() => {
+            let mut pairs = pairs.to_vec();
+            pairs.push(("consistency", "stale"));
+            (api.get(format!("{path}{}", query(&pairs))).send().await, true)
+        }
+        response => (response, false),
+    }
+}
+
+/// Encodes `text` as one segment of a path or one value of a query.
+pub fn encoded(text: &str) -> String {
+    let mut encoded = String::with_capacity(text.len());
+    for byte in text.bytes() {
+        if byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.' | b'~') {
+            encoded.push(char::from(byte));
+        } else {
+            encoded.push_str(&format!("%{byte:02X}"));
+        }
+    }
+    encoded
+}
+
+/// Returns the `cursor` in a page's own query.
+pub fn cursor_of(uri: &Uri) -> String {
+    #[derive(Default, Deserialize)]
+    struct Cursor {
+        #[serde(default)]
+        cursor: String,
+    }
+    Query::<Cursor>::try_from_uri(uri).map(|Query(found)| found.cursor).unwrap_or_default()
+}
+
+/// Returns the query string of the pairs that have a value, with its question mark; empty if none has.
+pub fn query(pairs: &[(&str, &str)]) -> String {
+    let given = pairs.iter().filter(|(_, value)| !value.is_empty());
+    let pairs: Vec<String> = given.map(|(name, value)| format!("{name}={}", encoded(value))).collect();
+    if pairs.is_empty() { String::new() } else { format!("?{}", pairs.join("&")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_query_omits_empty_values_and_escapes_others() {
+        assert_eq!(query(&[("q", "a b&c"), ("cursor", ""), ("x", "ü")]), "?q=a%20b%26c&x=%C3%BC");
+        assert_eq!(query(&[("q", "")]), "");
+    }
+}

@@ -1,0 +1,175 @@
+//! An error, for the page that has to report it.
+
+use axum::response::{IntoResponse, Response};
+use holdfast_api::ApiError;
+use http::StatusCode;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value};
+
+const OUT_OF_DATE: &str = "form_out_of_date";
+/// Rejections for what an account lacks. The page of the form explains them.
+const NEEDS_MORE_OF_ACCOUNT: [&str; 4] =
+    ["account_required", "verified_account_required", "organiser_not_approved", "email_not_proven"];
+
+/// One error, and the field that it is about.
+#[derive(Debug, Clone, Deserialize)]
+pub struct FieldError {
+    pub message: String,
+    #[serde(default)]
+    pub field: String,
+    #[serde(default)]
+    pub code: String,
+}
+
+/// An error of the API, or of a page.
+#[derive(Debug, Clone)]
+pub struct PageError {
+    pub status: StatusCode,
+    pub complaints: Vec<FieldError>,
+    pub retry_after_s: Option<u64>,
+    pub request_id: String,
+    members: Map<String, Value>,
+}
+
+impl PageError {
+    /// Parses the error in the body of a failed response.
+    pub fn read(status: StatusCode, retry_after_s: Option<u64>, body: &[u8]) -> PageError {
+        let members: Map<String, Value> = serde_json::from_slice(body).unwrap_or_default();
+        let errors = members.get("errors").cloned().unwrap_or_default();
+        let complaints = serde_json::from_value(errors).unwrap_or_default();
+        let request_id = members.get("requestId").and_then(Value::as_str).unwrap_or_default().to_string();
+        PageError { status, complaints, retry_after_s, request_id, members }
+    }
+
+    fn new(status: StatusCode, code: &str, message: &str) -> PageError {
+        let error = FieldError { message: message.into(), field: String::new(), code: code.into() };
+        let (request_id, members) = Default::default();
+        PageError { status, complaints: vec![error], retry_after_s: None, request_id, members }
+    }
+
+    /// Returns a 404: there is no such page.
+    pub fn no_page() -> PageError {
+        PageError::new(StatusCode::NOT_FOUND, "no_page", "There is no such page")
+    }
+
+    /// Returns a 500: a bug in this service.
+    pub fn ours() -> PageError {
+        PageError::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Something of ours broke")
+    }
+
+    /// Returns a 401: nobody is signed in.
+    pub fn not_signed_in() -> PageError {
+        PageError::new(StatusCode::UNAUTHORIZED, "not_signed_in", "Sign in first")
+    }
+
+    /// Returns a 401: the page belongs to another user.
+    pub fn not_owner() -> PageError {
+        PageError::new(StatusCode::UNAUTHORIZED, "not_owner", "Not authorized")
+    }
+
+    /// Returns a 403: the visitor's role does not allow it.
+    pub fn forbidden() -> PageError {
+        PageError::new(StatusCode::FORBIDDEN, "forbidden", "Your role does not allow this")
+    }
+
+    /// Returns the error of a form whose token is out of date.
+    pub fn out_of_date() -> PageError {
+        let message = "This page was open for too long, or you signed in or out since. Nothing was done. What you typed is still \
+                       here: look it over and send it again.";
+        PageError::new(StatusCode::FORBIDDEN, OUT_OF_DATE, message)
+    }
+
+    /// Returns the same error for a browser that sent no cookie. It has lost its cookies, for example by a restart, or
+    /// it blocks them.
+    pub fn without_cookies() -> PageError {
+        let message = "Your browser sent no cookie with this form, so we cannot tell that it comes from you. Nothing was done. Send \
+                       it again. If that does not help, allow cookies for this site in your browser's settings.";
+        PageError::new(StatusCode::FORBIDDEN, OUT_OF_DATE, message)
+    }
+
+    /// Returns the first of several errors, with the field errors of all. There must be one.
+    pub fn together(errors: Vec<PageError>) -> PageError {
+        let complaints = errors.iter().flat_map(|error| error.complaints.clone()).collect();
+        let first = errors.into_iter().next().expect("there is an error");
+        PageError { complaints, ..first }
+    }
+
+    /// Returns a 400 about a field of the page's own form.
+    pub fn field(field: &str, code: &str, message: &str) -> PageError {
+        let mut error = PageError::bad(code, message);
+        error.complaints[0].field = field.into();
+        error
+    }
+
+    /// Returns a 400 without a field.
+    pub fn bad(code: &str, message: &str) -> PageError {
+        PageError::new(StatusCode::BAD_REQUEST, code, message)
+    }
+
+    /// Returns the first error's code.
+    pub fn code(&self) -> &str {
+        self.complaints.first().map_or("", |error| &error.code)
+    }
+
+    pub fn message(&self) -> &str {
+        self.complaints.first().map_or("", |error| &error.message)
+    }
+
+    /// Returns an extension member of the body, as text.
+    pub fn member(&self, name: &str) -> Option<String> {
+        match self.members.get(name)? {
+            Value::String(text) => Some(text.clone()),
+            Value::Null => None,
+            other => Some(other.to_string()),
+        }
+    }
+
+    /// Returns an extension member of the body, if it is a `T`.
+    pub fn member_as<T: DeserializeOwned>(&self, name: &str) -> Option<T> {
+        T::deserialize(self.members.get(name)?).ok()
+    }
+
+    /// Returns whether the visitor can fix the error on the page that they came from. Errors of their account or of
+    /// this service are not of this kind.
+    pub fn is_correctable(&self) -> bool {
+        let elsewhere = matches!(self.status.as_u16(), 401 | 403 | 404 | 408 | 413 | 429);
+        let is_explained = self.is_out_of_date() || NEEDS_MORE_OF_ACCOUNT.contains(&self.code());
+        is_explained || self.status.is_client_error() && !elsewhere && self.code() != "malformed_id"
+    }
+
+    /// Returns whether the form was rejected only because it is out of date. The form on the new page is accepted.
+    pub fn is_out_of_date(&self) -> bool {
+        self.code() == OUT_OF_DATE
+    }
+
+    /// Returns whether signing in may help.
+    pub fn wants_sign_in(&self) -> bool {
+        self.status == StatusCode::UNAUTHORIZED && self.code() != "not_owner"
+    }
+
+    /// Returns whether the cluster is unavailable.
+    pub fn is_pause(&self) -> bool {
+        self.status == StatusCode::SERVICE_UNAVAILABLE
+    }
+
+    /// Returns whether the error is transient, so that a retry may succeed.
+    pub fn is_passing(&self) -> bool {
+        self.is_pause() || self.status == StatusCode::TOO_MANY_REQUESTS
+    }
+}
+
+impl From<&ApiError> for PageError {
+    fn from(fault: &ApiError) -> PageError {
+        PageError::new(fault.status(), fault.first().code, &fault.first().message)
+    }
+}
+
+impl IntoResponse for PageError {
+    /// Returns an empty response with the error. The middleware that knows the visitor turns it into a page.
+    fn into_response(self) -> Response {
+        let mut response = self.status.into_response();
+        response.extensions_mut().insert(self);
+        response
+    }
+}

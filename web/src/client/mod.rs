@@ -1,0 +1,4 @@
+//! The client through which pages call the API, and its errors.
+
+pub mod api;
+pub mod error;

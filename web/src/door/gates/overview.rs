@@ -1,0 +1,88 @@
+//! The seller's page of a door: who is in, each gate's link and QR code, and the conflicts of offline scans.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_printing::Code;
+use http::{StatusCode, Uri};
+use serde::Deserialize;
+use serde_json::json;
+
+use super::files;
+use super::views::{Conflict, Door};
+use crate::client::api::{cursor_of, encoded};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::money::Count;
+use crate::ui::visit::{Visit, go};
+
+#[derive(Deserialize)]
+struct Gate {
+    id: String,
+    name: String,
+    /// `None` once it is revoked.
+    url: Option<String>,
+    admitted: Count,
+}
+
+impl Gate {
+    /// Returns the QR code of the link as an SVG element.
+    fn code(&self) -> Option<String> {
+        Some(Code::new(self.url.as_ref()?).ok()?.svg())
+    }
+}
+
+#[derive(Template)]
+#[template(path = "sell_gates.html")]
+struct GatesPage {
+    chrome: Chrome,
+    door: Door,
+    gates: Vec<Gate>,
+    conflicts: Vec<Conflict>,
+    /// The cursor of older conflicts.
+    next: Option<String>,
+    key: String,
+    sheet: FormState,
+}
+
+/// Returns the page. `rejected` is the form of a gate that was not added.
+async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<FormState>) -> Result<GatesPage, PageError> {
+    visit.signed_in()?;
+    let door = Door::read(&visit.api, id).await?;
+    // Without `limit`, the list has all gates that a door can have.
+    let gates: Vec<Gate> = visit.api.get(door.route("gates")).json().await?;
+    let (conflicts, next) = door.page(&visit.api, "conflicts", &[("cursor", cursor)]).await?;
+    let sheet = rejected.unwrap_or_else(|| FormState::of(&[("name", &format!("Door {}", gates.len() + 1))]));
+    Ok(GatesPage { chrome: Chrome::new(visit, "sell"), door, gates, conflicts, next, key: fresh_key(), sheet })
+}
+
+/// Leads back to the page after a form, or shows the form's error on it.
+async fn finish<T>(visit: &Visit, id: &str, form: &Form, sent: Result<T, PageError>) -> Result<Response, PageError> {
+    match sent {
+        Ok(_) => Ok(go(&format!("/sell/shows/{}/gates", encoded(id)))),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &render(visit, id, "", Some(form.refused(&error))).await?)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// `GET /sell/shows/{id}/gates`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    page(StatusCode::OK, &render(&visit, &id, &cursor_of(&uri), None).await?)
+}
+
+/// `POST /sell/shows/{id}/gates/add`
+pub async fn add(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let (path, key) = (format!("/api/shows/{}/gates", encoded(&id)), form.key_for(&["name"]));
+    let sent = visit.api.post(path, json!({ "name": form.get("name") })).once(&key).send().await;
+    finish(&visit, &id, &form, sent).await
+}
+
+/// `POST /sell/shows/{id}/gates/revoke`
+pub async fn revoke(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let sent =
+        visit.api.delete(format!("/api/shows/{}/gates/{}", encoded(&id), encoded(form.get("gate")))).send().await;
+    finish(&visit, &id, &form, sent).await
+}

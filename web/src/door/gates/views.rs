@@ -1,0 +1,229 @@
+//! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
+
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::client::api::{Api, encoded, query};
+use crate::client::error::PageError;
+use crate::ui::form::Form;
+use crate::ui::money::Count;
+use crate::ui::views::Seat;
+use crate::ui::when::{Moment, VenueTime};
+
+/// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
+pub const REASONS: [(&str, &str, &str); 14] = [
+    ("admitted", "Already in", "A ticket counts once."),
+    ("refunded", "Refunded", "The money for this ticket went back."),
+    ("transferred", "Transferred", "This code was replaced. The new holder has the valid one."),
+    ("listed", "Listed for resale", "The code is valid again if its holder withdraws the listing."),
+    ("resold", "Resold", "Its buyer has the valid code."),
+    ("cancelled", "Event cancelled", "No ticket of this event is valid."),
+    ("other_show", "For another event", "It was not used up."),
+    ("other_seller", "Not one of your tickets", "Another seller sold it. It was not used up."),
+    ("other_day", "For another day", "It was not used up. If you admit its holder today, it is void on its own day."),
+    ("undone", "This scan was undone", "Scan the ticket again."),
+    ("malformed", "Not a ticket", "This is no ticket of ours. Make sure that the text is complete."),
+    ("forged", "Not a valid ticket", "The code was changed, or made elsewhere."),
+    ("unknown_order", "Not a valid ticket", "No paid order belongs to it."),
+    ("not_complete", "Not paid", "No paid order belongs to it."),
+];
+
+/// Returns the heading and the explanation of a reason, also of one that a newer node has sent.
+pub fn words(reason: &str) -> (&'static str, &'static str) {
+    let known = REASONS.iter().find(|(name, ..)| *name == reason);
+    known.map_or(("Not valid", ""), |&(_, heading, explanation)| (heading, explanation))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Door {
+    pub show_id: String,
+    pub name: String,
+    pub venue: String,
+    starts_at: Moment,
+    time_zone: String,
+    pub cancelled: bool,
+    pub gate: Option<String>,
+    pub admitted: Count,
+    pub expected: Count,
+    pub conflicts: Count,
+}
+
+impl Door {
+    pub async fn read(api: &Api, show: &str) -> Result<Door, PageError> {
+        api.get(format!("/api/shows/{}/door", encoded(show))).json().await
+    }
+
+    /// Returns the URL of one of the door's routes.
+    pub fn route(&self, rest: &str) -> String {
+        format!("/api/shows/{}/{rest}", self.show_id)
+    }
+
+    pub fn at_venue(&self, moment: &Moment) -> VenueTime {
+        moment.at_venue(Some(&self.time_zone))
+    }
+
+    pub fn starts(&self) -> VenueTime {
+        self.at_venue(&self.starts_at)
+    }
+
+    /// `19:49, Door 1`
+    pub fn time_and_gate(&self, moment: &Moment, gate: Option<&str>) -> String {
+        let clock = self.at_venue(moment).clock;
+        gate.filter(|gate| !gate.is_empty()).map_or_else(|| clock.clone(), |gate| format!("{clock}, {gate}"))
+    }
+
+    /// Returns when and where a ticket's holder came in, if they did.
+    pub fn entry_of(&self, ticket: &DoorTicket) -> Option<String> {
+        Some(self.time_and_gate(ticket.admitted_at.as_ref()?, ticket.gate.as_deref()))
+    }
+
+    /// Returns one page of one of the door's lists, and the cursor of the next.
+    pub async fn page<T: for<'de> Deserialize<'de>>(
+        &self,
+        api: &Api,
+        list: &str,
+        pairs: &[(&str, &str)],
+    ) -> Result<(Vec<T>, Option<String>), PageError> {
+        let response = api.get(format!("{}{}", self.route(list), query(pairs))).send().await?;
+        Ok((response.json()?, response.next_cursor()))
+    }
+}
+
+/// A row of the guest list, or the ticket of a scan.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct DoorTicket {
+    pub ticket_id: String,
+    pub order_id: String,
+    pub order_number: String,
+    pub issue: u32,
+    pub title: String,
+    #[serde(flatten)]
+    pub seat: Seat,
+    pub admitted_at: Option<Moment>,
+    pub gate: Option<String>,
+    pub email: Option<String>,
+    reason: Option<String>,
+}
+
+impl DoorTicket {
+    pub fn place(&self) -> String {
+        place_or_title(&self.seat, &self.title)
+    }
+
+    /// Returns why the ticket admits nobody, apart from an earlier admission.
+    pub fn void(&self) -> Option<&'static str> {
+        self.reason.as_deref().map(|reason| words(reason).0)
+    }
+}
+
+fn place_or_title(seat: &Seat, title: &str) -> String {
+    Some(seat.place()).filter(|place| !place.is_empty()).unwrap_or_else(|| title.into())
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Conflict {
+    pub order_number: String,
+    #[serde(default)]
+    title: String,
+    #[serde(flatten)]
+    seat: Seat,
+    reason: String,
+    gate: String,
+    scanned_at: Moment,
+    admitted_at: Option<Moment>,
+    admitted_gate: Option<String>,
+}
+
+impl Conflict {
+    pub fn place(&self) -> String {
+        place_or_title(&self.seat, &self.title)
+    }
+
+    pub fn heading(&self) -> &'static str {
+        if self.admitted_at.is_some() { "Double entry" } else { words(&self.reason).0 }
+    }
+
+    /// `Let in offline at 19:52, Door 2; also in at 19:49, Door 1`
+    pub fn story(&self, door: &Door) -> String {
+        let offline = format!("Let in offline at {}", door.time_and_gate(&self.scanned_at, Some(&self.gate)));
+        match &self.admitted_at {
+            Some(at) => format!("{offline}; also in at {}", door.time_and_gate(at, self.admitted_gate.as_deref())),
+            None => offline,
+        }
+    }
+}
+
+/// The result of a scan.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Scanned {
+    pub admitted: bool,
+    #[serde(default)]
+    pub reason: String,
+    pub ticket: Option<DoorTicket>,
+    event_name: Option<String>,
+    starts_at: Option<Moment>,
+    /// The id that the scan was sent with.
+    #[serde(skip)]
+    pub id: String,
+}
+
+impl Scanned {
+    /// Sends the scan of a form: a `code`, or the `ticketId`, `orderId` and `issue` of a guest.
+    pub async fn send(api: &Api, show: &str, form: &Form) -> Result<Scanned, PageError> {
+        let id = form.key_for(&["code", "ticketId"]);
+        let mut body = json!({ "scanId": id, "anyDay": !form.get("anyDay").is_empty() });
+        if form.get("ticketId").is_empty() {
+            body["code"] = form.get("code").into();
+        } else {
+            (body["ticketId"], body["orderId"]) = (form.get("ticketId").into(), form.get("orderId").into());
+            body["issue"] = form.get("issue").parse::<u32>().unwrap_or(0).into();
+        }
+        let scanned = api.post(format!("/api/shows/{}/scans", encoded(show)), body).json().await?;
+        Ok(Scanned { id, ..scanned })
+    }
+
+    pub fn heading(&self, door: &Door) -> String {
+        let entry = self.ticket.as_ref().and_then(|ticket| door.entry_of(ticket));
+        match (self.reason.as_str(), entry, &self.starts_at) {
+            _ if self.admitted => "Come in".into(),
+            ("admitted", Some(entry), _) => format!("Already in at {entry}"),
+            ("other_day", _, Some(start)) => format!("For another day: {}", door.at_venue(start).day),
+            (reason, ..) => words(reason).0.into(),
+        }
+    }
+
+    pub fn explanation(&self, door: &Door) -> String {
+        let explanation = words(&self.reason).1;
+        match (self.reason.as_str(), &self.event_name, self.starts_at.as_ref().map(|start| door.at_venue(start))) {
+            ("other_show", Some(name), Some(start)) => {
+                format!("This is for {name}, {}, {}. {explanation}", start.day, start.clock)
+            }
+            _ => explanation.into(),
+        }
+    }
+}
+
+/// Sends the undo of a form, which has a `ticketId` and perhaps a `scanId`.
+pub async fn undo(api: &Api, show: &str, form: &Form) -> Result<(), PageError> {
+    let scan = Some(form.get("scanId")).filter(|id| !id.is_empty());
+    let body: Value = json!({ "ticketId": form.get("ticketId"), "scanId": scan });
+    api.post(format!("/api/shows/{}/scans/undo", encoded(show)), body).send().await.map(drop)
+}
+
+/// The lookup in a page's URL.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub struct Lookup {
+    pub q: String,
+    pub cursor: String,
+}
+
+impl Lookup {
+    pub fn of(uri: &http::Uri) -> Lookup {
+        axum::extract::Query::try_from_uri(uri).map(|query| query.0).unwrap_or_default()
+    }
+}

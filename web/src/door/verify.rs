@@ -1,0 +1,338 @@
+//! Checks whether a shown ticket is valid. It needs no sign-in. A check by the ticket's seller also admits its holder,
+//! once. The screen is green only if this check admitted somebody.
+//!
+//! A seller with several shows on one day names the show first, and then admits only its tickets.
+//!
+//! Only a form submission admits a ticket. A link does not: browsers prefetch links, and other sites can lead to them.
+
+use askama::Template;
+use axum::extract::Query;
+use axum::response::Response;
+use holdfast_api::for_pages::{Rejection, entry_window};
+use holdfast_events::wire::time::rfc3339;
+use holdfast_ledger::version::Feature;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::gates::files;
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, fresh_key};
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::views::{Seat, Ticket, order_number};
+use crate::ui::visit::Visit;
+use crate::ui::when::{Moment, VenueTime};
+
+/// The field by which staff confirm a ticket of another day.
+const ANY_DAY: &str = "anyDay";
+/// A show that admits now starts at most this far from now, in milliseconds.
+const TODAY_MS: u64 = 25 * 3_600_000;
+/// The pages of the seller's shows around today that are read.
+const SHOW_PAGES_MAX: usize = 20;
+
+/// Returns whether one scan admits a ticket at `now_ms`. A ticket without a date is for every day.
+fn is_today(seat: &Seat, now_ms: u64) -> bool {
+    seat.starts_ms().is_none_or(|ms| entry_window::around(ms, &seat.zone()).contains(&now_ms))
+}
+
+/// A show in which the visitor sells tickets.
+#[derive(Deserialize)]
+struct OwnShow {
+    id: String,
+    name: String,
+    /// Its venue and start.
+    #[serde(flatten)]
+    seat: Seat,
+}
+
+/// The API's response about a signed ticket.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Verdict {
+    valid: bool,
+    reason: Option<Rejection>,
+    order_id: Option<String>,
+    ticket_id: Option<String>,
+    issue: Option<u32>,
+    title: Option<String>,
+    #[serde(flatten)]
+    seat: Seat,
+    /// When a holder was admitted with it before.
+    admitted_at: Option<Moment>,
+    gate: Option<String>,
+}
+
+impl Verdict {
+    /// Returns the event's name, unless it is the ticket's title.
+    fn event(&self) -> Option<&str> {
+        self.seat.event_name.as_deref().filter(|name| Some(*name) != self.title.as_deref())
+    }
+
+    /// Returns whether the event is on another day than `now_ms`, in the venue's time zone.
+    fn is_for_another_day(&self, now_ms: u64) -> bool {
+        !is_today(&self.seat, now_ms)
+    }
+
+    /// Returns section and seat, which staff read from afar, or the title if the ticket has none.
+    fn name(&self) -> String {
+        let place = Some(self.seat.place()).filter(|place| !place.is_empty());
+        place.or_else(|| self.title.clone()).unwrap_or_default()
+    }
+
+    /// Returns the short number of its order.
+    fn order(&self) -> Option<String> {
+        self.order_id.as_deref().map(order_number)
+    }
+
+    fn starts(&self) -> Option<VenueTime> {
+        self.seat.starts()
+    }
+
+    /// Returns when a holder was admitted with it before, in the venue's time zone.
+    fn admitted(&self) -> Option<VenueTime> {
+        Some(self.seat.at_venue(self.admitted_at.as_ref()?))
+    }
+
+    /// Returns the reason why the ticket is not valid.
+    fn words(&self) -> &'static str {
+        match self.reason {
+            Some(Rejection::Refunded) => "It was bought, and the money was given back since.",
+            Some(Rejection::Forged) => "It was changed, or made elsewhere.",
+            Some(Rejection::UnknownOrder | Rejection::NotComplete) => "No paid order belongs to it.",
+            Some(Rejection::Admitted) => "It was already used.",
+            Some(Rejection::Cancelled) => "The event is cancelled.",
+            Some(Rejection::Transferred) => "It was given to somebody else, who has a new code.",
+            Some(Rejection::Listed) => "It is listed for resale. Its holder can withdraw the listing.",
+            Some(Rejection::Resold) => "It was resold, and its buyer has a new code.",
+            // Only a gate gives the last four reasons.
+            Some(Rejection::Malformed | Rejection::OtherShow | Rejection::OtherSeller)
+            | Some(Rejection::OtherDay | Rejection::Undone)
+            | None => "This is no ticket of ours. Make sure that the text is complete.",
+        }
+    }
+}
+
+/// The effect of a check on a valid ticket.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Effect {
+    /// None: the visitor does not sell it.
+    Nothing,
+    /// None: the visitor has named a gate, and does not sell it.
+    Foreign,
+    /// The visitor sells it, and can admit its holder.
+    Offered,
+    /// The visitor sells it for another day, and has to decide.
+    OtherDay,
+    /// The visitor sells it for another show of today than the one that they named.
+    OtherShow,
+    /// The visitor has several shows today, and has to name one.
+    ShowUnnamed,
+    /// Its holder is admitted.
+    Admitted,
+}
+
+#[derive(Template)]
+#[template(path = "verify.html")]
+struct VerifyPage {
+    chrome: Chrome,
+    token: String,
+    /// The name of the gate, which stays for the next ticket.
+    gate: String,
+    /// The id of the show that the visitor has named, which stays as well.
+    show: String,
+    /// The visitor's shows of today.
+    shows: Vec<OwnShow>,
+    /// The idempotency key, so that a check that is sent twice admits once.
+    key: String,
+    answer: Option<Verdict>,
+    effect: Effect,
+    alert: String,
+    notice: &'static str,
+    /// Whether the cluster's version can undo an admission.
+    has_undo: bool,
+}
+
+impl VerifyPage {
+    /// Returns the page without a result. `form` is empty unless one was sent.
+    async fn new(visit: &Visit, token: &str, form: &Form) -> Result<VerifyPage, PageError> {
+        Ok(VerifyPage {
+            chrome: Chrome::new(visit, ""),
+            token: token.into(),
+            gate: form.get("gate").into(),
+            show: form.get("show").into(),
+            shows: shows_of_today(visit).await?,
+            key: fresh_key(),
+            answer: None,
+            effect: Effect::Nothing,
+            alert: String::new(),
+            notice: "",
+            has_undo: Feature::Gates.enabled(visit.version),
+        })
+    }
+
+    /// Returns why a valid ticket of the visitor's is not admitted by this check alone.
+    fn obstacle(&self, verdict: &Verdict, now_ms: u64) -> Option<Effect> {
+        match (verdict.seat.show_id.as_deref(), self.show.as_str()) {
+            _ if verdict.is_for_another_day(now_ms) => Some(Effect::OtherDay),
+            (Some(_), "") if self.shows.len() > 1 => Some(Effect::ShowUnnamed),
+            (show, named) if !named.is_empty() && show != Some(named) => Some(Effect::OtherShow),
+            _ => None,
+        }
+    }
+
+    /// Returns the show that the button under a valid ticket names.
+    fn show_of_button(&self) -> &str {
+        let own = self.answer.as_ref().and_then(|answer| answer.seat.show_id.as_deref());
+        own.filter(|_| !self.is_other_day()).unwrap_or(&self.show)
+    }
+
+    fn is_other_show(&self) -> bool {
+        self.effect == Effect::OtherShow
+    }
+
+    fn is_show_unnamed(&self) -> bool {
+        self.effect == Effect::ShowUnnamed
+    }
+
+    fn is_admitted(&self) -> bool {
+        self.effect == Effect::Admitted
+    }
+
+    fn is_offered(&self) -> bool {
+        self.effect == Effect::Offered
+    }
+
+    fn is_foreign(&self) -> bool {
+        self.effect == Effect::Foreign
+    }
+
+    fn is_other_day(&self) -> bool {
+        self.effect == Effect::OtherDay
+    }
+
+    fn can_undo(&self) -> bool {
+        self.is_admitted() && self.has_undo
+    }
+
+    /// Returns whether the visitor may be the seller of the tickets that they check.
+    fn has_gate(&self) -> bool {
+        self.chrome.account().is_some()
+    }
+}
+
+/// `GET /verify`, also where a ticket's QR code leads, with `token` in the query.
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    #[derive(Default, Deserialize)]
+    struct Shown {
+        #[serde(default)]
+        token: String,
+    }
+    let token = Query::<Shown>::try_from_uri(&uri).map(|Query(shown)| shown.token).unwrap_or_default();
+    let mut shown = VerifyPage::new(&visit, &token, &Form::default()).await?;
+    if !token.is_empty() {
+        let verdict = verdict(&visit, &token).await?;
+        if sells(&visit, &verdict).await? {
+            let is_other_day = verdict.is_for_another_day(visit.now_ms());
+            shown.effect = if is_other_day { Effect::OtherDay } else { Effect::Offered };
+        }
+        shown.answer = Some(verdict);
+    }
+    ok(&shown)
+}
+
+/// `POST /verify`
+pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
+    let (token, gate) = (form.get("token"), form.get("gate"));
+    let mut shown = VerifyPage::new(&visit, token, &form).await?;
+    let mut checked = match verdict(&visit, token).await {
+        Err(error) if error.is_out_of_date() => {
+            shown.alert = error.message().to_string();
+            return page(error.status, &shown);
+        }
+        answer => answer?,
+    };
+    if !sells(&visit, &checked).await? {
+        if !(gate.is_empty() && shown.show.is_empty()) && Feature::DoorAdmissions.enabled(visit.version) {
+            shown.effect = Effect::Foreign;
+        }
+    } else if let Some(effect) = shown.obstacle(&checked, visit.now_ms()).filter(|_| form.get(ANY_DAY).is_empty()) {
+        shown.effect = effect;
+    } else {
+        match admit(&visit, &checked, gate, form.get("key")).await {
+            Ok(()) => shown.effect = Effect::Admitted,
+            // Another gate was faster, or the code became void at this moment. A second check shows which.
+            Err(error) if ["already_admitted", "order_refunded", "ticket_transferred"].contains(&error.code()) => {
+                checked = verdict(&visit, token).await?;
+            }
+            // Nobody was admitted, so no screen turns green. The ticket stays in its field.
+            Err(error) if error.is_correctable() => {
+                shown.alert = refusal_words(&error);
+                return page(error.status, &shown);
+            }
+            Err(error) => return Err(error),
+        }
+    }
+    shown.answer = Some(checked);
+    ok(&shown)
+}
+
+/// `POST /verify/undo`
+pub async fn undo(visit: Visit, form: Form) -> Result<Response, PageError> {
+    let mut shown = VerifyPage::new(&visit, "", &form).await?;
+    let path = format!("/api/tickets/{}/admit", encoded(form.get("ticket")));
+    match visit.api.delete(path).once(form.get("key")).send().await {
+        Ok(_) => shown.notice = "Undone. The ticket can be scanned again.",
+        Err(error) if error.is_correctable() => {
+            shown.alert = error.message().into();
+            return page(error.status, &shown);
+        }
+        Err(error) => return Err(error),
+    }
+    ok(&shown)
+}
+
+/// Returns the shows of today in which the visitor sells tickets.
+async fn shows_of_today(visit: &Visit) -> Result<Vec<OwnShow>, PageError> {
+    if visit.account().is_none() || !Feature::Gates.enabled(visit.version) {
+        return Ok(Vec::new());
+    }
+    let now_ms = visit.now_ms();
+    let (from, to) = (rfc3339(now_ms.saturating_sub(TODAY_MS)), rfc3339(now_ms + TODAY_MS));
+    let pairs = [("seller", "me"), ("from", from.as_str()), ("to", to.as_str())];
+    match visit.api.rows::<OwnShow>("/api/shows", &pairs, SHOW_PAGES_MAX).await {
+        Ok((shows, _)) => Ok(shows.into_iter().filter(|show| is_today(&show.seat, now_ms)).collect()),
+        Err(error) if error.code() == "shows_not_ready" => Ok(Vec::new()),
+        Err(error) => Err(error),
+    }
+}
+
+/// Verifies a ticket. Changes nothing.
+async fn verdict(visit: &Visit, token: &str) -> Result<Verdict, PageError> {
+    match visit.api.post("/api/tickets/verify", json!({ "token": token })).json().await {
+        // A string that cannot be parsed is not a ticket.
+        Err(error) if error.is_correctable() && !error.is_out_of_date() => Ok(Verdict::default()),
+        response => response,
+    }
+}
+
+/// Returns whether the ticket is valid and the visitor sells it. Before cluster version 3 nobody is admitted here.
+async fn sells(visit: &Visit, verdict: &Verdict) -> Result<bool, PageError> {
+    let (Some(viewer), Some(ticket)) = (&visit.viewer, &verdict.ticket_id) else { return Ok(false) };
+    if !verdict.valid || !Feature::DoorAdmissions.enabled(visit.version) {
+        return Ok(false);
+    }
+    let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(ticket))).json().await?;
+    Ok(ticket.user_id == viewer.id)
+}
+
+/// Admits the holder of a ticket.
+async fn admit(visit: &Visit, verdict: &Verdict, gate: &str, key: &str) -> Result<(), PageError> {
+    let ticket = verdict.ticket_id.as_deref().unwrap_or_default();
+    // One page can send several tickets, if the visitor goes back to it.
+    let key = if key.is_empty() { String::new() } else { format!("{key}-{ticket}") };
+    let body = json!({ "orderId": verdict.order_id, "issue": verdict.issue, "gate": gate });
+    visit.api.post(format!("/api/tickets/{}/admit", encoded(ticket)), body).once(&key).send().await?;
+    Ok(())
+}

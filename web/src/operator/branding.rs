@@ -1,0 +1,86 @@
+//! The form of the shop's name, colour and logo.
+
+use askama::Template;
+use axum::response::Response;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::desk::{OperatorLayout, done};
+use crate::client::error::PageError;
+use crate::ui::brand::Brand;
+use crate::ui::cache::Cached;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::upload::{PictureForm, picked};
+use crate::ui::visit::Visit;
+
+const PATH: &str = "/api/operator/branding";
+
+#[derive(Deserialize)]
+struct Saved {
+    #[serde(flatten)]
+    brand: Brand,
+    colour: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "operator_branding.html")]
+struct BrandingPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    saved: Saved,
+    sheet: FormState,
+}
+
+impl BrandingPage {
+    async fn read(visit: &Visit, uri: &Uri) -> Result<BrandingPage, PageError> {
+        let (chrome, desk) = OperatorLayout::new(visit, "branding", uri)?;
+        let saved: Saved = visit.api.get("/api/branding").json().await?;
+        let sheet =
+            FormState::of(&[("name", &saved.brand.name), ("colour", saved.colour.as_deref().unwrap_or_default())]);
+        Ok(BrandingPage { chrome, desk, saved, sheet })
+    }
+
+    /// Returns the colour that pages show, if it had to be darkened.
+    fn corrected(&self) -> Option<&str> {
+        let light = self.saved.brand.accent.as_ref()?.light.as_str();
+        (Some(light) != self.saved.colour.as_deref()).then_some(light)
+    }
+}
+
+/// `GET /operator/branding`
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    ok(&BrandingPage::read(&visit, &uri).await?)
+}
+
+/// `POST /operator/branding/save`
+pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let saved = async {
+        if let Some(logo) = picked(&form) {
+            visit.api.put_file(format!("{PATH}/logo"), logo).send().await?;
+        }
+        let given = |name: &str| Some(form.get(name)).filter(|text| !text.is_empty());
+        let body = json!({ "name": given("name"), "colour": given("colour") });
+        visit.api.put(PATH, body).send().await
+    };
+    let saved = saved.await;
+    visit.pages.cache::<Cached<Brand>>().expire().await;
+    match saved {
+        Ok(_) => done("/operator/branding", "saved"),
+        Err(error) if error.is_correctable() => {
+            let sheet = form.only(&["name", "colour"]).refused(&error);
+            page(error.status, &BrandingPage { sheet, ..BrandingPage::read(&visit, &uri).await? })
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// `POST /operator/branding/remove-logo`
+pub async fn remove_logo(visit: Visit, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    visit.api.delete(format!("{PATH}/logo")).send().await?;
+    visit.pages.cache::<Cached<Brand>>().expire().await;
+    done("/operator/branding", "saved")
+}

@@ -1,0 +1,58 @@
+//! Charges that a restored ledger has lost. The page of payments lists them, and an operator refunds or keeps each.
+
+use serde::Deserialize;
+
+use super::desk::ROWS;
+use crate::client::api::Api;
+use crate::client::error::PageError;
+use crate::ui::money::Amount;
+use crate::ui::views::order_number;
+
+/// Money that was captured after a backup, and that no order accounts for.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LostCharge {
+    pub intent_id: String,
+    order_id: String,
+    amount: Amount,
+    currency: String,
+    status: String,
+}
+
+impl LostCharge {
+    pub fn amount(&self) -> String {
+        self.amount.shown(&self.currency)
+    }
+
+    pub fn order_number(&self) -> String {
+        order_number(&self.order_id)
+    }
+
+    /// Returns whether nobody has decided about it.
+    pub fn is_open(&self) -> bool {
+        self.status == "open"
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Deployment {
+    awaits_reconciliation: bool,
+}
+
+/// What a restore has left for operators.
+pub struct LostCharges {
+    /// The first of those that are neither refunded nor kept.
+    pub charges: Vec<LostCharge>,
+    pub has_more: bool,
+    /// No charge starts until the payments service has reconciled the ledger with the provider.
+    pub awaits_reconciliation: bool,
+}
+
+impl LostCharges {
+    pub async fn read(api: &Api) -> Result<LostCharges, PageError> {
+        let listed = api.get(format!("/api/operator/lost-charges?limit={ROWS}")).send().await?;
+        let Deployment { awaits_reconciliation } = api.get("/api/operator/deployment").json().await?;
+        Ok(LostCharges { charges: listed.json()?, has_more: listed.next_cursor().is_some(), awaits_reconciliation })
+    }
+}

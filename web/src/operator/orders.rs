@@ -1,0 +1,187 @@
+//! Locks, orders and refund requests: what holds tickets now, who has requested a refund, and what an operator may do
+//! about it.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
+use super::payments::Payment;
+use super::search::{self, Found, OrderRow};
+use crate::client::api::{encoded, query};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::views::Order;
+use crate::ui::visit::Visit;
+
+/// The states that orders are searched by, with their labels.
+const STATUSES: [(&str, &str); 5] = [
+    ("created", "Waiting for payment"),
+    ("awaiting:payment", "Waiting for the bank"),
+    ("complete", "Paid"),
+    ("refunded", "Refunded"),
+    ("cancelled", "Cancelled, declined or ran out"),
+];
+
+#[derive(Template)]
+#[template(path = "operator_orders.html")]
+struct OrdersPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    asked: ListQuery,
+    orders: Vec<OrderRow>,
+    next: Option<String>,
+    statuses: &'static [(&'static str, &'static str)],
+}
+
+/// `GET /operator/locks`: soonest deadline first.
+pub async fn locks(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let (chrome, desk) = OperatorLayout::new(&visit, "locks", &uri)?;
+    let asked = ListQuery::of(&uri);
+    let path = format!("/api/operator/locks{}", query(&[("limit", ROWS), ("cursor", &asked.cursor)]));
+    let response = visit.api.get(path).send().await?;
+    let next = response.next_cursor().map(|cursor| format!("/operator/locks{}", query(&[("cursor", &cursor)])));
+    let orders = OrderRow::all(&visit.api, response.json()?).await;
+    ok(&OrdersPage { chrome, desk, asked, orders, next, statuses: &STATUSES })
+}
+
+#[derive(Template)]
+#[template(path = "operator_refunds.html")]
+struct RefundsPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    orders: Vec<OrderRow>,
+    next: Option<String>,
+}
+
+/// `GET /operator/refunds`: the undecided refund requests, oldest first.
+pub async fn refund_requests(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let (chrome, desk) = OperatorLayout::new(&visit, "refunds", &uri)?;
+    let asked = query(&[("limit", ROWS), ("cursor", &ListQuery::of(&uri).cursor)]);
+    let response = visit.api.get(format!("/api/operator/refund-requests{asked}")).send().await?;
+    let next = response.next_cursor().map(|cursor| format!("/operator/refunds{}", query(&[("cursor", &cursor)])));
+    let orders = OrderRow::all(&visit.api, response.json()?).await;
+    ok(&RefundsPage { chrome, desk, orders, next })
+}
+
+#[derive(Deserialize)]
+struct Buyer {
+    /// `None` if the account was erased.
+    email: Option<String>,
+}
+
+/// `GET /operator/orders`: by number, by id of order, ticket or user, by any part of an address, or by status.
+pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let (chrome, mut desk) = OperatorLayout::new(&visit, "orders", &uri)?;
+    let asked = ListQuery::of(&uri);
+    let Found { rows: orders, next } = match search::orders(&visit.api, &asked).await {
+        Err(error) if error.is_correctable() => {
+            desk.alert(&error);
+            Found { rows: Vec::new(), next: None }
+        }
+        found => found?,
+    };
+    ok(&OrdersPage { chrome, desk, asked, orders, next, statuses: &STATUSES })
+}
+
+#[derive(Template)]
+#[template(path = "operator_order.html")]
+struct OrderPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    order: Order,
+    /// The buyer's address, or their id where it is not known.
+    buyer: String,
+    /// The order's last payment.
+    payment: Option<Payment>,
+    /// The form that refuses a refund request, if it has to be corrected.
+    sheet: FormState,
+}
+
+impl OrderPage {
+    /// Returns the label of the refund button, or `None` if there is nothing to refund or a refund is in progress. If
+    /// the payment cannot be read, the order decides.
+    fn refund_offer(&self) -> Option<&'static str> {
+        match &self.payment {
+            // Failed refunds of single tickets have their own button.
+            Some(_) if !self.order.refunds.is_empty() => {
+                (self.order.is_complete() && !self.order.is_all_refunding()).then_some("Refund")
+            }
+            Some(payment) => payment.is_refundable().then(|| payment.refund_words()),
+            None => self.order.is_complete().then_some("Refund"),
+        }
+    }
+}
+
+async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageError> {
+    let (chrome, desk) = OperatorLayout::new(visit, "orders", uri)?;
+    let order: Order = visit.api.get(format!("/api/operator/orders/{}", encoded(id))).json().await?;
+    let payment = match &order.payment_id {
+        Some(payment) => visit.api.get(format!("/api/operator/payments/{}", encoded(payment))).json().await.ok(),
+        None => None,
+    };
+    // The page works without the email address.
+    let buyer = visit.api.get(format!("/api/operator/users/{}", encoded(&order.user_id))).json::<Buyer>().await;
+    let buyer = buyer.ok().and_then(|buyer| buyer.email).unwrap_or_else(|| order.user_id.clone());
+    Ok(OrderPage { chrome, desk, order, buyer, payment, sheet: FormState::default() })
+}
+
+/// `GET /operator/orders/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    ok(&found(&visit, &id, &uri).await?)
+}
+
+/// `POST /operator/orders/{id}/release`
+pub async fn release(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    act(&visit, &id, &uri, "release", "released", None).await
+}
+
+/// `POST /operator/orders/{id}/refund`
+pub async fn refund(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    act(&visit, &id, &uri, "refund", "refund", None).await
+}
+
+/// `POST /operator/orders/{id}/refuse-refund`
+pub async fn refuse_refund(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
+    act(&visit, &id, &uri, "refuse-refund", "refused", Some(&form)).await
+}
+
+/// Sends an action to the API. `form`: what the operator typed, if the action takes a reason.
+async fn act(
+    visit: &Visit,
+    id: &str,
+    uri: &Uri,
+    action: &str,
+    what: &str,
+    form: Option<&Form>,
+) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let body = form.map_or(json!({}), |form| json!({ "reason": form.get("reason") }));
+    let result = visit.api.post(format!("/api/operator/orders/{}/{action}", encoded(id)), body).send().await;
+    show_result(visit, id, uri, what, form, result.map(drop)).await
+}
+
+/// Leads to the order after an action, or shows it with the reason why the action was rejected.
+pub(super) async fn show_result(
+    visit: &Visit,
+    id: &str,
+    uri: &Uri,
+    what: &str,
+    form: Option<&Form>,
+    result: Result<(), PageError>,
+) -> Result<Response, PageError> {
+    match result {
+        Ok(()) => done(&format!("/operator/orders/{}", encoded(id)), what),
+        Err(error) if error.is_correctable() => {
+            let mut order = found(visit, id, uri).await?;
+            order.desk.alert(&error);
+            order.sheet = form.map(|form| form.refused(&error)).unwrap_or_default();
+            page(error.status, &order)
+        }
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,105 @@
+//! The operator's first page: whether all is well, today's sales, and what waits for a decision.
+
+use askama::Template;
+use axum::response::Response;
+use http::Uri;
+use serde::de::IgnoredAny;
+
+use super::cluster::Cluster;
+use super::desk::OperatorLayout;
+use super::health::Outbox;
+use crate::client::api::Api;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok};
+use crate::ui::money::Count;
+use crate::ui::views::takings::Takings;
+use crate::ui::visit::Visit;
+
+/// Payments that need an operator: those in trouble, and those without a result for longer than a buyer may take.
+const TROUBLES: [&str; 2] = ["payments?state=troubled&", "payments?openForSeconds=1800&"];
+/// Rows of a list that are counted.
+const COUNTED_MAX: usize = 20;
+
+/// Something that waits for an operator.
+struct Task {
+    path: &'static str,
+    words: String,
+}
+
+#[derive(Template)]
+#[template(path = "operator_overview.html")]
+struct OverviewPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    cluster: Cluster,
+    /// Since midnight UTC, by currency. `None` if the cluster has no such figures yet.
+    today: Option<Vec<Takings>>,
+    tasks: Vec<Task>,
+}
+
+impl OverviewPage {
+    fn is_well(&self) -> bool {
+        self.cluster.all_voters_answer() && self.tasks.is_empty()
+    }
+
+    fn tickets_today(&self) -> Count {
+        Count(self.today.iter().flatten().map(|takings| takings.sales.0).sum())
+    }
+}
+
+/// Returns the length of a list's first page, and whether there are more. `list` ends where a parameter can follow.
+/// These reads fail only if the node stops.
+async fn count(api: &Api, list: &str) -> (usize, bool) {
+    let path = format!("/api/operator/{list}limit={COUNTED_MAX}&consistency=stale");
+    let Ok(response) = api.get(path).uncounted().send().await else { return (0, false) };
+    (response.json::<Vec<IgnoredAny>>().unwrap_or_default().len(), response.next_cursor().is_some())
+}
+
+/// Describes how many orders buyers want their money back for. `has_more`: there are more than these.
+fn requests(count: usize, has_more: bool) -> Option<String> {
+    match (count, has_more) {
+        (0, _) => None,
+        (1, false) => Some("1 buyer asks for their money back.".into()),
+        (count, false) => Some(format!("{count} buyers ask for their money back.")),
+        (count, true) => Some(format!("More than {count} buyers ask for their money back.")),
+    }
+}
+
+async fn tasks(api: &Api) -> Vec<Task> {
+    let (asked, has_more) = count(api, "refund-requests?").await;
+    let mut has_trouble = false;
+    for trouble in TROUBLES {
+        has_trouble |= count(api, trouble).await.0 > 0;
+    }
+    let has_lost = count(api, "lost-charges?").await.0 > 0;
+    let outbox = api.get("/api/operator/outbox").uncounted().json::<Outbox>().await;
+    let is_behind = outbox.is_ok_and(|outbox| outbox.is_behind());
+    let tasks = [
+        ("/operator/refunds", requests(asked, has_more)),
+        ("/operator/payments", has_trouble.then(|| "Some payments have failed or are stuck.".into())),
+        ("/operator/payments#lost", has_lost.then(|| "A restore has left charges without an order.".into())),
+        ("/operator/outbox", is_behind.then(|| "Many events wait for the broker.".into())),
+    ];
+    tasks.into_iter().filter_map(|(path, words)| Some(Task { path, words: words? })).collect()
+}
+
+/// `GET /operator`
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let (chrome, desk) = OperatorLayout::new(&visit, "overview", &uri)?;
+    let cluster = visit.api.get("/api/operator/cluster").json().await?;
+    let today = visit.api.get("/api/operator/takings?consistency=stale").uncounted().json().await.ok();
+    ok(&OverviewPage { chrome, desk, cluster, today, tasks: tasks(&visit.api).await })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn waiting_buyers_are_counted() {
+        assert_eq!(requests(0, false), None);
+        assert_eq!(requests(1, false).unwrap(), "1 buyer asks for their money back.");
+        assert_eq!(requests(3, false).unwrap(), "3 buyers ask for their money back.");
+        assert_eq!(requests(20, true).unwrap(), "More than 20 buyers ask for their money back.");
+    }
+}

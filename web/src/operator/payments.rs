@@ -1,0 +1,271 @@
+//! Payments that need an operator, each with its remedy, and payments that have been open for unusually long.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_api::for_pages::PRICE_FAULTS;
+use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
+use super::lost_charges::LostCharges;
+use crate::client::api::{ApiResponse, encoded, query};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::Form;
+use crate::ui::money::Amount;
+use crate::ui::visit::Visit;
+use crate::ui::when;
+
+/// A payment, as operators see it.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Payment {
+    pub id: String,
+    pub order_id: String,
+    pub status: PaymentStatus,
+    pub next: Option<PaymentStep>,
+    amount: Amount,
+    currency: String,
+    pub attempt: u64,
+    pub intent_id: Option<String>,
+    failure: Option<String>,
+    /// The state of a requested refund that is not complete.
+    refund: Option<RefundStatus>,
+    refund_failure: Option<String>,
+    dispute: Option<DisputeStatus>,
+    fault: Option<String>,
+    open_for_seconds: u64,
+}
+
+/// Something that is wrong with a payment.
+pub struct PaymentProblem<'a> {
+    pub what: &'static str,
+    /// The provider's code, or our own reason. Empty if there is none.
+    pub reason: &'a str,
+    pub advice: &'static str,
+    /// The button that may help.
+    pub remedy: Option<RetryForm>,
+}
+
+/// A form that retries a step.
+pub struct RetryForm {
+    pub action: String,
+    pub words: &'static str,
+}
+
+impl Payment {
+    pub fn amount(&self) -> String {
+        self.amount.shown(&self.currency)
+    }
+
+    pub fn open_for(&self) -> String {
+        when::duration(self.open_for_seconds)
+    }
+
+    fn has_failed_refund(&self) -> bool {
+        self.refund == Some(RefundStatus::Failed)
+    }
+
+    /// Returns whether the seller has the money, so that it can be refunded.
+    pub fn is_refundable(&self) -> bool {
+        let is_disputed = match self.dispute {
+            Some(DisputeStatus::Opened | DisputeStatus::Lost) => true,
+            Some(DisputeStatus::Won) | None => false,
+        };
+        self.status == PaymentStatus::Captured && self.next.is_none() && !is_disputed
+    }
+
+    /// Returns the label of the refund button.
+    pub fn refund_words(&self) -> &'static str {
+        if self.has_failed_refund() { "Refund again" } else { "Refund" }
+    }
+
+    /// Returns the state in words, as far as the order does not show it.
+    pub fn words(&self) -> &'static str {
+        match (self.status, self.next) {
+            (_, Some(PaymentStep::Refund)) => "The refund is on its way",
+            (_, Some(PaymentStep::Void)) => "The authorisation is being voided",
+            (PaymentStatus::Requested, _) => "Authorisation pending",
+            (PaymentStatus::Authorized, _) => "Authorised, not captured yet",
+            (PaymentStatus::Captured, _) if self.dispute == Some(DisputeStatus::Lost) => "Returned by the buyer's bank",
+            (PaymentStatus::Captured, _) => "Paid",
+            (PaymentStatus::CaptureFailed, _) => "Held by the bank, not paid",
+            (PaymentStatus::Declined, _) => "Declined",
+            (PaymentStatus::Refunded, _) => "Refunded",
+            (PaymentStatus::Voided, _) => "Nothing was charged",
+        }
+    }
+
+    /// Returns everything that is wrong with the payment, each with its remedy.
+    pub fn troubles(&self) -> Vec<PaymentProblem<'_>> {
+        let mut troubles = Vec::new();
+        if let Some(fault) = self.fault.as_ref().filter(|fault| PRICE_FAULTS.contains(&fault.as_str())) {
+            troubles.push(PaymentProblem {
+                what: "No card can be charged this price",
+                reason: fault,
+                advice: "The order ends by itself, and nothing is charged. Only its seller can change the price.",
+                remedy: None,
+            });
+        } else if let Some(fault) = &self.fault {
+            troubles.push(PaymentProblem {
+                what: "The payment provider rejects our requests",
+                reason: fault,
+                advice: "Fix the settings of holdfast payments, or of the provider account. The payment then continues automatically.",
+                remedy: None,
+            });
+        }
+        if self.status == PaymentStatus::CaptureFailed {
+            let action = format!("/operator/payments/{}/capture", self.id);
+            troubles.push(PaymentProblem {
+                what: "The money could not be taken",
+                reason: self.failure.as_deref().unwrap_or_default(),
+                advice: "The buyer has the tickets. We ask again by ourselves, more and more rarely, while the bank holds the money.",
+                remedy: Some(RetryForm { action, words: "Take the money now" }),
+            });
+        }
+        if self.has_failed_refund() {
+            let action = format!("/operator/orders/{}/retry-refunds", self.order_id);
+            let remedy = RetryForm { action, words: self.refund_words() };
+            troubles.push(PaymentProblem {
+                what: "A refund did not reach the buyer",
+                reason: self.refund_failure.as_deref().unwrap_or_default(),
+                advice: "Refund again. If that fails too, the card may be closed: pay the buyer back in another way.",
+                remedy: self.is_refundable().then_some(remedy),
+            });
+        }
+        if self.dispute == Some(DisputeStatus::Opened) {
+            troubles.push(PaymentProblem {
+                what: "The buyer disputes the payment at their bank",
+                reason: "",
+                advice: "Answer the dispute at the payment provider before its deadline. The tickets stay valid meanwhile.",
+                remedy: None,
+            });
+        }
+        troubles
+    }
+}
+
+#[derive(Template)]
+#[template(path = "operator_payments.html")]
+struct PaymentsPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    /// The oldest payments that need an operator.
+    troubled: Vec<Payment>,
+    /// There are more of them.
+    has_more: bool,
+    lost: LostCharges,
+    stuck: Vec<Payment>,
+    next: Option<String>,
+}
+
+async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
+    let (chrome, desk) = OperatorLayout::new(visit, "payments", uri)?;
+    let cursor = ListQuery::of(uri).cursor;
+    let troubled = list(visit, ("state", "troubled"), "").await?;
+    let stuck = list(visit, ("openForSeconds", "60"), &cursor).await?;
+    let has_more = troubled.next_cursor().is_some();
+    let next = stuck.next_cursor().map(|cursor| format!("/operator/payments{}", query(&[("cursor", &cursor)])));
+    let lost = LostCharges::read(&visit.api).await?;
+    Ok(PaymentsPage { chrome, desk, troubled: troubled.json()?, has_more, lost, stuck: stuck.json()?, next })
+}
+
+async fn list(visit: &Visit, filter: (&str, &str), cursor: &str) -> Result<ApiResponse, PageError> {
+    let asked = query(&[filter, ("limit", ROWS), ("cursor", cursor)]);
+    visit.api.get(format!("/api/operator/payments{asked}")).send().await
+}
+
+/// `GET /operator/payments`
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    ok(&found(&visit, &uri).await?)
+}
+
+/// `POST /operator/payments/{id}/capture`: retries a failed capture.
+pub async fn capture(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    act(&visit, &uri, format!("/api/operator/payments/{}/capture", encoded(&id)), "capture").await
+}
+
+/// `POST /operator/payments/lost/{charge}/{decision}`: refunds a lost charge, or keeps it.
+pub async fn settle_lost(
+    visit: Visit,
+    Path((charge, decision)): Path<(String, String)>,
+    uri: Uri,
+    _: Form,
+) -> Result<Response, PageError> {
+    if !["refund", "keep"].contains(&decision.as_str()) {
+        return Err(PageError::no_page());
+    }
+    act(&visit, &uri, format!("/api/operator/lost-charges/{}/{decision}", encoded(&charge)), &decision).await
+}
+
+/// Posts to `path`, and leads back to the page with the result.
+async fn act(visit: &Visit, uri: &Uri, path: String, what: &str) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    match visit.api.post(path, json!({})).send().await {
+        Ok(_) => done("/operator/payments", what),
+        Err(error) if error.is_correctable() => {
+            let mut payments = found(visit, uri).await?;
+            payments.desk.alert(&error);
+            page(error.status, &payments)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn payment(more: serde_json::Value) -> Payment {
+        let mut payment = json!({
+            "id": "p", "orderId": "o", "status": "captured", "amount": 20, "currency": "USD", "attempt": 1, "openForSeconds": 5,
+        });
+        payment.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        serde_json::from_value(payment).unwrap()
+    }
+
+    #[test]
+    fn each_trouble_has_its_remedy() {
+        for (more, remedy) in [
+            (json!({ "fault": "url_invalid" }), None),
+            (json!({ "fault": "amount_too_small" }), None),
+            (json!({ "status": "capture_failed", "failure": "x" }), Some("/operator/payments/p/capture")),
+            (json!({ "refund": "failed", "refundFailure": "expired_card" }), Some("/operator/orders/o/retry-refunds")),
+            (json!({ "dispute": "opened" }), None),
+        ] {
+            let payment = payment(more.clone());
+            let troubles = payment.troubles();
+            assert_eq!(troubles.len(), 1, "{more}");
+            assert_eq!(troubles[0].remedy.as_ref().map(|remedy| remedy.action.as_str()), remedy, "{more}");
+        }
+        assert!(payment(json!({})).troubles().is_empty());
+        let price = payment(json!({ "fault": "amount_too_small" }));
+        assert!(price.troubles()[0].advice.contains("seller"), "no setting helps");
+    }
+
+    #[test]
+    fn money_that_the_bank_has_returned_is_not_paid() {
+        for (dispute, words) in [("opened", "Paid"), ("won", "Paid"), ("lost", "Returned by the buyer's bank")] {
+            assert_eq!(payment(json!({ "dispute": dispute })).words(), words, "{dispute}");
+        }
+    }
+
+    #[test]
+    fn money_is_refundable_while_the_seller_has_it() {
+        for (more, is_refundable) in [
+            (json!({}), true),
+            (json!({ "refund": "failed" }), true),
+            (json!({ "dispute": "won" }), true),
+            (json!({ "dispute": "opened" }), false),
+            (json!({ "dispute": "lost" }), false),
+            (json!({ "next": "refund" }), false),
+            (json!({ "status": "refunded" }), false),
+            (json!({ "status": "capture_failed" }), false),
+        ] {
+            assert_eq!(payment(more.clone()).is_refundable(), is_refundable, "{more}");
+        }
+    }
+}

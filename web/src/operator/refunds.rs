@@ -1,0 +1,65 @@
+//! The forms of `operator_order_refunds.html`: a refund of some tickets or of an amount, and the retry of failed ones.
+
+use axum::Router;
+use axum::extract::Path;
+use axum::response::Response;
+use axum::routing::post;
+use holdfast_intake::price::{self, Expected};
+use holdfast_ledger::money::Currency;
+use http::Uri;
+use serde_json::{Value, json};
+
+use super::orders::show_result;
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::shop::refund_form::ticked;
+use crate::ui::form::Form;
+use crate::ui::state::Pages;
+use crate::ui::views::Order;
+use crate::ui::visit::Visit;
+
+pub fn routes() -> Router<Pages> {
+    Router::new()
+        .route("/operator/orders/{id}/refund-tickets", post(tickets))
+        .route("/operator/orders/{id}/refund-amount", post(amount))
+        .route("/operator/orders/{id}/retry-refunds", post(retry))
+}
+
+async fn tickets(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
+    let body = ticked(&form).map(|tickets| json!({ "ticketIds": tickets }));
+    show_result(&visit, &id, &uri, "refund", Some(&form), refund(&visit, &id, &form, body).await).await
+}
+
+async fn amount(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
+    let currency = form.get("currency").parse().unwrap_or(Currency::USD);
+    let body = match price::read(form.get("amount"), Expected::chosen(currency)) {
+        Ok(amount) => Ok(json!({ "amount": amount.plain() })),
+        Err(unread) => Err(PageError::field("amount", unread.code, &unread.message)),
+    };
+    show_result(&visit, &id, &uri, "refund", Some(&form), refund(&visit, &id, &form, body).await).await
+}
+
+/// The form's idempotency key turns a double click or a reload into one refund.
+async fn refund(visit: &Visit, id: &str, form: &Form, body: Result<Value, PageError>) -> Result<(), PageError> {
+    visit.signed_in()?;
+    let (path, key) = (format!("/api/operator/orders/{}/refund", encoded(id)), form.key_for(&["ticket", "amount"]));
+    visit.api.post(path, body?).once(&key).send().await.map(drop)
+}
+
+async fn retry(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    show_result(&visit, &id, &uri, "refund", None, retry_failed(&visit, &id).await).await
+}
+
+async fn retry_failed(visit: &Visit, id: &str) -> Result<(), PageError> {
+    visit.signed_in()?;
+    let path = format!("/api/operator/orders/{}", encoded(id));
+    let order: Order = visit.api.get(path.clone()).json().await?;
+    // Below cluster version 6, a refund has no id and is for the whole order.
+    if order.refunds.is_empty() {
+        return visit.api.post(format!("{path}/refund"), json!({})).send().await.map(drop);
+    }
+    for refund in order.refunds.iter().filter(|refund| refund.has_failed()) {
+        visit.api.post(format!("{path}/refunds/{}/retry", refund.id), json!({})).send().await?;
+    }
+    Ok(())
+}

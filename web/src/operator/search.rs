@@ -1,0 +1,114 @@
+//! The operator's search: orders, people and shows for one search string.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use askama::Template;
+use axum::response::Response;
+use futures_util::future::join_all;
+use holdfast_ledger::id::Id;
+use http::Uri;
+use serde::de::DeserializeOwned;
+
+use super::desk::{ListQuery, OperatorLayout, ROWS};
+use super::users::User;
+use crate::client::api::{Api, encoded, query};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok};
+use crate::ui::views::{Order, Show, ShowList, order_id};
+use crate::ui::visit::Visit;
+
+/// Requests that one search makes until it has a row. Each reads a bounded part of an index.
+const REQUESTS_MAX: usize = 40;
+/// People and shows on the page of all results.
+const OTHERS: &str = "10";
+
+/// One page of results, and the cursor of the next.
+pub struct Found<T> {
+    pub rows: Vec<T>,
+    pub next: Option<String>,
+}
+
+/// Reads a list of `/api/operator` by a part of an address or by an id, and skips empty pages.
+pub async fn find<T: DeserializeOwned>(
+    api: &Api,
+    list: &str,
+    asked: &ListQuery,
+    limit: &str,
+) -> Result<Found<T>, PageError> {
+    let (text, mut cursor) = (asked.q.trim(), asked.cursor.clone());
+    let by = if text.parse::<Id>().is_ok() { "q" } else { "part" };
+    for _ in 0..REQUESTS_MAX {
+        let pairs = query(&[(by, text), ("status", &asked.status), ("limit", limit), ("cursor", &cursor)]);
+        let response = api.get(format!("/api/operator/{list}{pairs}")).uncounted().send().await?;
+        let rows: Vec<T> = response.json()?;
+        match response.next_cursor() {
+            Some(next) if rows.is_empty() => cursor = next,
+            next => return Ok(Found { rows, next }),
+        }
+    }
+    Ok(Found { rows: Vec::new(), next: Some(cursor) })
+}
+
+/// An order in a list, with its buyer's address.
+pub struct OrderRow {
+    pub order: Order,
+    pub buyer: String,
+}
+
+impl OrderRow {
+    pub async fn all(api: &Api, orders: Vec<Order>) -> Vec<OrderRow> {
+        let ids: BTreeSet<&str> = orders.iter().map(|order| order.user_id.as_str()).collect();
+        let read = |id: &str| {
+            api.get(format!("/api/operator/users?q={}&consistency=stale", encoded(id))).uncounted().json::<Vec<User>>()
+        };
+        let reads: Vec<_> = ids.into_iter().map(read).collect();
+        let users = join_all(reads).await.into_iter().flatten().flatten();
+        let names: BTreeMap<String, String> = users.map(|user| (user.id.clone(), user.name().to_string())).collect();
+        let row = |order: Order| OrderRow { buyer: names.get(&order.user_id).unwrap_or(&order.user_id).clone(), order };
+        orders.into_iter().map(row).collect()
+    }
+}
+
+/// Returns orders by number, by the id of an order, a ticket or a user, or by any part of an address. The cursor of the
+/// result is the URL of the next page.
+pub async fn orders(api: &Api, asked: &ListQuery) -> Result<Found<OrderRow>, PageError> {
+    let Found { mut rows, next } = find::<Order>(api, "orders", asked, ROWS).await?;
+    // An address may look like a number, so both are found.
+    if let Some(id) = order_id(asked.q.trim()).filter(|_| asked.cursor.is_empty())
+        && let Ok(order) = api.get(format!("/api/operator/orders/{id}")).json::<Order>().await
+    {
+        rows.retain(|other| other.id != order.id);
+        rows.insert(0, order);
+    }
+    let link = |cursor: String| query(&[("q", asked.q.trim()), ("status", &asked.status), ("cursor", &cursor)]);
+    let next = next.map(|cursor| format!("/operator/orders{}", link(cursor)));
+    Ok(Found { rows: OrderRow::all(api, rows).await, next })
+}
+
+#[derive(Template)]
+#[template(path = "operator_search.html")]
+struct SearchPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    asked: ListQuery,
+    orders: Vec<OrderRow>,
+    next: Option<String>,
+    users: Vec<User>,
+    has_more_users: bool,
+    shows: Vec<Show>,
+    has_more_shows: bool,
+}
+
+/// `GET /operator/search`
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let (chrome, desk) = OperatorLayout::new(&visit, "overview", &uri)?;
+    let asked = ListQuery { q: ListQuery::of(&uri).q.trim().to_string(), ..ListQuery::default() };
+    let Found { rows: orders, next } = orders(&visit.api, &asked).await?;
+    let users = find(&visit.api, "users", &asked, OTHERS).await?;
+    // Shows that are over are found too, since their refunds come later.
+    let pairs = [("q", asked.q.as_str()), ("from", "1970-01-01T00:00:00Z"), ("limit", ROWS)];
+    let list = ShowList::read(&visit.api, &pairs).await?;
+    let (shows, has_more_shows) = list.map(|list| (list.shows, list.next.is_some())).unwrap_or_default();
+    let (has_more_users, users) = (users.next.is_some(), users.rows);
+    ok(&SearchPage { chrome, desk, asked, orders, next, users, has_more_users, shows, has_more_shows })
+}

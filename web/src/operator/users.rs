@@ -1,0 +1,158 @@
+//! Accounts: finding them, banning them, and their roles.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
+use super::search::{Found, find};
+use crate::client::api::{encoded, query};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::visit::Visit;
+use crate::ui::when::Moment;
+
+/// Roles that can be given and taken, and their names.
+const ROLES: [(&str, &str); 3] =
+    [("seller", "Seller"), ("operator-read", "Operator, reading"), ("operator-admin", "Operator, acting")];
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct User {
+    pub id: String,
+    /// `None` if the account was erased.
+    email: Option<String>,
+    roles: Vec<String>,
+    #[serde(default)]
+    guest: bool,
+    pub banned: bool,
+    pub erased: bool,
+    pub verified: bool,
+    pub created_at: Moment,
+    pub locks_live: u64,
+    sessions: u64,
+}
+
+impl User {
+    pub fn name(&self) -> &str {
+        match self.email.as_deref() {
+            None => "Erased account",
+            Some("") => "Guest without an address",
+            Some(email) => email,
+        }
+    }
+
+    fn has(&self, role: &str) -> bool {
+        self.roles.iter().any(|has| has == role)
+    }
+
+    pub fn roles(&self) -> String {
+        let names: Vec<&str> = ROLES.iter().filter(|(role, _)| self.has(role)).map(|(_, name)| *name).collect();
+        match (self.guest, names.is_empty()) {
+            (true, _) => "Guest".into(),
+            (_, true) => "Buyer".into(),
+            _ => names.join("; "),
+        }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "operator_users.html")]
+struct UsersPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    asked: ListQuery,
+    users: Vec<User>,
+    next: Option<String>,
+}
+
+/// `GET /operator/users`: returns all accounts by address, or the accounts and guests that match a search.
+pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let (chrome, desk) = OperatorLayout::new(&visit, "users", &uri)?;
+    let asked = ListQuery::of(&uri);
+    let Found { rows: users, next } = find(&visit.api, "users", &asked, ROWS).await?;
+    let next = next.map(|cursor| format!("/operator/users{}", query(&[("q", asked.q.trim()), ("cursor", &cursor)])));
+    ok(&UsersPage { chrome, desk, asked, users, next })
+}
+
+#[derive(Template)]
+#[template(path = "operator_user.html")]
+struct UserPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    user: User,
+    roles: &'static [(&'static str, &'static str)],
+    /// The form for the address.
+    sheet: FormState,
+}
+
+async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<UserPage, PageError> {
+    let (chrome, desk) = OperatorLayout::new(visit, "users", uri)?;
+    let user = visit.api.get(format!("/api/operator/users/{}", encoded(id))).json().await?;
+    Ok(UserPage { chrome, desk, user, roles: &ROLES, sheet: FormState::default() })
+}
+
+/// `GET /operator/users/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    ok(&found(&visit, &id, &uri).await?)
+}
+
+/// `POST /operator/users/{id}/ban`
+pub async fn ban(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let response = visit.api.post(format!("/api/operator/users/{}/ban", encoded(&id)), json!({})).send().await;
+    settled(&visit, &id, &uri, response.map(|_| "banned")).await
+}
+
+/// `POST /operator/users/{id}/unban`
+pub async fn unban(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let response = visit.api.post(format!("/api/operator/users/{}/unban", encoded(&id)), json!({})).send().await;
+    settled(&visit, &id, &uri, response.map(|_| "unbanned")).await
+}
+
+/// `POST /operator/users/{id}/roles`
+pub async fn roles(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let chosen: Vec<&str> = ROLES.iter().map(|(role, _)| *role).filter(|role| !form.get(role).is_empty()).collect();
+    let path = format!("/api/operator/users/{}/roles", encoded(&id));
+    match visit.api.put(path, json!({ "roles": chosen })).send().await {
+        Err(error) if error.is_correctable() => {
+            let mut user = found(&visit, &id, &uri).await?;
+            user.desk.alert(&error);
+            user.user.roles = chosen.into_iter().map(str::to_string).collect();
+            page(error.status, &user)
+        }
+        response => settled(&visit, &id, &uri, response.map(|_| "roles")).await,
+    }
+}
+
+/// `POST /operator/users/{id}/email`: corrects an address that its user has mistyped.
+pub async fn correct_email(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let path = format!("/api/operator/users/{}/email", encoded(&id));
+    match visit.api.put(path, json!({ "email": form.get("email") })).send().await {
+        Err(error) if error.is_correctable() => {
+            let mut user = found(&visit, &id, &uri).await?;
+            user.sheet = form.refused(&error);
+            page(error.status, &user)
+        }
+        response => settled(&visit, &id, &uri, response.map(|_| "email")).await,
+    }
+}
+
+async fn settled(visit: &Visit, id: &str, uri: &Uri, what: Result<&str, PageError>) -> Result<Response, PageError> {
+    match what {
+        Ok(what) => done(&format!("/operator/users/{}", encoded(id)), what),
+        Err(error) if error.is_correctable() => {
+            let mut user = found(visit, id, uri).await?;
+            user.desk.alert(&error);
+            page(error.status, &user)
+        }
+        Err(error) => Err(error),
+    }
+}

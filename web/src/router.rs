@@ -1,0 +1,85 @@
+//! The routes of all pages, and the middleware around them.
+
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, Request, State};
+use axum::middleware::from_fn_with_state;
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use holdfast_api::App;
+use holdfast_api::for_pages::middleware;
+use http::{Method, Uri, header};
+use tower::ServiceExt;
+
+use crate::client::error::PageError;
+use crate::ui::state::Pages;
+use crate::ui::{assets, brand, chrome, visit};
+use crate::{account, door, operator, seller, shop, wallet};
+
+/// Returns the whole site, ready to serve: the API and the pages. It opens no sockets.
+pub fn router(app: App) -> Router {
+    holdfast_api::router_with_pages(app, around)
+}
+
+/// Returns the pages, in front of the API that they are clients of. They also handle browsers' requests for unknown
+/// paths.
+fn around(api: Router, app: App) -> Router {
+    let pages = Pages::new(api.clone(), app.clone());
+    let routes = Router::new()
+        .merge(shop::routes())
+        .merge(wallet::routes())
+        .merge(seller::routes())
+        .merge(door::routes())
+        .merge(account::routes())
+        .merge(operator::routes())
+        .method_not_allowed_fallback(no_method)
+        .layer(from_fn_with_state(pages.clone(), visit::open))
+        .layer(from_fn_with_state(app.clone(), middleware::outermost))
+        .layer(from_fn_with_state(pages.clone(), chrome::finish))
+        // Bodies are bounded where they are read.
+        .layer(DefaultBodyLimit::disable())
+        .with_state(pages.clone());
+    // Polls are the same for all visitors, so they open no visit.
+    let polls = Router::new().route("/shows/{id}/seats/free", get(shop::shows::live::free_seats));
+    let routes =
+        routes.merge(polls.layer(from_fn_with_state(app.clone(), middleware::outermost)).with_state(pages.clone()));
+    let nowhere = Router::new()
+        .fallback(no_page)
+        .layer(from_fn_with_state(pages.clone(), visit::open))
+        .layer(from_fn_with_state(app, middleware::outermost))
+        .layer(from_fn_with_state(pages.clone(), chrome::finish))
+        .with_state(pages);
+    let fallback = move |request: Request| {
+        let service = if wants_page(&request) { nowhere.clone() } else { api.clone() };
+        async move { service.oneshot(request).await.unwrap_or_else(|never| match never {}) }
+    };
+    routes
+        .merge(assets::routes())
+        .merge(wallet::my_tickets::worker())
+        .merge(brand::routes())
+        .merge(door::gates::files::routes())
+        .fallback(fallback)
+}
+
+/// Returns whether a request for an unknown path comes from a browser rather than from an API client.
+fn wants_page(request: &Request) -> bool {
+    let path = request.uri().path();
+    let of_programs = path.starts_with("/api/") || path == "/api" || path.starts_with("/.well-known/");
+    let accepts = request.headers().get(header::ACCEPT).and_then(|accept| accept.to_str().ok()).unwrap_or_default();
+    !of_programs && accepts.contains("text/html")
+}
+
+/// Handles requests for an unknown path.
+async fn no_page(State(_): State<Pages>) -> PageError {
+    PageError::no_page()
+}
+
+/// Handles methods that a path does not support. A path that only accepts a form redirects to the form's page, so
+/// visitors can open and reload the URL that a submission left in the address bar.
+async fn no_method(State(_): State<Pages>, method: Method, uri: Uri) -> Response {
+    let page = visit::form_page(uri.path());
+    if [Method::GET, Method::HEAD].contains(&method) && page != uri.path() {
+        visit::go(page)
+    } else {
+        PageError::no_page().into_response()
+    }
+}

@@ -1,0 +1,58 @@
+//! The form that cancels a show. It opens with the figures of a dry run, so sending it is the confirmation.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use http::StatusCode;
+use serde_json::json;
+
+use super::shared::{DryRun, alert, home, is_own, managed, to_progress};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::views::{Closed, Show};
+use crate::ui::visit::Visit;
+
+#[derive(Template)]
+#[template(path = "change_cancel.html")]
+struct CancelPage {
+    chrome: Chrome,
+    show: Show,
+    home: String,
+    is_own: bool,
+    dry_run: DryRun,
+    sheet: FormState,
+    alert: String,
+}
+
+async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
+    if show.closed == Some(Closed::Cancelled) {
+        return Ok(to_progress(&show.id));
+    }
+    let dry_run = visit.api.post(format!("/api{}/cancel", show.path()), json!({ "dryRun": true })).json().await?;
+    let (chrome, alert) = (Chrome::new(visit, "sell"), alert(&sheet, &["message", "final"]));
+    let (home, is_own) = (home(visit, &show), is_own(visit, &show));
+    page(status, &CancelPage { chrome, show, home, is_own, dry_run, sheet, alert })
+}
+
+/// `GET /sell/shows/{id}/cancel`
+pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    render(&visit, managed(&visit, &id).await?, StatusCode::OK, FormState::default()).await
+}
+
+/// `POST /sell/shows/{id}/cancel`
+pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let show = managed(&visit, &id).await?;
+    let body = json!({ "message": form.get("message") });
+    let cancelled = match form.get("final") {
+        "" => Err(PageError::field("final", "required", "Tick the box to confirm")),
+        _ => visit.api.post(format!("/api{}/cancel", show.path()), body).send().await,
+    };
+    match cancelled {
+        Ok(_) => Ok(to_progress(&id)),
+        Err(error) if error.is_correctable() && !error.is_out_of_date() => {
+            render(&visit, show, error.status, form.refused(&error)).await
+        }
+        Err(error) => Err(error),
+    }
+}

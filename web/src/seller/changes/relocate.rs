@@ -1,0 +1,123 @@
+//! The form that moves a show. The first submission shows the figures of a dry run. A second, unchanged one makes the
+//! move.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_intake::moment::{self, Zone};
+use http::StatusCode;
+use serde_json::{Value, json};
+
+use super::shared::{DryRun, alert, to_progress};
+use crate::client::error::PageError;
+use crate::seller::selling::show::own;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::time_field;
+use crate::ui::views::{Closed, Show};
+use crate::ui::visit::Visit;
+
+const FIELDS: [&str; 6] = ["startsAt", "venue", "city", "timeZone", "refundsUntil", "message"];
+
+#[derive(Template)]
+#[template(path = "change_move.html")]
+struct MovePage {
+    chrome: Chrome,
+    show: Show,
+    sheet: FormState,
+    alert: String,
+    key: String,
+    review: Option<Review>,
+}
+
+/// A move as it would be made.
+struct Review {
+    dry_run: DryRun,
+    starts: String,
+    refunds_end: String,
+    /// A fingerprint of the reviewed values. The form moves the show only if they are unchanged.
+    fingerprint: String,
+}
+
+impl MovePage {
+    fn new(visit: &Visit, show: Show, sheet: FormState) -> MovePage {
+        let (alert, key) = (alert(&sheet, &FIELDS), sheet.value("key").to_string());
+        MovePage { chrome: Chrome::new(visit, "sell"), show, sheet, alert, key, review: None }
+    }
+
+    /// Returns whether the fields that few moves need have a value or an error to show.
+    fn has_more(&self) -> bool {
+        !self.sheet.is("refundsUntil", "") || ["city", "timeZone"].iter().any(|name| !self.sheet.error(name).is_empty())
+    }
+}
+
+/// The request for a move, with its start and the zone of its venue.
+struct Request {
+    body: Value,
+    starts_ms: u64,
+    zone: Zone,
+}
+
+impl Request {
+    fn read(form: &Form, show: &Show) -> Result<Request, PageError> {
+        let zone = time_field::zone(form)?.unwrap_or_else(|| show.as_seat().zone());
+        let saved_ms = show.starts_at.ms().filter(|_| zone.name() == show.as_seat().zone().name());
+        let starts_ms = time_field::read(form, "startsAt", Some(&zone), saved_ms)?;
+        let starts_ms = starts_ms.ok_or_else(|| PageError::field("startsAt", "required", "Enter the date and time"))?;
+        let refunds_end_ms = time_field::read(form, "refundsUntil", Some(&zone), None)?;
+        let body = json!({
+            "startsAt": moment::rfc3339(starts_ms),
+            "venue": form.get("venue"),
+            "city": form.get("city"),
+            "timeZone": zone.name(),
+            "refundsUntil": refunds_end_ms.and_then(moment::rfc3339),
+            "message": form.get("message"),
+        });
+        Ok(Request { body, starts_ms, zone })
+    }
+
+    fn time(&self, ms: Option<u64>) -> String {
+        ms.and_then(|ms| self.zone.show(ms)).map(|shown| shown.to_string()).unwrap_or_default()
+    }
+}
+
+/// `GET /sell/shows/{id}/move`
+pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    let show = own(&visit, &id).await?;
+    if show.closed == Some(Closed::Cancelled) {
+        return Ok(to_progress(&id));
+    }
+    let zone = show.as_seat().zone();
+    let starts = show.starts_at.ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
+    let sheet = FormState::of(&[
+        ("key", &fresh_key()),
+        ("startsAt", &starts),
+        ("venue", &show.venue),
+        ("city", &show.city),
+        ("timeZone", zone.name()),
+    ]);
+    ok(&MovePage::new(&visit, show, sheet))
+}
+
+/// Moves the show if the form confirms its own values, and returns `None`. Otherwise returns their dry run.
+async fn move_or_review(visit: &Visit, show: &Show, form: &Form) -> Result<Option<Review>, PageError> {
+    let (request, fingerprint) = (Request::read(form, show)?, form.key_for(&FIELDS));
+    let path = format!("/api{}/move", show.path());
+    if !fingerprint.is_empty() && form.get("confirm") == fingerprint {
+        return visit.api.post(path, request.body).once(&fingerprint).send().await.map(|_| None);
+    }
+    let dry_run: DryRun = visit.api.post(format!("{path}?dryRun=true"), request.body.clone()).json().await?;
+    let refunds_end = request.time(dry_run.refunds_end_at.as_ref().and_then(|end| end.ms()));
+    Ok(Some(Review { dry_run, starts: request.time(Some(request.starts_ms)), refunds_end, fingerprint }))
+}
+
+/// `POST /sell/shows/{id}/move`
+pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let show = own(&visit, &id).await?;
+    match move_or_review(&visit, &show, &form).await {
+        Ok(None) => Ok(to_progress(&id)),
+        Ok(review) => page(StatusCode::OK, &MovePage { review, ..MovePage::new(&visit, show, form.sheet()) }),
+        Err(error) if error.is_correctable() => page(error.status, &MovePage::new(&visit, show, form.refused(&error))),
+        Err(error) => Err(error),
+    }
+}

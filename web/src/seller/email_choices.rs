@@ -1,0 +1,54 @@
+//! The page on which a seller chooses between an email for each sale and one summary a day.
+
+use askama::Template;
+use axum::Router;
+use axum::response::Response;
+use axum::routing::{get, post};
+use holdfast_ledger::version::Feature;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok};
+use crate::ui::form::Form;
+use crate::ui::state::Pages;
+use crate::ui::visit::{Visit, go};
+
+const PATH: &str = "/api/users/me/emails";
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Choices {
+    daily_sales_summary: bool,
+}
+
+#[derive(Template)]
+#[template(path = "email_choices.html")]
+struct ChoicesPage {
+    chrome: Chrome,
+    is_daily: bool,
+    /// The cluster's version has summaries.
+    is_offered: bool,
+    notice: &'static str,
+}
+
+pub fn routes() -> Router<Pages> {
+    Router::new().route("/account/emails", get(show)).route("/account/emails/save", post(save))
+}
+
+/// `GET /account/emails`
+async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let Choices { daily_sales_summary: is_daily } = visit.api.get(PATH).json().await?;
+    let notice = if uri.query() == Some("done=saved") { "Your choice is saved." } else { "" };
+    let is_offered = Feature::SalesSummaries.enabled(visit.version);
+    ok(&ChoicesPage { chrome: Chrome::new(&visit, "account"), is_daily, is_offered, notice })
+}
+
+/// `POST /account/emails/save`
+async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    visit.api.put(PATH, json!({ "dailySalesSummary": form.get("sales") == "daily" })).send().await?;
+    Ok(go("/account/emails?done=saved"))
+}

@@ -1,0 +1,207 @@
+//! The seating plan of an organised show: a file, typed lines, or the plan of another show.
+//!
+//! The preview changes nothing. Once it is confirmed, each form adds one step of seats and returns the form for the
+//! next one, which the script sends by itself.
+
+use askama::Template;
+use axum::extract::{Path, State};
+use axum::response::Response;
+use base64::Engine;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use holdfast_intake::file::ENCODINGS;
+use holdfast_intake::moment::{self, Zone};
+use http::StatusCode;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::off_thread;
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{FILE, Form};
+use crate::ui::money;
+use crate::ui::state::Pages;
+use crate::ui::visit::{Visit, go};
+
+/// A posted form, in bytes: it has the largest file in base64.
+const FORM_BYTES_MAX: usize = 7 << 20;
+/// Rows that the preview lists.
+const ROWS_SHOWN: usize = 500;
+/// Pages of 100 shows from which a plan can be copied.
+const SHOW_PAGES_MAX: usize = 10;
+/// The field with the checked plan, in base64. A form with this field or `copy` adds seats.
+const CHECKED: &str = "checked";
+/// The values of the field `numbering`, with their labels.
+const NUMBERINGS: [(&str, &str); 5] = [
+    ("", "As their labels suggest"),
+    ("consecutive", "1 2 3 4, where a missing number is a gap"),
+    ("odd-even", "5 3 1, an aisle, 2 4 6"),
+    ("centre", "5 3 1 2 4 6, without an aisle"),
+    ("listed", "In the order of the file"),
+];
+
+type PlanForm = Form<FORM_BYTES_MAX>;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Show {
+    id: String,
+    name: String,
+    currency: String,
+    starts_at: String,
+    time_zone: Option<String>,
+    organiser_id: Option<String>,
+}
+
+impl Show {
+    /// Returns the name with the start in the venue's time zone.
+    fn label(&self) -> String {
+        let zone = self.time_zone.as_deref().and_then(|zone| Zone::read(zone).ok()).unwrap_or_else(Zone::utc);
+        let starts = moment::read(&self.starts_at, moment::Expected { zone: None, order: None })
+            .ok()
+            .and_then(|ms| zone.show(ms));
+        starts.map_or_else(|| self.name.clone(), |starts| format!("{}, {starts}", self.name))
+    }
+}
+
+/// The response of `POST /api/shows/{id}/plan`.
+#[derive(Deserialize)]
+struct Progress {
+    known: usize,
+    added: usize,
+    left: usize,
+    categories: Vec<Category>,
+    questions: Vec<String>,
+    notes: Vec<String>,
+    #[serde(default)]
+    rows: Vec<Row>,
+    #[serde(default)]
+    text: String,
+}
+
+#[derive(Deserialize)]
+struct Category {
+    name: String,
+    price: String,
+    seats: usize,
+    new: bool,
+}
+
+#[derive(Deserialize)]
+struct Row {
+    place: String,
+    seats: String,
+}
+
+#[derive(Template)]
+#[template(path = "import_plan.html")]
+struct PlanPage {
+    chrome: Chrome,
+    show: Show,
+    form: PlanForm,
+    /// The organiser's other shows.
+    others: Vec<Show>,
+    faults: Vec<String>,
+    preview: Option<Progress>,
+    /// The seats that the show has of a confirmed plan, and all of its seats.
+    progress: Option<(usize, usize)>,
+    /// The plan that the next form adds: the name of a field, and its value.
+    confirmed: Option<(&'static str, String)>,
+}
+
+impl PlanPage {
+    async fn new(visit: &Visit, id: &str, form: PlanForm) -> Result<PlanPage, PageError> {
+        let viewer = visit.signed_in()?;
+        let show: Show = visit.api.get(format!("/api/shows/{}", encoded(id))).json().await?;
+        if show.organiser_id.as_ref() != Some(&viewer.id) {
+            return Err(PageError::not_owner());
+        }
+        let (chrome, others, faults) = (Chrome::new(visit, "sell"), Vec::new(), Vec::new());
+        Ok(PlanPage { chrome, show, form, others, faults, preview: None, progress: None, confirmed: None })
+    }
+
+    /// Shows the page with the error of its form, if the organiser can correct it or retry.
+    fn rejected(mut self, error: PageError) -> Result<Response, PageError> {
+        if matches!(error.status, StatusCode::UNAUTHORIZED | StatusCode::NOT_FOUND) {
+            return Err(error);
+        }
+        self.faults = error.complaints.into_iter().map(|field_error| field_error.message).collect();
+        page(error.status, &self)
+    }
+
+    fn path(&self) -> String {
+        format!("/api/shows/{}/plan", self.show.id)
+    }
+
+    fn price(&self, category: &Category) -> String {
+        money::shown(&category.price, &self.show.currency)
+    }
+
+    fn has_source(&self) -> bool {
+        !self.form.get(FILE).is_empty() || !self.form.get("csv").is_empty()
+    }
+}
+
+/// `GET /sell/shows/{id}/plan`
+pub async fn ask(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    let mut shown = PlanPage::new(&visit, &id, PlanForm::default()).await?;
+    let (shows, _) = visit.api.rows::<Show>("/api/shows", &[("seller", "me")], SHOW_PAGES_MAX).await?;
+    shown.others = shows.into_iter().filter(|show| show.id != shown.show.id && show.organiser_id.is_some()).collect();
+    ok(&shown)
+}
+
+/// `POST /sell/shows/{id}/plan`: previews a plan, or adds the next seats of a confirmed one.
+pub async fn send(
+    State(pages): State<Pages>,
+    visit: Visit,
+    Path(id): Path<String>,
+    form: PlanForm,
+) -> Result<Response, PageError> {
+    let shown = PlanPage::new(&visit, &id, form.clone()).await?;
+    match (form.get(CHECKED), form.get("copy")) {
+        ("", "") => preview(&pages, &visit, shown).await,
+        ("", other) => add(&visit, shown, "copy", json!({ "fromShowId": other })).await,
+        (plan, _) => add(&visit, shown, CHECKED, json!({ "base64": plan, "createCategories": true })).await,
+    }
+}
+
+async fn preview(pages: &Pages, visit: &Visit, mut shown: PlanPage) -> Result<Response, PageError> {
+    let form = shown.form.clone();
+    let given = |name: &str| Some(form.get(name)).filter(|value| !value.is_empty());
+    let mut body = match (given("from"), given(FILE)) {
+        (Some(other), _) => json!({ "fromShowId": other }),
+        (None, Some(file)) => json!({ "base64": file }),
+        (None, None) => json!({ "text": form.raw("csv") }),
+    };
+    body["createCategories"] = true.into();
+    for name in ["numbering", "encoding"] {
+        body[name] = given(name).into();
+    }
+    let response = match visit.api.post(format!("{}?check=true", shown.path()), body).send().await {
+        Ok(response) => response,
+        Err(error) => return shown.rejected(error),
+    };
+    let (preview, checked) = off_thread(pages, visit, move || {
+        let preview: Progress = response.json()?;
+        let checked = BASE64_URL_SAFE_NO_PAD.encode(&preview.text);
+        Ok::<_, PageError>((preview, checked))
+    })
+    .await??;
+    let confirmed = given("from").map_or((CHECKED, checked), |other| ("copy", other.to_string()));
+    let adds_something = preview.left > 0 || !preview.categories.is_empty();
+    (shown.confirmed, shown.preview) = (adds_something.then_some(confirmed), Some(preview));
+    ok(&shown)
+}
+
+/// Adds one step. The page keeps the plan in `field`, for the next step or for another attempt.
+async fn add(visit: &Visit, mut shown: PlanPage, field: &'static str, body: Value) -> Result<Response, PageError> {
+    shown.confirmed = Some((field, shown.form.get(field).to_string()));
+    match visit.api.post(shown.path(), body).json::<Progress>().await {
+        Ok(Progress { left: 0, .. }) => Ok(go(&format!("/sell/shows/{}", shown.show.id))),
+        Ok(Progress { known, added, left, .. }) => {
+            shown.progress = Some((known + added, known + added + left));
+            ok(&shown)
+        }
+        Err(error) => shown.rejected(error),
+    }
+}

@@ -1,0 +1,92 @@
+//! The page on which an organiser or an operator sets up a show's waiting room, and watches it.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_intake::moment::{self, Zone};
+use serde_json::json;
+
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::shop::room::view::{Room, route};
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::time_field;
+use crate::ui::views::Show;
+use crate::ui::visit::{Visit, go};
+
+const CUT_OFF: &str = "accountsCreatedBefore";
+
+#[derive(Template)]
+#[template(path = "sell_room.html")]
+struct ManagePage {
+    chrome: Chrome,
+    show: Show,
+    room: Option<Room>,
+    is_organiser: bool,
+    /// Operators without the right to make changes only watch.
+    may_change: bool,
+    sheet: FormState,
+}
+
+impl ManagePage {
+    async fn read(visit: &Visit, id: &str) -> Result<ManagePage, PageError> {
+        let viewer = visit.signed_in()?;
+        let (show, _) = Show::read(&visit.api, id).await?;
+        let is_organiser = visit.is(show.organiser_id.as_ref().ok_or_else(PageError::no_page)?);
+        if !is_organiser && !viewer.is_operator() {
+            return Err(PageError::not_owner());
+        }
+        let room = Room::read(&visit.api, id).await?;
+        let may_change = (is_organiser || viewer.is_admin()) && !show.is_cancelled();
+        let chrome = Chrome::new(visit, "sell");
+        let mut shown = ManagePage { chrome, show, room, is_organiser, may_change, sheet: FormState::default() };
+        let cut_off = shown.cut_off_ms().zip(shown.zone()).and_then(|(ms, zone)| zone.field(ms)).unwrap_or_default();
+        let mode = shown.room.as_ref().map_or("anonymous", |room| room.mode.as_str());
+        shown.sheet = FormState::of(&[("mode", mode), (CUT_OFF, &cut_off)]);
+        Ok(shown)
+    }
+
+    fn zone(&self) -> Option<Zone> {
+        Zone::read(self.show.time_zone.as_deref()?).ok()
+    }
+
+    fn cut_off_ms(&self) -> Option<u64> {
+        self.room.as_ref()?.accounts_created_before.as_ref()?.ms()
+    }
+
+    /// Leads back to the page after a form, or shows the form's error on it.
+    fn finish(self, form: &Form, sent: Result<(), PageError>) -> Result<Response, PageError> {
+        match sent {
+            Ok(()) => Ok(go(&format!("/sell/shows/{}/room", encoded(&self.show.id)))),
+            Err(error) if error.is_correctable() => {
+                page(error.status, &ManagePage { sheet: form.refused(&error), ..self })
+            }
+            Err(error) => Err(error),
+        }
+    }
+}
+
+/// `GET /sell/shows/{id}/room`
+pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    ok(&ManagePage::read(&visit, &id).await?)
+}
+
+/// `POST /sell/shows/{id}/room/save`
+pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let shown = ManagePage::read(&visit, &id).await?;
+    let cut_off_ms = time_field::read(&form, CUT_OFF, shown.zone().as_ref(), shown.cut_off_ms());
+    let sent = async {
+        let cut_off = cut_off_ms?.filter(|_| form.get("mode") == "account").and_then(moment::rfc3339);
+        visit.api.put(route(&id), json!({ "mode": form.get("mode"), CUT_OFF: cut_off })).send().await.map(drop)
+    };
+    let sent = sent.await;
+    shown.finish(&form, sent)
+}
+
+/// `POST /sell/shows/{id}/room/close`
+pub async fn close(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let shown = ManagePage::read(&visit, &id).await?;
+    let sent = visit.api.delete(route(&id)).send().await.map(drop);
+    shown.finish(&form, sent)
+}

@@ -1,0 +1,153 @@
+//! Seats that the organiser keeps back, as for the press or a camera. They are withdrawn tickets of the show.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use futures_util::future::join_all;
+use holdfast_intake::{ParseError, seats};
+use holdfast_ledger::identity::normalised;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::show::own;
+use crate::client::api::Api;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::views::{Show, Ticket, seat_words};
+use crate::ui::visit::Visit;
+
+/// The most seats that one form changes, and how many change at the same time.
+const SEATS_MAX: usize = 1_000;
+const AT_ONCE: usize = 16;
+/// Pages of 100 segments of one section that are read. A show has no more seats than that.
+const SEGMENT_PAGES_MAX: usize = 2_000;
+/// Pages of 100 kept seats that are listed.
+const KEPT_PAGES_MAX: usize = 50;
+
+#[derive(Deserialize)]
+struct Segment {
+    section: String,
+    row: String,
+    seats: Vec<PlanSeat>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct PlanSeat {
+    label: String,
+    ticket_id: String,
+    free: bool,
+}
+
+#[derive(Template)]
+#[template(path = "sell_kept.html")]
+struct KeptPage {
+    chrome: Chrome,
+    show: Show,
+    /// Each row with its kept seats.
+    rows: Vec<(String, String)>,
+    is_whole: bool,
+    sheet: FormState,
+    notice: String,
+}
+
+impl KeptPage {
+    async fn read(visit: &Visit, id: &str, sheet: FormState, notice: String) -> Result<KeptPage, PageError> {
+        let show = own(visit, id).await?;
+        let path = format!("/api{}/tickets", show.path());
+        let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
+        let place = |ticket: &Ticket| seat_words(&ticket.seat.section, &ticket.seat.row, &None);
+        let row = |row: &[Ticket]| {
+            let seats: Vec<&str> = row.iter().filter_map(|ticket| ticket.seat.seat.as_deref()).collect();
+            (!seats.is_empty()).then(|| (place(&row[0]), seats.join(", ")))
+        };
+        let rows = kept.chunk_by(|one, other| place(one) == place(other)).filter_map(row).collect();
+        Ok(KeptPage { chrome: Chrome::new(visit, "sell"), show, rows, is_whole, sheet, notice })
+    }
+}
+
+/// `GET /sell/shows/{id}/kept`
+pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    ok(&KeptPage::read(&visit, &id, FormState::default(), String::new()).await?)
+}
+
+/// Returns the labels in a field, in the form in which they are compared. An empty field has none.
+fn labels(
+    form: &Form,
+    field: &str,
+    read: impl Fn(&str) -> Result<Vec<String>, ParseError>,
+) -> Result<BTreeSet<String>, PageError> {
+    let labels = if form.get(field).is_empty() { Ok(Vec::new()) } else { read(form.get(field)) };
+    let labels = labels.map_err(|error| PageError::field(field, error.code, &error.message))?;
+    Ok(labels.iter().map(|label| normalised(label)).collect())
+}
+
+/// Returns the seats that the form names.
+async fn named(api: &Api, show: &Show, form: &Form) -> Result<Vec<PlanSeat>, PageError> {
+    let (rows, numbers) =
+        (labels(form, "rows", seats::rows)?, labels(form, "seats", |text| seats::labels(text, None))?);
+    if rows.is_empty() && numbers.is_empty() {
+        return Err(PageError::field("rows", "required", "Enter rows, seats or both"));
+    }
+    let (path, section) = (format!("/api{}/seats", show.path()), form.raw("section"));
+    let (all, _) = api.rows::<Segment>(&path, &[("section", section)], SEGMENT_PAGES_MAX).await?;
+    let is_in = |labels: &BTreeSet<String>, label: &str| labels.is_empty() || labels.contains(&normalised(label));
+    let segments = all.into_iter().filter(|it| it.section == section && is_in(&rows, &it.row));
+    let found: Vec<PlanSeat> = segments.flat_map(|it| it.seats).filter(|it| is_in(&numbers, &it.label)).collect();
+    match found.len() {
+        0 => Err(PageError::field("seats", "invalid", "This section has no such seats")),
+        1..=SEATS_MAX => Ok(found),
+        count => Err(PageError::field(
+            "rows",
+            "invalid",
+            &format!("These are {count} seats. Change at most {SEATS_MAX} at once"),
+        )),
+    }
+}
+
+/// Keeps the seats back or puts them on sale. Returns the result in words.
+async fn apply(api: &Api, seats: &[PlanSeat], keeps: bool) -> Result<String, PageError> {
+    // Only a free seat is kept back, and only a seat that is not free can be a kept one.
+    let wanted: Vec<&PlanSeat> = seats.iter().filter(|seat| seat.free == keeps).collect();
+    let mut changed = 0;
+    for some in wanted.chunks(AT_ONCE) {
+        let mut requests = Vec::new();
+        for PlanSeat { ticket_id, .. } in some {
+            let path = format!("/api/tickets/{ticket_id}");
+            let request = if keeps { api.delete(path) } else { api.post(format!("{path}/relist"), json!({})) };
+            requests.push(request.uncounted().send());
+        }
+        for result in join_all(requests).await {
+            match result {
+                Ok(_) => changed += 1,
+                Err(error) if ["ticket_sold", "ticket_not_withdrawn"].contains(&error.code()) => {}
+                Err(error) => return Err(error),
+            }
+        }
+    }
+    let (done, rest) = match keeps {
+        true => ("Seats kept back", "Held, sold or kept back already"),
+        false => ("Seats put on sale", "Not kept back"),
+    };
+    let others = seats.len() - changed;
+    Ok(if others == 0 { format!("{done}: {changed}.") } else { format!("{done}: {changed}. {rest}: {others}.") })
+}
+
+/// `POST /sell/shows/{id}/kept/change`
+pub async fn change(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let show = own(&visit, &id).await?;
+    let result = match named(&visit.api, &show, &form).await {
+        Ok(seats) => apply(&visit.api, &seats, form.get("do") != "sell").await,
+        Err(error) => Err(error),
+    };
+    match result {
+        Ok(notice) => ok(&KeptPage::read(&visit, &id, form.sheet(), notice).await?),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &KeptPage::read(&visit, &id, form.refused(&error), String::new()).await?)
+        }
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,67 @@
+//! The events for which a seller can list tickets without describing them again.
+
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::shop::derived::front::derived_front;
+use crate::shop::listing_link::form_for;
+use crate::ui::views::{Seat, ShowList, Ticket};
+use crate::ui::visit::Visit;
+
+/// Events that are offered before a search, and for one.
+const NEXT_MAX: usize = 5;
+const FOUND_MAX: usize = 20;
+
+pub struct KnownEvent {
+    pub name: String,
+    /// Its start and venue.
+    pub details: String,
+    /// The URL of its form. `None` if an organiser sells its tickets.
+    pub form: Option<String>,
+}
+
+impl KnownEvent {
+    fn of(seat: &Seat, currency: &str, is_open: bool) -> KnownEvent {
+        let details = [seat.starts().map(|starts| starts.text), seat.venue.clone()];
+        KnownEvent {
+            name: seat.event_name.clone().unwrap_or_default(),
+            details: details.into_iter().flatten().collect::<Vec<_>>().join(" · "),
+            form: is_open.then(|| form_for(seat, currency)),
+        }
+    }
+}
+
+#[derive(Default)]
+pub struct KnownEvents {
+    pub search: String,
+    pub events: Vec<KnownEvent>,
+    pub has_more: bool,
+}
+
+impl KnownEvents {
+    /// Returns the events that match a search, or without one the next for which anybody can list tickets.
+    pub async fn read(visit: &Visit, search: &str) -> Result<KnownEvents, PageError> {
+        let (mut events, has_more): (Vec<KnownEvent>, bool) =
+            match ShowList::read(&visit.public_api(), &[("q", search), ("limit", "100")]).await? {
+                Some(list) => {
+                    let shows = list.shows.iter().filter(|show| !search.is_empty() || !show.is_organised());
+                    let events = shows.map(|it| KnownEvent::of(&it.as_seat(), &it.currency, !it.is_organised()));
+                    (events.collect(), list.next.is_some())
+                }
+                None => {
+                    let (front, search) = (derived_front(visit).await?, search.to_lowercase());
+                    let events = front.grouped_events().iter().map(|it| KnownEvent::of(&it.seat, it.currency(), true));
+                    (events.filter(|event| event.name.to_lowercase().contains(&search)).collect(), false)
+                }
+            };
+        let shown = if search.is_empty() { NEXT_MAX } else { FOUND_MAX };
+        let has_more = has_more || events.len() > shown;
+        events.truncate(shown);
+        Ok(KnownEvents { search: search.to_string(), events, has_more })
+    }
+}
+
+/// Returns the cheapest tickets of an open show, for a seller to compare with. None if they cannot be read.
+pub async fn cheapest(visit: &Visit, show: &str) -> Vec<Ticket> {
+    let path = format!("/api/shows/{}/tickets?limit={NEXT_MAX}&consistency=stale", encoded(show));
+    if show.is_empty() { Vec::new() } else { visit.public_api().get(path).json().await.unwrap_or_default() }
+}

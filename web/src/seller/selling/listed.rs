@@ -1,0 +1,91 @@
+//! The shows that a seller organises or has tickets in, in pages.
+
+use axum::extract::Query;
+use holdfast_intake::moment;
+use http::Uri;
+use serde::Deserialize;
+
+use crate::client::api::query;
+use crate::client::error::PageError;
+use crate::shop::derived::overview::Overview;
+use crate::ui::views::{Card, Counts, Show, ShowList, Ticket};
+use crate::ui::visit::Visit;
+
+/// Shows on one page.
+const ROWS: &str = "50";
+/// A show counts as current for this long after its start, in milliseconds.
+const CURRENT_MS: u64 = 24 * 3_600_000;
+/// Pages of 100 tickets from which a cluster without shows derives the list.
+const DERIVED_PAGES_MAX: usize = 20;
+
+/// One show of the seller.
+pub struct ListedShow {
+    pub card: Card,
+    /// The seller's own tickets.
+    pub counts: Counts,
+    /// The page on which they manage it.
+    pub path: String,
+}
+
+impl ListedShow {
+    fn of(show: &Show) -> ListedShow {
+        let page = if show.is_organised() { "" } else { "/tickets" };
+        ListedShow {
+            card: Card::of(show),
+            counts: show.own.unwrap_or(show.counts),
+            path: format!("/sell{}{page}", show.path()),
+        }
+    }
+
+    fn derived(event: &Overview) -> Option<ListedShow> {
+        let card = Card::of_seat(&event.seat, event.price())?;
+        Some(ListedShow { path: format!("/sell{}", card.path), card, counts: event.counts })
+    }
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Position {
+    shows: String,
+    /// The list starts at the seller's first show, not at the current ones.
+    past: bool,
+}
+
+#[derive(Default)]
+pub struct Listed {
+    pub shows: Vec<ListedShow>,
+    pub next: Option<String>,
+    /// This is not the first page of the current shows.
+    pub is_further: bool,
+    /// The seller has shows that are over.
+    pub has_past: bool,
+    /// The list is derived from only some of the seller's tickets.
+    pub is_cut: bool,
+}
+
+impl Listed {
+    pub async fn read(visit: &Visit, uri: &Uri) -> Result<Listed, PageError> {
+        let Query(at) = Query::<Position>::try_from_uri(uri).unwrap_or_default();
+        let current = moment::rfc3339(visit.now_ms().saturating_sub(CURRENT_MS)).unwrap_or_default();
+        let from = if at.past { "" } else { &current };
+        let asked = [("seller", "me"), ("from", from), ("limit", ROWS), ("cursor", &at.shows)];
+        let Some(list) = ShowList::read(&visit.api, &asked).await? else { return Listed::derived(visit).await };
+        let first = ShowList::read(&visit.api, &[("seller", "me"), ("limit", "1")]).await?;
+        let first_ms = first.and_then(|first| first.shows.first()?.starts_at.ms());
+        let past = if at.past { "true" } else { "" };
+        Ok(Listed {
+            shows: list.shows.iter().map(ListedShow::of).collect(),
+            next: list.next.map(|cursor| format!("/sell{}", query(&[("past", past), ("shows", &cursor)]))),
+            is_further: at.past || !at.shows.is_empty(),
+            has_past: !at.past && first_ms.is_some_and(|ms| ms + CURRENT_MS < visit.now_ms()),
+            is_cut: false,
+        })
+    }
+
+    async fn derived(visit: &Visit) -> Result<Listed, PageError> {
+        let asked = [("seller", "me"), ("consistency", "stale")];
+        let (tickets, is_whole) = visit.api.rows::<Ticket>("/api/tickets", &asked, DERIVED_PAGES_MAX).await?;
+        let shows = Overview::all(tickets.iter()).iter().filter_map(ListedShow::derived).collect();
+        Ok(Listed { shows, is_cut: !is_whole, ..Listed::default() })
+    }
+}

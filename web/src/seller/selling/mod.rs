@@ -1,0 +1,173 @@
+//! The seller's side: putting tickets on sale, changing them, and what has been sold.
+
+mod category;
+mod change;
+mod chart;
+mod deadline;
+mod details;
+mod edit_show;
+mod event;
+mod figures;
+mod kept;
+mod known_events;
+mod listed;
+mod new_show;
+mod prices;
+mod sales;
+mod sales_totals;
+pub mod show;
+pub mod ticket_form;
+
+use askama::Template;
+use axum::Router;
+use axum::extract::{Path, Query};
+use axum::response::Response;
+use axum::routing::{get, post};
+use http::Uri;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+pub use self::event::{confirm as confirm_change, look_over as look_over_change, show as event_tickets};
+use self::listed::Listed;
+pub use self::sales::{file as sales_file, show as sales};
+pub use self::ticket_form::{create, edit, new, save};
+use crate::client::api::{cursor_of, encoded, query, read_or_stale};
+use crate::client::error::PageError;
+use crate::shop::tickets::{asked_price, refused_price, settled};
+use crate::ui::chrome::{Chrome, ok};
+use crate::ui::form::{Form, fresh_key};
+use crate::ui::price::{self, PriceText};
+use crate::ui::state::Pages;
+use crate::ui::views::Ticket;
+use crate::ui::visit::{Visit, go};
+
+/// Rows of one page.
+const ROWS: &str = "100";
+
+/// Returns the routes of an organiser's shows.
+pub fn show_routes() -> Router<Pages> {
+    Router::new()
+        .route("/sell/shows/new", get(new_show::new).post(new_show::create))
+        .route("/sell/shows/{id}", get(show::overview))
+        .route("/sell/shows/{id}/edit", get(edit_show::edit).post(edit_show::save))
+        .route("/sell/shows/{id}/publish", post(show::publish))
+        .route("/sell/shows/{id}/picture", post(show::set_picture))
+        .route("/sell/shows/{id}/remove-picture", post(show::remove_picture))
+        .route("/sell/shows/{id}/categories/new", get(category::new).post(category::create))
+        .route("/sell/shows/{id}/categories/{category}/edit", get(category::edit).post(category::save))
+        .route("/sell/shows/{id}/prices", get(prices::show))
+        .route("/sell/shows/{id}/prices/save", post(prices::save))
+        .route("/sell/shows/{id}/kept", get(kept::show))
+        .route("/sell/shows/{id}/kept/change", post(kept::change))
+}
+
+#[derive(Template)]
+#[template(path = "listings.html")]
+struct ListingsPage {
+    chrome: Chrome,
+    tickets: Vec<Ticket>,
+    /// Empty on later pages of tickets.
+    listed: Listed,
+    next: Option<String>,
+    further: bool,
+    notice: String,
+    key: String,
+}
+
+/// The result of a form that leads here: an import, or a ticket that is on sale again.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct FormResult {
+    imported: Option<u32>,
+    changed: u32,
+    known: u32,
+    ended: u32,
+    relisted: bool,
+}
+
+impl FormResult {
+    fn words(&self) -> String {
+        let Some(imported) = self.imported else {
+            return if self.relisted { "The ticket is on sale again.".into() } else { String::new() };
+        };
+        let mut words = format!("Tickets put on sale: {imported}.");
+        let further = [
+            (self.changed, "Changed"),
+            (self.known, "Known already and left as they are"),
+            (self.ended, "Off sale, because their event has begun or their sale has ended"),
+        ];
+        for (count, what) in further.into_iter().filter(|(count, _)| *count > 0) {
+            words.push_str(&format!(" {what}: {count}."));
+        }
+        words
+    }
+}
+
+/// `GET /sell`: returns the visitor's shows, and their tickets that belong to none.
+pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let cursor = cursor_of(&uri);
+    let asked = [("seller", "me"), ("show", "none"), ("limit", ROWS), ("cursor", &cursor)];
+    let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
+    let response = response?;
+    let next = response.next_cursor().map(|cursor| format!("/sell{}", query(&[("cursor", &cursor)])));
+    let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.words()).unwrap_or_default();
+    let (tickets, further): (Vec<Ticket>, bool) = (response.json()?, !cursor.is_empty());
+    let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
+    let tickets = if listed.is_further { Vec::new() } else { tickets };
+    let chrome = Chrome::new(&visit, "sell").paused(paused);
+    ok(&ListingsPage { chrome, tickets, listed, next, further, notice, key: fresh_key() })
+}
+
+/// Reads the price of a form on a ticket's page: `null` if its field is empty. The inner error is the page with the
+/// error, or with the question whether the price is right.
+async fn price_of(visit: &Visit, id: &str, form: &Form) -> Result<Result<Value, Response>, PageError> {
+    if form.get("price").is_empty() {
+        return Ok(Ok(Value::Null));
+    }
+    let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(id))).json().await?;
+    let price = match price::typed(form, &ticket.currency) {
+        Ok(price) => price,
+        Err(error) => return refused_price(visit, id, form, &error).await.map(Err),
+    };
+    match PriceText::question(form, price).filter(|_| !visit.api.is_barred()) {
+        Some(said) => asked_price(visit, id, form, said).await.map(Err),
+        None => Ok(Ok(json!(price.plain()))),
+    }
+}
+
+/// `POST /tickets/{id}/price`: a price from the next release on; an empty field takes it back.
+pub async fn schedule(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let price = match price_of(&visit, &id, &form).await? {
+        Ok(price) => price,
+        Err(response) => return Ok(response),
+    };
+    let body = json!({ "price": price });
+    match visit.api.put(format!("/api/tickets/{}/next-price", encoded(&id)), body).send().await {
+        Err(error) if error.is_correctable() => refused_price(&visit, &id, &form, &error).await,
+        done => settled(&visit, &id, done.map(|_| "price")).await,
+    }
+}
+
+/// `POST /tickets/{id}/relist`: puts the ticket on sale again. An empty field keeps its price.
+pub async fn relist(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let price = match price_of(&visit, &id, &form).await? {
+        Ok(price) => price,
+        Err(response) => return Ok(response),
+    };
+    let body = json!({ "price": price });
+    let path = format!("/api/tickets/{}/relist", encoded(&id));
+    match visit.api.post(path, body).once(form.get("key")).send().await {
+        Ok(_) if form.get("from") == "listings" => Ok(go("/sell?relisted=true")),
+        done => settled(&visit, &id, done.map(|_| "relisted")).await,
+    }
+}
+
+/// `POST /tickets/{id}/withdraw`
+pub async fn withdraw(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let done = visit.api.delete(format!("/api/tickets/{}", encoded(&id))).send().await;
+    settled(&visit, &id, done.map(|_| "withdrawn")).await
+}

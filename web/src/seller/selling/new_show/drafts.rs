@@ -1,0 +1,54 @@
+//! Creates the drafts of a form, and gives each its picture and tickets.
+//!
+//! Every step is idempotent, so an interrupted form continues where it stopped.
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::client::api::Api;
+use crate::client::error::PageError;
+use crate::seller::selling::details::Details;
+use crate::ui::views::Show;
+
+/// Everything that a form asks for.
+pub struct Drafts {
+    /// The details of each date.
+    pub dates: Vec<Details>,
+    pub picture: Option<Vec<u8>>,
+    /// Bodies of `POST /api/shows/{id}/categories`.
+    pub standing: Vec<Value>,
+    /// The body of `POST /api/shows/{id}/plan`.
+    pub plan: Option<Value>,
+}
+
+#[derive(Deserialize)]
+struct PlanProgress {
+    left: usize,
+}
+
+impl Drafts {
+    /// Creates them all under the form's key. `created` gets the ids of the drafts that exist, also after an error.
+    pub async fn create(&self, api: &Api, key: &str, created: &mut Vec<String>) -> Result<(), PageError> {
+        for (number, Details(body)) in self.dates.iter().enumerate() {
+            let key = if key.is_empty() { String::new() } else { format!("{key}-{number}") };
+            let show: Show = api.post("/api/shows", body.clone()).once(&key).uncounted().json().await?;
+            created.push(show.id.clone());
+            self.stock(api, &show).await?;
+        }
+        Ok(())
+    }
+
+    async fn stock(&self, api: &Api, show: &Show) -> Result<(), PageError> {
+        let path = format!("/api{}", show.path());
+        if let Some(picture) = self.picture.as_ref().filter(|_| show.picture.is_none()) {
+            api.put_file(format!("{path}/picture"), picture.clone()).uncounted().send().await?;
+        }
+        if let Some(plan) = &self.plan {
+            while api.post(format!("{path}/plan"), plan.clone()).uncounted().json::<PlanProgress>().await?.left > 0 {}
+        }
+        for category in &self.standing {
+            api.post(format!("{path}/categories"), category.clone()).uncounted().send().await?;
+        }
+        Ok(())
+    }
+}

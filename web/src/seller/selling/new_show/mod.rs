@@ -1,0 +1,201 @@
+//! The one form that creates a show: its details, its dates, and its tickets. Each date becomes a draft.
+//!
+//! The form comes back for an additional line, for an error, and with the preview of its seats. A browser does not keep
+//! a picked file meanwhile, so the page carries the picture.
+
+mod drafts;
+mod lines;
+mod preview;
+mod stock;
+
+use askama::Template;
+use axum::response::Response;
+use base64::Engine;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use holdfast_api::for_pages::transcode;
+use holdfast_ledger::limits::PICTURE_LARGE_BYTES_MAX;
+use holdfast_ledger::money::Currency;
+use http::Uri;
+use serde_json::json;
+use xxhash_rust::xxh3::xxh3_64;
+
+use self::drafts::Drafts;
+use self::lines::{BLOCKS, DATES, KINDS};
+use self::preview::Preview;
+use self::stock::Stock;
+use super::details::{self, Details, STARTS};
+use super::{edit_show, show};
+use crate::client::error::PageError;
+use crate::seller::import::off_thread;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::time_field;
+use crate::ui::upload::{PictureForm, picked};
+use crate::ui::views::Show;
+use crate::ui::visit::{Visit, go, sign_in_to};
+
+/// The field with the id of the show whose tickets and picture are copied.
+const LIKE: &str = "like";
+/// The field with the picture of an earlier submission, in base64.
+const CARRIED: &str = "carriedPicture";
+/// The most seats that one form adds, in all its dates. An account may add as many in a minute.
+const SEATS_MAX: usize = 100_000;
+
+#[derive(Template)]
+#[template(path = "sell_show_new.html")]
+struct NewPage {
+    chrome: Chrome,
+    sheet: FormState,
+    /// The show that gets an additional date.
+    like: Option<Show>,
+    /// The picked picture, in base64.
+    picture: String,
+    preview: Option<Preview>,
+    /// A hash of the plan in the preview. A form with another plan is previewed again.
+    previewed: String,
+    alert: String,
+    /// The field with an error, which may be far down the form.
+    wrong_field: String,
+    key: String,
+}
+
+impl NewPage {
+    fn new(visit: &Visit, sheet: FormState, like: Option<Show>) -> NewPage {
+        let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
+        NewPage { chrome, sheet, like, picture, preview: None, previewed, alert, wrong_field, key: fresh_key() }
+    }
+
+    fn rejected(mut self, error: PageError) -> Result<Response, PageError> {
+        if !error.is_correctable() {
+            return Err(error);
+        }
+        self.sheet.complain(&error);
+        let fields = fields();
+        let is_in_field = self.sheet.errors_beside(&fields.iter().map(String::as_str).collect::<Vec<_>>()).is_empty();
+        match error.complaints.first().filter(|_| is_in_field) {
+            Some(field_error) => self.wrong_field = field_error.field.clone(),
+            None => self.alert = refusal_words(&error),
+        }
+        page(error.status, &self)
+    }
+}
+
+fn fields() -> Vec<String> {
+    let single = details::fields().into_iter().chain([LIKE]).map(String::from);
+    single.chain(DATES.field_names()).chain(KINDS.field_names()).chain(BLOCKS.field_names()).collect()
+}
+
+/// `GET /sell/shows/new`. With `like=ID`, it is filled in for additional dates of that show.
+pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let carried = FormState::carried(&uri);
+    let like = carried.as_ref().map(|sheet| sheet.value(LIKE)).or_else(|| uri.query()?.strip_prefix("like="));
+    let (like, sheet) = match like.filter(|id| !id.is_empty()) {
+        Some(id) => edit_show::saved(&visit, id).await.map(|(show, details)| (Some(show), details.sheet(false)))?,
+        None => (None, FormState::of(&[("currency", "USD")])),
+    };
+    ok(&NewPage::new(&visit, carried.unwrap_or(sheet), like))
+}
+
+/// `POST /sell/shows/new`: adds a line, previews the seats, or creates the drafts.
+pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageError> {
+    let form = upload.without(&[crate::ui::form::FILE, CARRIED]);
+    if visit.is_signed_out() {
+        let fields = fields();
+        let fields: Vec<&str> = fields.iter().map(String::as_str).collect();
+        return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &fields))));
+    }
+    let like = match form.get(LIKE) {
+        "" => None,
+        id => Some(show::own(&visit, id).await?),
+    };
+    let mut shown = NewPage::new(&visit, form.sheet(), like);
+    let drafts = match read(&visit, &form, &upload, &mut shown).await {
+        Ok(Some(drafts)) => drafts,
+        Ok(None) => return ok(&shown),
+        Err(error) => return shown.rejected(error),
+    };
+    let mut created = Vec::new();
+    match (drafts.create(&visit.api, form.get("key"), &mut created).await, created.last()) {
+        (Ok(()), _) => Ok(show::back(&created[0], "created")),
+        (Err(error), Some(last)) if error.is_correctable() => {
+            let (count, all, reason) = (created.len(), drafts.dates.len(), refusal_words(&error));
+            let alert = format!("Dates saved as drafts: {count} of {all}. This one may lack tickets. {reason}");
+            show::with_alert(&visit, last, error.status, alert).await
+        }
+        (Err(error), _) => shown.rejected(error),
+    }
+}
+
+/// Returns what the form asks for, or `None` if `shown` has to be seen first.
+async fn read(
+    visit: &Visit,
+    form: &Form,
+    upload: &PictureForm,
+    shown: &mut NewPage,
+) -> Result<Option<Drafts>, PageError> {
+    let picture = picture(visit, upload).await?;
+    shown.picture = picture.as_ref().map(|picture| BASE64_URL_SAFE_NO_PAD.encode(picture)).unwrap_or_default();
+    if !form.get("more").is_empty() {
+        return Ok(None);
+    }
+    let dates = dates(form)?;
+    if let Some(like) = &shown.like {
+        let plan = (!like.categories.is_empty()).then(|| json!({ "fromShowId": like.id }));
+        check_seats(like.seats() as usize, &dates)?;
+        let picture = match (picture, &like.picture) {
+            (None, Some(theirs)) => Some(visit.api.get(&theirs.large).send().await?.bytes().to_vec()),
+            (own, _) => own,
+        };
+        return Ok(Some(Drafts { dates, picture, standing: Vec::new(), plan }));
+    }
+    let unknown = |_| PageError::field("currency", "invalid", "Enter a currency code such as EUR");
+    let (currency, typed): (Currency, _) =
+        (form.get("currency").to_uppercase().parse().map_err(unknown)?, form.clone());
+    let Stock { standing, plan } = off_thread(&visit.pages, visit, move || Stock::read(&typed, currency)).await??;
+    check_seats(plan.seats(), &dates)?;
+    let text = (!plan.segments.is_empty()).then(|| plan.to_json(currency));
+    if let Some(text) = &text {
+        shown.previewed = format!("{:016x}", xxh3_64(text.as_bytes()));
+        if shown.previewed != form.get("previewed") {
+            shown.preview = Some(Preview::of(&plan, currency.code()));
+            return Ok(None);
+        }
+    }
+    let plan = text.map(|text| json!({ "text": text, "createCategories": true }));
+    Ok(Some(Drafts { dates, picture, standing, plan }))
+}
+
+/// Returns the picture of this or an earlier submission, checked, and small enough for a page to carry.
+async fn picture(visit: &Visit, upload: &PictureForm) -> Result<Option<Vec<u8>>, PageError> {
+    let Some(file) = picked(upload).filter(|_| !visit.api.is_barred()) else {
+        return Ok(BASE64_URL_SAFE_NO_PAD.decode(upload.get(CARRIED)).ok().filter(|file| !file.is_empty()));
+    };
+    let shrink =
+        move || transcode(&file).map(|it| if file.len() > PICTURE_LARGE_BYTES_MAX { it.large.0 } else { file });
+    off_thread(&visit.pages, visit, shrink).await?.map(Some).map_err(|error| PageError::from(&error))
+}
+
+/// Returns the details of each date.
+fn dates(form: &Form) -> Result<Vec<Details>, PageError> {
+    let (first, zone) = (Details::read(form, &Details::default())?, details::zone(form)?);
+    let mut starts_ms = Vec::from_iter(time_field::read(form, STARTS, Some(&zone), None)?);
+    for [field] in DATES.filled(form) {
+        let ms = time_field::read(form, &field, Some(&zone), None)?;
+        if ms.is_some_and(|ms| starts_ms.contains(&ms)) {
+            return Err(PageError::field(&field, "invalid", "This date is listed twice"));
+        }
+        starts_ms.extend(ms);
+    }
+    Ok(starts_ms.into_iter().map(|ms| first.on(ms)).collect())
+}
+
+fn check_seats(seats: usize, dates: &[Details]) -> Result<(), PageError> {
+    if dates.len() == 1 || seats * dates.len() <= SEATS_MAX {
+        return Ok(());
+    }
+    let message =
+        "One form adds at most 100,000 seats in all its dates. Enter fewer dates, and add the others afterwards.";
+    Err(PageError::bad("too_many_seats", message))
+}

@@ -1,0 +1,108 @@
+//! The tickets of a new show as its form has them: kinds of standing tickets, and blocks of seats that become a plan.
+
+use std::collections::BTreeSet;
+
+use holdfast_intake::file::Limits;
+use holdfast_intake::plan::{self, Options, Plan};
+use holdfast_intake::price::{DecimalMark, Price};
+use holdfast_ledger::identity::normalised;
+use holdfast_ledger::limits::CATEGORY_NAME_LETTERS_MAX;
+use holdfast_ledger::money::Currency;
+use serde_json::{Value, json};
+
+use super::lines::{BLOCKS, KINDS};
+use crate::client::error::PageError;
+use crate::seller::selling::category::{price_in, quantity_in};
+use crate::ui::form::Form;
+
+/// The tickets of each date.
+#[derive(Default)]
+pub struct Stock {
+    /// Bodies of `POST /api/shows/{id}/categories`.
+    pub standing: Vec<Value>,
+    pub plan: Plan,
+}
+
+/// One line of seats.
+struct Block<'a> {
+    /// The names of its fields for the section, the rows, the seats and the price.
+    fields: &'a [String; 4],
+    section: &'a str,
+    rows: &'a str,
+    price: Price,
+}
+
+impl Block<'_> {
+    /// Returns the name of its category: the section, with the rows if the section has several prices.
+    fn category(&self, all: &[Block]) -> String {
+        let in_section = || all.iter().filter(|other| normalised(other.section) == normalised(self.section));
+        let section = if self.section.is_empty() { "Seats" } else { self.section };
+        if in_section().all(|other| other.price == self.price) {
+            return section.to_string();
+        }
+        let rows: Vec<&str> = in_section().filter(|other| other.price == self.price).map(|other| other.rows).collect();
+        let shares_rows = in_section().any(|other| other.price != self.price && rows.contains(&other.rows));
+        let by_rows = format!("{section} {}", rows.join(", "));
+        match shares_rows || by_rows.chars().count() > CATEGORY_NAME_LETTERS_MAX {
+            true => format!("{section} at {}", self.price.plain()),
+            false => by_rows,
+        }
+    }
+}
+
+impl Stock {
+    /// Reads the form. A plan can take a second of CPU time.
+    pub fn read(form: &Form, currency: Currency) -> Result<Stock, PageError> {
+        let plan = plan_of(form, currency)?;
+        let categories = plan.segments.iter().filter_map(|segment| segment.offer.category.as_deref());
+        let mut names: BTreeSet<String> = categories.map(normalised).collect();
+        let mut standing = Vec::new();
+        for [name_field, price, quantity] in KINDS.filled(form) {
+            let name = Some(form.get(&name_field)).filter(|name| !name.is_empty()).unwrap_or("Standing");
+            if !names.insert(normalised(name)) {
+                return Err(PageError::field(&name_field, "invalid", "Other tickets have this name. Choose another"));
+            }
+            let (price, capacity) = (price_in(form, &price, currency)?.plain(), quantity_in(form, &quantity)?);
+            standing.push(json!({ "name": name, "price": price, "capacity": capacity }));
+        }
+        Ok(Stock { standing, plan })
+    }
+}
+
+/// Reads the blocks as the lines of a plan file, so that both accept the same ranges.
+fn plan_of(form: &Form, currency: Currency) -> Result<Plan, PageError> {
+    let (lines, mut blocks) = (BLOCKS.filled(form), Vec::new());
+    for fields @ [section, rows, seats, price] in &lines {
+        if form.get(seats).is_empty() {
+            return Err(PageError::field(seats, "required", "Enter the seats of each row, such as 1–25"));
+        }
+        let price = price_in(form, price, currency)?;
+        blocks.push(Block { fields, section: form.get(section), rows: form.get(rows), price });
+    }
+    let Some(first) = blocks.first() else { return Ok(Plan::default()) };
+    let mut table = csv::WriterBuilder::new().quote_style(csv::QuoteStyle::Always).from_writer(Vec::new());
+    table.write_record(["section", "rows", "seats", "category", "price"]).map_err(|_| PageError::ours())?;
+    for block in &blocks {
+        let (category, price) = (block.category(&blocks), block.price.plain());
+        let cells = [block.section, block.rows, form.get(&block.fields[2]), &category, &price];
+        table.write_record(cells).map_err(|_| PageError::ours())?;
+    }
+    let table = table.into_inner().map_err(|_| PageError::ours())?;
+    let options = Options { mark: Some(DecimalMark::Point), ..Options::default() };
+    let plan = plan::read(&table, currency, &options, Limits::PLAN_UPLOAD);
+    let plan = plan.map_err(|error| PageError::field(&first.fields[2], error.code, &error.message))?;
+    let Some(fault) = plan.faults.first() else { return Ok(plan) };
+    // The first block is in line 2.
+    let [section, rows, seats, price] = blocks.get((fault.line as usize).saturating_sub(2)).unwrap_or(first).fields;
+    let field = match fault.field.as_str() {
+        "section" | "category" => section,
+        "row" | "rows" => rows,
+        "price" => price,
+        _ => seats,
+    };
+    let message = match fault.code.as_str() {
+        "seat_twice" => "Some of these seats are listed twice. Check the section, the rows and the seats",
+        _ => &fault.message,
+    };
+    Err(PageError::field(field, &fault.code, message))
+}

@@ -1,0 +1,139 @@
+//! All prices of an organised show in one form. A change of all of them fills the form in, which is its preview.
+
+use askama::Template;
+use axum::extract::{Path, Query};
+use axum::response::Response;
+use holdfast_ledger::money::Currency;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::category::price_in;
+use super::change::Change;
+use super::show::{back, own, with_alert};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::money::{self, Amount};
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::views::{Category, Show};
+use crate::ui::visit::Visit;
+
+/// One price of a category.
+struct PriceField {
+    name: String,
+    label: String,
+    /// Names the saved price.
+    hint: String,
+    saved_minor: u64,
+    is_standard: bool,
+}
+
+/// Returns the field of a category's standard price, or of a named one.
+fn field_name(category: &Category, price: Option<&str>) -> String {
+    format!("price-{}-{}", category.id, crate::client::api::encoded(price.unwrap_or_default()))
+}
+
+fn price_fields(show: &Show) -> Vec<PriceField> {
+    let field = |category: &Category, name: Option<&str>, saved: &Amount| PriceField {
+        name: field_name(category, name),
+        label: name.map_or(category.name.clone(), |name| format!("{}, {name}", category.name)),
+        hint: format!("Now {}", show.price(saved)),
+        saved_minor: saved.minor(&show.currency).unwrap_or_default(),
+        is_standard: name.is_none(),
+    };
+    let mut fields = Vec::new();
+    for category in &show.categories {
+        fields.push(field(category, None, &category.price));
+        fields.extend(category.prices.iter().map(|named| field(category, Some(&named.name), &named.price)));
+    }
+    fields
+}
+
+#[derive(Template)]
+#[template(path = "sell_prices.html")]
+struct PricesPage {
+    chrome: Chrome,
+    show: Show,
+    fields: Vec<PriceField>,
+    sheet: FormState,
+    alert: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Proposal {
+    /// A new standard price, or a percentage by which all prices change.
+    change: String,
+}
+
+/// `GET /sell/shows/{id}/prices`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let show = own(&visit, &id).await?;
+    let Query(Proposal { change }) = Query::try_from_uri(&uri).unwrap_or_default();
+    let change = Some(change.trim()).filter(|typed| !typed.is_empty());
+    let change = match change.map(|typed| Change::read("price", typed, &show.currency)).transpose() {
+        Ok(Some(Change::Price(price))) if price.currency.code() != show.currency => {
+            let alert = format!("This event is priced in {}.", show.currency);
+            return with_alert(&visit, &id, http::StatusCode::BAD_REQUEST, alert).await;
+        }
+        Ok(change) => change,
+        Err(error) => return with_alert(&visit, &id, error.status, error.message().into()).await,
+    };
+    let fields = price_fields(&show);
+    let proposed = |field: &PriceField| match change {
+        Some(Change::Price(price)) if field.is_standard => price.minor,
+        Some(Change::Part(part)) => super::change::part_of(field.saved_minor, part),
+        _ => field.saved_minor,
+    };
+    let values: Vec<String> = fields.iter().map(|field| money::digits(proposed(field), &show.currency)).collect();
+    let pairs: Vec<(&str, &str)> = fields.iter().zip(&values).map(|(it, value)| (&*it.name, &**value)).collect();
+    let sheet = FormState::of(&pairs);
+    ok(&PricesPage { chrome: Chrome::new(&visit, "sell"), show, fields, sheet, alert: String::new() })
+}
+
+/// Returns a category with the form's prices. A price that the form does not have stays.
+fn body_of(form: &Form, show: &Show, category: &Category) -> Result<Value, PageError> {
+    let currency: Currency = show.currency.parse().map_err(|_| PageError::ours())?;
+    let price = |name: Option<&str>, saved: &Amount| match field_name(category, name) {
+        field if form.fields().iter().any(|(sent, _)| *sent == field) => Ok(price_in(form, &field, currency)?.plain()),
+        _ => Ok::<_, PageError>(saved.plain(&show.currency)),
+    };
+    let mut prices = Vec::new();
+    for named in &category.prices {
+        prices.push(json!({ "name": named.name, "price": price(Some(&named.name), &named.price)? }));
+    }
+    let mut body = json!({
+        "name": category.name, "price": price(None, &category.price)?, "prices": prices, "byNameOnly": category.by_name_only,
+    });
+    if !category.seated {
+        body["capacity"] = json!(category.capacity.0);
+    }
+    Ok(body)
+}
+
+/// `POST /sell/shows/{id}/prices/save`: the form has amounts, so sending it twice changes nothing twice.
+pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let show = own(&visit, &id).await?;
+    let mut alert = String::new();
+    let saved = async {
+        let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(&form, &show, it)).collect();
+        for (category, body) in show.categories.iter().zip(bodies?) {
+            let path = format!("/api{}/categories/{}", show.path(), category.id);
+            if let Err(error) = visit.api.put(path, body).uncounted().send().await {
+                alert = format!("“{}” and the prices below it are not saved. {}", category.name, refusal_words(&error));
+                return Err(error);
+            }
+        }
+        Ok::<_, PageError>(())
+    };
+    match saved.await {
+        Ok(()) => Ok(back(&id, "prices")),
+        Err(error) if error.is_correctable() => {
+            let (chrome, show) = (Chrome::new(&visit, "sell"), own(&visit, &id).await?);
+            let (fields, sheet) = (price_fields(&show), form.refused(&error));
+            page(error.status, &PricesPage { chrome, show, fields, sheet, alert })
+        }
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,148 @@
+//! The organiser's page of one show: its figures, tickets and picture, and the ways to all that can be done with it.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use http::{StatusCode, Uri};
+use serde_json::json;
+
+use super::figures::Figures;
+use crate::client::api::{ApiResponse, encoded};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::Form;
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::upload::{PictureForm, picked};
+use crate::ui::views::{Closed, Show};
+use crate::ui::visit::{Visit, go};
+
+/// Pages of 100 shows in which other dates are searched for.
+const DATE_PAGES_MAX: usize = 10;
+/// Pages of 100 kept seats that are counted.
+const KEPT_PAGES_MAX: usize = 10;
+
+#[derive(Template)]
+#[template(path = "sell_show.html")]
+struct ShowPage {
+    chrome: Chrome,
+    show: Show,
+    /// The organiser's other shows of the same name and venue.
+    dates: Vec<Show>,
+    figures: Figures,
+    /// The number of seats kept back, in words. Empty if there are none.
+    kept: String,
+    notice: &'static str,
+    alert: String,
+}
+
+fn has_tickets(show: &Show) -> bool {
+    show.counts.all().0 > 0 || show.categories.iter().any(|category| category.capacity.0 > 0)
+}
+
+async fn count_kept(visit: &Visit, show: &Show) -> String {
+    let path = format!("/api{}/tickets", show.path());
+    let kept = visit.api.rows::<serde::de::IgnoredAny>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await;
+    match kept {
+        Ok((seats, true)) if !seats.is_empty() => seats.len().to_string(),
+        Ok((seats, false)) => format!("more than {}", seats.len()),
+        _ => String::new(),
+    }
+}
+
+impl ShowPage {
+    async fn read(visit: &Visit, id: &str, notice: &'static str, alert: String) -> Result<ShowPage, PageError> {
+        let show = own(visit, id).await?;
+        let asked = [("seller", "me"), ("q", show.name.as_str()), ("consistency", "stale")];
+        let (mut dates, _) = visit.api.rows::<Show>("/api/shows", &asked, DATE_PAGES_MAX).await.unwrap_or_default();
+        dates.retain(|it| it.id != show.id && it.is_organised() && (&it.name, &it.venue) == (&show.name, &show.venue));
+        let figures = Figures::read(&visit.api, &show).await;
+        let kept = count_kept(visit, &show).await;
+        Ok(ShowPage { chrome: Chrome::new(visit, "sell"), show, dates, figures, kept, notice, alert })
+    }
+
+    fn has_tickets(&self) -> bool {
+        has_tickets(&self.show)
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.show.closed == Some(Closed::Cancelled)
+    }
+
+    /// Returns the other dates that are ready to be published with this one.
+    fn drafts(&self) -> Vec<&Show> {
+        self.dates.iter().filter(|date| date.is_draft() && has_tickets(date)).collect()
+    }
+}
+
+/// Returns a show that the visitor organises.
+pub async fn own(visit: &Visit, id: &str) -> Result<Show, PageError> {
+    let organiser = visit.signed_in()?;
+    let (show, _) = Show::read(&visit.api, id).await?;
+    if show.organiser_id.as_ref() == Some(&organiser.id) { Ok(show) } else { Err(PageError::not_owner()) }
+}
+
+/// Leads to the organiser's page of a show, which reports what was `done`.
+pub fn back(id: &str, done: &str) -> Response {
+    go(&format!("/sell/shows/{}?done={done}", encoded(id)))
+}
+
+/// `GET /sell/shows/{id}`
+pub async fn overview(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let notice = match uri.query() {
+        Some("done=created") => "The draft is saved.",
+        Some("done=saved") => "Your changes are saved.",
+        Some("done=prices") => "The new prices are saved.",
+        Some("done=published") => "The event is published.",
+        _ => "",
+    };
+    ok(&ShowPage::read(&visit, &id, notice, String::new()).await?)
+}
+
+/// Responds with the organiser's page of a show, and the reason why something was not done.
+pub async fn with_alert(visit: &Visit, id: &str, status: StatusCode, alert: String) -> Result<Response, PageError> {
+    page(status, &ShowPage::read(visit, id, "", alert).await?)
+}
+
+async fn settled(
+    visit: &Visit,
+    id: &str,
+    result: Result<ApiResponse, PageError>,
+    done: &str,
+) -> Result<Response, PageError> {
+    match result {
+        Ok(_) => Ok(back(id, done)),
+        Err(error) if error.is_correctable() => with_alert(visit, id, error.status, refusal_words(&error)).await,
+        Err(error) => Err(error),
+    }
+}
+
+/// `POST /sell/shows/{id}/publish`: publishes the show, and the dates in the field `also`. It stops at the page of a
+/// date that cannot be published.
+pub async fn publish(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let dates: Vec<&str> = [id.as_str()].into_iter().chain(form.get("also").split_whitespace()).collect();
+    for date in dates {
+        let result = visit.api.post(format!("/api/shows/{}/publish", encoded(date)), json!({})).send().await;
+        if result.is_err() {
+            return settled(&visit, date, result, "published").await;
+        }
+    }
+    Ok(back(&id, "published"))
+}
+
+/// `POST /sell/shows/{id}/picture`
+pub async fn set_picture(visit: Visit, Path(id): Path<String>, form: PictureForm) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let result = match picked(&form) {
+        Some(file) => visit.api.put_file(format!("/api/shows/{}/picture", encoded(&id)), file).send().await,
+        None => Err(PageError::bad("required", "Choose a picture first")),
+    };
+    settled(&visit, &id, result, "saved").await
+}
+
+/// `POST /sell/shows/{id}/remove-picture`
+pub async fn remove_picture(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let result = visit.api.delete(format!("/api/shows/{}/picture", encoded(&id))).send().await;
+    settled(&visit, &id, result, "saved").await
+}

@@ -1,0 +1,321 @@
+//! The form of a ticket: a new one, or one that is on sale, held or sold.
+
+use askama::Template;
+use axum::extract::{Path, Query};
+use axum::response::Response;
+use holdfast_intake::price::Price;
+use holdfast_intake::{moment, seats};
+use http::{StatusCode, Uri};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+
+use super::known_events::{self, KnownEvents};
+use crate::client::api::encoded;
+use crate::client::error::{FieldError, PageError};
+use crate::shop::listing_link::FOR_EVENT;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState, KEPT, TYPED, fresh_key};
+use crate::ui::price::{self, PriceText};
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::time_field;
+use crate::ui::views::Ticket;
+use crate::ui::visit::{Visit, go, sign_in_to};
+use crate::ui::when::Moment;
+
+/// Fields that are optional strings of a ticket.
+const TEXTS: [&str; 5] = ["eventName", "venue", "section", "row", "seat"];
+/// The box that keeps a ticket on sale after its event has begun.
+const SELLS_AFTER_START: &str = "sellsAfterStart";
+/// Fields that the form of a ticket shows.
+const FIELDS: [&str; 12] = [
+    "title",
+    "price",
+    "currency",
+    "eventName",
+    "venue",
+    "section",
+    "row",
+    "seat",
+    "startsAt",
+    "saleEndsAt",
+    "timeZone",
+    SELLS_AFTER_START,
+];
+
+/// Fields that the form for a known event shows.
+const SEAT_FIELDS: [&str; 4] = ["section", "row", "seat", "price"];
+
+#[derive(Template)]
+#[template(path = "ticket_form.html")]
+struct TicketFormPage {
+    chrome: Chrome,
+    sheet: FormState,
+    key: String,
+    /// The ticket that is edited; `None` for a new one.
+    ticket: Option<Ticket>,
+    version: String,
+    /// Errors about no field of the form.
+    alerts: Vec<String>,
+    /// The visitor had to sign in between typing and sending.
+    kept: bool,
+    said: PriceText,
+    known: KnownEvents,
+    /// The cheapest tickets of the known event.
+    others: Vec<Ticket>,
+}
+
+impl TicketFormPage {
+    fn new(visit: &Visit, sheet: FormState, ticket: Option<Ticket>) -> TicketFormPage {
+        let shown: &[&str] = if sheet.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
+        let alerts = sheet.errors_beside(shown).into_iter().map(str::to_string).collect();
+        let version = ticket.as_ref().map(|ticket| ticket.version.to_string()).unwrap_or_default();
+        let chrome = Chrome::new(visit, if ticket.is_some() { "sell" } else { "new" });
+        // The price that a ticket has needs no words.
+        let saved = ticket.as_ref().and_then(|ticket| ticket.price.exact(&ticket.currency));
+        let said = saved.map(PriceText::of).unwrap_or_default();
+        TicketFormPage {
+            chrome,
+            sheet,
+            key: fresh_key(),
+            ticket,
+            version,
+            alerts,
+            kept: false,
+            said,
+            known: KnownEvents::default(),
+            others: Vec::new(),
+        }
+    }
+
+    /// Returns the form for this version of the ticket, the one that the visitor saw.
+    fn at(self, version: &str) -> TicketFormPage {
+        TicketFormPage { version: version.to_string(), ..self }
+    }
+
+    /// Returns the form again, with the errors. A price that the seller has read in words is not asked about again.
+    fn refused(visit: &Visit, form: &Form, error: &PageError, ticket: Option<Ticket>) -> TicketFormPage {
+        let said = PriceText::again(form, form.get("currency"));
+        let mut page = TicketFormPage::new(visit, form.refused(error), ticket);
+        for alert in page.alerts.iter_mut().filter(|alert| alert.as_str() == error.message()) {
+            *alert = refusal_words(error);
+        }
+        if said.field.is_empty() { page } else { TicketFormPage { said, ..page } }
+    }
+
+    /// Returns whether the event is given, so that the form asks only for seats and a price.
+    fn is_for_event(&self) -> bool {
+        self.sheet.is(KEPT, FOR_EVENT)
+    }
+
+    /// Returns the start of the given event in words.
+    fn starts(&self) -> String {
+        let zone = moment::Zone::read(self.sheet.value("timeZone")).unwrap_or_else(|_| moment::Zone::utc());
+        let ms = moment::read(self.sheet.value("startsAt"), moment::Expected { zone: Some(&zone), order: None });
+        ms.ok().and_then(|ms| zone.show(ms)).map(|shown| shown.to_string()).unwrap_or_default()
+    }
+
+    /// Returns whether a buyer has the ticket, so that its price cannot change.
+    fn is_correction(&self) -> bool {
+        self.ticket.as_ref().is_some_and(Ticket::has_buyer)
+    }
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Search {
+    q: String,
+}
+
+/// `GET /tickets/new`: returns an empty form, one for a known event, or the typed values if the visitor had to sign in
+/// after typing them.
+pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let sheet = FormState::carried(&uri).unwrap_or_else(|| FormState::of(&[("currency", "USD")]));
+    let kept = sheet.is(KEPT, TYPED);
+    let Query(Search { q }) = Query::try_from_uri(&uri).unwrap_or_default();
+    // The form works without the events.
+    let known = if sheet.is("eventName", "") { KnownEvents::read(&visit, q.trim()).await.ok() } else { None };
+    let others = known_events::cheapest(&visit, sheet.value("show")).await;
+    ok(&TicketFormPage { kept, known: known.unwrap_or_default(), others, ..TicketFormPage::new(&visit, sheet, None) })
+}
+
+/// `POST /tickets/new`
+pub async fn create(visit: Visit, form: Form) -> Result<Response, PageError> {
+    if visit.is_signed_out() {
+        return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
+    }
+    let (price, mut body) = match typed(&form, None) {
+        Ok(typed) => typed,
+        Err(error) => return page(error.status, &TicketFormPage::refused(&visit, &form, &error, None)),
+    };
+    if let Some(said) = PriceText::question(&form, price).filter(|_| !visit.api.is_barred()) {
+        return ok(&TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), None) });
+    }
+    body.insert("currency".into(), json!(form.get("currency")));
+    match list(&visit, &form, body).await {
+        Ok(next) => Ok(go(&next)),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &TicketFormPage::refused(&visit, &form, &error, None))
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// Lists one ticket for each seat that the form names: `5-6` is two. Returns the page that follows.
+async fn list(visit: &Visit, form: &Form, mut body: Map<String, Value>) -> Result<String, PageError> {
+    let labels = match form.get("seat") {
+        "" => Vec::new(),
+        text => seats::labels(text, None).map_err(|error| PageError::field("seat", error.code, &error.message))?,
+    };
+    if labels.len() < 2 {
+        let ticket: Ticket = visit.api.post("/api/tickets", Value::Object(body)).once(form.get("key")).json().await?;
+        return Ok(format!("/tickets/{}?done=created", ticket.id));
+    }
+    let with_seat = |label: &String| {
+        body.insert("seat".into(), json!(label));
+        Value::Object(body.clone())
+    };
+    let tickets = Value::Array(labels.iter().map(with_seat).collect());
+    // The check comes first, so that one taken seat lists none of the others.
+    for (path, key) in [("/api/tickets/bulk?check=true", ""), ("/api/tickets/bulk", form.get("key"))] {
+        let lines: Vec<BulkLine> = visit.api.post(path, tickets.clone()).once(key).json().await?;
+        let mut errors = lines.iter().zip(&labels).filter_map(|(line, label)| Some((line.errors.first()?, label)));
+        if let Some((error, label)) = errors.next() {
+            let listed = lines.iter().filter(|line| line.id.is_some()).count();
+            let others = if listed == 0 { String::new() } else { format!(". {listed} of the others are on sale now") };
+            return Err(PageError::field(
+                &error.field,
+                &error.code,
+                &format!("Seat {label}: {}{others}", error.message),
+            ));
+        }
+    }
+    Ok(format!("/sell?imported={}", labels.len()))
+}
+
+/// The result for one ticket of several.
+#[derive(Deserialize)]
+struct BulkLine {
+    /// Of the ticket, once it is listed.
+    id: Option<String>,
+    #[serde(default)]
+    errors: Vec<FieldError>,
+}
+
+/// Returns the price, and the members that new and edited tickets share. An empty field removes the value that the
+/// ticket had.
+fn typed(form: &Form, saved: Option<&Ticket>) -> Result<(Price, Map<String, Value>), PageError> {
+    let (price, times) = (price::typed(form, form.get("currency")), typed_times(form, saved));
+    let mut wrong: Vec<PageError> = Vec::new();
+    let price = price.map_err(|error| wrong.push(error)).ok();
+    let times = times.map_err(|error| wrong.push(error)).ok();
+    let Some((price, times)) = price.zip(times) else { return Err(PageError::together(wrong)) };
+    let mut body = Map::new();
+    // A ticket for an event needs no separate title.
+    let title = given(form.get("title")).unwrap_or(form.get("eventName"));
+    body.insert("title".into(), json!(title));
+    body.insert("price".into(), json!(price.plain()));
+    for name in TEXTS {
+        body.insert(name.into(), given(form.get(name)).map_or(Value::Null, |text| json!(text)));
+    }
+    body.insert(SELLS_AFTER_START.into(), json!(!form.get(SELLS_AFTER_START).is_empty()));
+    body.extend(times);
+    Ok((price, body))
+}
+
+/// Returns the times of a form, which are in the venue's time zone.
+fn typed_times(form: &Form, saved: Option<&Ticket>) -> Result<Map<String, Value>, PageError> {
+    let zone = time_field::zone(form)?;
+    let starts_ms = saved.and_then(|ticket| ticket.seat.starts_ms());
+    let ends_ms = saved.and_then(|ticket| ticket.sale_ends_at.as_ref()?.ms());
+    let mut times = Map::new();
+    for (name, saved_ms) in [("startsAt", starts_ms), ("saleEndsAt", ends_ms)] {
+        let time = time_field::read(form, name, zone.as_ref(), saved_ms)?;
+        times.insert(name.into(), json!(time.and_then(moment::rfc3339)));
+    }
+    let zone = zone.filter(|_| times.values().any(|time| !time.is_null()));
+    times.insert("timeZone".into(), zone.map_or(Value::Null, |zone| json!(zone.name())));
+    Ok(times)
+}
+
+/// Returns the text of a field, or `None` if it is empty.
+fn given(text: &str) -> Option<&str> {
+    (!text.is_empty()).then_some(text)
+}
+
+/// Returns the visitor's own ticket.
+async fn own(visit: &Visit, id: &str) -> Result<Ticket, PageError> {
+    let viewer = visit.signed_in()?;
+    let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(id))).json().await?;
+    if ticket.user_id == viewer.id { Ok(ticket) } else { Err(PageError::not_owner()) }
+}
+
+/// `GET /tickets/{id}/edit`
+pub async fn edit(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let ticket = own(&visit, &id).await?;
+    let carried = FormState::carried(&uri);
+    let kept = carried.is_some();
+    let sheet = carried.unwrap_or_else(|| sheet_of(&ticket));
+    ok(&TicketFormPage { kept, ..TicketFormPage::new(&visit, sheet, Some(ticket)) })
+}
+
+/// Returns the form of a ticket as it is saved.
+fn sheet_of(ticket: &Ticket) -> FormState {
+    let text = |text: &Option<String>| text.clone().unwrap_or_default();
+    let (seat, zone) = (&ticket.seat, ticket.seat.zone());
+    let time = |time: &Option<Moment>| time.as_ref().and_then(|time| zone.field(time.ms()?)).unwrap_or_default();
+    let is_timed = seat.starts_at.is_some() || ticket.sale_ends_at.is_some();
+    FormState::of(&[
+        ("title", &ticket.title),
+        ("price", &ticket.price.plain(&ticket.currency)),
+        ("currency", &ticket.currency),
+        ("eventName", &text(&seat.event_name)),
+        ("venue", &text(&seat.venue)),
+        ("section", &text(&seat.section)),
+        ("row", &text(&seat.row)),
+        ("seat", &text(&seat.seat)),
+        ("startsAt", &time(&seat.starts_at)),
+        ("saleEndsAt", &time(&ticket.sale_ends_at)),
+        ("timeZone", if is_timed { zone.name() } else { "" }),
+        (SELLS_AFTER_START, if ticket.sells_after_start { "yes" } else { "" }),
+    ])
+}
+
+/// `POST /tickets/{id}/edit`
+pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    if visit.is_signed_out() {
+        return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
+    }
+    let ticket = own(&visit, &id).await?;
+    let (price, body) = match typed(&form, Some(&ticket)) {
+        Ok(typed) => typed,
+        Err(error) => {
+            let shown = TicketFormPage::refused(&visit, &form, &error, Some(ticket)).at(form.get("version"));
+            return page(error.status, &shown);
+        }
+    };
+    if let Some(said) = PriceText::question(&form, price).filter(|_| !visit.api.is_barred()) {
+        return ok(
+            &TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), Some(ticket)) }.at(form.get("version"))
+        );
+    }
+    let path = format!("/api/tickets/{}", encoded(&id));
+    let saved =
+        visit.api.put(path, Value::Object(body)).matching(form.get("version")).once(form.get("key")).send().await;
+    match saved {
+        Ok(_) => Ok(go(&format!("/tickets/{}?done=saved", encoded(&id)))),
+        Err(error) if error.is_correctable() => {
+            let ticket = own(&visit, &id).await?;
+            let saved = sheet_of(&ticket);
+            let mut shown = TicketFormPage::refused(&visit, &form, &error, Some(ticket));
+            if error.status == StatusCode::PRECONDITION_FAILED {
+                shown.sheet.complain_of_changes(&saved, &FIELDS);
+            } else {
+                // The seller has not seen values that others have saved since.
+                shown = shown.at(form.get("version"));
+            }
+            page(error.status, &shown)
+        }
+        Err(error) => Err(error),
+    }
+}

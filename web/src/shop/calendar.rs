@@ -1,0 +1,59 @@
+//! The calendar file of a show. `wallet/my_tickets/files.rs` has those of tickets.
+
+use axum::extract::Path;
+use axum::response::{IntoResponse, Response};
+use holdfast_printing::calendar::{self, Entry};
+use http::header;
+
+use super::derived::event;
+use super::shows::old_links::shows_at;
+use crate::client::error::PageError;
+use crate::ui::views::{Seat, Show};
+use crate::ui::visit::Visit;
+
+/// Returns the entry of the event that `seat` is for, without seats.
+fn of_seat(seat: Seat, sequence: u64) -> Option<Entry> {
+    let (page, starts_ms) = (seat.event_page()?, seat.starts_ms()?);
+    let (name, venue) = (seat.event_name?, seat.venue.unwrap_or_default());
+    Some(Entry {
+        identity: page.clone(),
+        sequence,
+        name,
+        starts_ms,
+        venue,
+        seat: String::new(),
+        page,
+        is_cancelled: false,
+    })
+}
+
+fn entry(show: &Show) -> Option<Entry> {
+    Some(Entry { is_cancelled: show.is_cancelled(), ..of_seat(show.as_seat(), show.version)? })
+}
+
+/// `GET /shows/{id}/calendar.ics`
+pub async fn of_show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    let (show, _) = Show::read(&visit.api, &id).await?;
+    calendar_file(&visit, entry(&show).as_slice())
+}
+
+/// `GET /events/{name}/{start}/calendar.ics`
+pub async fn of_event(visit: Visit, Path((name, start)): Path<(String, String)>) -> Result<Response, PageError> {
+    let entry = match shows_at(&visit, &name, &start).await? {
+        Some(shows) => shows.first().and_then(entry),
+        None => {
+            let first = event::on_sale(&visit.api, &name, &start).await?.tickets.into_iter().next();
+            first.and_then(|ticket| of_seat(ticket.seat, 0))
+        }
+    };
+    calendar_file(&visit, entry.as_slice())
+}
+
+/// Responds with the file of these entries; 404 without any.
+pub fn calendar_file(visit: &Visit, entries: &[Entry]) -> Result<Response, PageError> {
+    if entries.is_empty() {
+        return Err(PageError::no_page());
+    }
+    let file = calendar::file(&visit.pages.app.settings.public_url, visit.now_ms(), entries);
+    Ok(([(header::CONTENT_TYPE, calendar::CONTENT_TYPE)], file).into_response())
+}

@@ -1,0 +1,117 @@
+//! All shows that the front page can list. Counts, filters and the dates of a production are exact because they come
+//! from the whole list. A short list is read for each page; a long one is cached, so that it is read once for all
+//! visitors.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use holdfast_ledger::identity::normalised;
+
+use crate::client::api::Api;
+use crate::client::error::PageError;
+use crate::ui::cache::Cached;
+use crate::ui::views::{Show, ShowList};
+
+/// Pages of 100 shows that a list has at most. The front page says if there are more.
+const PAGES_MAX: usize = 200;
+
+/// A show, with what the filters compare.
+pub struct Entry {
+    pub show: Show,
+    /// `2027-07-25`, in the venue's time zone.
+    pub day: String,
+    /// Without case and accents.
+    city: String,
+    /// The same for all dates of one name at one venue.
+    production: String,
+}
+
+impl Entry {
+    fn new(show: Show) -> Entry {
+        let starts = show.as_seat().starts_plain().unwrap_or_default();
+        Entry {
+            day: starts.split(' ').next().unwrap_or_default().to_string(),
+            city: normalised(show.city()),
+            production: format!("{}\n{}", normalised(&show.name), normalised(&show.venue)),
+            // Cards do not need the long texts.
+            show: Show { description: String::new(), refund_rule: String::new(), ..show },
+        }
+    }
+}
+
+pub struct Catalogue {
+    /// The soonest first.
+    pub entries: Vec<Entry>,
+    /// There are more shows than these.
+    pub is_cut: bool,
+    /// The list may be stale, because the cluster is unavailable.
+    pub paused: bool,
+}
+
+impl Catalogue {
+    /// Returns the shows that the API finds for `search`. `None` in a cluster without shows. `public` is an anonymous
+    /// client.
+    pub async fn of(
+        api: &Api,
+        public: &Api,
+        cache: &Cached<Catalogue>,
+        search: &[(&str, &str)],
+    ) -> Result<Option<Arc<Catalogue>>, PageError> {
+        let is_shared = search.iter().all(|(_, value)| value.is_empty());
+        if let Some(cached) = cache.current().filter(|_| is_shared) {
+            return Ok(Some(cached));
+        }
+        let Some(first) = page(api, search, "").await? else { return Ok(None) };
+        if is_shared && first.next.is_some() {
+            return cache.get(|_| Catalogue::complete(public, search, first)).await.map(Some);
+        }
+        Ok(Some(Arc::new(Catalogue::complete(api, search, first).await?)))
+    }
+
+    /// Reads the pages that follow `list`.
+    async fn complete(api: &Api, search: &[(&str, &str)], mut list: ShowList) -> Result<Catalogue, PageError> {
+        for _ in 1..PAGES_MAX {
+            let Some(cursor) = &list.next else { break };
+            let Some(more) = page(api, search, cursor).await? else { break };
+            list.shows.extend(more.shows);
+            list.next = more.next;
+        }
+        list.shows.sort_by(|one, other| one.starts_at.iso().cmp(other.starts_at.iso()));
+        let entries = list.shows.into_iter().map(Entry::new).collect();
+        Ok(Catalogue { entries, is_cut: list.next.is_some(), paused: list.paused })
+    }
+
+    /// Returns the cities of the shows in alphabetical order, each once.
+    pub fn cities(&self) -> Vec<String> {
+        let mut seen = BTreeSet::new();
+        let mut firsts: Vec<&Entry> =
+            self.entries.iter().filter(|entry| !entry.city.is_empty() && seen.insert(&entry.city)).collect();
+        firsts.sort_by_key(|entry| &entry.city);
+        firsts.into_iter().map(|entry| entry.show.city().to_string()).collect()
+    }
+
+    /// Returns the shows in a city and within days, as the dates of their productions. An empty filter allows all.
+    pub fn productions(&self, city: &str, first_day: &str, last_day: &str) -> Vec<Vec<&Show>> {
+        let city = normalised(city);
+        let is_wanted = |entry: &&Entry| {
+            (city.is_empty() || entry.city == city)
+                && first_day <= entry.day.as_str()
+                && (last_day.is_empty() || entry.day.as_str() <= last_day)
+        };
+        let (mut productions, mut positions) = (Vec::<Vec<&Show>>::new(), HashMap::new());
+        for entry in self.entries.iter().filter(is_wanted) {
+            let at = *positions.entry(&entry.production).or_insert(productions.len());
+            match productions.get_mut(at) {
+                Some(dates) => dates.push(&entry.show),
+                None => productions.push(vec![&entry.show]),
+            }
+        }
+        productions
+    }
+}
+
+async fn page(api: &Api, search: &[(&str, &str)], cursor: &str) -> Result<Option<ShowList>, PageError> {
+    // The first page has brought this node up to date.
+    let consistency = if cursor.is_empty() { "" } else { "stale" };
+    ShowList::read(api, &[search, &[("limit", "100"), ("cursor", cursor), ("consistency", consistency)]].concat()).await
+}

@@ -1,0 +1,81 @@
+//! What a buyer sees next to the total before paying: the event once, the seats in one line, the seller and the refund
+//! rule.
+
+use crate::ui::money;
+use crate::ui::views::{Card, Line, Order, Show, in_one_line, seats_words};
+use crate::ui::visit::Visit;
+
+/// Tickets of one kind and price in one row.
+pub struct Item {
+    /// `Stalls, row C, seats 11–12`
+    pub name: String,
+    /// `2 × €58.00`
+    pub each: String,
+    pub total: String,
+}
+
+pub struct Checkout {
+    /// The show that all tickets are for.
+    pub card: Option<Card>,
+    /// Empty unless all tickets are for one event.
+    pub items: Vec<Item>,
+    pub seller: String,
+    pub is_cancelled: bool,
+    /// The show's deadline for refund requests has passed.
+    pub refunds_ended: bool,
+}
+
+impl Checkout {
+    /// Returns the checkout of an order, and its rule for refunds.
+    pub async fn of(visit: &Visit, order: &Order) -> (Checkout, String) {
+        let show = show_of(visit, order).await;
+        let has_one_event = show.is_some() || order.shared_event().is_some();
+        let organised = show.as_ref().filter(|show| show.is_organised());
+        let refund_rule = match organised {
+            Some(show) => show.refund_words(visit.now_ms()),
+            None => "You can request a refund after the purchase. The seller decides.".into(),
+        };
+        let checkout = Checkout {
+            card: show.as_ref().map(Card::of),
+            items: if has_one_event { items(order) } else { Vec::new() },
+            seller: match organised {
+                _ if order.tickets.iter().all(|line| line.resale) => "a private reseller".into(),
+                Some(show) if !show.organiser_name.is_empty() => show.organiser_name.clone(),
+                Some(_) => "the organiser".into(),
+                None => "a private seller".into(),
+            },
+            is_cancelled: show.as_ref().is_some_and(Show::is_cancelled),
+            refunds_ended: organised.is_some_and(|show| show.refunds_ended(visit.now_ms())),
+        };
+        (checkout, refund_rule)
+    }
+}
+
+/// Returns the show that all tickets of an order are for.
+async fn show_of(visit: &Visit, order: &Order) -> Option<Show> {
+    let show = order.tickets.first()?.seat.show_id.as_ref()?;
+    if order.tickets.iter().any(|line| line.seat.show_id.as_ref() != Some(show)) {
+        return None;
+    }
+    visit.api.get(format!("/api/shows/{show}?consistency=stale")).uncounted().json().await.ok()
+}
+
+fn items(order: &Order) -> Vec<Item> {
+    let minor = |line: &Line| line.price.minor(&order.currency).unwrap_or_default();
+    let is_alike = |one: &Line, other: &Line| {
+        let [one, other] =
+            [one, other].map(|line| (line.seat.section.clone(), line.seat.row.clone(), line.kind(), minor(line)));
+        one == other
+    };
+    let item = |lines: &[Line]| {
+        let (first, count) = (&lines[0], lines.len() as u64);
+        let labels: Vec<&str> = lines.iter().filter_map(|line| line.seat.seat.as_deref()).collect();
+        let [section, row] = [&first.seat.section, &first.seat.row].map(|name| name.as_deref().unwrap_or_default());
+        Item {
+            name: in_one_line(&[seats_words(section, row, &labels), first.kind()]),
+            each: format!("{count} × {}", money::price(minor(first), &order.currency)),
+            total: money::of_minor(minor(first).saturating_mul(count), &order.currency),
+        }
+    };
+    order.tickets.chunk_by(is_alike).map(item).collect()
+}

@@ -1,0 +1,267 @@
+//! The front page: shows as cards, soonest first, and then the tickets that belong to none. A search finds shows, and
+//! single tickets if no show matches. A shop with one show opens on it.
+
+use askama::Template;
+use axum::extract::Query;
+use axum::response::Response;
+use holdfast_intake::moment;
+use http::Uri;
+use serde::Deserialize;
+
+use super::catalogue::Catalogue;
+use super::derived::event_search::finds;
+use super::derived::front::derived_front;
+use super::derived::grouped_event::GroupedEvent;
+use super::loose::LooseTickets;
+use super::shows::organised;
+use crate::client::api::{query, read_or_stale};
+use crate::client::error::PageError;
+use crate::ui::cache::Cached;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::FormState;
+use crate::ui::money::Count;
+use crate::ui::views::{Card, Show, Ticket};
+use crate::ui::visit::Visit;
+
+/// Productions or tickets on one page.
+const ROWS: usize = 24;
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct Search {
+    q: String,
+    min_price: String,
+    max_price: String,
+    currency: String,
+    city: String,
+    /// The first and the last day, in each venue's time zone: `2027-07-25`.
+    from: String,
+    until: String,
+    /// The position in the list of tickets, which follows the shows.
+    cursor: String,
+    /// `none`: that list has only tickets without a show.
+    show: String,
+    /// The number of cards on earlier pages.
+    after: String,
+}
+
+impl Search {
+    /// Returns the filters that the API applies.
+    fn terms(&self) -> Vec<(&'static str, &str)> {
+        vec![
+            ("q", self.q.trim()),
+            ("minPrice", self.min_price.trim()),
+            ("maxPrice", self.max_price.trim()),
+            ("currency", &self.currency),
+        ]
+    }
+
+    /// Returns the filters that only shows can meet.
+    fn when_and_where(&self) -> [(&'static str, &str); 3] {
+        [("city", self.city.trim()), ("from", self.from.trim()), ("until", self.until.trim())]
+    }
+
+    fn filters(&self) -> Vec<(&'static str, &str)> {
+        [self.terms().as_slice(), &self.when_and_where()].concat()
+    }
+
+    fn is_filtered(&self) -> bool {
+        self.filters().iter().any(|(_, value)| !value.is_empty())
+    }
+
+    /// Returns whether it has more than words.
+    fn has_bounds(&self) -> bool {
+        self.filters().iter().any(|(name, value)| *name != "q" && !value.is_empty())
+    }
+
+    fn is_for_shows_only(&self) -> bool {
+        self.when_and_where().iter().any(|(_, value)| !value.is_empty())
+    }
+
+    fn check_days(&self) -> Result<(), PageError> {
+        let [_, from @ (_, first), until @ (_, last)] = self.when_and_where();
+        let is_day = |day: &str| {
+            let ms = moment::read(&format!("{day}T00:00:00Z"), moment::Expected::default()).ok();
+            ms.and_then(moment::rfc3339).is_some_and(|time| time.get(..10) == Some(day))
+        };
+        if let Some((field, _)) = [from, until].into_iter().find(|(_, day)| !day.is_empty() && !is_day(day)) {
+            return Err(PageError::field(field, "invalid", "Write a day such as 2027-07-25"));
+        }
+        if !last.is_empty() && last < first {
+            return Err(PageError::field("until", "invalid", "The last day is before the first"));
+        }
+        Ok(())
+    }
+
+    fn is_further(&self) -> bool {
+        [&self.cursor, &self.after].iter().any(|position| !position.is_empty())
+    }
+
+    /// Returns the path of the same search at another position.
+    fn at(&self, position: &[(&str, &str)]) -> String {
+        format!("/{}", query(&[self.filters().as_slice(), position].concat()))
+    }
+}
+
+/// The content of one page.
+#[derive(Default)]
+struct Results {
+    cards: Vec<Card>,
+    /// The number of matching shows on all pages, if it is known.
+    shows: Option<usize>,
+    /// The cities that the visitor can choose from.
+    cities: Vec<String>,
+    /// The id of the shop's only show, if that is an organised one and nothing else is on sale.
+    only_show: Option<String>,
+    tickets: Vec<Ticket>,
+    /// Buyers hold these tickets. None that matches the search can be bought.
+    is_taken: bool,
+    next: Option<String>,
+    /// This is the end of the list, and not of all that can be bought.
+    is_cut: bool,
+    paused: bool,
+}
+
+#[derive(Template)]
+#[template(path = "home.html")]
+struct HomePage {
+    chrome: Chrome,
+    search: Search,
+    sheet: FormState,
+    results: Results,
+}
+
+impl HomePage {
+    /// Returns the cities of the filter. The chosen one stays even if nothing is found there.
+    fn cities(&self) -> Vec<&str> {
+        let mut cities: Vec<&str> = self.results.cities.iter().map(String::as_str).collect();
+        let chosen = self.search.city.trim();
+        if !chosen.is_empty() && !cities.contains(&chosen) {
+            cities.push(chosen);
+        }
+        cities
+    }
+
+    /// `4 events for “cubs”`
+    fn heading(&self) -> String {
+        let events = match self.results.shows.filter(|_| self.results.tickets.is_empty()) {
+            _ if !self.search.is_filtered() => return "What’s on".into(),
+            Some(0) | None => "Results".into(),
+            Some(1) => "1 event".into(),
+            Some(count) => format!("{} events", Count(count as u64)),
+        };
+        match self.search.q.trim() {
+            "" => events,
+            words => format!("{events} for “{words}”"),
+        }
+    }
+}
+
+/// `GET /`
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let Query(search) = Query::<Search>::try_from_uri(&uri).unwrap_or_default();
+    let mut sheet = FormState::of(&search.filters());
+    match results(&visit, &search).await {
+        Ok(Results { only_show: Some(id), .. }) => {
+            let (show, paused) = Show::read(&visit.api, &id).await?;
+            ok(&organised::page_of(&visit, show, paused, 0).await)
+        }
+        Ok(results) => {
+            ok(&HomePage { chrome: Chrome::new(&visit, "home").paused(results.paused), search, sheet, results })
+        }
+        Err(error) if error.is_correctable() => {
+            sheet.complain(&error);
+            page(
+                error.status,
+                &HomePage { chrome: Chrome::new(&visit, "home"), search, sheet, results: Results::default() },
+            )
+        }
+        Err(error) => Err(error),
+    }
+}
+
+async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
+    if !search.cursor.is_empty() {
+        return tickets(visit, search, &search.show).await;
+    }
+    search.check_days()?;
+    let (public, cache) = (visit.public_api(), &visit.pages.cache::<Cached<Catalogue>>());
+    let Some(catalogue) = Catalogue::of(&visit.api, &public, cache, &search.terms()).await? else {
+        return derived(visit, search).await;
+    };
+    let [city, from, until] = search.when_and_where().map(|(_, value)| value);
+    let productions = catalogue.productions(city, from, until);
+    let after: usize = search.after.parse().unwrap_or_default();
+    let end = after.saturating_add(ROWS);
+    let mut results = match end < productions.len() {
+        true => Results { next: Some(search.at(&[("after", &end.to_string())])), ..Results::default() },
+        false => Results { is_cut: catalogue.is_cut, ..after_the_shows(visit, search, productions.is_empty()).await? },
+    };
+    results.cards = productions.iter().skip(after).take(ROWS).filter_map(|dates| Card::of_production(dates)).collect();
+    results.shows = (!catalogue.is_cut).then(|| productions.iter().map(Vec::len).sum());
+    results.cities = catalogue.cities();
+    results.paused |= catalogue.paused;
+    let is_all = !search.is_filtered() && !search.is_further() && results.tickets.is_empty();
+    if let ([only], true) = (catalogue.entries.as_slice(), is_all) {
+        results.only_show = only.show.is_organised().then(|| only.show.id.clone());
+    }
+    Ok(results)
+}
+
+/// Returns the single tickets that follow the last show.
+async fn after_the_shows(visit: &Visit, search: &Search, has_no_shows: bool) -> Result<Results, PageError> {
+    if search.is_for_shows_only() {
+        return Ok(Results::default());
+    }
+    if search.is_filtered() {
+        // A title or a section may match where no show's name does.
+        return tickets(visit, search, if has_no_shows { "" } else { "none" }).await;
+    }
+    let loose = visit.pages.cache::<Cached<LooseTickets>>().get(|_| LooseTickets::read(visit.public_api())).await?;
+    let next = loose.cursor.as_ref().map(|cursor| search.at(&[("show", "none"), ("cursor", cursor)]));
+    Ok(Results { tickets: loose.tickets.clone(), next, ..Results::default() })
+}
+
+/// Returns a page of the tickets that match a search. `show` is `none` for only those without a show.
+async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, PageError> {
+    let limit = ROWS.to_string();
+    let asked = [search.terms(), vec![("show", show), ("limit", limit.as_str())]].concat();
+    let at_cursor = [asked.clone(), vec![("cursor", search.cursor.as_str())]].concat();
+    let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &at_cursor).await;
+    let response = response?;
+    let mut tickets: Vec<Ticket> = response.json()?;
+    // A scan through the tickets of matching shows has nothing to add to their cards.
+    let is_promising = show.is_empty() || !tickets.is_empty() || !search.cursor.is_empty();
+    let cursor = response.next_cursor().filter(|_| is_promising);
+    let next = cursor.map(|cursor| search.at(&[("show", show), ("cursor", &cursor)]));
+    let looks_for_held = tickets.is_empty() && show.is_empty() && !search.is_further() && !search.q.trim().is_empty();
+    if looks_for_held {
+        // Visitors can wait in line for these.
+        let asked = query(&[asked, vec![("held", "true"), ("consistency", "stale")]].concat());
+        tickets = visit.api.get(format!("/api/tickets{asked}")).uncounted().json().await.unwrap_or_default();
+        tickets.retain(Ticket::is_held);
+    }
+    Ok(Results { is_taken: looks_for_held && !tickets.is_empty(), tickets, next, paused, ..Results::default() })
+}
+
+/// Returns the results in a cluster without shows.
+async fn derived(visit: &Visit, search: &Search) -> Result<Results, PageError> {
+    let front = derived_front(visit).await?;
+    if search.is_filtered() {
+        let found = front.grouped_events().iter().filter(|event| !search.has_bounds() && finds(&search.q, event));
+        let cards = found.take(ROWS).filter_map(GroupedEvent::card).collect();
+        return Ok(Results { cards, ..tickets(visit, search, "").await? });
+    }
+    let after: usize = search.after.parse().unwrap_or_default();
+    let (grouped_events, tickets) = front.rows(after, ROWS);
+    let end = after.saturating_add(ROWS);
+    let next = front.is_longer_than(end).then(|| format!("/?after={end}"));
+    Ok(Results {
+        cards: grouped_events.iter().filter_map(GroupedEvent::card).collect(),
+        tickets: tickets.to_vec(),
+        is_cut: next.is_none() && front.is_cut(),
+        next,
+        paused: front.paused,
+        ..Results::default()
+    })
+}

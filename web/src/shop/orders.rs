@@ -1,0 +1,344 @@
+//! Orders: the lock with its countdown, paying, and the bought tickets.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_api::app::card_form::CardForm;
+use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
+use holdfast_ledger::version::Feature;
+use http::{StatusCode, Uri};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde_json::json;
+
+use super::checkout::Checkout;
+use crate::client::api::{encoded, read_or_stale};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::held::Held;
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::views::{Change, Order, Payment, Unchanged, decline_words};
+use crate::ui::visit::{Visit, go};
+
+/// The query that makes the order's page redirect to the 3-D Secure challenge.
+const TO_BANK: &str = "to=bank";
+/// The parameter that Stripe adds to the URL when the buyer returns from a 3-D Secure challenge.
+const FROM_BANK: &str = "payment_intent=";
+
+/// A test card of the sandbox provider.
+struct TestCard {
+    token: &'static str,
+    name: &'static str,
+    does: &'static str,
+}
+
+const TEST_CARDS: [TestCard; 5] = [
+    TestCard { token: "tok_visa", name: "Visa •••• 4242", does: "Pays" },
+    TestCard { token: "tok_chargeDeclined", name: "Visa •••• 0002", does: "Is declined" },
+    TestCard {
+        token: "tok_chargeDeclinedInsufficientFunds",
+        name: "Visa •••• 9995",
+        does: "Has too little money on it",
+    },
+    TestCard { token: "tok_3ds", name: "Visa •••• 3155", does: "Asks you to confirm at the bank" },
+    TestCard { token: "tok_slow", name: "Visa •••• 0077", does: "Pays, but the bank takes its time" },
+];
+
+#[derive(Template)]
+#[template(path = "order.html")]
+struct OrderPage {
+    chrome: Chrome,
+    order: Order,
+    payment: Option<Payment>,
+    bought: Vec<Held>,
+    history: Vec<Change>,
+    sheet: FormState,
+    alert: String,
+    notice: &'static str,
+    cards: &'static [TestCard],
+    /// The provider's own form in their place.
+    card_form: Option<CardForm>,
+    key: String,
+    /// The number of seconds after which browsers without our script reload the page.
+    refresh_s: Option<u64>,
+    /// Whether the page redirects to the 3-D Secure challenge, even in browsers without our script.
+    leads_on: bool,
+    /// The buyer has just completed the 3-D Secure challenge, and the result is pending.
+    has_answered: bool,
+    /// The cluster version supports refund requests.
+    takes_requests: bool,
+    /// The rule for refunds, in words.
+    refund_rule: String,
+    checkout: Checkout,
+}
+
+impl OrderPage {
+    /// Returns the reason for the last decline.
+    fn decline(&self) -> &'static str {
+        let declined = self.payment.as_ref().filter(|payment| payment.status == PaymentStatus::Declined);
+        declined.map_or("", Payment::reason)
+    }
+
+    /// Returns why no card can pay this price; empty if there is no such reason. The payment waits until the order
+    /// ends.
+    fn price_fault(&self) -> &'static str {
+        let waits = self.payment.as_ref().filter(|payment| payment.status == PaymentStatus::Requested);
+        waits.filter(|payment| payment.failure.is_some()).map_or("", Payment::reason)
+    }
+
+    /// Returns how many more cards the buyer may try, after a decline.
+    fn attempts_left(&self) -> u32 {
+        self.payment.as_ref().and_then(|payment| payment.attempts_left).unwrap_or_default()
+    }
+
+    /// Returns the URL of the 3-D Secure challenge.
+    fn bank_page(&self) -> Option<&str> {
+        let action = self.payment.as_ref()?.next_action.as_ref().filter(|_| !self.has_answered);
+        action.map(|action| action.url.as_str())
+    }
+
+    /// Returns the seconds until the pending authorisation is treated as late.
+    fn bank_has_s(&self) -> u64 {
+        self.order.bank_has_s(self.payment.as_ref())
+    }
+
+    /// Returns whether the buyer has a code for one of the order's tickets.
+    fn has_code(&self) -> bool {
+        self.bought.iter().any(|ticket| ticket.token.is_some())
+    }
+
+    /// Returns whether the show, date or seat of a paid ticket has changed since the sale. A move has its own notice.
+    fn has_changed(&self) -> bool {
+        let mut lines = self.order.tickets.iter();
+        !self.order.is_free() && lines.any(|line| line.changed_after_sale && line.refundable_until.is_none())
+    }
+
+    /// Returns whether a calendar can have the order's event.
+    fn has_date(&self) -> bool {
+        self.order.tickets.iter().any(|line| line.seat.starts_at.is_some())
+    }
+
+    /// Returns the page on which the buyer looks for as many tickets again, if all were for one event.
+    fn event_page(&self) -> Option<String> {
+        let mut events = self.order.tickets.iter().map(|line| line.seat.event_page());
+        let first = events.next()??;
+        let is_many = self.order.tickets.len() > 1 || self.order.tickets[0].seat.show_id.is_some();
+        let is_one = is_many && events.all(|other| other.as_ref() == Some(&first));
+        is_one.then(|| format!("{first}?tickets={}", self.order.tickets.len()))
+    }
+
+    /// Returns the link by which the buyer asks for help with this order.
+    fn help(&self) -> Option<String> {
+        self.chrome.contacts().help_with(&self.order.number())
+    }
+
+    /// Returns whether all money was refunded. The status of an order that was refunded before cluster version 2 does
+    /// not show this, but its payment does.
+    fn is_refunded(&self) -> bool {
+        self.order.is_refunded() || (self.has_payment(PaymentStatus::Refunded) && self.order.refunds.is_empty())
+    }
+
+    fn has_payment(&self, status: PaymentStatus) -> bool {
+        self.payment.as_ref().is_some_and(|payment| payment.status == status)
+    }
+
+    fn refund(&self) -> Option<RefundStatus> {
+        // Refunds of single tickets have their own list.
+        self.payment.as_ref()?.refund.filter(|_| self.order.refunds.is_empty() || self.order.is_refunded())
+    }
+
+    /// Returns whether a refund was requested, and the money has not arrived yet.
+    fn awaits_refund(&self) -> bool {
+        self.refund() == Some(RefundStatus::Pending) || self.order.is_all_refunding()
+    }
+
+    fn has_failed_refund(&self) -> bool {
+        self.refund() == Some(RefundStatus::Failed)
+    }
+
+    /// Returns whether the authorisation was cancelled after the order completed and before the capture.
+    fn has_lapsed(&self) -> bool {
+        self.order.is_declined() && self.has_payment(PaymentStatus::Voided)
+    }
+}
+
+/// `GET /orders/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let asked = uri.query().unwrap_or_default();
+    let notice = match asked {
+        "done=extended" => "You have more time.",
+        "done=cancelled" => "The tickets are released. Nothing was charged.",
+        "done=other-seats" => {
+            "The best seats changed while you chose. We hold the best that are free now, at the same price."
+        }
+        _ => "",
+    };
+    let mut order = found(&visit, &id, notice).await?;
+    order.leads_on = asked == TO_BANK;
+    order.has_answered = asked.contains(FROM_BANK);
+    shown(StatusCode::OK, &order)
+}
+
+/// Returns the order's page. If it has the provider's card form, its policy allows the form's files.
+fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
+    let mut response = page(status, order)?;
+    if let Some(card_form) = order.card_form.as_ref().filter(|_| order.order.is_payable()) {
+        response.extensions_mut().insert(card_form.policy());
+    }
+    Ok(response)
+}
+
+async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPage, PageError> {
+    visit.buyer()?;
+    let path = format!("/api/orders/{}", encoded(id));
+    let (order, paused) = read_or_stale(&visit.api, &path, &[]).await;
+    let order: Order = order?.json()?;
+    let freshness = if paused { "?consistency=stale" } else { "" };
+    // The rest is optional: the page works without it.
+    let payment = match &order.payment_id {
+        Some(payment) => visit.api.get(format!("/api/payments/{}{freshness}", encoded(payment))).json().await.ok(),
+        None => None,
+    };
+    let bought = match order.is_complete() {
+        true => visit.api.get(format!("{path}/tickets{freshness}")).json().await.unwrap_or_default(),
+        false => Vec::new(),
+    };
+    let history = visit.api.get(format!("{path}/history{freshness}")).json().await.unwrap_or_default();
+    let refresh_s = match order.status {
+        OrderStatus::Created if order.expires_in_seconds > 0 => Some(order.expires_in_seconds + 1),
+        OrderStatus::AwaitingPayment => Some(2),
+        OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
+    };
+    let (checkout, refund_rule) = Checkout::of(visit, &order).await;
+    let card_form = visit.card_form.clone().filter(|_| !order.is_free());
+    let email = visit.buyer()?.email.as_str();
+    Ok(OrderPage {
+        refund_rule,
+        checkout,
+        chrome: Chrome::new(visit, "orders").paused(paused),
+        order,
+        payment,
+        bought,
+        history,
+        sheet: FormState::of(&[("token", TEST_CARDS[0].token), ("email", email)]),
+        alert: String::new(),
+        notice,
+        cards: &TEST_CARDS,
+        card_form,
+        key: fresh_key(),
+        refresh_s,
+        leads_on: false,
+        has_answered: false,
+        takes_requests: Feature::RefundRequests.enabled(visit.version),
+    })
+}
+
+/// The response to a payment, or to the confirmation of a free order.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Started {
+    next_action: Option<IgnoredAny>,
+}
+
+/// A ticket in the rejection `ticket_changed`.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ChangedTicket {
+    ticket_id: String,
+    before: Unchanged,
+}
+
+/// `POST /orders/{id}/pay`: pays for the order, or confirms a free one. The order's page shows the result, and
+/// redirects to the 3-D Secure challenge if there is one. Some browsers block a redirect from a form straight to
+/// another site.
+pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let mut body = json!({ "orderId": id });
+    if form.get("free").is_empty() {
+        body["token"] = json!(form.get("token"));
+    }
+    if visit.buyer()?.guest {
+        body["email"] = json!(form.get("email"));
+    }
+    let here = format!("/orders/{}", encoded(&id));
+    // If the response to a first card gets lost, the buyer may choose another card in the same form.
+    match visit.api.post("/api/payments", body).once(&form.key_for(&["token", "email"])).send().await {
+        Ok(response) => {
+            let has_challenge = response.json::<Started>()?.next_action.is_some();
+            Ok(go(&if has_challenge { format!("{here}?{TO_BANK}") } else { here }))
+        }
+        Err(error) if error.status == StatusCode::PAYMENT_REQUIRED => declined(&visit, &id, &error).await,
+        Err(error) if error.is_correctable() => {
+            let mut order = found(&visit, &id, "").await?;
+            // Otherwise the order itself shows what has happened to it in between.
+            if order.order.is_payable() {
+                order.alert = refusal_words(&error);
+                order.sheet = form.refused(&error);
+                // The order no longer has what this rejection has reported.
+                for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
+                    if let Some(line) = order.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
+                        line.was = Some(changed.before);
+                    }
+                }
+            }
+            shown(error.status, &order)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// Returns the order's page after a decline.
+async fn declined(visit: &Visit, id: &str, error: &PageError) -> Result<Response, PageError> {
+    let mut order = found(visit, id, "").await?;
+    if order.decline().is_empty() {
+        let code = error.member("declineCode").unwrap_or_default();
+        order.alert = format!("The payment was declined. {}", decline_words(&code));
+    }
+    shown(error.status, &order)
+}
+
+/// `POST /orders/{id}/extend`
+pub async fn extend(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let path = format!("/api/orders/{}/extend", encoded(&id));
+    let done = visit.api.post(path, json!({})).once(form.get("key")).send().await;
+    settled(&visit, &id, done.map(|_| "extended")).await
+}
+
+/// `POST /orders/{id}/cancel`
+pub async fn cancel(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let done = visit.api.delete(format!("/api/orders/{}", encoded(&id))).send().await;
+    settled(&visit, &id, done.map(|_| "cancelled")).await
+}
+
+/// `POST /orders/{id}/refund-request`: requests a refund.
+pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    match super::refund_form::ask(&visit, &id, &form).await {
+        // The page shows the state of the request.
+        Ok(()) => Ok(go(&format!("/orders/{}", encoded(&id)))),
+        Err(error) if error.is_correctable() => {
+            let mut order = found(&visit, &id, "").await?;
+            order.sheet = form.refused(&error);
+            // An error about the reason is shown next to that field.
+            if order.sheet.error("reason").is_empty() {
+                order.alert = refusal_words(&error);
+            }
+            shown(error.status, &order)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> Result<Response, PageError> {
+    match done {
+        Ok(done) => Ok(go(&format!("/orders/{}?done={done}", encoded(id)))),
+        Err(error) if error.is_correctable() => {
+            let mut order = found(visit, id, "").await?;
+            order.alert = refusal_words(&error);
+            shown(error.status, &order)
+        }
+        Err(error) => Err(error),
+    }
+}

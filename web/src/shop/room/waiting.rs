@@ -1,0 +1,164 @@
+//! The page on which a buyer waits. It reads only the status document and the token in the browser's cookie.
+//!
+//! The token's signature is not checked for display: a forged one gains nothing but a wrong page. Without JavaScript the
+//! page reloads itself; with it, `assets/room.js` polls the status document.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use data_encoding::HEXLOWER;
+use holdfast_api::app::signing_key::base64url_decode;
+use holdfast_api::for_pages::room_cookie_name;
+use holdfast_api::for_pages::session::cookies;
+use holdfast_ledger::entities::RoomToken;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use serde_json::json;
+use xxhash_rust::xxh3::xxh3_128;
+
+use super::view::{Position, Room, route};
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, page};
+use crate::ui::form::Form;
+use crate::ui::money::Count;
+use crate::ui::visit::{Visit, go};
+
+/// The bounds of the interval at which a browser without JavaScript reloads the page, in seconds.
+const RELOAD_S_MIN: u64 = 5;
+const RELOAD_S_MAX: u64 = 30;
+/// Rejections after which only a new token helps.
+const SPENT: [&str; 4] = ["turn_missed", "rank_used", "foreign_token", "invalid_token"];
+
+#[derive(Template)]
+#[template(path = "room.html")]
+struct RoomPage {
+    chrome: Chrome,
+    room: Room,
+    /// `join`, `lottery`, `line`, `turn` or `sold_out`.
+    phase: &'static str,
+    token: Option<RoomToken>,
+    ahead: Count,
+    now_ms: u64,
+    alert: String,
+}
+
+impl RoomPage {
+    fn is(&self, phase: &str) -> bool {
+        self.phase == phase
+    }
+
+    /// Returns the token's subject and time, from which anybody can compute its rank.
+    fn receipt(&self) -> Option<String> {
+        self.token.map(|token| format!("{}-{}", HEXLOWER.encode(&token.subject), token.issued_ms))
+    }
+
+    fn wait_s(&self) -> u64 {
+        match self.room.opens_at.as_ref().and_then(|opens| opens.ms()).filter(|_| self.is("lottery")) {
+            Some(opens_ms) => opens_ms.saturating_sub(self.now_ms) / 1_000,
+            None => self.ahead.0 / self.room.pace.0.max(1),
+        }
+    }
+
+    /// `assets/room.js` has the same words.
+    fn wait_words(&self) -> String {
+        match self.wait_s().div_ceil(60) {
+            0 | 1 => "Under a minute".into(),
+            minutes => format!("{} min", Count(minutes)),
+        }
+    }
+
+    fn reload_s(&self) -> Option<u64> {
+        (self.is("lottery") || self.is("line")).then(|| (self.wait_s() / 4).clamp(RELOAD_S_MIN, RELOAD_S_MAX))
+    }
+}
+
+/// Returns the browser's token for this show.
+fn cookie<'a>(visit: &Visit, headers: &'a HeaderMap, show: &str) -> Option<&'a str> {
+    let wanted = room_cookie_name(&visit.pages.app, show);
+    cookies(headers).find(|(name, _)| *name == wanted).map(|(_, token)| token)
+}
+
+fn unverified(token: &str) -> Option<RoomToken> {
+    #[derive(Deserialize)]
+    struct Claims {
+        sub: String,
+        at: u64,
+    }
+    let Claims { sub, at } = serde_json::from_slice(&base64url_decode(token.split('.').nth(1)?)?).ok()?;
+    Some(RoomToken { subject: HEXLOWER.decode(sub.as_bytes()).ok()?.try_into().ok()?, issued_ms: at })
+}
+
+fn to_show(id: &str, rest: &str) -> Response {
+    go(&format!("/shows/{}{rest}", encoded(id)))
+}
+
+/// Responds with the page for this token, and with the reason why a form was rejected.
+async fn render(
+    visit: &Visit,
+    id: &str,
+    token: Option<&str>,
+    error: Option<&PageError>,
+) -> Result<Response, PageError> {
+    let Some(room) = Room::read(&visit.api, id).await?.filter(|room| !room.is("closed")) else {
+        return Ok(to_show(id, ""));
+    };
+    let token = token.and_then(unverified);
+    let (phase, ahead) = match token.map(|token| room.position(&token)) {
+        _ if room.is("sold_out") => ("sold_out", 0),
+        None => ("join", 0),
+        Some(None) => ("lottery", 0),
+        Some(Some(Position::Behind(ahead))) => ("line", ahead),
+        Some(Some(Position::Called)) => ("turn", 0),
+    };
+    let alert = error.filter(|_| phase != "sold_out").map(|error| error.message().to_string()).unwrap_or_default();
+    let (chrome, now_ms) = (Chrome::new(visit, "home"), visit.now_ms());
+    let status = error.map_or(StatusCode::OK, |error| error.status);
+    page(status, &RoomPage { chrome, room, phase, token, ahead: Count(ahead), now_ms, alert })
+}
+
+/// Explains a rejection on the room's page, if it is about the room or the account.
+async fn rejected(visit: &Visit, id: &str, token: Option<&str>, error: PageError) -> Result<Response, PageError> {
+    let is_spent = SPENT.contains(&error.code());
+    if !(is_spent || error.is_correctable() || ["account_too_new", "room_not_found"].contains(&error.code())) {
+        return Err(error);
+    }
+    render(visit, id, token.filter(|_| !is_spent), Some(&error)).await
+}
+
+/// Requests a pass. The token is its own idempotency key, so a browser that lost the response gets the same guest again.
+async fn request_pass(visit: &Visit, id: &str, token: &str) -> Result<(), PageError> {
+    let key = format!("room-{:032x}", xxh3_128(token.as_bytes()));
+    visit.api.post(format!("{}/passes", route(id)), json!({ "token": token })).once(&key).send().await.map(drop)
+}
+
+/// `GET /shows/{id}/room`
+pub async fn show(visit: Visit, Path(id): Path<String>, headers: HeaderMap) -> Result<Response, PageError> {
+    render(&visit, &id, cookie(&visit, &headers, &id), None).await
+}
+
+/// `POST /shows/{id}/room/join`: gets a token, and goes straight through an empty room. A browser that has a token keeps
+/// its place, unless the form says that it is spent.
+pub async fn join(visit: Visit, Path(id): Path<String>, headers: HeaderMap, form: Form) -> Result<Response, PageError> {
+    #[derive(Deserialize)]
+    struct Issued {
+        token: String,
+    }
+    if form.get("again").is_empty() && cookie(&visit, &headers, &id).and_then(unverified).is_some() {
+        return Ok(to_show(&id, "/room"));
+    }
+    match visit.api.post(format!("{}/tokens", route(&id)), json!({})).json().await {
+        Ok(Issued { token }) if request_pass(&visit, &id, &token).await.is_ok() => Ok(to_show(&id, "")),
+        Ok(_) => Ok(to_show(&id, "/room")),
+        Err(error) => rejected(&visit, &id, None, error).await,
+    }
+}
+
+/// `POST /shows/{id}/room/enter`: exchanges the browser's token for a pass, and leads to the tickets.
+pub async fn enter(visit: Visit, Path(id): Path<String>, headers: HeaderMap, _: Form) -> Result<Response, PageError> {
+    let Some(token) = cookie(&visit, &headers, &id) else { return Ok(to_show(&id, "/room")) };
+    match request_pass(&visit, &id, token).await {
+        Ok(()) => Ok(to_show(&id, "")),
+        Err(error) => rejected(&visit, &id, Some(token), error).await,
+    }
+}

@@ -1,0 +1,94 @@
+//! Tickets of an open show that are offered together.
+
+use crate::ui::money;
+use crate::ui::views::{Ticket, in_one_line, seat_words};
+
+/// Precedes the kind of a group in its form field.
+const KIND: &str = "kind:";
+
+/// Adjacent seats, or interchangeable tickets without seat numbers.
+pub struct Group {
+    pub tickets: Vec<Ticket>,
+    /// Identifies the tickets that can replace these. `None` for numbered seats.
+    pub kind: Option<u64>,
+}
+
+impl Group {
+    fn first(&self) -> &Ticket {
+        &self.tickets[0]
+    }
+
+    /// `Section 12, row 4, seats 5–6`. Tickets without a seat number are named by their title: `Adult · Floor`.
+    pub fn place(&self) -> String {
+        let (first, last) = (self.first(), &self.tickets[self.tickets.len() - 1]);
+        match (seat_number(first), &last.seat.seat) {
+            (Some(_), Some(other)) if self.tickets.len() > 1 => {
+                let area = seat_words(&first.seat.section, &first.seat.row, &None);
+                let label = if area.is_empty() { "Seats".into() } else { format!("{area}, seats") };
+                format!("{label} {}–{other}", first.seat.seat.as_deref().unwrap_or_default())
+            }
+            (Some(_), _) => first.place(),
+            (None, _) => in_one_line(&[first.title.clone(), first.seat.place_beside(&first.title)]),
+        }
+    }
+
+    /// `Hold 2 seats for $124.00`
+    pub fn button(&self) -> String {
+        format!("{} for {}", hold_words(self.tickets.len(), self.kind.is_none()), self.total())
+    }
+
+    pub fn venue(&self) -> &str {
+        self.first().seat.venue.as_deref().unwrap_or_default()
+    }
+
+    /// Returns the price of each ticket: `$62.00 each`, or `$60.00 to $65.00 each`.
+    pub fn each(&self) -> String {
+        let minor = |ticket: &&Ticket| ticket.price.minor(&ticket.currency);
+        let shown = |ticket: Option<&Ticket>| ticket.map(Ticket::price).unwrap_or_default();
+        let lowest = shown(self.tickets.iter().min_by_key(minor));
+        let highest = shown(self.tickets.iter().max_by_key(minor));
+        if lowest == highest { format!("{lowest} each") } else { format!("{lowest} to {highest} each") }
+    }
+
+    pub fn total(&self) -> String {
+        money::of_minor(total_minor(&self.tickets), &self.first().currency)
+    }
+
+    /// Returns its form field, with the prices that the buyer sees: `ID=62.00 ID=62.00`, and the kind if it has one.
+    pub fn field(&self) -> String {
+        let seats = self.tickets.iter().map(|ticket| format!("{}={}", ticket.id, ticket.price.plain(&ticket.currency)));
+        seats.chain(self.kind.map(|kind| format!("{KIND}{kind}"))).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// Returns the ticket ids and prices in a group's form field.
+pub fn lines_of(field: &str) -> Vec<(&str, &str)> {
+    field.split_whitespace().filter_map(|line| line.split_once('=')).collect()
+}
+
+/// Returns the kind in a group's form field.
+pub fn kind_of(field: &str) -> Option<u64> {
+    field.rsplit_once(KIND)?.1.parse().ok()
+}
+
+pub fn price_minor(ticket: &Ticket) -> u64 {
+    ticket.price.minor(&ticket.currency).unwrap_or(u64::MAX)
+}
+
+fn total_minor(tickets: &[Ticket]) -> u64 {
+    tickets.iter().map(price_minor).fold(0, u64::saturating_add)
+}
+
+/// Returns the letters before a seat's number, and the number. `GA` and `0` name no seat.
+pub fn seat_number(ticket: &Ticket) -> Option<(&str, u32)> {
+    let label = ticket.seat.seat.as_deref()?;
+    let letters = label.trim_end_matches(|character: char| character.is_ascii_digit());
+    let number = label[letters.len()..].parse().ok()?;
+    (number > 0 || !letters.is_empty()).then_some((letters, number))
+}
+
+/// Returns the label of the button that locks tickets: `Hold 2 seats`.
+pub fn hold_words(quantity: usize, is_seated: bool) -> String {
+    let noun = if is_seated { "seat" } else { "ticket" };
+    format!("Hold {quantity} {noun}{}", if quantity == 1 { "" } else { "s" })
+}

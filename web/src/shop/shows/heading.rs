@@ -1,0 +1,88 @@
+//! What every show's page says about the show: picture, name, date, venue, description, other dates and
+//! resale offers.
+
+use holdfast_intake::moment;
+
+use crate::client::api::{encoded, query};
+use crate::shop::resale::{ResaleOffers, resale_offers};
+use crate::ui::views::{Card, Show, in_one_line};
+use crate::ui::visit::Visit;
+use crate::ui::when::VenueTime;
+
+/// Dates of a production that one page lists, its own included.
+const DATES: &str = "13";
+
+pub struct Heading {
+    /// Its dates are the next ones of the same name, at any venue.
+    pub card: Card,
+    /// There are more dates than those.
+    pub has_more_dates: bool,
+    pub doors: Option<VenueTime>,
+    pub description: String,
+    pub refund_rule: String,
+    /// The organiser's name; may be empty.
+    pub organiser: String,
+    pub is_cancelled: bool,
+    pub resale: ResaleOffers,
+}
+
+impl Heading {
+    pub async fn of(visit: &Visit, show: &Show) -> Heading {
+        let mut heading = Heading {
+            doors: show.doors_at.as_ref().map(|doors| show.at_venue(doors)),
+            description: show.description.clone(),
+            refund_rule: if show.is_organised() { show.refund_words(visit.now_ms()) } else { String::new() },
+            organiser: show.organiser_name.clone(),
+            is_cancelled: show.is_cancelled(),
+            // Without them, the page still sells the show's own tickets.
+            resale: resale_offers(visit, &show.id).await.unwrap_or_default(),
+            ..Heading::of_card(Card::of(show))
+        };
+        let now = moment::rfc3339(visit.now_ms()).unwrap_or_default();
+        let asked = query(&[("name", &show.name), ("from", &now), ("limit", DATES), ("consistency", "stale")]);
+        // The page works without the other dates.
+        if let Ok(response) = visit.api.get(format!("/api/shows{asked}")).uncounted().send().await {
+            let dates: Vec<Show> = response.json().unwrap_or_default();
+            let others = dates.iter().filter(|date| date.id != show.id && !date.is_deserted());
+            heading.card.dates = others.map(Card::of).collect();
+            heading.has_more_dates = response.next_cursor().is_some();
+        }
+        heading
+    }
+
+    pub fn of_card(card: Card) -> Heading {
+        Heading {
+            card,
+            has_more_dates: false,
+            doors: None,
+            description: String::new(),
+            refund_rule: String::new(),
+            organiser: String::new(),
+            is_cancelled: false,
+            resale: ResaleOffers::default(),
+        }
+    }
+
+    /// Returns date, place and price in one line, for messengers that show a shared link.
+    pub fn shared(&self) -> String {
+        let card = &self.card;
+        let tag = card.tag.as_ref().filter(|_| card.price.is_empty());
+        let price = tag.map_or(card.price.clone(), |tag| tag.words.clone());
+        in_one_line(&[card.starts.text.clone(), card.venue.clone(), price])
+    }
+
+    /// Returns the URL of a map that shows the venue.
+    pub fn map(&self) -> String {
+        format!("https://www.openstreetmap.org/search?query={}", encoded(&self.card.venue))
+    }
+
+    /// Returns the path of the search for all its dates.
+    pub fn all_dates(&self) -> String {
+        format!("/{}", query(&[("q", &self.card.name)]))
+    }
+}
+
+/// Returns the quantities from 1 to `most`, each with whether it is the wanted one.
+pub fn quantities(wanted: usize, most: usize) -> Vec<(usize, bool)> {
+    (1..=most).map(|number| (number, number == wanted)).collect()
+}

@@ -1,0 +1,88 @@
+//! The price classes of a seat map. Each has a colour and a letter, so that nobody depends on the colour alone.
+
+use std::collections::{BTreeSet, HashMap};
+
+use crate::ui::money;
+use crate::ui::views::Show;
+
+/// The price colours in the stylesheet.
+const COLOURS: usize = 5;
+/// A plan marks seats by their category alone, so these words in its name select the marks.
+const WHEELCHAIR: [&str; 2] = ["wheelchair", "accessible"];
+const RESTRICTED: [&str; 4] = ["restricted", "obstructed", "limited view", "partial view"];
+
+/// One line of the legend.
+pub struct Swatch {
+    pub name: String,
+    pub price: String,
+    pub letter: char,
+    pub colour: usize,
+    pub is_wheelchair: bool,
+    pub is_restricted: bool,
+}
+
+/// Seats at one price.
+pub struct PriceClass {
+    /// Its position in the legend.
+    pub swatch: usize,
+    pub price: String,
+    /// The price for a form.
+    pub plain: String,
+    pub minor: u64,
+}
+
+#[derive(Default)]
+pub struct Legend {
+    pub swatches: Vec<Swatch>,
+    classes: HashMap<String, PriceClass>,
+}
+
+impl Legend {
+    /// Returns the legend of an organised show. The keys are the ids of its seated categories.
+    pub fn of_categories(show: &Show) -> Legend {
+        let mut legend = Legend::default();
+        for category in show.categories.iter().filter(|category| category.seated && category.capacity.0 > 0) {
+            let minor = category.price.minor(&show.currency).unwrap_or_default();
+            legend.add_class(category.id.clone(), minor, &show.currency);
+            legend.add_swatch(&category.name, show.price(&category.price));
+        }
+        legend
+    }
+
+    /// Returns a legend of at most five ranges of prices, the dearest first. The keys are the prices in minor units.
+    pub fn of_prices(prices: &BTreeSet<u64>, currency: &str) -> Legend {
+        let (mut legend, prices) = (Legend::default(), prices.iter().rev().copied().collect::<Vec<_>>());
+        for range in prices.chunks(prices.len().div_ceil(COLOURS).max(1)) {
+            range.iter().for_each(|minor| legend.add_class(minor.to_string(), *minor, currency));
+            legend.add_swatch("", money::ranges(range.iter().map(|minor| (currency, *minor))));
+        }
+        legend
+    }
+
+    /// Adds a class to the swatch that is added next.
+    fn add_class(&mut self, key: String, minor: u64, currency: &str) {
+        let (price, plain) = (money::price(minor, currency), money::digits(minor, currency));
+        self.classes.insert(key, PriceClass { swatch: self.swatches.len(), price, plain, minor });
+    }
+
+    /// The letter is an initial of the name if one is unused, because people remember that.
+    fn add_swatch(&mut self, name: &str, price: String) {
+        let initials = name.split_whitespace().filter_map(|word| word.chars().next()).filter(char::is_ascii_alphabetic);
+        let mut letters = initials.map(|initial| initial.to_ascii_uppercase()).chain('A'..='Z');
+        let letter = letters.find(|letter| self.swatches.iter().all(|other| other.letter != *letter));
+        let has = |words: &[&str]| words.iter().any(|word| name.to_lowercase().contains(word));
+        self.swatches.push(Swatch {
+            name: name.to_string(),
+            price,
+            letter: letter.unwrap_or_else(|| char::from(b'a' + (self.swatches.len() % 26) as u8)),
+            colour: self.swatches.len() % COLOURS,
+            is_wheelchair: has(&WHEELCHAIR),
+            is_restricted: has(&RESTRICTED),
+        });
+    }
+
+    /// Returns a class with its swatch. `None` for a category that was added after the show was read.
+    pub fn class(&self, key: &str) -> Option<(&PriceClass, &Swatch)> {
+        self.classes.get(key).map(|class| (class, &self.swatches[class.swatch]))
+    }
+}

@@ -1,0 +1,42 @@
+//! The URL of a show, which outlives a move and a sell-out.
+
+use axum::extract::{Path, Query};
+use axum::response::Response;
+use http::Uri;
+
+use super::open::{self, Listing, PageQuery};
+use super::organised;
+use crate::client::error::PageError;
+use crate::ui::chrome::ok;
+use crate::ui::views::Show;
+use crate::ui::visit::{Visit, go};
+
+/// Moves of an open show's tickets that one request follows.
+const MOVES_MAX: usize = 8;
+
+/// `GET /shows/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let Query(asked) = Query::<PageQuery>::try_from_uri(&uri).unwrap_or_default();
+    let (show, paused) = Show::read(&visit.api, &id).await?;
+    if show.is_organised() {
+        return ok(&organised::page_of(&visit, show, paused, asked.tickets).await);
+    }
+    if let Some(successor) = successor(&visit, &show).await? {
+        return Ok(go(&format!("{}?moved=true", successor.path())));
+    }
+    ok(&open::page_of(&visit, Listing::of_show(&visit, &show, paused).await?, &asked))
+}
+
+/// Returns the show that has the tickets of a deserted one now.
+async fn successor(visit: &Visit, show: &Show) -> Result<Option<Show>, PageError> {
+    let mut next = show.successor_id.clone().filter(|_| show.is_deserted());
+    for _ in 0..MOVES_MAX {
+        let Some(id) = next else { break };
+        let (show, _) = Show::read(&visit.api, &id).await?;
+        if !show.is_deserted() {
+            return Ok(Some(show));
+        }
+        next = show.successor_id;
+    }
+    Ok(None)
+}

@@ -1,0 +1,69 @@
+//! The seats and sections of organised shows. A node reads them about once a second, however many visitors there are.
+
+use std::sync::Arc;
+
+use serde::Deserialize;
+
+use super::plan::Plan;
+use crate::client::api::{Api, encoded, query};
+use crate::client::error::PageError;
+use crate::ui::cache::KeyedCache;
+
+/// A plan with more seats shows its sections first.
+pub const WHOLE_SEATS_MAX: u64 = 1_000;
+/// Pages of 100 segments in a whole plan, and in a section: as many as if each had one seat.
+const WHOLE_PAGES_MAX: u64 = WHOLE_SEATS_MAX / 100;
+const SECTION_PAGES_MAX: u64 = holdfast_ledger::limits::SEATS_PER_SHOW_MAX as u64 / 100;
+/// Plans in the cache, and overviews.
+const ENTRIES_MAX: usize = 1_024;
+
+/// A section with its free seats.
+#[derive(Deserialize)]
+pub struct SectionStock {
+    pub name: String,
+    pub categories: Vec<ClassStock>,
+}
+
+/// The free seats of one price class in a section.
+#[derive(Deserialize)]
+pub struct ClassStock {
+    pub id: String,
+    pub free: u64,
+}
+
+#[derive(Default)]
+pub struct PlanCache {
+    plans: KeyedCache<Plan, ENTRIES_MAX>,
+    sections: KeyedCache<Vec<SectionStock>, ENTRIES_MAX>,
+}
+
+impl PlanCache {
+    /// Returns the seats of a section, or all of a small show. `api` is an anonymous client.
+    pub async fn plan(&self, api: &Api, show: &str, section: Option<&str>) -> Result<Arc<Plan>, PageError> {
+        self.plans.entry(&format!("{show} {section:?}")).get(|_| read_plan(api, show, section)).await
+    }
+
+    /// Returns the sections of a show. `api` is an anonymous client.
+    pub async fn sections(&self, api: &Api, show: &str) -> Result<Arc<Vec<SectionStock>>, PageError> {
+        self.sections.entry(show).get(|_| read_sections(api, show)).await
+    }
+}
+
+pub async fn read_plan(api: &Api, show: &str, section: Option<&str>) -> Result<Plan, PageError> {
+    let (mut segments, mut cursor) = (Vec::new(), String::new());
+    // The empty name is a section too, so `query` cannot write it.
+    let filter = section.map(|name| format!("&section={}", encoded(name))).unwrap_or_default();
+    for _ in 0..if section.is_some() { SECTION_PAGES_MAX } else { WHOLE_PAGES_MAX } {
+        let asked = query(&[("limit", "100"), ("consistency", "stale"), ("cursor", &cursor)]);
+        let response = api.get(format!("/api/shows/{}/seats{asked}{filter}", encoded(show))).uncounted().send().await?;
+        segments.append(&mut response.json()?);
+        let Some(next) = response.next_cursor() else { break };
+        cursor = next;
+    }
+    Ok(Plan::new(segments, true))
+}
+
+pub async fn read_sections(api: &Api, show: &str) -> Result<Vec<SectionStock>, PageError> {
+    let path = format!("/api/shows/{show}/sections");
+    Ok(api.rows(&path, &[("consistency", "stale")], SECTION_PAGES_MAX as usize).await?.0)
+}

@@ -1,0 +1,110 @@
+//! The page on which buyers choose seats, and their order. A buyer who loses a race finds the nearest seats ticked.
+
+use askama::Template;
+use axum::extract::{Path, Query};
+use axum::response::Response;
+use http::request::Parts;
+use http::{StatusCode, Uri};
+
+use super::groups::lines_of;
+use super::map::{SeatMap, View};
+use super::open::lock;
+use super::stock_cache::StockCache;
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::shop::guest;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, fresh_key};
+use crate::ui::money;
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::views::{Show, seats_words};
+use crate::ui::visit::{Visit, go, sign_in_to};
+
+#[derive(Template)]
+#[template(path = "show_seats.html")]
+struct SeatMapPage {
+    chrome: Chrome,
+    show: Show,
+    map: SeatMap,
+    alert: String,
+    key: String,
+}
+
+impl SeatMapPage {
+    fn money_pattern(&self) -> String {
+        money::pattern(&self.show.currency)
+    }
+
+    /// Ticks the seats that are nearest to the ticked ones, of which `lost` is taken. Returns the message that says so.
+    fn replace_lost(&mut self, lost: &str) -> String {
+        const LOST: &str = "Another buyer was faster, so nothing is held yet.";
+        let Some(block) = self.map.part().and_then(|part| part.nearest(&self.map.ticked, lost)) else {
+            self.map.ticked.retain(|ticket| ticket != lost);
+            return format!("{LOST} Choose other seats.");
+        };
+        let labels: Vec<&str> = block.seats.iter().map(|seat| seat.label.as_str()).collect();
+        let place = seats_words(&block.segment.section, &block.segment.row, &labels);
+        self.map.ticked = block.seats.iter().map(|seat| seat.ticket_id.clone()).collect();
+        format!("{LOST} We have chosen the nearest at the same price for you: {place}.")
+    }
+}
+
+async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, PageError> {
+    let Query(view) = Query::<View>::try_from_uri(uri).unwrap_or_default();
+    let (show, paused) = Show::read(&visit.api, id).await?;
+    let mut map = if show.is_organised() {
+        SeatMap::of_plan(visit, &show, view).await?
+    } else {
+        let stock = visit.pages.cache::<StockCache>().get(visit.public_api(), &show).await?;
+        SeatMap::of_tickets(&show, stock.untaken().into_iter().filter(|ticket| !visit.is(&ticket.user_id)), view)?
+    };
+    map.hide_overview();
+    let chrome = Chrome::new(visit, "home").paused(paused);
+    Ok(SeatMapPage { chrome, show, map, alert: String::new(), key: fresh_key() })
+}
+
+/// `GET /shows/{id}/seats`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    ok(&page_of(&visit, &id, &uri).await?)
+}
+
+/// `POST /shows/{id}/seats`
+pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
+    let uri = parts.uri.clone();
+    guest::if_needed(parts, visit, form, |visit, form| hold_ticked(visit, id, uri, form)).await
+}
+
+/// Locks the ticked seats as one order. `uri` has the query of the map's view.
+pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Result<Response, PageError> {
+    if visit.is_anonymous() {
+        return Ok(go(&sign_in_to(visit.page())));
+    }
+    let seats = form.sheet().all("seat").collect::<Vec<_>>().join(" ");
+    let locked = match seats.is_empty() {
+        true => Err(PageError::bad("required", "Choose at least one seat")),
+        false => lock(&visit, &seats, &form.key_for(&["seat"])).await,
+    };
+    let error = match locked {
+        Err(error) if error.is_correctable() => error,
+        result => return result,
+    };
+    let lost = error.member("ticketId").unwrap_or_default();
+    let is_lost = ["ticket_reserved", "ticket_sold", "ticket_withdrawn"].contains(&error.code());
+    let mut shown = match page_of(&visit, &id, &uri).await {
+        // The last seats of an open show are gone, and its map with them.
+        Err(missing) if is_lost && missing.status == StatusCode::NOT_FOUND => {
+            return Ok(go(&format!("/shows/{}", encoded(&id))));
+        }
+        shown => shown?,
+    };
+    shown.map.ticked = lines_of(&seats).into_iter().map(|(ticket, _)| ticket.to_string()).collect();
+    shown.alert = if is_lost {
+        shown.map.refresh(&visit, &shown.show).await?;
+        shown.replace_lost(&lost)
+    } else if error.code() == "price_changed" {
+        "A price has changed meanwhile. Nothing is held yet: these are the prices now.".into()
+    } else {
+        refusal_words(&error)
+    };
+    page(error.status, &shown)
+}

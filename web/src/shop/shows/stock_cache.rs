@@ -1,0 +1,42 @@
+//! The stock of open shows. A small one is read for each page. A large one is cached, so that its page costs the same
+//! at any size.
+
+use std::sync::Arc;
+
+use super::stock::Stock;
+use crate::client::api::Api;
+use crate::client::error::PageError;
+use crate::ui::cache::KeyedCache;
+use crate::ui::views::Show;
+
+/// The most free tickets that are read for each page: one response of the API.
+const UNCACHED_MAX: u64 = 100;
+/// Pages of 100 tickets that a stock has at most, the cheapest first.
+const PAGES_MAX: usize = 1_000;
+/// Shows in the cache.
+const SHOWS_MAX: usize = 32;
+
+/// The large stocks by show id.
+#[derive(Default)]
+pub struct StockCache(KeyedCache<Stock, SHOWS_MAX>);
+
+impl StockCache {
+    /// Returns the stock of a show that has just been read. `api` is an anonymous client.
+    pub async fn get(&self, api: Api, show: &Show) -> Result<Arc<Stock>, PageError> {
+        if show.counts.free.0 <= UNCACHED_MAX {
+            return read(api, &show.id).await.map(Arc::new);
+        }
+        self.0.entry(&show.id).get(|_| read(api, &show.id)).await
+    }
+
+    /// Returns the cached stock of a show, if there is one.
+    pub fn peek(&self, show: &str) -> Option<Arc<Stock>> {
+        self.0.peek(show)
+    }
+}
+
+async fn read(api: Api, show: &str) -> Result<Stock, PageError> {
+    let path = format!("/api/shows/{show}/tickets");
+    let (tickets, is_whole) = api.rows(&path, &[("consistency", "stale")], PAGES_MAX).await?;
+    Ok(Stock::new(tickets, !is_whole))
+}

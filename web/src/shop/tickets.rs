@@ -1,0 +1,237 @@
+//! One ticket, as buyers see it: its price, its state, and what can be done about it.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_ledger::version::Feature;
+use http::request::Parts;
+use http::{StatusCode, Uri};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::guest;
+use super::nearest;
+use super::sign::{self, Origin, PendingAction};
+use crate::client::api::{encoded, read_or_stale};
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::money::Amount;
+use crate::ui::price::PriceText;
+use crate::ui::refusal_words::refusal_words;
+use crate::ui::views::{Change, Order, Place, Standing, Ticket, in_one_line};
+use crate::ui::visit::{Visit, go};
+
+#[derive(Template)]
+#[template(path = "ticket.html")]
+struct TicketPage {
+    chrome: Chrome,
+    ticket: Ticket,
+    /// The reason why an action was rejected. Empty if nothing was rejected.
+    alert: String,
+    /// The result of the last form; empty without one.
+    notice: &'static str,
+    key: String,
+    mine: bool,
+    /// The visitor can lock it without signing in first.
+    locks_at_once: bool,
+    /// The visitor's own order that holds or has bought it.
+    order: Option<Order>,
+    place: Option<Place>,
+    /// Other tickets of the event, if this one cannot be bought now.
+    near: Vec<Ticket>,
+    watching: bool,
+    history: Vec<Change>,
+    /// The form for the next price, as it was typed.
+    sheet: FormState,
+    said: PriceText,
+}
+
+impl TicketPage {
+    /// Returns date, place and price in one line, for messengers that show a shared link.
+    fn shared(&self) -> String {
+        let ticket = &self.ticket;
+        let starts = ticket.starts().map(|starts| starts.text).unwrap_or_default();
+        let price = if ticket.is_on_sale() || ticket.is_held() { ticket.price() } else { ticket.state().into() };
+        in_one_line(&[starts, ticket.event(), ticket.place(), price])
+    }
+}
+
+#[derive(Deserialize)]
+struct Watching {
+    watching: bool,
+}
+
+const ON_SALE: &str = "Your ticket is on sale.";
+
+/// `GET /tickets/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let notice = match uri.query() {
+        Some("done=created" | "done=relisted") => ON_SALE,
+        Some("done=saved") => "Your changes are saved.",
+        Some("done=joined") => "You are in line.",
+        Some("done=left") => "You have left the line.",
+        Some("done=watching") => "We will email you when the price changes.",
+        Some("done=unwatched") => "You will hear no more of this ticket's price.",
+        Some("done=withdrawn") => "The ticket is off sale, or will be as soon as nobody holds it.",
+        Some("done=price") => "The new price is set.",
+        _ => "",
+    };
+    let mut shown = found(&visit, &id, String::new(), notice).await?;
+    if shown.ticket.sale_ended && notice == ON_SALE {
+        shown.notice = "Your ticket is saved.";
+    }
+    ok(&shown)
+}
+
+async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> Result<TicketPage, PageError> {
+    let path = format!("/api/tickets/{}", encoded(id));
+    let (ticket, paused) = read_or_stale(&visit.api, &path, &[]).await;
+    let ticket: Ticket = ticket?.json()?;
+    let freshness = if paused { "?consistency=stale" } else { "" };
+    // The rest is optional: the page works without it.
+    let history = visit.api.get(format!("{path}/history{freshness}")).json().await.unwrap_or_default();
+    let signed_in = visit.viewer.is_some();
+    let mine = visit.viewer.as_ref().is_some_and(|viewer| viewer.id == ticket.user_id);
+    let (mut order, mut place, mut watching) = (None, None, false);
+    if signed_in && !mine {
+        if let Some(order_id) = &ticket.order_id {
+            order = visit.api.get(format!("/api/orders/{}{freshness}", encoded(order_id))).json().await.ok();
+        }
+        let found = visit.api.get(format!("{path}/line{freshness}")).json::<Place>().await.ok();
+        place = found.filter(|place| place.status != Standing::Elsewhere);
+        let found = visit.api.get(format!("{path}/watch{freshness}")).json::<Watching>().await;
+        watching = found.is_ok_and(|found| found.watching);
+    }
+    let is_lost = !mine && order.is_none() && !ticket.is_on_sale() && !place.as_ref().is_some_and(Place::is_offered);
+    let near = if is_lost { nearest::found(visit, &ticket).await } else { Vec::new() };
+    Ok(TicketPage {
+        chrome: Chrome::new(visit, "home").paused(paused),
+        ticket,
+        alert,
+        notice,
+        key: fresh_key(),
+        mine,
+        locks_at_once: signed_in || Feature::Shows.enabled(visit.version),
+        order,
+        place,
+        near,
+        watching,
+        history,
+        sheet: FormState::default(),
+        said: PriceText::default(),
+    })
+}
+
+#[derive(Template)]
+#[template(path = "price_changed.html")]
+struct PriceChangedPage {
+    chrome: Chrome,
+    ticket: Ticket,
+    old: String,
+    new: String,
+    new_plain: String,
+    key: String,
+}
+
+/// `POST /tickets/{id}/buy`: locks the ticket at the price that was shown.
+pub async fn buy(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form) -> Response {
+    guest::if_needed(parts, visit, form, |visit, form| lock(visit, id, form)).await
+}
+
+/// Locks a ticket. Visitors who cannot be guests are asked to sign in first.
+pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageError> {
+    if visit.is_anonymous() {
+        return sign::before(&visit, visit.page(), PendingAction::new(Origin::Ticket(id), &form));
+    }
+    visit.buyer()?;
+    let body = json!({ "ticketId": id, "price": form.get("price") });
+    let error = match visit.api.post("/api/orders", body).once(form.get("key")).send().await {
+        Ok(response) => return Ok(go(&format!("/orders/{}", response.json::<Order>()?.id))),
+        Err(error) => error,
+    };
+    match error.code() {
+        "ticket_reserved_by_you" => {
+            let order = error.member("orderId").unwrap_or_default();
+            Ok(go(&format!("/orders/{}", encoded(&order))))
+        }
+        "price_changed" => price_changed(&visit, &id, &form, &error).await,
+        _ if error.is_correctable() => {
+            let lost = found(&visit, &id, refusal_words(&error), "").await?;
+            page(error.status, &lost)
+        }
+        _ => Err(error),
+    }
+}
+
+/// Returns the ticket's page with the question whether the buyer accepts the new price.
+async fn price_changed(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
+    let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(id))).json().await?;
+    let amount = |name: &str| -> Option<Amount> { serde_json::from_str(&error.member(name)?).ok() };
+    let new = amount("price").unwrap_or_else(|| ticket.price.clone());
+    let old = amount("seenPrice").map_or_else(|| form.get("price").to_string(), |old| old.shown(&ticket.currency));
+    let (new_plain, new) = (new.plain(&ticket.currency), new.shown(&ticket.currency));
+    let chrome = Chrome::new(visit, "home");
+    page(StatusCode::CONFLICT, &PriceChangedPage { chrome, ticket, old, new, new_plain, key: fresh_key() })
+}
+
+/// `POST /tickets/{id}/join`: a place in the line. Visitors who are not signed in are asked to do that first.
+pub async fn join(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    if visit.is_signed_out() {
+        return sign::before(&visit, visit.page(), PendingAction::new(Origin::Line(id), &form));
+    }
+    visit.signed_in()?;
+    let joined = visit.api.post(format!("/api/tickets/{}/line", encoded(&id)), json!({})).send().await;
+    settled(&visit, &id, joined.map(|_| "joined")).await
+}
+
+/// `POST /tickets/{id}/leave`
+pub async fn leave(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let left = match visit.api.delete(format!("/api/tickets/{}/line", encoded(&id))).send().await {
+        // The form was sent twice.
+        Err(error) if error.code() == "place_not_found" => Ok("left"),
+        left => left.map(|_| "left"),
+    };
+    settled(&visit, &id, left).await
+}
+
+/// `POST /tickets/{id}/watch`: an email when the price changes.
+pub async fn watch(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let watched = visit.api.post(format!("/api/tickets/{}/watch", encoded(&id)), Value::Null).send().await;
+    settled(&visit, &id, watched.map(|_| "watching")).await
+}
+
+/// `POST /tickets/{id}/unwatch`
+pub async fn unwatch(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let unwatched = visit.api.delete(format!("/api/tickets/{}/watch", encoded(&id))).send().await;
+    settled(&visit, &id, unwatched.map(|_| "unwatched")).await
+}
+
+/// Leads back to the ticket, with the result of the action or the reason why it was rejected.
+pub async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> Result<Response, PageError> {
+    match done {
+        Ok(done) => Ok(go(&format!("/tickets/{}?done={done}", encoded(id)))),
+        Err(error) if error.is_correctable() => {
+            let shown = found(visit, id, refusal_words(&error), "").await?;
+            page(error.status, &shown)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// Returns the ticket's page with the next price in words, and the question whether it is right.
+pub async fn asked_price(visit: &Visit, id: &str, form: &Form, said: PriceText) -> Result<Response, PageError> {
+    let shown = found(visit, id, String::new(), "").await?;
+    ok(&TicketPage { sheet: form.sheet(), said, ..shown })
+}
+
+/// Returns the ticket's page after an invalid next price, with the error next to the field.
+pub async fn refused_price(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
+    let mut shown = found(visit, id, String::new(), "").await?;
+    shown.sheet = form.refused(error);
+    shown.alert = shown.sheet.errors_beside(&["price"]).first().map(|error| error.to_string()).unwrap_or_default();
+    page(error.status, &shown)
+}

@@ -1,0 +1,93 @@
+//! The shop's name, logo and colour, as every page shows them.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::Path;
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use holdfast_api::for_pages::{Colour, DEFAULT_SHOP_NAME};
+use http::{StatusCode, header};
+use serde::Deserialize;
+
+use super::cache::Cached;
+use super::state::Pages;
+use crate::client::api::Api;
+
+/// How much darker, or in dark mode lighter, the accent is under the pointer, in percent.
+const HOVER_PERCENT: u16 = 25;
+
+#[derive(Clone, Deserialize)]
+pub struct Brand {
+    pub name: String,
+    pub logo: Option<Logo>,
+    pub accent: Option<Accent>,
+}
+
+#[derive(Clone, Deserialize)]
+pub struct Logo {
+    pub url: String,
+    pub width: u32,
+    pub height: u32,
+}
+
+/// The shop's colour as `#rrggbb`, for each mode.
+#[derive(Clone, Deserialize)]
+pub struct Accent {
+    pub light: String,
+    pub dark: String,
+}
+
+impl Default for Brand {
+    fn default() -> Brand {
+        Brand { name: DEFAULT_SHOP_NAME.into(), logo: None, accent: None }
+    }
+}
+
+impl Brand {
+    /// Returns the brand from this node's cache. If it cannot be read, the previous one is used, so no page fails.
+    pub async fn current(pages: &Pages) -> Arc<Brand> {
+        let read = |last: Option<Arc<Brand>>| async move {
+            let api = Api::of_nobody(pages.api.clone());
+            let brand = api.get("/api/branding?consistency=stale").json().await;
+            Ok(brand.unwrap_or_else(|_| last.as_deref().cloned().unwrap_or_default()))
+        };
+        pages.cache::<Cached<Brand>>().get(read).await.unwrap_or_default()
+    }
+
+    /// Returns the path of the stylesheet with the shop's colour. Pages may have no inline style.
+    pub fn stylesheet(&self) -> Option<String> {
+        let Accent { light, dark } = self.accent.as_ref()?;
+        Some(format!("/brand/{}-{}.css", light.trim_start_matches('#'), dark.trim_start_matches('#')))
+    }
+}
+
+pub fn routes() -> Router {
+    Router::new().route("/brand/{name}", get(stylesheet))
+}
+
+/// `GET /brand/{light}-{dark}.css`: the path has both colours, so any node can serve it and browsers can cache it.
+async fn stylesheet(Path(name): Path<String>) -> Response {
+    let colours = name.strip_suffix(".css").and_then(|name| name.split_once('-'));
+    let Some((Ok(light), Ok(dark))) = colours.map(|(light, dark)| (light.parse::<Colour>(), dark.parse::<Colour>()))
+    else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    let tokens = |accent: Colour, towards: Colour, text: Colour| {
+        format!(
+            ":root{{--accent:{accent};--accent-strong:{};--on-accent:{text}}}",
+            accent.mixed(towards, HOVER_PERCENT)
+        )
+    };
+    let css = format!(
+        "@media screen{{{}}}@media screen and (prefers-color-scheme:dark){{{}}}",
+        tokens(light, Colour::BLACK, Colour::WHITE),
+        tokens(dark, Colour::WHITE, Colour::BLACK)
+    );
+    let headers = [
+        (header::CONTENT_TYPE, "text/css; charset=utf-8"),
+        (header::CACHE_CONTROL, "public, max-age=31536000, immutable"),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
+    (headers, css).into_response()
+}

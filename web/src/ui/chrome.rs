@@ -1,0 +1,331 @@
+//! The frame of every page: the layout's data, the security headers, and the error pages.
+
+use askama::Template;
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use holdfast_api::app::card_form::Policy;
+use holdfast_api::for_pages::csrf;
+use http::{HeaderMap, HeaderValue, StatusCode, header};
+use http_body_util::{BodyExt, Limited};
+
+use super::contacts::Contacts;
+use super::form::is_secret;
+use super::locale::Locale;
+use super::reminders::Reminders;
+use super::state::Pages;
+use super::visit::{Viewer, Visit, go};
+use super::{assets, when};
+use crate::client::error::PageError;
+
+/// The Content-Security-Policy: only this site's files, no inline script or style, and no framing. The page with the
+/// provider's card form has another policy.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; \
+    font-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
+/// The longest error body that is turned into a page, in bytes.
+const ERROR_BYTES_MAX: usize = 64 << 10;
+
+/// The layout's data.
+pub struct Chrome {
+    visit: Visit,
+    /// The entry of the navigation that this page belongs to.
+    here: &'static str,
+    /// The cluster is unavailable. The page may be stale, and nothing can be bought.
+    pub paused: bool,
+}
+
+impl Chrome {
+    pub fn new(visit: &Visit, here: &'static str) -> Chrome {
+        Chrome { visit: visit.clone(), here, paused: visit.unsure.is_some() }
+    }
+
+    /// Shows the notice that sales are paused. A page whose visitor could not be looked up always shows it, and reloads
+    /// itself.
+    pub fn paused(self, paused: bool) -> Chrome {
+        Chrome { paused: self.paused || paused, ..self }
+    }
+
+    pub fn viewer(&self) -> Option<&Viewer> {
+        self.visit.viewer.as_ref()
+    }
+
+    /// Returns the account that is signed in. A guest has none.
+    pub fn account(&self) -> Option<&Viewer> {
+        self.visit.account()
+    }
+
+    pub fn is_guest(&self) -> bool {
+        self.viewer().is_some_and(|viewer| viewer.guest)
+    }
+
+    /// Returns the absolute URL of a path of this site.
+    pub fn absolute(&self, path: &str) -> String {
+        format!("{}{path}", self.visit.pages.app.settings.public_url.trim_end_matches('/'))
+    }
+
+    /// Returns whether the cluster refunds single tickets and amounts.
+    pub fn takes_ticket_refunds(&self) -> bool {
+        holdfast_ledger::version::Feature::LineRefunds.enabled(self.visit.version)
+    }
+
+    pub fn is_operator(&self) -> bool {
+        self.viewer().is_some_and(Viewer::is_operator)
+    }
+
+    pub fn reminders(&self) -> &Reminders {
+        &self.visit.reminders
+    }
+
+    /// Returns the URL of this page, without its query.
+    pub fn path(&self) -> &str {
+        self.visit.page().split('?').next().unwrap_or_default()
+    }
+
+    pub fn brand(&self) -> &super::brand::Brand {
+        &self.visit.brand
+    }
+
+    pub fn contacts(&self) -> &Contacts {
+        &self.visit.contacts
+    }
+
+    /// Returns the language tag of the page.
+    pub fn language(&self) -> &'static str {
+        Locale::current().language()
+    }
+
+    pub fn is_here(&self, section: &str) -> bool {
+        self.here == section
+    }
+
+    pub fn token(&self) -> &str {
+        self.visit.form_token.as_ref().map_or("", |token| token.value(&self.visit.pages.app))
+    }
+
+    pub fn stylesheet(&self) -> &'static str {
+        assets::stylesheet().path
+    }
+
+    pub fn script(&self) -> &'static str {
+        assets::script().path
+    }
+
+    pub fn icon(&self) -> &'static str {
+        assets::icon().path
+    }
+
+    /// Returns whether the page is the response to a form. A `GET` of its URL may return other content.
+    pub fn is_answer(&self) -> bool {
+        !self.visit.method.is_safe()
+    }
+
+    /// Returns the page's own URL, at which it can be reloaded, if this response to a form has a different one.
+    pub fn moved(&self) -> Option<&str> {
+        let page = self.visit.page();
+        (page != self.visit.path).then_some(page)
+    }
+
+    /// Returns the URL of the sign-in that leads back to this page.
+    pub fn sign_in(&self) -> String {
+        self.visit.way_back()
+    }
+
+    /// Returns the URL of the sign-up that leads back to this page.
+    pub fn sign_up(&self) -> String {
+        self.visit.way_back().replacen("signin", "signup", 1)
+    }
+}
+
+/// Responds with a page and this status.
+pub fn page(status: StatusCode, template: &impl Template) -> Result<Response, PageError> {
+    let html = template.render().map_err(|error| {
+        tracing::error!(%error, "a page could not be rendered");
+        PageError::ours()
+    })?;
+    let content_type = [(header::CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8"))];
+    Ok((status, content_type, html).into_response())
+}
+
+/// Responds with 200 and a page.
+pub fn ok(template: &impl Template) -> Result<Response, PageError> {
+    page(StatusCode::OK, template)
+}
+
+/// Turns errors into pages, and adds the headers of every page. This is the pages' outermost middleware.
+pub async fn finish(State(pages): State<Pages>, request: Request, next: Next) -> Response {
+    Locale::of(request.headers()).scope(finished(pages, request, next)).await
+}
+
+async fn finished(pages: Pages, request: Request, next: Next) -> Response {
+    let (method, uri) = (request.method().clone(), request.uri().clone());
+    let mut response = next.run(request).await;
+    let visit = response.extensions_mut().remove::<Visit>();
+    let visit = visit.unwrap_or_else(|| Visit::stranger(&pages, method, &uri));
+    let policy = response.extensions_mut().remove::<Policy>().map(|policy| policy.0);
+    let (mut response, error) = take_error(response).await;
+    if let Some(error) = error {
+        let mut shown = failure(&visit, &error);
+        for (name, value) in response.headers().iter().filter(|(name, _)| is_kept(name)) {
+            shown.headers_mut().append(name.clone(), value.clone());
+        }
+        response = shown;
+    }
+    // Wallets in the provider's card form open a pop-up, and report back through its opener.
+    let opener = if policy.is_some() { "same-origin-allow-popups" } else { "same-origin" };
+    let headers = response.headers_mut();
+    headers.insert(header::CONTENT_SECURITY_POLICY, policy.unwrap_or(HeaderValue::from_static(POLICY)));
+    headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("same-origin"));
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    headers.insert("cross-origin-opener-policy", HeaderValue::from_static(opener));
+    // A page shows one visitor's current state, so it must not be cached.
+    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    response
+}
+
+/// Returns whether an error page keeps this header of the failed response: cookies, the rate limit, the request id, and
+/// `Retry-After`.
+fn is_kept(name: &http::HeaderName) -> bool {
+    let name = name.as_str();
+    name == "set-cookie" || name == "retry-after" || name == "x-request-id" || name.starts_with("ratelimit")
+}
+
+/// Extracts the error from a response's extensions or its JSON body.
+async fn take_error(mut response: Response) -> (Response, Option<PageError>) {
+    if let Some(error) = response.extensions_mut().remove::<PageError>() {
+        return (response, Some(error));
+    }
+    let is_failure = response.status().is_client_error() || response.status().is_server_error();
+    if !is_failure || !is_json(response.headers()) {
+        return (response, None);
+    }
+    let (parts, body) = response.into_parts();
+    let body = Limited::new(body, ERROR_BYTES_MAX).collect().await.map(|body| body.to_bytes()).unwrap_or_default();
+    let retry_after = parts.headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+    let error = PageError::read(parts.status, retry_after, &body);
+    (Response::from_parts(parts, Body::empty()), Some(error))
+}
+
+fn is_json(headers: &HeaderMap) -> bool {
+    let content_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    content_type.starts_with("application/json") || content_type.starts_with("application/problem+json")
+}
+
+#[derive(Template)]
+#[template(path = "failure.html")]
+struct FailurePage<'a> {
+    chrome: Chrome,
+    error: &'a PageError,
+    title: &'a str,
+    lead: String,
+    /// The page reloads until the service is available.
+    waits: bool,
+    /// The page of the form that failed.
+    back: Option<&'a str>,
+    /// The fields of a form whose outcome is unknown. Resubmitted unchanged, it is executed at most once.
+    unsent: Vec<(&'a str, &'a str)>,
+}
+
+impl FailurePage<'_> {
+    /// Returns the URL that the form was sent to.
+    fn action(&self) -> &str {
+        &self.chrome.visit.path
+    }
+}
+
+/// Returns the error page, or redirects to the sign-in.
+fn failure(visit: &Visit, error: &PageError) -> Response {
+    if error.wants_sign_in() {
+        return go(&visit.way_back());
+    }
+    if let Some(show) = error.member("showId").filter(|_| error.code() == "pass_required") {
+        return go(&format!("/shows/{show}/room"));
+    }
+    let (status, title, lead) = words(error);
+    let waits = error.is_pause() && visit.method.is_safe();
+    let back = (!visit.method.is_safe()).then(|| visit.page());
+    let unsent = if error.is_passing() { unsent(visit) } else { Vec::new() };
+    // The error page already describes the error.
+    let chrome = Chrome { paused: false, ..Chrome::new(visit, "") };
+    let page_ = FailurePage { chrome, error, title, lead, waits, back, unsent };
+    let mut response = page(status, &page_).unwrap_or_else(|_| status.into_response());
+    if let Some(seconds) = error.retry_after_s {
+        response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
+    }
+    response
+}
+
+/// Returns the fields of the form that was sent, without its token. Empty if the form had a password, because no page
+/// repeats one.
+fn unsent(visit: &Visit) -> Vec<(&str, &str)> {
+    let Some(fields) = visit.sent.get().filter(|fields| !fields.iter().any(|(name, _)| is_secret(name))) else {
+        return Vec::new();
+    };
+    let fields = fields.iter().filter(|(name, _)| name != csrf::FIELD);
+    fields.map(|(name, value)| (name.as_str(), value.as_str())).collect()
+}
+
+/// Returns the status, the heading and the first sentence of an error page.
+fn words(error: &PageError) -> (StatusCode, &'static str, String) {
+    let wait = || error.retry_after_s.map_or("a moment".to_string(), when::duration);
+    match (error.status, error.code()) {
+        (_, "form_out_of_date") => (
+            StatusCode::FORBIDDEN,
+            "This form is out of date",
+            error.message().to_string(),
+        ),
+        (_, "cross_site") => (
+            StatusCode::FORBIDDEN,
+            "That came from another site",
+            "Another site asked for this in your name, so we did not do it. If you sent it from a page of this site, its operator has to \
+             name the address that you use with --public-url."
+                .into(),
+        ),
+        (_, "wrong_address") => (StatusCode::FORBIDDEN, "Another address", format!("{}.", error.message())),
+        (StatusCode::UNAUTHORIZED, _) => (
+            StatusCode::FORBIDDEN,
+            "This belongs to somebody else",
+            "You are signed in, but with another account than the one this page is for.".into(),
+        ),
+        (StatusCode::FORBIDDEN, "banned") => {
+            (StatusCode::FORBIDDEN, "This account is banned", "It can neither buy nor sell.".into())
+        }
+        (StatusCode::FORBIDDEN, _) => {
+            (StatusCode::FORBIDDEN, "Not for this account", "Your role does not allow this.".into())
+        }
+        (StatusCode::NOT_FOUND, _) | (_, "malformed_id") => (
+            StatusCode::NOT_FOUND,
+            "Nothing here",
+            "There is no such page. The address may be mistyped, or what it named is gone.".into(),
+        ),
+        (StatusCode::TOO_MANY_REQUESTS, "cooling_down") => (
+            StatusCode::TOO_MANY_REQUESTS,
+            "Too many of your orders ran out",
+            format!("You can hold tickets again in {}.", wait()),
+        ),
+        (StatusCode::TOO_MANY_REQUESTS, _) => (
+            StatusCode::TOO_MANY_REQUESTS,
+            "A little too fast",
+            format!("More requests came from here than we take. Try again in {}.", wait()),
+        ),
+        (StatusCode::SERVICE_UNAVAILABLE, "outcome_unknown") => (
+            StatusCode::SERVICE_UNAVAILABLE,
+            "We lost sight of your request",
+            "It may have been done or not. Send it once more: it is never done twice.".into(),
+        ),
+        (StatusCode::SERVICE_UNAVAILABLE, "overloaded") => (
+            StatusCode::SERVICE_UNAVAILABLE,
+            "Many people want tickets right now",
+            format!("Nothing was done and nothing is charged. Tickets that you hold stay yours. Try again in {}.", wait()),
+        ),
+        (StatusCode::SERVICE_UNAVAILABLE, _) => (
+            StatusCode::SERVICE_UNAVAILABLE,
+            "Sales pause for a moment",
+            "Our servers are agreeing on who goes on. Nothing was done and nothing is charged. Tickets that you hold stay yours.".into(),
+        ),
+        (status, _) if status.is_server_error() => {
+            (status, "Something of ours broke", "It is not your fault. Nothing was charged by this page.".into())
+        }
+        (status, _) => (status, "That did not work", error.message().to_string()),
+    }
+}

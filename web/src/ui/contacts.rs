@@ -1,0 +1,73 @@
+//! The people behind the site: where buyers get help, and the terms of the sale. Operators set both.
+
+use holdfast_api::Settings;
+use holdfast_intake::email;
+
+use crate::client::api::encoded;
+
+/// The addresses that an operator has set.
+#[derive(Clone, Default)]
+pub struct Contacts {
+    /// An email address or the URL of a page.
+    help_address: Option<String>,
+    terms_url: Option<String>,
+}
+
+impl Contacts {
+    pub fn of(settings: &Settings) -> Contacts {
+        Contacts { help_address: settings.help_address.clone(), terms_url: settings.terms_url.clone() }
+    }
+
+    /// Returns the link to a person who helps.
+    pub fn help(&self) -> Option<String> {
+        let address = self.help_address.as_ref()?;
+        Some(match mailbox(address) {
+            // Some characters that are valid in a mailbox would end the address in a `mailto:` link.
+            Some((local, domain)) => format!("mailto:{}@{domain}", encoded(local)),
+            None => address.clone(),
+        })
+    }
+
+    /// Returns the same link for an order. An email that it opens names the order.
+    pub fn help_with(&self, order_number: &str) -> Option<String> {
+        let link = self.help()?;
+        let is_mail = link.starts_with("mailto:");
+        Some(if is_mail { format!("{link}?subject=Order%20{}", encoded(order_number)) } else { link })
+    }
+
+    /// Returns the address of help as people read it; empty if there is none.
+    pub fn help_words(&self) -> String {
+        let address = self.help_address.as_deref().unwrap_or_default();
+        email::shown(address.trim_start_matches("https://"))
+    }
+
+    pub fn terms(&self) -> Option<&str> {
+        self.terms_url.as_deref()
+    }
+}
+
+/// Returns the two parts of an email address; `None` for a page.
+fn mailbox(address: &str) -> Option<(&str, &str)> {
+    if address.starts_with("https://") { None } else { address.rsplit_once('@') }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_email_about_an_order_names_it() {
+        let contacts = |address: &str| Contacts { help_address: Some(address.into()), terms_url: None };
+        let email = contacts("help+me@tickets.example");
+        assert_eq!(email.help().as_deref(), Some("mailto:help%2Bme@tickets.example"));
+        assert_eq!(
+            email.help_with("00F3K9-4").as_deref(),
+            Some("mailto:help%2Bme@tickets.example?subject=Order%2000F3K9-4")
+        );
+        assert_eq!(email.help_words(), "help+me@tickets.example");
+        let page = contacts("https://tickets.example/@help");
+        assert_eq!(page.help_with("00F3K9").as_deref(), Some("https://tickets.example/@help"));
+        assert_eq!(page.help_words(), "tickets.example/@help");
+        assert_eq!(Contacts::default().help_with("00F3K9"), None);
+    }
+}

@@ -1,0 +1,195 @@
+//! The tickets that a visitor holds, grouped by show.
+
+use holdfast_intake::display;
+use holdfast_printing::{Code, CodeTooLong};
+use serde::Deserialize;
+
+use super::money::Amount;
+use super::ticket_actions::Actions;
+use super::views::Seat;
+use super::when::{Moment, VenueTime};
+use crate::client::api::{Api, query};
+use crate::client::error::PageError;
+
+const HOUR_MS: u64 = 3_600_000;
+/// The day of a show begins at the venue's midnight, but at least this long before its start.
+const BEFORE_MS: u64 = 6 * HOUR_MS;
+/// Time after which a show that has begun is over.
+const AFTER_MS: u64 = 12 * HOUR_MS;
+/// Reading ends after this many requests, or once it has this many tickets.
+const REQUESTS_MAX: usize = 50;
+const TICKETS_MAX: usize = 1_000;
+const ORDERS_PER_REQUEST: &str = "20";
+
+/// A ticket as its holder sees it.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Held {
+    pub ticket_id: String,
+    pub order_id: String,
+    pub order_number: String,
+    pub title: String,
+    /// `None` if the visitor has received the ticket.
+    pub price: Option<Amount>,
+    pub currency: String,
+    #[serde(flatten)]
+    pub seat: Seat,
+    pub admitted_at: Option<Moment>,
+    /// `None` while the ticket is listed for resale, like the next three.
+    pub token: Option<String>,
+    code: Option<String>,
+    pub qr: Option<String>,
+    pub file: Option<String>,
+    #[serde(flatten)]
+    pub actions: Actions,
+}
+
+impl Held {
+    /// Returns the name of the show, or else the title.
+    pub fn name(&self) -> &str {
+        self.seat.event_name.as_deref().unwrap_or(&self.title)
+    }
+
+    /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
+    pub fn kind(&self) -> &str {
+        display::ticket_kind(&self.title, self.name(), self.seat.section.as_deref(), &self.seat.place())
+    }
+
+    /// Returns the id in the URL of the page that shows it: its show, or else its order.
+    pub fn key(&self) -> &str {
+        self.seat.show_id.as_deref().unwrap_or(&self.order_id)
+    }
+
+    pub fn page(&self) -> String {
+        format!("/my/tickets/{}", self.key())
+    }
+
+    /// Returns whether `id` is the ticket's own, that of its order or that of its show.
+    pub fn is_named_by(&self, id: &str) -> bool {
+        self.key() == id || self.order_id == id || self.ticket_id == id
+    }
+
+    /// Returns when it was used, in the venue's time zone.
+    pub fn admitted(&self) -> Option<VenueTime> {
+        Some(self.seat.at_venue(self.admitted_at.as_ref()?))
+    }
+
+    /// Returns its QR code; `None` while it is listed. `site` is the URL of the pages.
+    pub fn qr_code(&self, site: &str) -> Result<Option<Code>, PageError> {
+        let code = self.code.as_ref().or(self.token.as_ref()).map(|code| Code::of_ticket(site, code));
+        code.transpose().map_err(|CodeTooLong| PageError::ours())
+    }
+
+    /// Returns the visitor's tickets, newest order first, and whether those are all. Only the first request counts
+    /// towards their rate limit, and only if `is_counted`.
+    pub async fn all(api: &Api, consistency: &str, is_counted: bool) -> Result<(Vec<Held>, bool), PageError> {
+        let (mut tickets, mut cursor) = (Vec::new(), String::new());
+        for _ in 0..REQUESTS_MAX {
+            let asked = query(&[("limit", ORDERS_PER_REQUEST), ("cursor", &cursor), ("consistency", consistency)]);
+            let request = api.get(format!("/api/users/me/tickets{asked}"));
+            let response = if is_counted && cursor.is_empty() { request } else { request.uncounted() }.send().await?;
+            tickets.extend(response.json::<Vec<Held>>()?);
+            match response.next_cursor() {
+                None => return Ok((tickets, true)),
+                Some(_) if tickets.len() >= TICKETS_MAX => break,
+                Some(next) => cursor = next,
+            }
+        }
+        Ok((tickets, false))
+    }
+}
+
+/// The visitor's tickets for one show. There is at least one.
+#[derive(Debug, Clone)]
+pub struct Group {
+    pub tickets: Vec<Held>,
+}
+
+impl Group {
+    /// Groups tickets by their page, the soonest show first. Tickets without a date come last.
+    pub fn all(mut tickets: Vec<Held>) -> Vec<Group> {
+        // The tickets of one order stay in the order of its lines.
+        tickets.sort_by(|a, b| (a.key(), &a.order_id).cmp(&(b.key(), &b.order_id)));
+        let groups = tickets.chunk_by(|a, b| a.key() == b.key());
+        let mut groups: Vec<Group> = groups.map(|tickets| Group { tickets: tickets.to_vec() }).collect();
+        groups.sort_by_key(|group| group.first().seat.starts_ms().unwrap_or(u64::MAX));
+        groups
+    }
+
+    pub fn first(&self) -> &Held {
+        &self.tickets[0]
+    }
+
+    /// `2 tickets`
+    pub fn count(&self) -> String {
+        format!("{} ticket{}", self.tickets.len(), if self.tickets.len() == 1 { "" } else { "s" })
+    }
+
+    pub fn is_used(&self) -> bool {
+        self.tickets.iter().all(|ticket| ticket.admitted_at.is_some())
+    }
+
+    /// Returns the start and the end of the show's day, in milliseconds since the Unix epoch.
+    pub fn day_ms(&self) -> Option<(u64, u64)> {
+        let seat = &self.first().seat;
+        let starts_ms = seat.starts_ms()?;
+        let local = seat.zone().field(starts_ms)?;
+        let (hours, minutes) = local.split_once('T')?.1.split_once(':')?;
+        let since_midnight_ms = hours.parse::<u64>().ok()? * HOUR_MS + minutes.get(..2)?.parse::<u64>().ok()? * 60_000;
+        Some((starts_ms.saturating_sub(since_midnight_ms.max(BEFORE_MS)), starts_ms.saturating_add(AFTER_MS)))
+    }
+
+    pub fn has_passed(&self, now_ms: u64) -> bool {
+        self.day_ms().is_some_and(|(_, until_ms)| until_ms <= now_ms)
+    }
+}
+
+/// What the pages of tickets need of a show.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ShowFacts {
+    pub id: String,
+    pub name: String,
+    pub version: u64,
+    status: String,
+    pub organiser_id: Option<String>,
+    pub organiser_name: Option<String>,
+    pub doors_at: Option<Moment>,
+    pub picture: Option<PicturePaths>,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+pub struct PicturePaths {
+    pub small: String,
+}
+
+impl ShowFacts {
+    /// Reads a show from this node's own state.
+    pub async fn read(api: &Api, id: &str) -> Result<ShowFacts, PageError> {
+        api.get(format!("/api/shows/{}?consistency=stale", crate::client::api::encoded(id))).uncounted().json().await
+    }
+
+    pub fn is_cancelled(&self) -> bool {
+        self.status == "cancelled"
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_day_of_a_show_begins_at_the_venues_midnight_or_six_hours_before_it() {
+        for (starts_at, hours_before) in [("2031-07-26T02:00:00.000Z", 19), ("2031-07-26T08:00:00.000Z", 6)] {
+            let ticket = json!({
+                "ticketId": "t", "orderId": "o", "orderNumber": "1", "title": "Seat", "currency": "USD",
+                "startsAt": starts_at, "timeZone": "America/Los_Angeles",
+            });
+            let group = Group { tickets: vec![serde_json::from_value(ticket).unwrap()] };
+            let starts_ms = group.first().seat.starts_ms().unwrap();
+            assert_eq!(group.day_ms(), Some((starts_ms - hours_before * HOUR_MS, starts_ms + AFTER_MS)));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Sellers' price fields. Prices are read as people write them, and shown in words before they take effect.
+
+use axum::extract::Query;
+use axum::response::{IntoResponse, Response};
+use holdfast_intake::price::{self, Expected, Price};
+use holdfast_intake::spelled;
+use holdfast_ledger::money::Currency;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::form::Form;
+use super::money;
+use crate::client::error::PageError;
+
+/// The hidden field with the price that the seller has read in words.
+pub const SAID: &str = "said";
+
+/// Returns the price that a form has in its field `price`.
+pub fn typed(form: &Form, currency: &str) -> Result<Price, PageError> {
+    let currency = currency.parse().unwrap_or(Currency::USD);
+    let price = price::read(form.get("price"), Expected::chosen(currency));
+    let price = price.map_err(|unread| PageError::field("price", unread.code, &unread.message))?;
+    if price.minor == 0 {
+        return Err(PageError::field("price", "invalid", "Price must be greater than 0"));
+    }
+    Ok(price)
+}
+
+/// A price with its words on a page.
+#[derive(Default)]
+pub struct PriceText {
+    /// The value of the hidden field: `EUR 45.50`.
+    pub field: String,
+    /// `€45.50: forty-five euros and fifty cents`
+    pub words: String,
+    /// The seller has not read the words yet, and is asked whether they are right.
+    pub is_question: bool,
+}
+
+impl PriceText {
+    pub fn of(price: Price) -> PriceText {
+        let shown = money::shown(&price.plain(), price.currency.code());
+        let words = format!("{shown}: {}", spelled::price(price));
+        PriceText { field: format!("{} {}", price.currency, price.plain()), words, is_question: false }
+    }
+
+    /// Returns the price of a form in words, if it can be read.
+    pub fn again(form: &Form, currency: &str) -> PriceText {
+        let said = typed(form, currency).map(PriceText::of).unwrap_or_default();
+        if form.get(SAID) == said.field { said } else { PriceText::default() }
+    }
+
+    /// Returns the question whether a price is right, if the seller has not read it in words yet. This happens without
+    /// the page's script.
+    pub fn question(form: &Form, price: Price) -> Option<PriceText> {
+        let said = PriceText::of(price);
+        (form.get(SAID) != said.field).then_some(PriceText { is_question: true, ..said })
+    }
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Typed {
+    price: String,
+    currency: String,
+}
+
+/// `GET /sell/price`: returns a price in words, for the page's script while the seller types it.
+pub async fn say(uri: Uri) -> Response {
+    let Query(typed) = Query::<Typed>::try_from_uri(&uri).unwrap_or_default();
+    let currency = typed.currency.parse().unwrap_or(Currency::USD);
+    match price::read(&typed.price, Expected::chosen(currency)) {
+        Ok(price) => {
+            let said = PriceText::of(price);
+            axum::Json(json!({ "said": said.field, "words": said.words })).into_response()
+        }
+        Err(unread) => axum::Json(json!({ "said": "", "words": unread.message })).into_response(),
+    }
+}

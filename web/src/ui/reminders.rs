@@ -1,0 +1,119 @@
+//! The bars on top of every page: tickets that the visitor has locked, their turn, the lists and lines in which they
+//! wait, and their tickets on the day of a show.
+//!
+//! They are read from this node's own state, so they cost the cluster nothing and are shown even while it is
+//! unavailable. A page works without them.
+
+use std::sync::Arc;
+
+use super::views::{Order, Place, Seat, Standing, Waiting};
+use super::when;
+use crate::client::api::Api;
+
+/// The newest orders, among which are those that wait for payment.
+const ORDERS: &str = "/api/orders?limit=10&consistency=stale";
+const LINES: &str = "/api/line?consistency=stale";
+const REMINDERS_MAX: usize = 3;
+
+/// One thing that waits for the visitor.
+pub struct Reminder {
+    pub lead: String,
+    pub name: String,
+    /// The page on which the visitor continues.
+    pub page: String,
+    /// The time that is left, in seconds: the visitor's own, or that of the buyer whom they wait for.
+    pub left_s: Option<u64>,
+    /// The visitor has to act before the time is over. Otherwise they wait for their turn.
+    pub is_due: bool,
+}
+
+/// A show for which the visitor has tickets, and which has not passed.
+#[derive(Debug, Clone)]
+pub struct NextShow {
+    pub page: String,
+    pub name: String,
+    /// `2 tickets`
+    pub count: String,
+    /// The show's day, in milliseconds since the Unix epoch.
+    pub from_ms: u64,
+    pub until_ms: u64,
+}
+
+/// The content of the bars.
+#[derive(Default)]
+pub struct Reminders {
+    /// What the visitor has to do comes first, that with the least time on top.
+    all: Vec<Reminder>,
+    pub shows: Arc<[NextShow]>,
+    pub now_ms: u64,
+}
+
+impl Reminder {
+    fn of_order(order: &Order) -> Option<Reminder> {
+        let lead = if order.from_waiting_list { "Your turn:" } else { "You hold" }.into();
+        let name = match order.tickets.as_slice() {
+            [line] => named(&line.title, &line.seat),
+            _ => order.title(),
+        };
+        let (page, left_s) = (format!("/orders/{}", order.id), Some(order.expires_in_seconds));
+        order.is_payable().then_some(Reminder { lead, name, page, left_s, is_due: true })
+    }
+
+    fn of_place(place: &Place) -> Option<Reminder> {
+        let (lead, left_s) = match place.status {
+            Standing::Offered if place.offer_s() > 0 => ("Your turn:".into(), Some(place.offer_s())),
+            Standing::Waiting => {
+                let left_s = place.reserved_for_seconds.filter(|left_s| *left_s > 0);
+                (format!("Number {} in line for", place.position()), left_s)
+            }
+            Standing::Offered | Standing::Elsewhere => return None,
+        };
+        let (name, page) = (named(&place.title, &place.seat), format!("/tickets/{}", place.ticket_id));
+        Some(Reminder { lead, name, page, left_s, is_due: place.is_offered() })
+    }
+
+    fn of_party(party: Waiting) -> Reminder {
+        let (lead, page) = ("Waiting for tickets to".into(), format!("/shows/{}", party.show_id));
+        Reminder { lead, name: party.show_name, page, left_s: None, is_due: false }
+    }
+
+    pub fn countdown(&self) -> String {
+        when::countdown(self.left_s.unwrap_or_default())
+    }
+}
+
+/// Returns a ticket's title with its seat. A seat that the title contains is named once.
+fn named(title: &str, seat: &Seat) -> String {
+    let place = seat.place_beside(title);
+    if place.is_empty() { title.to_string() } else { format!("{title}, {place}") }
+}
+
+impl Reminders {
+    pub async fn read(api: &Api, shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
+        // A turn moves from a waiting list to an order. Read in this order, it is never missed.
+        let parties = Waiting::all(api).await;
+        let orders: Vec<Order> = api.get(ORDERS).uncounted().json().await.unwrap_or_default();
+        let places: Vec<Place> = api.get(LINES).uncounted().json().await.unwrap_or_default();
+        let mut all: Vec<Reminder> = orders.iter().filter_map(Reminder::of_order).collect();
+        all.extend(places.iter().filter_map(Reminder::of_place).chain(parties.into_iter().map(Reminder::of_party)));
+        all.sort_by_key(|reminder| (!reminder.is_due, reminder.left_s.unwrap_or(u64::MAX)));
+        Reminders { all, shows, now_ms }
+    }
+
+    /// Returns the first reminders that lead to other pages than `here`, one for each page.
+    pub fn elsewhere(&self, here: &str) -> Vec<&Reminder> {
+        let mut others: Vec<&Reminder> = self.all.iter().filter(|reminder| reminder.page != here).collect();
+        others.dedup_by(|a, b| a.page == b.page);
+        others.truncate(REMINDERS_MAX);
+        others
+    }
+
+    /// Returns the number of lists and lines in which the visitor's turn has not come.
+    pub fn waits(&self) -> usize {
+        self.all.iter().filter(|reminder| !reminder.is_due).count()
+    }
+
+    pub fn is_today(&self, show: &NextShow) -> bool {
+        (show.from_ms..show.until_ms).contains(&self.now_ms)
+    }
+}

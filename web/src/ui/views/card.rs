@@ -1,0 +1,90 @@
+//! A show in a list, and at the top of its page: a picture or a poster, name, date, venue and the lowest price.
+
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::Seat;
+use super::show::{Picture, Show};
+use crate::ui::when::VenueTime;
+
+/// The colour schemes of posters in the stylesheet, and as many motifs.
+const POSTERS: u64 = 8;
+/// The additional dates that a card in a list names.
+const DATES_MAX: usize = 3;
+
+/// A state that buyers should know of.
+#[derive(Clone)]
+pub struct Tag {
+    /// The style class of its colour.
+    pub tone: &'static str,
+    pub words: String,
+}
+
+#[derive(Clone)]
+pub struct Card {
+    pub path: String,
+    pub name: String,
+    pub starts: VenueTime,
+    pub venue: String,
+    pub picture: Option<Picture>,
+    /// `from $45.00`; empty if no ticket is free.
+    pub price: String,
+    pub tag: Option<Tag>,
+    /// Additional dates of the same production.
+    pub dates: Vec<Card>,
+    /// The number of dates beyond those.
+    pub more_dates: usize,
+}
+
+impl Card {
+    pub fn of(show: &Show) -> Card {
+        let off = show.closed_words().or_else(|| show.counts.shortage().map(str::to_string));
+        let scarce = show.counts.is_scarce().then(|| Tag { tone: "wait", words: "Few left".into() });
+        Card {
+            path: show.path(),
+            name: show.name.clone(),
+            starts: show.starts(),
+            venue: show.place(),
+            picture: show.picture.clone(),
+            price: show.price_from(),
+            tag: off.map(|words| Tag { tone: "off", words }).or(scarce),
+            dates: Vec::new(),
+            more_dates: 0,
+        }
+    }
+
+    /// Returns the card of a ticket's event. Without a price, it says that no ticket is left.
+    pub fn of_seat(seat: &Seat, price: Option<String>) -> Option<Card> {
+        Some(Card {
+            path: format!("/events{}", seat.event_path()?),
+            name: seat.event_name.clone()?,
+            starts: seat.starts()?,
+            venue: seat.venue.clone().unwrap_or_default(),
+            picture: None,
+            tag: price.is_none().then(|| Tag { tone: "off", words: "No tickets left now".into() }),
+            price: price.unwrap_or_default(),
+            dates: Vec::new(),
+            more_dates: 0,
+        })
+    }
+
+    /// Returns one card for the dates of a production. It is that of the first date on sale, with the lowest price of all.
+    pub fn of_production(dates: &[&Show]) -> Option<Card> {
+        let on_sale = || dates.iter().filter(|show| show.is_on_sale());
+        let first = on_sale().next().or(dates.first())?;
+        let lowest = |show: &&&Show| show.lowest_price.as_ref().and_then(|price| price.minor(&show.currency));
+        let cheapest = on_sale().filter(|show| show.currency == first.currency).min_by_key(lowest).unwrap_or(first);
+        let others = dates.iter().filter(|show| show.id != first.id).take(DATES_MAX);
+        Some(Card {
+            price: cheapest.price_from(),
+            dates: others.map(|show| Card::of(show)).collect(),
+            more_dates: dates.len().saturating_sub(1 + DATES_MAX),
+            ..Card::of(first)
+        })
+    }
+
+    /// Returns the style classes of its poster's colours and motif, which are the same for all dates.
+    pub fn poster(&self) -> String {
+        let hash = xxh3_64(self.name.as_bytes());
+        format!("p{} m{}", (hash >> 3) % POSTERS, hash % POSTERS)
+    }
+}

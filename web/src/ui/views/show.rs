@@ -1,0 +1,296 @@
+//! Shows, their categories and their waiting lists, as the API returns them.
+
+use serde::Deserialize;
+
+use super::Seat;
+use crate::client::api::{Api, encoded, read_or_stale};
+use crate::client::error::PageError;
+use crate::ui::money::{Amount, Count};
+use crate::ui::when::{Moment, VenueTime};
+
+/// Why a show sells nothing at the moment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Closed {
+    Draft,
+    NotStarted,
+    Ended,
+    SellerGone,
+    Cancelled,
+}
+
+/// The paths of a show's picture, 640 and 1,280 pixels wide.
+#[derive(Debug, Clone, Deserialize)]
+pub struct Picture {
+    pub small: String,
+    pub large: String,
+}
+
+/// Numbers of tickets by status.
+#[derive(Debug, Clone, Copy, Default, Deserialize)]
+pub struct Counts {
+    pub free: Count,
+    pub locked: Count,
+    pub sold: Count,
+    #[serde(default)]
+    pub withdrawn: Count,
+}
+
+impl Counts {
+    pub fn all(&self) -> Count {
+        Count(self.free.0 + self.locked.0 + self.sold.0 + self.withdrawn.0)
+    }
+
+    /// `3 of 10 sold, 1 held`
+    pub fn words(&self) -> String {
+        let sold = format!("{} of {} sold", self.sold, self.all());
+        if self.locked == Count(0) { sold } else { format!("{sold}, {} held", self.locked) }
+    }
+
+    /// Returns whether at most a tenth is free.
+    pub fn is_scarce(&self) -> bool {
+        self.free.0 * 10 <= self.all().0
+    }
+
+    /// Returns why nothing can be bought, if nothing is free.
+    pub fn shortage(&self) -> Option<&'static str> {
+        match (self.free.0, self.locked.0, self.sold.0) {
+            (0, 0, 0) => Some("No tickets on sale"),
+            (0, 0, _) => Some("Sold out"),
+            (0, ..) => Some("Sold out for now"),
+            _ => None,
+        }
+    }
+}
+
+/// A price other than a category's standard one.
+#[derive(Debug, Clone, Deserialize)]
+pub struct NamedPrice {
+    pub name: String,
+    pub price: Amount,
+}
+
+/// One stock of an organised show.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Category {
+    pub id: String,
+    pub name: String,
+    pub seated: bool,
+    pub price: Amount,
+    pub prices: Vec<NamedPrice>,
+    pub capacity: Count,
+    #[serde(flatten)]
+    pub counts: Counts,
+    /// The largest party that its free stock seats together.
+    pub largest_group: usize,
+    /// Parties on its waiting list.
+    pub waiting: Count,
+    #[serde(default)]
+    pub by_name_only: bool,
+}
+
+/// One date at one venue.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Show {
+    pub id: String,
+    pub version: u64,
+    pub name: String,
+    #[serde(default)]
+    pub venue: String,
+    #[serde(default)]
+    pub city: String,
+    #[serde(default)]
+    pub organiser_name: String,
+    pub time_zone: Option<String>,
+    pub starts_at: Moment,
+    pub doors_at: Option<Moment>,
+    pub sale_starts_at: Option<Moment>,
+    pub closed: Option<Closed>,
+    /// Orders need a pass from its waiting room.
+    #[serde(default)]
+    pub waiting_room: bool,
+    pub currency: String,
+    pub lowest_price: Option<Amount>,
+    #[serde(flatten)]
+    pub counts: Counts,
+    /// The visitor's own tickets in an open show. Only the list of their shows has them.
+    pub own: Option<Counts>,
+    /// `None` for an open show.
+    pub organiser_id: Option<String>,
+    #[serde(default)]
+    pub description: String,
+    #[serde(default)]
+    pub refund_rule: String,
+    pub refunds_end_at: Option<Moment>,
+    pub tickets_per_buyer_max: Option<usize>,
+    #[serde(default)]
+    pub requires_verified_account: bool,
+    pub picture: Option<Picture>,
+    /// The open show to which tickets of this one were last moved.
+    pub successor_id: Option<String>,
+    /// Lists have neither categories nor sections.
+    #[serde(default)]
+    pub categories: Vec<Category>,
+    #[serde(default)]
+    pub sections: Vec<String>,
+}
+
+impl Show {
+    /// Reads a show. The second value tells whether it may be stale, because the cluster is unavailable.
+    pub async fn read(api: &Api, id: &str) -> Result<(Show, bool), PageError> {
+        let (response, paused) = read_or_stale(api, &format!("/api/shows/{}", encoded(id)), &[]).await;
+        Ok((response?.json()?, paused))
+    }
+
+    pub fn path(&self) -> String {
+        format!("/shows/{}", self.id)
+    }
+
+    pub fn is_organised(&self) -> bool {
+        self.organiser_id.is_some()
+    }
+
+    pub fn is_draft(&self) -> bool {
+        self.closed == Some(Closed::Draft)
+    }
+
+    pub fn is_cancelled(&self) -> bool {
+        self.closed == Some(Closed::Cancelled)
+    }
+
+    /// Returns its city, or else the last part of a venue such as `Old Vic, London`. Empty if neither is given.
+    pub fn city(&self) -> &str {
+        match self.city.as_str() {
+            "" => self.venue.rsplit_once(',').map_or("", |(_, city)| city.trim()),
+            city => city,
+        }
+    }
+
+    /// Returns the venue with its city.
+    pub fn place(&self) -> String {
+        let is_named = self.venue.split(',').any(|part| part.trim().eq_ignore_ascii_case(&self.city));
+        if self.city.is_empty() || is_named { self.venue.clone() } else { format!("{}, {}", self.venue, self.city) }
+    }
+
+    pub fn refunds_ended(&self, now_ms: u64) -> bool {
+        self.refunds_end_at.as_ref().and_then(Moment::ms).is_some_and(|end_ms| end_ms <= now_ms)
+    }
+
+    /// Returns the rule for refunds at `now_ms`: the deadline, and the organiser's own words.
+    pub fn refund_words(&self, now_ms: u64) -> String {
+        let deadline = match &self.refunds_end_at {
+            Some(_) if self.refunds_ended(now_ms) => "This event has no refunds.".into(),
+            Some(end) => format!("You can request a refund until {}.", self.at_venue(end).local),
+            None if self.refund_rule.is_empty() => "The organiser decides each refund request.".into(),
+            None => String::new(),
+        };
+        format!("{deadline}\n{}", self.refund_rule).trim().to_string()
+    }
+
+    /// Returns whether a ticket can be bought now.
+    pub fn is_on_sale(&self) -> bool {
+        self.closed.is_none() && self.counts.free.0 > 0
+    }
+
+    /// Returns whether it is an open show whose tickets were all moved or withdrawn.
+    pub fn is_deserted(&self) -> bool {
+        !self.is_organised() && self.closed.is_none() && self.counts.all() == Count(0)
+    }
+
+    /// Returns the number of seats in its plan.
+    pub fn seats(&self) -> u64 {
+        self.categories.iter().filter(|category| category.seated).map(|category| category.capacity.0).sum()
+    }
+
+    /// Returns the show as its tickets name it.
+    pub fn as_seat(&self) -> Seat {
+        Seat {
+            show_id: Some(self.id.clone()),
+            event_name: Some(self.name.clone()),
+            venue: Some(self.venue.clone()).filter(|venue| !venue.is_empty()),
+            starts_at: Some(self.starts_at.clone()),
+            time_zone: self.time_zone.clone(),
+            ..Seat::default()
+        }
+    }
+
+    /// Returns a moment in the venue's time zone.
+    pub fn at_venue(&self, moment: &Moment) -> VenueTime {
+        self.as_seat().at_venue(moment)
+    }
+
+    pub fn starts(&self) -> VenueTime {
+        self.at_venue(&self.starts_at)
+    }
+
+    /// Formats a price of this show: `€58.00`, or `Free`.
+    pub fn price(&self, price: &Amount) -> String {
+        if price.minor(&self.currency) == Some(0) { "Free".into() } else { price.shown(&self.currency) }
+    }
+
+    /// `from €46.00`; empty if no ticket is free.
+    pub fn price_from(&self) -> String {
+        match &self.lowest_price {
+            None => String::new(),
+            Some(price) if self.counts.free == Count(1) => self.price(price),
+            Some(price) if price.minor(&self.currency) == Some(0) => "Free tickets".into(),
+            Some(price) => format!("from {}", self.price(price)),
+        }
+    }
+
+    /// Returns why it sells nothing, whatever its stock.
+    pub fn closed_words(&self) -> Option<String> {
+        Some(match (self.closed?, &self.sale_starts_at) {
+            (Closed::Draft, _) => "Draft".into(),
+            (Closed::NotStarted, Some(start)) => {
+                let start = self.at_venue(start);
+                format!("On sale from {}, {}", start.day, start.clock)
+            }
+            (Closed::NotStarted, None) => "Not on sale yet".into(),
+            (Closed::Ended, _) => "The sale has ended".into(),
+            (Closed::SellerGone, _) => "Not for sale".into(),
+            (Closed::Cancelled, _) => "Cancelled".into(),
+        })
+    }
+}
+
+/// One page of a list of shows.
+pub struct ShowList {
+    pub shows: Vec<Show>,
+    pub next: Option<String>,
+    /// It may be stale, because the cluster is unavailable.
+    pub paused: bool,
+}
+
+impl ShowList {
+    /// Reads a page. `None` if the cluster is below version 6, or still assigns its tickets to shows.
+    pub async fn read(api: &Api, pairs: &[(&str, &str)]) -> Result<Option<ShowList>, PageError> {
+        match read_or_stale(api, "/api/shows", pairs).await {
+            (Ok(response), paused) => {
+                Ok(Some(ShowList { shows: response.json()?, next: response.next_cursor(), paused }))
+            }
+            (Err(error), _) if ["version_too_low", "shows_not_ready"].contains(&error.code()) => Ok(None),
+            (Err(error), _) => Err(error),
+        }
+    }
+}
+
+/// The visitor's place on the waiting list of a category.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Waiting {
+    pub show_id: String,
+    pub show_name: String,
+    pub category_id: String,
+    pub category_name: String,
+    pub quantity: u32,
+}
+
+impl Waiting {
+    /// Returns all places of the visitor, or none if they cannot be read.
+    pub async fn all(api: &Api) -> Vec<Waiting> {
+        api.get("/api/users/me/waiting-list?consistency=stale").uncounted().json().await.unwrap_or_default()
+    }
+}

@@ -1,0 +1,157 @@
+//! Tickets, as the API returns them.
+
+use holdfast_events::wire::types::TicketStatus;
+use serde::Deserialize;
+
+use super::Seat;
+use crate::ui::money::Amount;
+use crate::ui::when::{Moment, VenueTime};
+
+/// A ticket.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Ticket {
+    pub id: String,
+    pub title: String,
+    pub price: Amount,
+    pub currency: String,
+    pub user_id: String,
+    pub version: u64,
+    pub status: TicketStatus,
+    pub next_price: Option<Amount>,
+    #[serde(flatten)]
+    pub seat: Seat,
+    pub sale_ends_at: Option<Moment>,
+    /// It stays on sale after its event has begun.
+    #[serde(default)]
+    pub sells_after_start: bool,
+    /// Nobody can buy it any more, though it is neither sold nor withdrawn.
+    #[serde(default)]
+    pub sale_ended: bool,
+    /// Its seller is banned, or has erased the account.
+    #[serde(default)]
+    pub seller_gone: bool,
+    /// Only tickets of organised shows have one.
+    pub category_id: Option<String>,
+    /// The reseller's ticket, if this one was listed in a resale.
+    pub resale_of: Option<String>,
+    /// It is off sale because it was refunded.
+    #[serde(default)]
+    pub refunded: bool,
+    pub order_id: Option<String>,
+    /// While it is locked or offered.
+    pub reserved_until: Option<Moment>,
+    pub reserved_for_seconds: Option<u64>,
+    #[serde(default)]
+    pub line_length: u64,
+}
+
+impl Ticket {
+    pub fn price(&self) -> String {
+        self.price.shown(&self.currency)
+    }
+
+    /// Returns whether the ticket names its event and when that begins.
+    pub fn has_event(&self) -> bool {
+        self.seat.event_name.is_some() && self.seat.starts_at.is_some()
+    }
+
+    pub fn next_price(&self) -> Option<String> {
+        self.next_price.as_ref().map(|price| price.shown(&self.currency))
+    }
+
+    /// `Section 12, row 4, seat 7`; empty if none is given.
+    pub fn place(&self) -> String {
+        self.seat.place()
+    }
+
+    /// Returns the place, or the title if none is given. For lists of one event.
+    pub fn short_name(&self) -> String {
+        Some(self.place()).filter(|place| !place.is_empty()).unwrap_or_else(|| self.title.clone())
+    }
+
+    /// Returns event and venue in one line, without parts that the title already contains. Empty if neither is given.
+    pub fn event(&self) -> String {
+        self.seat.event_beside(&self.title)
+    }
+
+    pub fn starts(&self) -> Option<VenueTime> {
+        self.seat.starts()
+    }
+
+    pub fn sale_ends(&self) -> Option<VenueTime> {
+        Some(self.seat.at_venue(self.sale_ends_at.as_ref()?))
+    }
+
+    /// Returns whether the ticket's sale has ended because its event has begun.
+    pub fn has_begun(&self) -> bool {
+        self.sale_ended && self.sale_ends_at.is_none()
+    }
+
+    /// Its seller can set a price: immediately, or for the time after the current buyer's.
+    pub fn can_be_priced(&self) -> bool {
+        match self.status {
+            TicketStatus::Available | TicketStatus::Locked | TicketStatus::Offered => true,
+            TicketStatus::Sold | TicketStatus::Withdrawn => false,
+        }
+    }
+
+    /// Returns whether a buyer has locked or bought the ticket.
+    pub fn has_buyer(&self) -> bool {
+        match self.status {
+            TicketStatus::Locked | TicketStatus::Offered | TicketStatus::Sold => true,
+            TicketStatus::Available | TicketStatus::Withdrawn => false,
+        }
+    }
+
+    /// Returns whether it is a standing ticket of an organised show, which buyers order by quantity.
+    pub fn is_by_quantity(&self) -> bool {
+        self.category_id.is_some() && self.seat.seat.is_none() && self.resale_of.is_none()
+    }
+
+    pub fn is_available(&self) -> bool {
+        self.status == TicketStatus::Available
+    }
+
+    /// Returns whether the ticket can be bought now.
+    pub fn is_on_sale(&self) -> bool {
+        self.is_available() && !self.sale_ended && !self.seller_gone
+    }
+
+    /// Returns whether a buyer has locked the ticket and not paid yet, or has it offered.
+    pub fn is_held(&self) -> bool {
+        matches!(self.status, TicketStatus::Locked | TicketStatus::Offered)
+    }
+
+    pub fn is_sold(&self) -> bool {
+        self.status == TicketStatus::Sold
+    }
+
+    pub fn is_withdrawn(&self) -> bool {
+        self.status == TicketStatus::Withdrawn
+    }
+
+    /// Returns the style class for the colour of the state.
+    pub fn tone(&self) -> &'static str {
+        match self.status {
+            TicketStatus::Available if self.is_on_sale() => "good",
+            TicketStatus::Locked | TicketStatus::Offered => "wait",
+            TicketStatus::Available | TicketStatus::Sold | TicketStatus::Withdrawn => "off",
+        }
+    }
+
+    /// Returns the state in words.
+    pub fn state(&self) -> &'static str {
+        match self.status {
+            TicketStatus::Available if self.has_begun() => "The event has begun",
+            TicketStatus::Available if self.sale_ended => "The sale has ended",
+            TicketStatus::Available if self.seller_gone => "Not for sale",
+            TicketStatus::Available => "Available",
+            TicketStatus::Locked => "Held by a buyer",
+            TicketStatus::Offered => "Kept for the next in line",
+            TicketStatus::Sold => "Sold",
+            TicketStatus::Withdrawn if self.refunded => "Refunded, off sale",
+            TicketStatus::Withdrawn => "Off sale",
+        }
+    }
+}

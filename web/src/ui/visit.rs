@@ -1,0 +1,340 @@
+//! One request for a page: the visitor, and the API on their behalf.
+
+use std::convert::Infallible;
+use std::sync::{Arc, OnceLock};
+
+use axum::extract::{FromRequestParts, Request, State};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Redirect, Response};
+use holdfast_api::app::card_form::CardForm;
+use holdfast_api::for_pages::csrf::{self, FormToken};
+use holdfast_api::for_pages::session::{self, Identity};
+use holdfast_ledger::version::{FIRST, Version};
+use http::request::Parts;
+use http::{Extensions, HeaderValue, Method, Uri, header};
+use serde::Deserialize;
+
+use super::brand::Brand;
+use super::cache::Cached;
+use super::contacts::Contacts;
+use super::next_shows::NextShows;
+use super::reminders::Reminders;
+use super::state::Pages;
+use crate::client::api::{Api, encoded};
+use crate::client::error::PageError;
+
+/// Pages with forms for their rows: the page of `/operator/webhooks/7/remove` is `/operator/webhooks`.
+const LISTS: [&str; 4] = ["/account", "/operator/payments", "/operator/webhooks", "/refund-requests"];
+/// Pages that take their own form.
+const OWN_FORMS: [&str; 5] = ["/operator/claim", "/operator/invariants", "/sell/import", "/tickets/new", "/verify"];
+/// The last segments of more such pages.
+const OWN_FORM_ENDS: [&str; 4] = ["/edit", "/new", "/plan", "/seats"];
+
+/// The fields of a form, in order.
+pub type Fields = Arc<Vec<(String, String)>>;
+
+/// The account that is signed in.
+#[derive(Debug, Clone, Deserialize)]
+pub struct Viewer {
+    pub id: String,
+    pub email: String,
+    #[serde(default)]
+    pub roles: Vec<String>,
+    /// They have no password, and can only buy. `email` is empty until they pay.
+    #[serde(default)]
+    pub guest: bool,
+}
+
+impl Viewer {
+    /// Returns whether the account may see the operators' pages.
+    pub fn is_operator(&self) -> bool {
+        self.roles.iter().any(|role| role.starts_with("operator"))
+    }
+
+    /// Returns whether the account may also use their forms.
+    pub fn is_admin(&self) -> bool {
+        self.roles.iter().any(|role| role == "operator-admin")
+    }
+}
+
+/// One request for a page. Clones are handles to the same.
+#[derive(Clone)]
+pub struct Visit(Arc<Inner>);
+
+pub struct Inner {
+    pub pages: Pages,
+    pub api: Api,
+    pub viewer: Option<Viewer>,
+    /// The reason why a session that was sent could not be looked up. The visitor may be signed in, so no page claims
+    /// the opposite.
+    pub unsure: Option<PageError>,
+    /// Path and query.
+    pub path: String,
+    pub method: Method,
+    /// The token by which a form on this page proves its origin.
+    pub form_token: Option<FormToken>,
+    /// The form that was sent, once it has been read.
+    pub sent: OnceLock<Fields>,
+    /// The provider's card form, if this node has a key for it.
+    pub card_form: Option<CardForm>,
+    /// The people behind the site.
+    pub contacts: Contacts,
+    pub brand: Arc<Brand>,
+    /// Held tickets, offers and lines of the visitor.
+    pub reminders: Reminders,
+    /// The cluster's, as far as this node knows. Pages offer only what it can do.
+    pub version: Version,
+}
+
+impl Inner {
+    /// Returns a visit of which only the request is known.
+    fn of_stranger(pages: &Pages, api: Api, method: Method, uri: &Uri) -> Inner {
+        Inner {
+            pages: pages.clone(),
+            api,
+            viewer: None,
+            unsure: None,
+            path: path_of(uri),
+            method,
+            form_token: None,
+            sent: OnceLock::new(),
+            card_form: None,
+            contacts: Contacts::of(&pages.app.settings),
+            brand: pages.cache::<Cached<Brand>>().peek().unwrap_or_default(),
+            reminders: Reminders::default(),
+            version: FIRST,
+        }
+    }
+}
+
+impl std::ops::Deref for Visit {
+    type Target = Inner;
+
+    fn deref(&self) -> &Inner {
+        &self.0
+    }
+}
+
+#[derive(Deserialize)]
+struct Current {
+    #[serde(rename = "currentUser")]
+    current_user: Option<Viewer>,
+}
+
+/// Opens the visit for handlers, and passes it to the outer middleware.
+pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> Response {
+    let (mut parts, body) = request.into_parts();
+    // A payment nearly always redirects, and the checkout that a rejected one shows is better without distractions.
+    let is_payment = parts.method == Method::POST && parts.uri.path().ends_with("/pay");
+    let visit = Visit::new(&pages, &parts, !is_payment).await;
+    parts.extensions.insert(visit.clone());
+    let mut response = next.run(Request::from_parts(parts, body)).await;
+    // A purchase right after the sign-in is a separate visit. The page is that of the later one.
+    let later = response.extensions_mut().remove::<Visit>();
+    for visit in [Some(visit), later].into_iter().flatten() {
+        for cookie in visit.api.take_cookies() {
+            response.headers_mut().append(header::SET_COOKIE, cookie);
+        }
+        response.extensions_mut().insert(visit);
+    }
+    response
+}
+
+impl Visit {
+    async fn new(pages: &Pages, parts: &Parts, needs_reminders: bool) -> Visit {
+        let api = Api::new(pages.api.clone(), parts);
+        let identity = parts.extensions.get::<Identity>().cloned().unwrap_or(Identity::Anonymous);
+        let (viewer, unsure) = match identity {
+            Identity::Anonymous => (None, None),
+            _ => match api.get("/api/users/currentuser").json::<Current>().await {
+                Ok(found) => (found.current_user, None),
+                Err(error) => {
+                    let is_ours = error.is_passing() || error.status.is_server_error();
+                    (None, is_ours.then_some(error))
+                }
+            },
+        };
+        let mut form = csrf::issue(&pages.app, &identity, &parts.headers);
+        if let Some(cookie) = form.set_cookie.take() {
+            api.set_cookie(cookie);
+        }
+        let now_ms = pages.app.now_s() * 1_000;
+        let reminders = match viewer.as_ref().filter(|_| needs_reminders) {
+            Some(viewer) => {
+                Reminders::read(&api, pages.cache::<NextShows>().of(&api, &viewer.id, now_ms).await, now_ms).await
+            }
+            None => Reminders::default(),
+        };
+        Visit(Arc::new(Inner {
+            viewer,
+            unsure,
+            form_token: Some(form),
+            brand: Brand::current(pages).await,
+            card_form: pages.app.settings.card_form.clone(),
+            reminders,
+            version: pages.app.cluster_version(),
+            ..Inner::of_stranger(pages, api, parts.method.clone(), &parts.uri)
+        }))
+    }
+
+    /// Opens the visit of a form for `path` that is submitted in the same request as the sign-in. `set_cookie` has the
+    /// new session. A user who `is_new` has nothing to be reminded of.
+    pub async fn after_sign_in(
+        pages: &Pages,
+        mut parts: Parts,
+        set_cookie: &HeaderValue,
+        path: &str,
+        is_new: bool,
+    ) -> Result<Visit, PageError> {
+        parts.uri = path.parse().map_err(|_| PageError::no_page())?;
+        session::replace_cookie(&mut parts.headers, set_cookie);
+        let identity = session::identify(&pages.app, &parts).await;
+        parts.extensions.insert(identity);
+        Ok(Visit::new(pages, &parts, !is_new).await)
+    }
+
+    /// Returns the visit of a request for a page.
+    pub fn of(extensions: &Extensions) -> Visit {
+        extensions.get::<Visit>().cloned().expect("the layer before every page opens the visit")
+    }
+
+    /// Returns the visit of a request that was not admitted. Nothing is known of its sender.
+    pub fn stranger(pages: &Pages, method: Method, uri: &Uri) -> Visit {
+        Visit(Arc::new(Inner::of_stranger(pages, Api::of_nobody(pages.api.clone()), method, uri)))
+    }
+
+    /// Returns whether the visitor has no session. `false` if the session could not be looked up.
+    pub fn is_anonymous(&self) -> bool {
+        self.viewer.is_none() && self.unsure.is_none()
+    }
+
+    /// Returns whether no account is signed in: the visitor is anonymous or a guest.
+    pub fn is_signed_out(&self) -> bool {
+        self.account().is_none() && self.unsure.is_none()
+    }
+
+    /// Returns the account that is signed in. A guest has none.
+    pub fn account(&self) -> Option<&Viewer> {
+        self.viewer.as_ref().filter(|viewer| !viewer.guest)
+    }
+
+    /// Returns the account that is signed in. Everybody else is sent to sign in, unless their session could not be
+    /// looked up.
+    pub fn signed_in(&self) -> Result<&Viewer, PageError> {
+        self.account().ok_or_else(|| self.unsure.clone().unwrap_or_else(PageError::not_signed_in))
+    }
+
+    /// Like [`signed_in`](Visit::signed_in), but also accepts a guest.
+    pub fn buyer(&self) -> Result<&Viewer, PageError> {
+        self.viewer.as_ref().map_or_else(|| self.signed_in(), Ok)
+    }
+
+    /// Returns whether `user` is the visitor.
+    pub fn is(&self, user: &str) -> bool {
+        self.viewer.as_ref().is_some_and(|viewer| viewer.id == user)
+    }
+
+    /// Returns the wall clock in milliseconds since the Unix epoch.
+    pub fn now_ms(&self) -> u64 {
+        self.pages.app.now_s() * 1_000
+    }
+
+    /// Returns an anonymous client, for data that all visitors share.
+    pub fn public_api(&self) -> Api {
+        Api::of_nobody(self.pages.api.clone())
+    }
+
+    /// Returns the URL of the sign-in that leads back here: to this page, or to that of the form.
+    pub fn way_back(&self) -> String {
+        sign_in_to(self.page())
+    }
+
+    /// Returns the URL of this page, or of the page with the form that was sent.
+    pub fn page(&self) -> &str {
+        if self.method.is_safe() { &self.path } else { form_page(&self.path) }
+    }
+}
+
+fn path_of(uri: &Uri) -> String {
+    uri.path_and_query().map_or("/", |path| path.as_str()).to_string()
+}
+
+/// Returns the page with the form that is sent to `path`: the form of `/tickets/7/buy` is on `/tickets/7`.
+pub fn form_page(path: &str) -> &str {
+    let path = path.split('?').next().unwrap_or(path);
+    let is_in = |list: &&&str| path.strip_prefix(**list).is_some_and(|rest| rest.starts_with('/'));
+    if let Some(list) = LISTS.iter().find(is_in) {
+        return list;
+    }
+    let has_own_form = path.starts_with("/auth/")
+        || path == "/transfers/accept"
+        || (path.starts_with("/my/tickets/") && (path.ends_with("/send") || path.ends_with("/resell")))
+        || OWN_FORM_ENDS.iter().any(|end| path.ends_with(end))
+        || LISTS.contains(&path)
+        || OWN_FORMS.contains(&path);
+    match path.rsplit_once('/') {
+        Some((page, _)) if !has_own_form && !page.is_empty() => page,
+        _ => path,
+    }
+}
+
+impl FromRequestParts<Pages> for Visit {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, _pages: &Pages) -> Result<Visit, Infallible> {
+        Ok(Visit::of(&parts.extensions))
+    }
+}
+
+/// Returns the URL of the sign-in that leads on to `page`.
+pub fn sign_in_to(page: &str) -> String {
+    format!("/auth/signin?next={}", encoded(page))
+}
+
+/// Redirects with 303 to a path of this site.
+pub fn go(path: &str) -> Response {
+    Redirect::to(path).into_response()
+}
+
+/// Returns `next` if it is a path of this site, else the home page. A link must not lead from the sign-in to another
+/// site.
+pub fn safe_next(next: &str) -> &str {
+    let is_ours = next.starts_with('/')
+        && !next.starts_with("//")
+        && !next.contains('\\')
+        && !next.chars().any(|character| character.is_control());
+    if is_ours { next } else { "/" }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sign_in_leads_nowhere_but_to_this_site() {
+        assert_eq!(safe_next("/tickets/7?x=1"), "/tickets/7?x=1");
+        for elsewhere in ["https://evil.example", "//evil.example", "/\\evil.example", "", "evil", "/a\nb"] {
+            assert_eq!(safe_next(elsewhere), "/", "{elsewhere}");
+        }
+    }
+
+    #[test]
+    fn a_form_leads_back_to_its_page() {
+        for (form, page) in [
+            ("/tickets/7/buy", "/tickets/7"),
+            ("/orders/7/pay?x=1", "/orders/7"),
+            ("/sell/import/confirm", "/sell/import"),
+            ("/events/Cubs%20at%20Dodgers/2027-07-26T02:10Z/hold", "/events/Cubs%20at%20Dodgers/2027-07-26T02:10Z"),
+            ("/sell/events/Cubs/2027-07-26T02:10Z/confirm", "/sell/events/Cubs/2027-07-26T02:10Z"),
+            ("/account/email", "/account"),
+            ("/account/sessions/7/revoke", "/account"),
+            ("/operator/orders/7/refund", "/operator/orders/7"),
+            ("/operator/webhooks/7/remove", "/operator/webhooks"),
+        ] {
+            assert_eq!(form_page(form), page);
+        }
+        for page in ["/account", "/auth/signin", "/operator/webhooks", "/tickets/7/edit", "/tickets/new", "/verify"] {
+            assert_eq!(form_page(page), page);
+        }
+    }
+}

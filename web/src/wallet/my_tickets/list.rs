@@ -1,0 +1,52 @@
+//! "My tickets": the shows for which the visitor holds tickets, bought or received.
+
+use askama::Template;
+use axum::response::Response;
+
+use super::wallet::Wallet;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok};
+use crate::ui::held::{Group, ShowFacts};
+use crate::ui::views::Order;
+use crate::ui::visit::Visit;
+
+/// The newest orders, among which those for a cancelled show are named.
+const ORDERS: &str = "/api/orders?limit=50&consistency=stale";
+
+#[derive(Template)]
+#[template(path = "my_tickets.html")]
+struct ListPage {
+    chrome: Chrome,
+    upcoming: Vec<Group>,
+    /// The latest show first.
+    past: Vec<Group>,
+    /// Each with the id of the visitor's order.
+    cancelled: Vec<(ShowFacts, String)>,
+    is_whole: bool,
+}
+
+/// `GET /my/tickets`. The service worker shows its copy of this page for any page that cannot be loaded.
+pub async fn show(visit: Visit) -> Result<Response, PageError> {
+    let Wallet { groups, is_whole, paused } = Wallet::read(&visit).await?;
+    let cancelled = cancelled(&visit, &groups).await;
+    let (mut past, upcoming): (Vec<Group>, _) = groups.into_iter().partition(|it| it.has_passed(visit.now_ms()));
+    past.reverse();
+    ok(&ListPage { chrome: Chrome::new(&visit, "tickets").paused(paused), upcoming, past, cancelled, is_whole })
+}
+
+/// Returns the coming shows that the visitor has paid for and that are cancelled. Their tickets are not held any more.
+async fn cancelled(visit: &Visit, held: &[Group]) -> Vec<(ShowFacts, String)> {
+    let orders: Vec<Order> = visit.api.get(ORDERS).uncounted().json().await.unwrap_or_default();
+    let (mut seen, mut cancelled): (Vec<&str>, _) = (held.iter().map(|it| it.first().key()).collect(), Vec::new());
+    for order in &orders {
+        let is_paid = order.is_complete() || order.is_refunded();
+        let coming = order.tickets.first().filter(|line| is_paid && line.seat.starts_ms() > Some(visit.now_ms()));
+        let Some(id) = coming.and_then(|line| line.seat.show_id.as_deref()).filter(|id| !seen.contains(id)) else {
+            continue;
+        };
+        seen.push(id);
+        let show = ShowFacts::read(&visit.api, id).await.ok().filter(ShowFacts::is_cancelled);
+        cancelled.extend(show.map(|show| (show, order.id.clone())));
+    }
+    cancelled
+}

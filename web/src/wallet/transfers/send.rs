@@ -1,0 +1,95 @@
+//! The sender's pages: the form, and the transfer with its link.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_api::for_pages::Status;
+use http::StatusCode;
+use serde_json::json;
+
+use super::views::{Held, Named, Transfer};
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::visit::{Visit, go};
+
+#[derive(Template)]
+#[template(path = "transfer_send.html")]
+struct SendPage {
+    chrome: Chrome,
+    held: Held,
+    /// The tickets that can be sent together.
+    companions: Vec<Named>,
+    sheet: FormState,
+    key: String,
+}
+
+impl SendPage {
+    fn is_chosen(&self, ticket: &Named) -> bool {
+        self.sheet.all("ticket").any(|id| id == ticket.ticket_id)
+    }
+}
+
+/// `GET /my/tickets/{id}/send`
+pub async fn form(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    shown(&visit, &id, StatusCode::OK, FormState::of(&[("ticket", &id)])).await
+}
+
+async fn shown(visit: &Visit, id: &str, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
+    let Some(held) = Held::read(visit, id).await? else { return Ok(go("/my/tickets")) };
+    if let Some(transfer) = &held.actions.transfer_id {
+        return Ok(go(&format!("/transfers/{transfer}")));
+    }
+    let companions = held.companions(visit).await?;
+    page(status, &SendPage { chrome: Chrome::new(visit, "tickets"), held, companions, sheet, key: fresh_key() })
+}
+
+/// `POST /my/tickets/{id}/send`: offers the chosen tickets, by email if the form has an address.
+pub async fn offer(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let sheet = form.sheet();
+    let mut body = json!({ "ticketIds": sheet.all("ticket").collect::<Vec<_>>() });
+    if form.get("way") == "email" {
+        body["email"] = json!(form.get("email"));
+    }
+    let key = form.key_for(&["ticket", "way", "email"]);
+    let offered = match sheet.value("ticket") {
+        "" => Err(PageError::bad("invalid", "Choose at least one ticket.")),
+        _ => visit.api.post("/api/transfers", body).once(&key).json::<Transfer>().await,
+    };
+    match offered {
+        Ok(transfer) => Ok(go(&format!("/transfers/{}", transfer.id))),
+        Err(error) if error.is_correctable() => shown(&visit, &id, error.status, form.refused(&error)).await,
+        Err(error) => Err(error),
+    }
+}
+
+#[derive(Template)]
+#[template(path = "transfer.html")]
+struct TransferPage {
+    chrome: Chrome,
+    transfer: Transfer,
+    alert: String,
+}
+
+/// `GET /transfers/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    transfer_page(&visit, &id, StatusCode::OK, String::new()).await
+}
+
+async fn transfer_page(visit: &Visit, id: &str, status: StatusCode, alert: String) -> Result<Response, PageError> {
+    visit.buyer()?;
+    let transfer = visit.api.get(format!("/api/transfers/{}", encoded(id))).json().await?;
+    page(status, &TransferPage { chrome: Chrome::new(visit, "tickets"), transfer, alert })
+}
+
+/// `POST /transfers/{id}/cancel`
+pub async fn take_back(visit: Visit, Path(id): Path<String>, _form: Form) -> Result<Response, PageError> {
+    visit.buyer()?;
+    match visit.api.delete(format!("/api/transfers/{}", encoded(&id))).send().await {
+        Ok(_) => Ok(go(&format!("/transfers/{}", encoded(&id)))),
+        Err(error) if error.is_correctable() => transfer_page(&visit, &id, error.status, error.message().into()).await,
+        Err(error) => Err(error),
+    }
+}

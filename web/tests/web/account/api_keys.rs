@@ -1,0 +1,28 @@
+//! API keys on the account page.
+
+use serde_json::json;
+
+use crate::browser::Browser;
+use crate::client::{Client, PASSWORD};
+use crate::server::World;
+
+const KEYS: &str = "/api/users/me/keys";
+
+#[tokio::test]
+async fn keys_are_created_and_revoked_on_the_account_page() {
+    let (browser, email) = Browser::signed_up().await;
+    let mut user = Client::anonymous(&World::shared().url);
+    user.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
+    user.until(KEYS, |response| response.status == 200).await;
+    let nothing =
+        browser.submit("/account", "/account/keys", &[("name", "Box office"), ("password", PASSWORD)]).await.is(400);
+    nothing.has("Choose at least one").has("value=\"Box office\"");
+    let made = browser
+        .submit("/account", "/account/keys", &[("name", "Box office"), ("sell", "on"), ("password", PASSWORD)])
+        .await
+        .is(201);
+    made.has("hfk_").has("Box office").has("Put tickets on sale and change them");
+    let id = user.get(KEYS).await.is(200).body[0]["id"].as_str().expect("an id").to_string();
+    browser.submit("/account", &format!("/account/keys/{id}/revoke"), &[]).await.is(303);
+    assert_eq!(user.get(KEYS).await.is(200).body, json!([]));
+}

@@ -1,0 +1,4 @@
+//! The pages of accounts.
+
+mod accounts;
+mod api_keys;

@@ -1,0 +1,203 @@
+//! A browser without JavaScript, for the tests of the pages.
+
+use std::collections::BTreeMap;
+
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::Roles;
+use reqwest::redirect::Policy;
+use serde_json::json;
+
+use crate::client::{Client, PASSWORD, new_email};
+use crate::server::World;
+
+/// A page, read whole.
+pub struct Page {
+    pub status: u16,
+    pub location: String,
+    pub headers: reqwest::header::HeaderMap,
+    pub html: String,
+}
+
+impl Page {
+    #[track_caller]
+    pub fn is(self, status: u16) -> Page {
+        assert_eq!(self.status, status, "{}\n{}", self.location, self.html);
+        self
+    }
+
+    #[track_caller]
+    pub fn has(self, text: &str) -> Page {
+        assert!(self.html.contains(text), "no {text:?} in\n{}", self.html);
+        self
+    }
+
+    #[track_caller]
+    pub fn has_not(self, text: &str) -> Page {
+        assert!(!self.html.contains(text), "{text:?} in\n{}", self.html);
+        self
+    }
+
+    /// Returns the text between the first `before` and the next quote.
+    #[track_caller]
+    pub fn after(&self, before: &str) -> String {
+        let (_, rest) = self.html.split_once(before).unwrap_or_else(|| panic!("no {before:?} in\n{}", self.html));
+        rest.split('"').next().unwrap().replace("&#38;", "&")
+    }
+
+    /// Returns the hidden fields and the chosen offer of the form that posts to `action`.
+    #[track_caller]
+    pub fn form(&self, action: &str) -> BTreeMap<String, String> {
+        let start = self.html.find(&format!("action=\"{action}\"")).unwrap_or_else(|| {
+            panic!("no form for {action} in\n{}", self.html);
+        });
+        let form = self.html[start..].split("</form>").next().unwrap();
+        let attribute = |tag: &str, name: &str| {
+            let from = tag.find(&format!("{name}=\""))? + name.len() + 2;
+            Some(tag[from..].split('"').next().unwrap().replace("&#38;", "&"))
+        };
+        let is_offer = |tag: &str| tag.contains(" data-button=") && tag.contains(" checked>");
+        let is_given = |tag: &&str| tag.contains("type=\"hidden\"") || tag.contains(" readonly") || is_offer(tag);
+        let given = form.split('<').filter(|tag| tag.starts_with("input")).filter(is_given);
+        given.filter_map(|tag| Some((attribute(tag, "name")?, attribute(tag, "value")?))).collect()
+    }
+}
+
+/// A browser without JavaScript: keeps cookies, follows nothing by itself.
+pub struct Browser {
+    pub url: String,
+    pub http: reqwest::Client,
+}
+
+impl Browser {
+    pub fn at(url: &str) -> Browser {
+        let http = reqwest::Client::builder().cookie_store(true).redirect(Policy::none()).build().unwrap();
+        Browser { url: url.into(), http }
+    }
+
+    /// Returns a client of the same user for another server.
+    pub fn at_another(&self, url: &str) -> Browser {
+        Browser { url: url.into(), http: self.http.clone() }
+    }
+
+    pub fn new() -> Browser {
+        Browser::at(&World::shared().url)
+    }
+
+    /// Creates a user with the sign-up form.
+    pub async fn signed_up() -> (Browser, String) {
+        Browser::signed_up_at(&World::shared().url).await
+    }
+
+    /// Creates a user with the sign-up form of another server.
+    pub async fn signed_up_at(url: &str) -> (Browser, String) {
+        let browser = Browser::at(url);
+        let email = new_email();
+        let fields = [("email", email.as_str()), ("password", PASSWORD)];
+        browser.submit("/auth/signup", "/auth/signup", &fields).await.is(303);
+        (browser, email)
+    }
+
+    pub async fn send(&self, request: reqwest::RequestBuilder) -> Page {
+        let response = request.header("accept", "text/html").send().await.expect("the server answers");
+        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let location = headers.get("location").map_or("", |value| value.to_str().unwrap()).to_string();
+        Page { status, location, headers, html: response.text().await.expect("the answer is whole") }
+    }
+
+    pub async fn get(&self, path: &str) -> Page {
+        self.send(self.http.get(format!("{}{path}", self.url))).await
+    }
+
+    /// Sends a form, and confirms the price if the page asks whether it is right.
+    pub async fn post(&self, path: &str, fields: &[(&str, &str)]) -> Page {
+        let page = self.post_once(path, fields).await;
+        if !page.html.contains("id=\"say-price\"") {
+            return page;
+        }
+        let typed: Vec<_> = fields.iter().copied().filter(|(name, _)| *name != "said").collect();
+        self.answer(page, path, &typed).await
+    }
+
+    async fn post_once(&self, path: &str, fields: &[(&str, &str)]) -> Page {
+        self.send(self.http.post(format!("{}{path}", self.url)).form(fields)).await
+    }
+
+    /// Sends the form of `page` for `action` with the typed fields.
+    pub async fn answer(&self, page: Page, action: &str, typed: &[(&str, &str)]) -> Page {
+        self.post_once(action, &filled(&page.form(action), typed)).await
+    }
+
+    /// Picks a file in the import's form and sends it.
+    pub async fn upload(&self, page: &str, file: &[u8]) -> Page {
+        self.upload_to(page, page, file).await
+    }
+
+    /// Picks a file in the form of `page` for `action` and sends it.
+    pub async fn upload_to(&self, page: &str, action: &str, file: &[u8]) -> Page {
+        let token = self.get(page).await.form(action)["csrf"].clone();
+        let part = |head: &str, body: &[u8]| {
+            [format!("--limit\r\nContent-Disposition: form-data; {head}\r\n\r\n").as_bytes(), body, b"\r\n"].concat()
+        };
+        let parts = [
+            part("name=\"csrf\"", token.as_bytes()),
+            part("name=\"file\"; filename=\"tickets\"", file),
+            part("name=\"csv\"", b""),
+            b"--limit--\r\n".to_vec(),
+        ];
+        let request = self.http.post(format!("{}{action}", self.url)).body(parts.concat());
+        self.send(request.header("content-type", "multipart/form-data; boundary=limit")).await
+    }
+
+    /// Opens a page, and presses its button with the offer that is chosen. Returns the order's path.
+    pub async fn hold(&self, page: &str, action: &str) -> String {
+        let path = page.split('?').next().unwrap();
+        self.submit(page, &format!("{path}/{action}"), &[]).await.is(303).location
+    }
+
+    /// Creates an operator.
+    pub async fn operator() -> Browser {
+        let (browser, email) = Browser::signed_up().await;
+        let found = Client::operator().await.get(&format!("/api/operator/users?q={email}")).await.is(200);
+        let user = found.body[0]["id"].as_str().unwrap().parse().unwrap();
+        let roles = Roles { seller: true, operator_read: true, operator_admin: true };
+        World::shared().as_system(Command::SetRoles { user, roles }).await;
+        let fields = [("email", email.as_str()), ("password", PASSWORD)];
+        browser.submit("/auth/signin", "/auth/signin", &fields).await.is(303);
+        browser
+    }
+
+    /// Opens `page`, fills in its form for `action` and sends it.
+    pub async fn submit(&self, page: &str, action: &str, fields: &[(&str, &str)]) -> Page {
+        self.post(action, &filled(&self.get(page).await.form(action), fields)).await
+    }
+
+    /// Submits like [`submit`](Browser::submit), but does not confirm a price that the page asks about.
+    pub async fn submit_once(&self, page: &str, action: &str, fields: &[(&str, &str)]) -> Page {
+        self.post_once(action, &filled(&self.get(page).await.form(action), fields)).await
+    }
+}
+
+/// Returns the hidden fields together with the typed ones, which have priority.
+pub fn filled<'a>(hidden: &'a BTreeMap<String, String>, typed: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
+    let hidden = hidden.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+    hidden.filter(|(name, _)| typed.iter().all(|(other, _)| other != name)).chain(typed.iter().copied()).collect()
+}
+
+/// A page with its icon, stylesheet and script, in bytes as they are sent: compressed.
+pub const PAGE_BYTES_MAX: usize = 60_000;
+
+/// Returns the number of bytes that a browser is sent for a page, without pictures and the font.
+pub async fn sent_bytes(browser: &Browser, path: &str) -> usize {
+    let page = browser.get(path).await.is(200);
+    let mut bytes = 0;
+    for link in page.html.split('"').filter(|text| text.starts_with("/assets/")).chain([path]) {
+        let request = browser.http.get(format!("{}{link}", browser.url)).header("accept-encoding", "gzip");
+        bytes += request.send().await.unwrap().error_for_status().unwrap().bytes().await.unwrap().len();
+    }
+    bytes
+}
+
+/// Creates another seller's ticket at 20 dollars.
+pub async fn a_ticket(title: &str) -> String {
+    Client::new().await.post("/api/tickets", json!({"title": title, "price": "20.00"})).await.is(201).id()
+}

@@ -1,0 +1,6 @@
+//! The pages at the door.
+
+mod admissions;
+mod gates;
+mod scanned;
+mod verify;

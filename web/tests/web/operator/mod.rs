@@ -1,0 +1,5 @@
+//! The operators' pages.
+
+mod consumers;
+mod operating;
+mod webhooks;

@@ -1,0 +1,120 @@
+//! The operator's overview, search and branding.
+
+use std::io::Cursor;
+
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::Roles;
+use serde_json::json;
+
+use crate::browser::Browser;
+use crate::client::{Client, PASSWORD, new_email};
+use crate::harness::shows::{Show, each, rejected};
+use crate::server::World;
+
+/// Returns an operator of this cluster, as a client of the API and in a browser.
+async fn operator_of(world: &World) -> (Client, Browser) {
+    let (mut client, browser, email) = (Client::anonymous(&world.url), Browser::at(&world.url), new_email());
+    let credentials = json!({"email": email, "password": PASSWORD});
+    let user = client.post("/api/users/signup", credentials.clone()).await.is(201).id().parse().unwrap();
+    world.as_system(Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } }).await;
+    client.post("/api/users/signin", credentials).await.is(200);
+    browser.submit("/auth/signin", "/auth/signin", &[("email", &email), ("password", PASSWORD)]).await.is(303);
+    (client, browser)
+}
+
+/// Returns the contrast of two colours by WCAG 2.2.
+fn contrast(one: &str, other: &str) -> f64 {
+    let luminance = |colour: &str| {
+        let channel = |at: usize| f64::from(u8::from_str_radix(&colour[at..at + 2], 16).unwrap()) / 255.0;
+        let linear = |value: f64| if value <= 0.04045 { value / 12.92 } else { ((value + 0.055) / 1.055).powf(2.4) };
+        0.2126 * linear(channel(1)) + 0.7152 * linear(channel(3)) + 0.0722 * linear(channel(5)) + 0.05
+    };
+    (luminance(one) / luminance(other)).max(luminance(other) / luminance(one))
+}
+
+#[tokio::test]
+async fn any_colour_of_the_shop_is_legible_in_both_modes() {
+    let world = World::fresh();
+    let (mut operator, _) = operator_of(&world).await;
+    for colour in ["#ffff00", "#000", "FFFFFF", "#808080", "#0000ff", " #8A1C3C "] {
+        let accent =
+            operator.put("/api/operator/branding", json!({ "colour": colour })).await.is(200).body["accent"].clone();
+        let (light, dark) = (accent["light"].as_str().unwrap(), accent["dark"].as_str().unwrap());
+        assert!(contrast(light, "#f2f0ea") >= 4.5 && contrast(dark, "#262a26") >= 4.5, "{colour}: {accent}");
+    }
+    let shown = Client::anonymous(&world.url).get("/api/branding").await.is(200).body;
+    assert_eq!(
+        (&shown["name"], &shown["accent"]["light"]),
+        (&json!("Holdfast"), &json!("#8a1c3c")),
+        "it needs no change"
+    );
+    for colour in ["red", "#12345", "#fff;}", "#ééé"] {
+        rejected(
+            &operator.put("/api/operator/branding", json!({ "colour": colour })).await,
+            400,
+            "invalid",
+            Some("colour"),
+        );
+    }
+}
+
+#[tokio::test]
+async fn the_shop_gets_a_name_a_colour_and_a_logo_on_every_page() {
+    let world = World::fresh();
+    let ((_, operator), visitor) = (operator_of(&world).await, Browser::at(&world.url));
+    let (page, save) = ("/operator/branding", "/operator/branding/save");
+    let mut png = Cursor::new(Vec::new());
+    image::RgbImage::new(900, 300).write_to(&mut png, image::ImageFormat::Png).unwrap();
+    operator.upload_to(page, save, b"<svg/>").await.is(400).has("JPEG, PNG or WebP file</p>");
+    operator.upload_to(page, save, png.get_ref()).await.is(303);
+    operator.submit(page, save, &[("name", "Ann's"), ("colour", "yellow")]).await.is(400).has("id=\"colour-error\"");
+    operator.submit(page, save, &[("name", "<Playhouse>"), ("colour", "#ff0")]).await.is(303);
+    let form = operator.get(page).await.is(200).has("id=\"corrected\"").has("width=\"288\" height=\"96\"");
+    let logo = format!("/api/branding/logo{}", form.after("src=\"/api/branding/logo"));
+
+    let front = visitor.get("/").await.is(200).has("&#60;Playhouse&#62;</title>").has(&logo);
+    visitor.get(&format!("/brand/{}", front.after("href=\"/brand/"))).await.is(200).has("--accent:#ffff00");
+    assert_eq!(visitor.get(&logo).await.is(200).headers["cache-control"], "public, max-age=31536000, immutable");
+    operator.submit(page, "/operator/branding/remove-logo", &[]).await.is(303);
+    visitor.get("/").await.is(200).has_not(&logo);
+    operator.get("/operator/audit").await.is(200).has("set_branding");
+}
+
+#[tokio::test]
+async fn the_overview_has_the_sales_of_today_and_one_search_finds_a_guest_and_a_show() {
+    let world = World::fresh();
+    let (mut api, operator) = operator_of(&world).await;
+    let mut show = Show::draft(&Client::signed_up(&world.url).await, json!({"name": "Lovelace Lecture"})).await;
+    show.category(json!({"name": "Standing", "price": 20, "capacity": 9})).await;
+    show.publish().await;
+    operator
+        .get("/operator")
+        .await
+        .is(200)
+        .has("All is well")
+        .has("<dt>Tickets sold</dt><dd>0</dd>")
+        .has_not("Lineage");
+    operator.get("/operator/system").await.is(200).has("<dt>Lineage</dt>");
+
+    let guest = Browser::at(&world.url);
+    let order = guest.hold(&format!("/shows/{}", show.id), "best").await;
+    let payment = [("email", "ada.lovelace@example.org"), ("token", "tok_visa")];
+    guest.submit(&order, &format!("{order}/pay"), &payment).await.is(303);
+    let id = order.trim_start_matches("/orders/");
+    api.until(&format!("/api/operator/orders/{id}"), |order| order.body["status"] == "complete").await;
+    let paid = api.get("/api/operator/orders?part=VELAC&status=complete").await.is(200).body;
+    assert_eq!(each(&paid, "id"), [id]);
+    let overview = operator.get("/operator").await.is(200);
+    // A day that ends during the test takes its sales with it.
+    let today = api.get("/api/operator/takings").await.is(200).body;
+    assert!(today == json!([]) || overview.html.contains("<dt>Sales</dt><dd>$40.00</dd>"), "{}", overview.html);
+
+    let found = operator
+        .get("/operator/search?q=lovelace")
+        .await
+        .is(200)
+        .has(&format!("href=\"/operator{order}?open=refund#refund\""));
+    let found = found.has(">Guest</td>").has(&format!("href=\"/shows/{}\"", show.id));
+    assert_eq!(found.html.matches(">ada.lovelace@example.org</a>").count(), 2, "the order names its buyer");
+    operator.get("/operator/search?q=babbage").await.is(200).has("Nothing found");
+}

@@ -1,0 +1,11 @@
+//! The sellers' and organisers' pages.
+
+mod changes;
+mod import;
+mod organising;
+mod relisting;
+mod sales;
+mod selling;
+mod show_changes;
+mod typed;
+mod venue_time;

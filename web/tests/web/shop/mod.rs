@@ -1,0 +1,16 @@
+//! The buyers' pages.
+
+mod buying;
+mod derived;
+pub mod events;
+mod guests;
+mod home;
+mod on_the_way;
+mod refunds;
+mod reminders;
+mod room;
+mod sale_ends;
+mod search;
+mod seat_map;
+pub mod shows;
+mod times;

@@ -1,0 +1,5 @@
+//! The holders' pages.
+
+mod downloads;
+mod my_tickets;
+mod transfers;
