@@ -10,13 +10,14 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::{Args, value_parser};
+use holdfast_measure::disk;
+use holdfast_measure::page::Page;
+use holdfast_measure::usage::Usage;
 use tokio::time::timeout;
 
 use crate::Outcome;
 use crate::load::{Measured, Turn};
-use crate::machine::usage::Usage;
-use crate::machine::{WorkDir, disk, processors, whole_path};
-use crate::report::page::Page;
+use crate::machine::{WorkDir, processors, whole_path};
 use crate::report::{Results, Round, Series, median, table};
 use crate::systems::{DIRECT_CLIENTS, Lane, Systems};
 use crate::work::{Work, hall_pairs};
@@ -80,7 +81,7 @@ pub async fn run(mut args: CompareArgs) -> Outcome<()> {
     if let Some(json) = &args.json {
         fs::write(json, serde_json::to_vec_pretty(&results)?)?;
     }
-    page.map_or(Ok(()), |page| page.write(&results))
+    page.map_or(Ok(()), |page| crate::report::page::write(&page, &results))
 }
 
 async fn compare(args: &CompareArgs, dir: &Path) -> Outcome<Results> {
@@ -148,7 +149,7 @@ impl Comparison<'_> {
             }
             eprintln!("{}: round {} of {rounds} …", work.title(), round + 1);
             let began = Instant::now();
-            let fdatasync_us = disk::fdatasync_us(self.dir, DISK_DURATION)? as f64;
+            let fdatasync_us = disk::probe(self.dir, DISK_DURATION)?.median_us as f64;
             self.fdatasyncs_us.push(fdatasync_us);
             for at in 0..lanes.len() {
                 let lane = lanes[(at + round) % lanes.len()];

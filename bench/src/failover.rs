@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::{Args, value_parser};
+use holdfast_measure::page::Page;
 use hyper::StatusCode;
 use rustix::process::Signal;
 use tokio::task::JoinSet;
@@ -19,7 +20,6 @@ use crate::machine::process::Process;
 use crate::machine::{WorkDir, output_of, processors, whole_path};
 use crate::report::cells::grouped;
 use crate::report::median;
-use crate::report::page::Page;
 use crate::systems::etcd::EtcdCluster;
 use crate::systems::holdfast::HoldfastCluster;
 
@@ -65,7 +65,7 @@ pub async fn run(mut args: FailoverArgs) -> Outcome<()> {
     let dir = WorkDir::make(&args.dir)?;
     let table = dir.keep_logs_of(measure(&args, dir.path())).await?;
     println!("{table}");
-    page.map_or(Ok(()), |page| page.put(&table))
+    page.map_or(Ok(()), |page| Ok(page.put(&table)?))
 }
 
 async fn measure(args: &FailoverArgs, dir: &Path) -> Outcome<String> {

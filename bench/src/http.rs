@@ -4,12 +4,10 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::header::{CONTENT_TYPE, COOKIE, HOST, HeaderValue};
-use hyper::{HeaderMap, Method, Request, StatusCode, Uri};
-use hyper_util::rt::TokioIo;
-use tokio::net::TcpStream;
+pub use holdfast_measure::http::Response as Reply;
+use holdfast_measure::http::{self, Sender};
+use hyper::header::HeaderValue;
+use hyper::{Method, StatusCode, Uri};
 
 use crate::Outcome;
 use crate::machine::process::Process;
@@ -26,32 +24,14 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct Http {
-    sender: SendRequest<Full<Bytes>>,
+    sender: Sender,
     host: HeaderValue,
-}
-
-pub struct Reply {
-    pub status: StatusCode,
-    pub headers: HeaderMap,
-    pub body: Bytes,
-}
-
-impl Reply {
-    /// Returns the status and the beginning of the body, for people.
-    pub fn summary(&self) -> String {
-        let body: String = String::from_utf8_lossy(&self.body).chars().take(200).collect();
-        format!("{} {body}", self.status.as_u16())
-    }
 }
 
 impl Http {
     pub async fn open(address: SocketAddr) -> Outcome<Http> {
-        let stream = TcpStream::connect(address).await?;
-        stream.set_nodelay(true)?;
-        let (sender, connection) = handshake(TokioIo::new(stream)).await?;
-        // Its end shows as an error of the next request.
-        tokio::spawn(connection);
-        Ok(Http { sender, host: HeaderValue::try_from(address.to_string())? })
+        let authority = address.to_string();
+        Ok(Http { sender: http::connect(&authority).await?, host: HeaderValue::try_from(authority)? })
     }
 
     pub async fn get(&mut self, path: &str) -> Outcome<Reply> {
@@ -75,18 +55,8 @@ impl Http {
         session: Option<&HeaderValue>,
         body: String,
     ) -> Outcome<Reply> {
-        let mut request = Request::new(Full::new(Bytes::from(body)));
-        *request.method_mut() = method;
-        *request.uri_mut() = Uri::try_from(path)?;
-        let headers = request.headers_mut();
-        headers.insert(HOST, self.host.clone());
-        headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-        if let Some(session) = session {
-            headers.insert(COOKIE, session.clone());
-        }
-        self.sender.ready().await?;
-        let (head, body) = self.sender.send_request(request).await?.into_parts();
-        Ok(Reply { status: head.status, headers: head.headers, body: body.collect().await?.to_bytes() })
+        let request = http::request(&self.host, method, Uri::try_from(path)?, session, Bytes::from(body));
+        Ok(http::exchange(&mut self.sender, request).await?)
     }
 }
 

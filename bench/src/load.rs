@@ -10,10 +10,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use hdrhistogram::Histogram;
+use holdfast_measure::usage::{self, Usage};
 use tokio::task::JoinSet;
 
 use crate::Outcome;
-use crate::machine::usage::{self, Usage};
 use crate::work::{LOCKS_PER_BUYER, Work};
 
 /// The highest latency of the histogram, in microseconds.

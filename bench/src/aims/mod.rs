@@ -11,11 +11,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, value_parser};
+use holdfast_measure::page::Page;
 use tokio::time::timeout;
 
 use crate::Outcome;
 use crate::machine::{WorkDir, disk, output_of, processors, whole_path};
-use crate::report::page::Page;
 
 /// How long each part may take, if one of its requests has no response. Both usually need half of it.
 const SIZE_MAX: Duration = Duration::from_secs(1_800);
@@ -71,7 +71,7 @@ impl Rows {
     }
 
     fn write(&self, remark: &str) -> Outcome<()> {
-        self.page.as_ref().map_or(Ok(()), |page| page.put(&(self.text() + remark)))
+        self.page.as_ref().map_or(Ok(()), |page| Ok(page.put(&(self.text() + remark))?))
     }
 
     fn text(&self) -> String {

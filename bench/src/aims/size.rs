@@ -4,12 +4,12 @@ use std::fs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use holdfast_measure::usage::{Usage, memory_bytes};
 use tokio::time::sleep;
 
 use super::{AimsArgs, Rows};
 use crate::Outcome;
 use crate::load::{Measured, Turn};
-use crate::machine::usage::{Usage, memory_bytes};
 use crate::report::cells::grouped;
 use crate::report::median;
 use crate::systems::CLIENTS;

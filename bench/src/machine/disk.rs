@@ -1,34 +1,11 @@
-//! The speed of the disk, which is the baseline for all other measurements.
+//! Checks that a directory is on a disk that a run can use.
 
-use std::fs::{self, File};
-use std::io::Write;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
 use crate::Outcome;
 
-const BLOCK_BYTES: usize = 8 << 10;
 /// The kind of a file system that is in memory, `TMPFS_MAGIC` in Linux's `magic.h`.
 const MEMORY: u32 = 0x0102_1994;
-
-/// Writes 8 kB with fdatasync again and again in `dir`, for `duration`. Returns the median time of one, in
-/// microseconds.
-pub fn fdatasync_us(dir: &Path, duration: Duration) -> Outcome<u64> {
-    let path = dir.join("fdatasync");
-    let mut file = File::create(&path)?;
-    let block = [0x5a; BLOCK_BYTES];
-    let mut times_us = Vec::new();
-    let started = Instant::now();
-    while times_us.is_empty() || started.elapsed() < duration {
-        let began = Instant::now();
-        file.write_all(&block)?;
-        file.sync_data()?;
-        times_us.push(began.elapsed().as_micros() as u64);
-    }
-    fs::remove_file(path)?;
-    times_us.sort_unstable();
-    Ok(times_us[times_us.len() / 2].max(1))
-}
 
 /// Rejects a directory that is in memory, because nothing in it is durable.
 pub fn check(dir: &Path) -> Outcome<()> {

@@ -1,9 +1,8 @@
-//! The machine below the systems: their processes, what these use, and the disk.
+//! The machine below the systems: their processes, ports and directories.
 
 mod directory;
 pub mod disk;
 pub mod process;
-pub mod usage;
 
 pub use directory::WorkDir;
 

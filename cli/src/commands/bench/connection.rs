@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use hdrhistogram::Histogram;
 use holdfast_ledger::limits::LOCKS_PER_USER_MAX;
+use holdfast_measure::http::{Sender, exchange};
 use hyper::header::{HeaderName, HeaderValue};
 use hyper::{Method, StatusCode, Uri};
 
-use super::http::{Sender, Target, exchange};
+use super::http::{Target, created_id, error_code};
 use crate::client::Account;
 use crate::failure::Failure;
 
@@ -110,17 +111,17 @@ impl Connection {
         let asked = Instant::now();
         let response = exchange(sender, request).await?;
         if response.status != StatusCode::CREATED {
-            *measured.errors.entry(format!("{} {}", response.status.as_u16(), response.code())).or_default() += 1;
+            *measured.errors.entry(format!("{} {}", response.status.as_u16(), error_code(&response))).or_default() += 1;
             return Ok(());
         }
         measured.latencies_us.saturating_record(asked.elapsed().as_micros() as u64);
         if self.recycle
-            && let Some(order) = response.id()
+            && let Some(order) = created_id(&response)
             && let Ok(uri) = Uri::try_from(format!("/api/orders/{order}"))
         {
             let response = exchange(sender, self.target.request(Method::DELETE, uri, session, Bytes::new())).await?;
             if response.status != StatusCode::NO_CONTENT {
-                let why = format!("cancel: {} {}", response.status.as_u16(), response.code());
+                let why = format!("cancel: {} {}", response.status.as_u16(), error_code(&response));
                 *measured.errors.entry(why).or_default() += 1;
             }
         }

@@ -13,15 +13,12 @@
 //! buyers who arrive whether or not others are served.
 
 mod connection;
-mod disk;
 mod failover;
 mod http;
-mod page;
 mod prepare;
 mod relay;
 mod sale;
 mod shows;
-mod usage;
 mod waiting;
 
 use std::path::PathBuf;
@@ -30,6 +27,8 @@ use std::time::{Duration, Instant};
 use clap::{Args, Subcommand};
 use comfy_table::{CellAlignment, Table, presets};
 use holdfast_ledger::limits::LOCKS_PER_USER_MAX;
+use holdfast_measure::disk;
+use holdfast_measure::page::PageError;
 use tokio::task::JoinSet;
 
 use crate::client::Client;
@@ -117,7 +116,7 @@ async fn lock(args: LockArgs) -> Result<(), Failure> {
         None => None,
     };
     let disk = match args.fsync_dir.clone() {
-        Some(dir) => Some(disk::fdatasync_rate(dir, DISK_DURATION).await?),
+        Some(dir) => Some(fdatasync_rate(dir).await?),
         None => None,
     };
 
@@ -180,4 +179,21 @@ fn print(args: &LockArgs, measured: &Measured, took: Duration, disk: Option<f64>
     if used_up {
         say!("A connection ran out of tickets before the time was over: --tickets says how many to prepare.");
     }
+}
+
+impl From<PageError> for Failure {
+    fn from(error: PageError) -> Failure {
+        match error {
+            PageError::Unusable { .. } => Failure::usage(error),
+            PageError::NotWritten { .. } => Failure::failed(error),
+        }
+    }
+}
+
+/// Returns the number of synced writes per second that the disk of `dir` takes.
+async fn fdatasync_rate(dir: PathBuf) -> Result<f64, Failure> {
+    let name = dir.display().to_string();
+    let probe = tokio::task::spawn_blocking(move || disk::probe(&dir, DISK_DURATION));
+    let syncs = probe.await.map_err(|error| Failure::failed(format!("--fsync-dir: {error}")))?;
+    Ok(syncs.map_err(|error| Failure::cannot_start(format!("--fsync-dir {name}: {error}")))?.per_second)
 }

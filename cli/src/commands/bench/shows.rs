@@ -8,10 +8,10 @@ use clap::Args;
 use comfy_table::{CellAlignment, Table, presets};
 use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_ledger::limits::LOCKS_PER_USER_MAX;
+use holdfast_measure::usage;
 use serde_json::{Value, json};
 
 use super::prepare::{PATIENCE, create_tickets, in_temp_dir, sign_up_users};
-use super::usage;
 use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -122,13 +122,15 @@ impl Bench {
 
     /// Sends `count` requests that must succeed, and returns the node's CPU time for each, in microseconds.
     async fn cpu_us<'a>(&'a self, count: usize, request: impl Fn(usize) -> ApiRequest<'a>) -> Result<u64, Failure> {
-        let before = usage::cpu_us(self.pid)?;
+        let unknown = || Failure::cannot_start(format!("/proc/{}/stat cannot be read", self.pid));
+        let cpu_us = || usage::cpu_us(self.pid).ok_or_else(unknown);
+        let before = cpu_us()?;
         let sent = stream::iter(0..count).map(|at| self.client.send(request(at))).buffer_unordered(REQUESTS_IN_FLIGHT);
         let check = async |reply: crate::client::Reply| match reply.status {
             200 | 201 => Ok(()),
             _ => Err(Failure::failed(reply.complaint())),
         };
         sent.map_err(Failure::from).try_for_each(check).await?;
-        Ok((usage::cpu_us(self.pid)? - before) / count as u64)
+        Ok((cpu_us()? - before) / count as u64)
     }
 }

@@ -10,14 +10,15 @@ use bytes::Bytes;
 use clap::Args;
 use comfy_table::{CellAlignment, Table, presets};
 use futures_util::future::try_join_all;
+use holdfast_measure::http::exchange;
+use holdfast_measure::usage;
 use http_body_util::Full;
 use hyper::header::HOST;
 use hyper::{Method, Request};
 use serde_json::json;
 
-use super::http::{Target, exchange};
+use super::http::{Target, error_code};
 use super::prepare::{PATIENCE, in_temp_dir};
-use super::usage;
 use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -62,7 +63,7 @@ async fn measure(args: &WaitingArgs, dir: &Path) -> Result<Vec<[String; 5]>, Fai
         let joins = send(&target, Method::POST, &format!("{room}/tokens"), joining).await?;
         waiting += joining;
         let polls = send(&target, Method::GET, &room, waiting).await?;
-        let memory = usage::memory_bytes(pid).map_or("–".into(), |bytes| format!("{} MB", bytes / 1_000_000));
+        let memory = usage::memory_bytes(pid).map_or("–".into(), |[bytes, _]| format!("{} MB", bytes / 1_000_000));
         let entries = joins.log_index.max(polls.log_index).saturating_sub(first_index);
         let [joins, polls] = [joins, polls].map(|served| format!("{:.0}", served.per_s));
         rows.push([waiting.to_string(), joins, polls, memory, entries.to_string()]);
@@ -101,7 +102,7 @@ async fn send(target: &Target, method: Method, path: &str, count: u64) -> Result
             let request = request.body(Full::<Bytes>::default()).expect("the path comes from our own node");
             let response = exchange(&mut sender, request).await.map_err(|error| failed(error.to_string()))?;
             if !response.status.is_success() {
-                return Err(failed(format!("{} {}", response.status, response.code())));
+                return Err(failed(format!("{} {}", response.status, error_code(&response))));
             }
             let index = response.headers.get("log-index").and_then(|value| value.to_str().ok()?.parse().ok());
             log_index = index.ok_or_else(|| failed("the response has no log index".into()))?;

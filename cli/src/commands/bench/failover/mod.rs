@@ -30,9 +30,9 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
+use holdfast_measure::page::Page;
 use serde::Serialize;
 
-use super::page::Page;
 use super::prepare::{PATIENCE, in_temp_dir};
 use crate::client::Client;
 use crate::failure::Failure;
@@ -121,7 +121,7 @@ pub async fn run(args: FailoverArgs) -> Result<(), Failure> {
             let failed: usize = reports.iter().map(|report| report.failed.len()).sum();
             Err(Failure::failed(format!("rounds that failed: {failed}; the first: {first}")))
         }
-        None => page.map_or(Ok(()), |page| page.put(&report::markdown(&reports))),
+        None => page.map_or(Ok(()), |page| Ok(page.put(&report::markdown(&reports))?)),
     }
 }
 

@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_measure::http::{Response, exchange};
 use http_body_util::{BodyExt, Full};
 use hyper::header::{ACCEPT, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, RETRY_AFTER, SET_COOKIE};
 use hyper::{Method, Request};
@@ -16,7 +17,6 @@ use serde::Serialize;
 use tokio::time::{Instant, sleep, timeout_at};
 
 use super::pool::Pool;
-use crate::commands::bench::http::{Response, exchange};
 
 /// The backoff after a rejection without `Retry-After`.
 const BACKOFF: Duration = Duration::from_secs(1);

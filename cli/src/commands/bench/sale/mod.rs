@@ -27,9 +27,9 @@ pub use args::SaleArgs;
 
 use std::path::Path;
 
-use super::page::Page;
 use super::prepare::in_temp_dir;
 use crate::failure::Failure;
+use holdfast_measure::page::Page;
 use report::Report;
 use site::Site;
 
@@ -71,5 +71,5 @@ async fn measure(args: &SaleArgs, dir: &Path, page: Option<&Page>, report: &mut 
 fn write(page: &Page, args: &SaleArgs, report: &Report, remark: &str) -> Result<(), Failure> {
     let chart =
         page.put_chart(if args.room { "sales-room" } else { "sales" }, chart::TITLE, &chart::sales(&report.loads))?;
-    page.put(&(report.markdown(args) + &chart + remark))
+    Ok(page.put(&(report.markdown(args) + &chart + remark))?)
 }

@@ -4,9 +4,10 @@
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use holdfast_measure::http::Sender;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::commands::bench::http::{Sender, Target};
+use crate::commands::bench::http::Target;
 
 /// The connections to one node.
 pub struct Pool {

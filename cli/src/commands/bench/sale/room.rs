@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use holdfast_measure::http::Response;
 use hyper::StatusCode;
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -13,7 +14,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 use super::browser::{Browser, Step};
 use super::buyer::{Exit, HOLDER_PATIENCE};
-use crate::commands::bench::http::Response;
+use crate::commands::bench::http::error_code;
 
 /// The interval between two polls of the status, and between two attempts to enter a full room.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -70,7 +71,9 @@ impl Room {
             // A request is not abandoned when the room closes, because its pass would stay unused.
             let entered = browser.post_json(Step::Room, Instant::now() + HOLDER_PATIENCE, &passes, &key, &token).await;
             let entered = entered.ok_or(Exit::GaveUp(Step::Room))?;
-            if entered.status != StatusCode::CONFLICT || !["not_your_turn", "room_full"].contains(&&*entered.code()) {
+            if entered.status != StatusCode::CONFLICT
+                || !["not_your_turn", "room_full"].contains(&&*error_code(&entered))
+            {
                 return created(entered).map(drop);
             }
             sleep(POLL_INTERVAL).await;
@@ -82,8 +85,8 @@ impl Room {
 fn created(response: Response) -> Result<Value, Exit> {
     match response.status {
         StatusCode::CREATED => Ok(body(&response)),
-        _ if response.code() == "sold_out" => Err(Exit::SoldOut),
-        status => Err(Exit::Failed(format!("{} {} at Room", status.as_u16(), response.code()))),
+        _ if error_code(&response) == "sold_out" => Err(Exit::SoldOut),
+        status => Err(Exit::Failed(format!("{} {} at Room", status.as_u16(), error_code(&response)))),
     }
 }
 

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_measure::usage;
 use serde::Serialize;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep};
@@ -19,7 +20,6 @@ use super::pool::Pool;
 use crate::client::Client;
 use crate::commands::bench::http::Target;
 use crate::commands::bench::prepare::PATIENCE;
-use crate::commands::bench::usage;
 use crate::failure::Failure;
 use crate::node::open_files::OpenFiles;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -123,7 +123,7 @@ impl Site {
     /// Returns the CPU time so far; none on a system that does not report it.
     pub fn cpu_us(&self) -> CpuUs {
         let mut cpu = CpuUs::default();
-        for (role, us) in self.pids.iter().filter_map(|(role, pid)| Some((role, usage::cpu_us(*pid).ok()?))) {
+        for (role, us) in self.pids.iter().filter_map(|(role, pid)| Some((role, usage::cpu_us(*pid)?))) {
             *cpu.0.entry(*role).or_default() += us;
         }
         cpu
@@ -131,7 +131,7 @@ impl Site {
 
     /// Returns the highest memory use of a node since its start.
     pub fn node_memory_bytes(&self) -> Option<u64> {
-        self.processes.cluster().members.iter().filter_map(|node| usage::peak_memory_bytes(node.pid()?)).max()
+        self.processes.cluster().members.iter().filter_map(|node| Some(usage::memory_bytes(node.pid()?).ok()?[1])).max()
     }
 
     /// Waits until the processes have done their deferred work, such as publishing events, or for a limited time.

@@ -51,9 +51,14 @@ impl Usage {
     }
 }
 
+/// Returns the CPU time of a process without its children, in microseconds; `None` if there is no such process.
+pub fn cpu_us(pid: u32) -> Option<u64> {
+    Some(read_stat(&pid.to_string())?.own_ticks * TICK_US)
+}
+
 /// Returns the CPU time of this process alone, in microseconds.
 pub fn own_cpu_us() -> u64 {
-    read_stat("self").map_or(0, |stat| stat.own_ticks * TICK_US)
+    cpu_us(std::process::id()).unwrap_or(0)
 }
 
 /// Returns the memory of a process in bytes: now, and the most so far.
