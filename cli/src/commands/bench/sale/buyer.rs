@@ -4,13 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_measure::http::Response;
 use hyper::StatusCode;
 use hyper::header::LOCATION;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use super::browser::{Browser, Rejection, Step, Streams, header, html, quoted_after};
-use crate::commands::bench::http::Response;
 
 /// Tickets of one buyer.
 pub const PARTY: u32 = 2;
