@@ -106,7 +106,7 @@ trap 'exit 130' INT
 trap 'exit 143' TERM HUP
 check_rust
 # Cargo reads RocksDB's interface with libclang, even if the library is compiled already.
-[ -e "$target/rocksdb/librocksdb.a" ] || check_compilers
+check_compilers
 forget_other_clones
 if [ "${ROCKSDB_LIB_DIR-$target/rocksdb}" != "$target/rocksdb" ]; then
     [ -e "$ROCKSDB_LIB_DIR/librocksdb.a" ] || stop "ROCKSDB_LIB_DIR is $ROCKSDB_LIB_DIR, where no librocksdb.a is"

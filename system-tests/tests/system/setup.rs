@@ -119,6 +119,9 @@ fn a_libclang_without_headers_does_not_count() {
     let false_friends = dir.path().join("lib");
     fs::create_dir(&false_friends).expect("a directory");
     fs::write(false_friends.join("libclang-cpp.so.14"), "no library").expect("written");
+    // A restored cache has the compiled library, and the build needs libclang all the same.
+    fs::create_dir_all(dir.path().join("a target/rocksdb")).expect("a directory");
+    fs::write(dir.path().join("a target/rocksdb/librocksdb.a"), "").expect("written");
     let said = set_up(dir.path(), &programs, &[("LIBCLANG_PATH", false_friends.to_str().expect("text"))]);
     assert_eq!(said.status.code(), Some(1));
     let said = text(&said.stderr);
