@@ -6,16 +6,18 @@ FROM rust:1.89-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends libclang-dev && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY . .
+# Cargo compares the times of files, and all checkouts share the cache below. An older one must not get a newer one's program.
 # Builds for several platforms run concurrently, and each has a cache of its own. It keeps RocksDB's C++, which takes the most time.
 ARG TARGETPLATFORM
 RUN --mount=type=cache,id=holdfast-registry,target=/usr/local/cargo/registry,sharing=locked \
     --mount=type=cache,id=holdfast-target-$TARGETPLATFORM,target=/target,sharing=locked \
-    CARGO_TARGET_DIR=/target cargo build --release --locked -p holdfast --bin holdfast \
+    find . -type f -exec touch {} + \
+    && CARGO_TARGET_DIR=/target cargo build --release --locked -p holdfast --bin holdfast \
     && /target/release/holdfast version --json | grep -q '"plays":null' \
     && strip -o /holdfast /target/release/holdfast \
     && mkdir /data /keys /mail /backups /authority /certs
 
-FROM gcr.io/distroless/cc-debian12:nonroot
+FROM gcr.io/distroless/cc-debian13:nonroot
 COPY --from=build /holdfast /usr/local/bin/holdfast
 # A new volume gets the owner of the directory that it is mounted on.
 COPY --from=build --chown=65532:65532 /data /data

@@ -669,7 +669,7 @@ metadata:
   name: holdfast
   namespace: holdfast
 spec:
-  ingressClassName: nginx
+  ingressClassName: traefik
   rules:
   - host: tickets.example.org
     http:
