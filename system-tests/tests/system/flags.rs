@@ -91,3 +91,11 @@ async fn a_directory_in_use_is_rejected() {
     refused(&["log", "show", "--data", data], 3, &["--data", "another process"]);
     refused(&["dev", "--data", data, "--http", "127.0.0.1:0"], 3, &["--data", "another process"]);
 }
+
+#[test]
+fn the_version_names_the_release_of_the_time_zone_rules() {
+    let version: serde_json::Value = serde_json::from_slice(&holdfast(&["version", "--json"]).stdout).expect("JSON");
+    let release = version["tzdb"].as_str().expect("a release");
+    assert!(release[..4].parse::<u16>().is_ok_and(|year| year >= 2025), "{release}");
+    assert!(text(&holdfast(&["version"]).stdout).contains(release));
+}
