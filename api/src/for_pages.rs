@@ -7,7 +7,6 @@ pub use crate::routes::room::cookie_name as room_cookie_name;
 pub use crate::routes::shows::transcode::transcode;
 pub use crate::routes::signed_ticket::CalendarKey;
 pub use crate::routes::signed_ticket::check::Rejection;
-pub use crate::routes::transfers::{Role, Status};
 pub use crate::wire::colour::Colour;
 pub use crate::wire::error::obstacle_words;
 pub use crate::wire::headers::{NEXT_CURSOR, REQUEST_ID, Tag};
@@ -30,6 +29,11 @@ pub mod entry_window {
 /// The middleware around every route: request ids, sessions, limits and metrics.
 pub mod middleware {
     pub use crate::middleware::outermost;
+}
+
+/// How typed words match names and dates.
+pub mod search {
+    pub use crate::routes::shows::matching::{FILLERS, INITIALS_MAX, MONTHS, WEEKDAYS, is_almost};
 }
 
 /// The sender of a request.

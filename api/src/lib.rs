@@ -5,7 +5,8 @@
 //! serves on a port. Routes, bodies, messages and status codes are those of the original application (see
 //! `docs/reference/COMPATIBILITY.md`). The member `code` distinguishes the cases that the original could not.
 //!
-//! The layers, from the bottom up: `wire` has headers, errors and values, and `app` the shared state. `extract` has the
+//! The layers, from the bottom up: `wire` has headers, errors and values, `model` the bodies of responses, and `app`
+//! the shared state. `extract` has the
 //! parts of a request that handlers need. Above them are `routes`, `services`, `operator` and `openapi`. Each imports
 //! only from those before it. The HTML pages are the crate `holdfast-web`, which uses [`for_pages`].
 //!
@@ -17,6 +18,7 @@ mod cors;
 mod extract;
 pub mod for_pages;
 mod middleware;
+pub mod model;
 mod openapi;
 mod operator;
 mod room_driver;

@@ -28,14 +28,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use holdfast_ledger::State;
 use holdfast_ledger::command::{Actor, Command, IdempotencyKey, Submitted};
 use holdfast_ledger::entities::{Session, SignedIn};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::planted::{Bug, at_work};
-use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
+use holdfast_ledger::{State, query};
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 use holdfast_raft::shown::{Shown, Subject};
 use holdfast_raft::state::StateStore;
@@ -254,7 +253,8 @@ impl App {
     pub fn next_request_id(&self) -> HeaderValue {
         // 8 digits for the process, 12 for the request.
         let number = u128::from(self.request_prefix) << 48 | u128::from(self.requests.fetch_add(1, Ordering::Relaxed));
-        let digits: [u8; 20] = std::array::from_fn(|at| b"0123456789abcdef"[(number >> (76 - 4 * at)) as usize % 16]);
+        let mut digits = [0; 20];
+        data_encoding::HEXLOWER.encode_mut(&number.to_be_bytes()[6..], &mut digits);
         HeaderValue::from_bytes(&digits).expect("hex digits are a header value")
     }
 

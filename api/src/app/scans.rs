@@ -3,13 +3,10 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use holdfast_events::wire::time::Rfc3339;
-use serde::Serialize;
 use tokio::time::Instant;
-use utoipa::ToSchema;
 
+use crate::model::operator::audit::{CheckView, ChecksView};
 use crate::wire::error::ApiError;
-use crate::wire::shapes::Time;
 
 /// Minimum interval between the starts of two scans.
 const INTERVAL: Duration = Duration::from_secs(10);
@@ -21,33 +18,6 @@ pub struct Checks(Arc<Mutex<Scans>>);
 #[derive(Default)]
 struct Scans {
     started_at: Option<Instant>,
-    running: bool,
-    last: Option<CheckView>,
-}
-
-/// The result of a scan.
-#[derive(Clone, Serialize, ToSchema)]
-#[schema(as = InvariantsCheck)]
-#[serde(rename_all = "camelCase")]
-pub struct CheckView {
-    /// The last entry of the state that was scanned.
-    pub log_index: u64,
-    /// Ledger time of that state.
-    #[schema(value_type = Time)]
-    pub time: Rfc3339,
-    pub holds: bool,
-    /// The violated invariants, one sentence each.
-    pub findings: Vec<String>,
-    /// The approximate number of rows that were read.
-    pub rows: u64,
-    /// The same on every node at the same log index: 32 hex digits.
-    pub state_hash: String,
-}
-
-/// Whether a scan runs, and the result of the last one.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Invariants)]
-pub struct ChecksView {
     running: bool,
     last: Option<CheckView>,
 }

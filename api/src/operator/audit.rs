@@ -3,44 +3,17 @@
 use axum::extract::State;
 use axum::response::Response;
 use data_encoding::HEXLOWER;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::entities::{AuditActor, AuditRow, AuditSubject};
 use holdfast_ledger::query;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::PageQuery;
 use crate::extract::paging::Listing;
 use crate::extract::roles::OperatorReader;
+use crate::model::operator::audit::AuditView;
 use crate::wire::error::ApiError;
-use crate::wire::shapes::Time;
-
-/// One action of an operator.
-#[derive(Serialize, ToSchema)]
-#[schema(as = AuditRow)]
-#[serde(rename_all = "camelCase")]
-struct AuditView {
-    /// 1, 2, 3, without gaps.
-    seq: u64,
-    /// The index of the log entry that made the change.
-    log_index: u64,
-    #[schema(value_type = Time)]
-    time: Rfc3339,
-    /// A user's id, or `service:` and its name, or `certificate:` and its SHA-256, or `gate:` and its id; `null` for the
-    /// cluster itself and for work on its machines.
-    actor: Option<String>,
-    action: &'static str,
-    /// `cluster`, `user`, `order`, `ticket`, `webhook`, `key` or `node`.
-    subject_kind: &'static str,
-    /// The id of the changed entity.
-    subject: String,
-    /// The SHA-256 of the row and the previous hash: 64 hex digits.
-    hash: String,
-    /// The hash of the previous row; zeros for the first.
-    previous_hash: String,
-}
 
 impl AuditView {
     fn new(seq: u64, row: &AuditRow) -> AuditView {
@@ -66,8 +39,8 @@ impl AuditView {
                 AuditActor::Service(Service::Notifications) => Some("service:notifications".into()),
                 AuditActor::Certificate(hash) => Some(format!("certificate:{}", HEXLOWER.encode(&hash))),
             },
-            action: row.action.name(),
-            subject_kind,
+            action: row.action.name().into(),
+            subject_kind: subject_kind.into(),
             subject,
             hash: HEXLOWER.encode(&row.hash),
             previous_hash: HEXLOWER.encode(&row.previous_hash),

@@ -4,81 +4,22 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::state::Meta;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::{Consistency, Progress, Status};
 use holdfast_raft::types::NodeRecord;
 use http::StatusCode;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
 use crate::extract::roles::OperatorReader;
+use crate::model::operator::cluster::{ClusterView, LedgerView, MemberView};
 use crate::routes::live::{self, Frame, Reader, ResumeQuery, Watched};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
-use crate::wire::shapes::Time;
 
 /// The interval at which a stream reads the cluster's state.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-
-/// The state of the cluster.
-#[derive(Serialize, ToSchema)]
-#[schema(as = ClusterReport)]
-#[serde(rename_all = "camelCase")]
-struct ClusterView {
-    cluster_id: String,
-    /// The node that responds.
-    node_id: u64,
-    leader: Option<u64>,
-    term: u64,
-    last_log_index: u64,
-    committed_index: u64,
-    applied_index: u64,
-    ready: bool,
-    /// Whether a majority of the voters has responded to the leader within an election timeout.
-    has_quorum: bool,
-    members: Vec<MemberView>,
-    ledger: LedgerView,
-}
-
-/// A member of the cluster, as the leader knows it.
-#[derive(Serialize, ToSchema)]
-#[schema(as = MemberReport)]
-#[serde(rename_all = "camelCase")]
-struct MemberView {
-    node_id: u64,
-    http_addr: String,
-    peer_addr: String,
-    voter: bool,
-    leader: bool,
-    /// Whether it has responded to the leader within an election timeout; `null` if the leader is unreachable.
-    live: Option<bool>,
-    /// Its replication lag behind the leader's log, in entries.
-    lag_entries: Option<u64>,
-}
-
-/// The size of the ledger.
-#[derive(Serialize, ToSchema)]
-#[schema(as = LedgerReport)]
-#[serde(rename_all = "camelCase")]
-struct LedgerView {
-    lineage: u16,
-    log_index: u64,
-    #[schema(value_type = Time)]
-    now: Rfc3339,
-    tickets: u64,
-    tickets_sold: u64,
-    tickets_withdrawn: u64,
-    locks_live: u64,
-    orders: u64,
-    orders_live: u64,
-    orders_complete: u64,
-    users: u64,
-    payments_open: u64,
-    event_seq: u64,
-}
 
 impl LedgerView {
     fn new(meta: &Meta) -> LedgerView {

@@ -6,53 +6,12 @@ use holdfast_events::broker::ConsumerState;
 use holdfast_relay::overview::Following;
 use holdfast_relay::publisher::{Phase, Status};
 use http::StatusCode;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::roles::OperatorReader;
+use crate::model::operator::events::{ConsumerView, EventsView, RelayView, StreamView};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
-
-/// The delivery of events, from the outbox to the consumers.
-#[derive(Serialize, ToSchema)]
-#[schema(as = EventsOverview)]
-#[serde(rename_all = "camelCase")]
-struct EventsView {
-    /// `none`: this cluster relays to no broker. `away`: the broker is unreachable. `here`: it has responded with the
-    /// values below.
-    broker: &'static str,
-    /// Why the broker is unreachable.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    trouble: Option<String>,
-    /// Absent without a broker.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    relay: Option<RelayView>,
-    /// Absent until the stream exists.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    stream: Option<StreamView>,
-    consumers: Vec<ConsumerView>,
-    /// Messages that consumers could neither read nor handle, in total.
-    dead_letters: u64,
-}
-
-/// This node's relay. Only the leader relays.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Relay)]
-#[serde(rename_all = "camelCase")]
-struct RelayView {
-    /// `following`, `opening`, `relaying`, `retrying` or `stopped`.
-    phase: &'static str,
-    /// The last event that the stream has acknowledged.
-    published: u64,
-    /// Events that are not published yet.
-    waiting: u64,
-    /// The reason why it is not relaying.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    trouble: Option<String>,
-    /// The number of times that the relay has restarted since this node started.
-    errors: u64,
-}
 
 impl RelayView {
     fn new(status: Status) -> RelayView {
@@ -64,36 +23,8 @@ impl RelayView {
             Phase::Stopped => "stopped",
         };
         let Status { published, waiting, trouble, errors, .. } = status;
-        RelayView { phase, published, waiting, trouble, errors }
+        RelayView { phase: phase.into(), published, waiting, trouble, errors }
     }
-}
-
-/// The stream of the newest lineage.
-#[derive(Serialize, ToSchema)]
-#[schema(as = EventStream)]
-#[serde(rename_all = "camelCase")]
-struct StreamView {
-    name: String,
-    /// The numbers of the first and the last event that it holds.
-    first: u64,
-    last: u64,
-}
-
-/// One durable consumer of the stream.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Consumer)]
-#[serde(rename_all = "camelCase")]
-struct ConsumerView {
-    name: String,
-    /// The number of events not yet delivered to it.
-    pending: u64,
-    /// The number of events delivered but not acknowledged.
-    ack_pending: u64,
-    /// The number of unacknowledged events that were delivered more than once.
-    redelivered: u64,
-    /// The number of the last event that was delivered to it.
-    last_delivered: u64,
-    dead_letters: u64,
 }
 
 impl ConsumerView {
@@ -108,7 +39,7 @@ impl EventsView {
     fn of(mut following: Following) -> EventsView {
         let consumers = std::mem::take(&mut following.consumers);
         EventsView {
-            broker: "here",
+            broker: "here".into(),
             trouble: None,
             relay: None,
             consumers: consumers.into_iter().map(|consumer| ConsumerView::new(consumer, &following)).collect(),
@@ -119,7 +50,7 @@ impl EventsView {
 
     /// Returns the view of an unreachable broker.
     fn silent(broker: &'static str, trouble: Option<String>) -> EventsView {
-        EventsView { broker, trouble, relay: None, stream: None, consumers: Vec::new(), dead_letters: 0 }
+        EventsView { broker: broker.into(), trouble, relay: None, stream: None, consumers: Vec::new(), dead_letters: 0 }
     }
 }
 

@@ -12,8 +12,8 @@ use holdfast_raft::node::Consistency;
 use http::StatusCode;
 
 use crate::app::App;
-use crate::app::scans::{CheckView, ChecksView};
 use crate::extract::roles::{Operator, OperatorReader};
+use crate::model::operator::audit::{CheckView, ChecksView};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;

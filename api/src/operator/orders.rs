@@ -19,12 +19,12 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
-use crate::extract::idempotency;
 use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Listing;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::extract::{PageQuery, PathText, PathTexts, QueryOf};
-use crate::routes::orders::{OrderView, respond, respond_page};
+use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
+use crate::model::orders::OrderView;
+use crate::routes::orders::{respond, respond_page};
 use crate::routes::refund_requests::{ReasonBody, ticket_ids};
 use crate::routes::users::account_at;
 use crate::wire::error::ApiError;

@@ -4,32 +4,12 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::roles::OperatorReader;
+use crate::model::operator::events::OutboxView;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
-
-/// The state of the outbox.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Outbox)]
-#[serde(rename_all = "camelCase")]
-struct OutboxView {
-    /// The number of the last event.
-    last_event: u64,
-    /// The stream has every event up to this one.
-    acknowledged: u64,
-    /// The number of events that are not published yet.
-    waiting: u64,
-    /// The oldest retained event.
-    first_kept: u64,
-    /// The number of waiting events that raises an alert.
-    soft_max: u64,
-    /// The number of waiting events at which new locks are rejected.
-    hard_max: u64,
-}
 
 /// `GET /api/operator/outbox`: returns the number of events that wait to be published.
 #[utoipa::path(

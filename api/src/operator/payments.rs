@@ -1,79 +1,35 @@
 //! Payments for operators: those that have been open for unusually long, and those that need manual action.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Payment;
-use holdfast_ledger::id::{OrderId, PaymentId, UserId};
-use holdfast_ledger::money::Currency;
+use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::Listing;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
+use crate::model::payments::OpenPaymentView;
 use crate::routes::payments::{dispute_status, refund_status};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, marked};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, IfNoneMatchParam, Problem, Time};
+use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
 
 /// Seconds after which an open payment is treated as stuck, unless the caller gives another number.
 const STUCK_S: u64 = 60;
 /// The maximum that a caller can specify: a year.
 const STUCK_S_MAX: u64 = 366 * 86_400;
-
-/// A payment, with what an operator has to know to act on it.
-#[derive(Serialize, ToSchema)]
-#[schema(as = OpenPayment)]
-#[serde(rename_all = "camelCase")]
-struct OpenPaymentView<'a> {
-    #[schema(value_type = EntityId)]
-    id: PaymentId,
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    #[schema(value_type = EntityId)]
-    user_id: UserId,
-    #[schema(value_type = String)]
-    status: PaymentStatus,
-    /// The next step: `authorize`, `capture`, `void` or `refund`.
-    #[schema(value_type = Option<String>)]
-    next: Option<PaymentStep>,
-    #[schema(value_type = Amount)]
-    amount: Price,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    attempt: u32,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    intent_id: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    failure: Option<&'a str>,
-    /// The state of a requested refund that is not complete: `pending` or `failed`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
-    refund: Option<RefundStatus>,
-    /// The provider's error code, if the refund failed.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    refund_failure: Option<&'a str>,
-    /// `opened`, `won` or `lost`, from the seller's point of view.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
-    dispute: Option<DisputeStatus>,
-    /// The error on our side that blocks the service's requests to the provider.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    fault: Option<&'a str>,
-    /// Seconds since its last change, by ledger time.
-    open_for_seconds: u64,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-}
 
 impl<'a> OpenPaymentView<'a> {
     fn new(id: PaymentId, payment: &'a Payment, now_ms: u64) -> OpenPaymentView<'a> {
@@ -87,12 +43,12 @@ impl<'a> OpenPaymentView<'a> {
             amount: Price::new(payment.amount_minor, payment.currency),
             currency: payment.currency,
             attempt: payment.attempt,
-            intent_id: payment.intent_id.as_deref(),
-            failure: payment.failure.as_deref(),
+            intent_id: payment.intent_id.as_deref().map(Cow::from),
+            failure: payment.failure.as_deref().map(Cow::from),
             refund,
-            refund_failure,
+            refund_failure: refund_failure.map(Cow::from),
             dispute: payment.dispute.map(dispute_status),
-            fault: payment.fault.as_deref(),
+            fault: payment.fault.as_deref().map(Cow::from),
             open_for_seconds: now_ms.saturating_sub(payment.changed_ms) / 1_000,
             created_at: rfc3339(payment.created_ms),
         }

@@ -7,7 +7,7 @@ use holdfast_ledger::limits::ROOM_CEILING_MAX;
 use holdfast_ledger::query::{self, CeilingSource, Page, RoomCeiling};
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::app::{App, Reading};
@@ -16,6 +16,7 @@ use crate::extract::paging::Listing;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, idempotency};
+use crate::model::operator::rooms::{CeilingView, SourceName};
 use crate::routes::room::{RoomReading, RoomView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
@@ -34,25 +35,6 @@ pub async fn list(State(app): State<App>, _: OperatorReader, listing: Listing) -
         Ok(Page { rows: rows.collect::<Result<_, _>>()?, next })
     });
     Ok(listing.respond(&seen.await?, RoomReading::view))
-}
-
-/// The limit of all waiting rooms together.
-#[derive(Serialize, ToSchema)]
-#[schema(as = RoomCeiling)]
-#[serde(rename_all = "camelCase")]
-pub struct CeilingView {
-    passes_per_second: u32,
-    source: SourceName,
-}
-
-/// What decides the ceiling: an operator, the payment provider's rate limit, or neither.
-#[derive(Serialize, ToSchema)]
-#[schema(as = RoomCeilingSource)]
-#[serde(rename_all = "snake_case")]
-enum SourceName {
-    Operator,
-    Provider,
-    Default,
 }
 
 /// An operator's limit for all waiting rooms together.

@@ -1,8 +1,10 @@
 //! All users' accounts: searching, banning, changing roles, and correcting email addresses.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_intake::email;
 use holdfast_intake::text::nfc;
 use holdfast_ledger::command::Command;
@@ -12,49 +14,23 @@ use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::idempotency;
 use crate::extract::paging::Listing;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::extract::{PageQuery, PathText, QueryOf};
+use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
+use crate::model::operator::accounts::AccountView;
 use crate::routes::users::{check_older_forms, email_refused, new_email};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, marked};
-use crate::wire::shapes::{EntityId, IdempotencyParam, IfNoneMatchParam, Time};
+use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam};
 
 /// The names of the roles that can be given.
 const ROLES: [&str; 3] = ["seller", "operator-read", "operator-admin"];
-
-/// An account as operators see it.
-#[derive(Serialize, ToSchema)]
-#[schema(as = AccountReport)]
-#[serde(rename_all = "camelCase")]
-pub struct AccountView<'a> {
-    #[schema(value_type = EntityId)]
-    id: UserId,
-    /// `null` for an erased account.
-    email: Option<&'a str>,
-    roles: Vec<&'static str>,
-    banned: bool,
-    erased: bool,
-    /// Whether the user bought without a password.
-    guest: bool,
-    /// Whether the email address is verified.
-    verified: bool,
-    /// The number of tickets that its live locks hold.
-    locks_live: u32,
-    sessions: u32,
-    /// The number of successive locks that expired unpaid.
-    expiries_in_row: u32,
-    version: u64,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-}
 
 impl<'a> AccountView<'a> {
     pub fn new(id: UserId, user: &User, personal: Option<&'a Personal>) -> AccountView<'a> {
@@ -62,8 +38,8 @@ impl<'a> AccountView<'a> {
         let held = ROLES.into_iter().zip([seller, operator_read, operator_admin]);
         AccountView {
             id,
-            email: personal.map(|personal| personal.email.as_str()),
-            roles: held.filter(|(_, has)| *has).map(|(name, _)| name).collect(),
+            email: personal.map(|personal| personal.email.as_str()).map(Cow::from),
+            roles: held.filter(|(_, has)| *has).map(|(name, _)| name.into()).collect(),
             banned: user.banned,
             erased: user.erased,
             guest: user.guest.is_some(),

@@ -2,12 +2,10 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::Change;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query::{self, Cursor};
-use serde::Serialize;
-use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -15,25 +13,10 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText};
+use crate::model::tickets::ChangeView;
 use crate::routes::orders::owned;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
-use crate::wire::shapes::{EntityId, Time};
-
-/// One change of an entity.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Change)]
-#[serde(rename_all = "camelCase")]
-struct ChangeView {
-    version: u64,
-    event: &'static str,
-    log_index: u64,
-    #[schema(value_type = Time)]
-    time: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    order_id: Option<OrderId>,
-}
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(of_ticket)).routes(routes!(of_order))
@@ -79,7 +62,7 @@ async fn of_order(
 fn view((version, change): &(u64, Change)) -> ChangeView {
     ChangeView {
         version: *version,
-        event: change.event_type.name(),
+        event: change.event_type.name().into(),
         log_index: change.index,
         time: rfc3339(change.time_ms),
         order_id: change.order,

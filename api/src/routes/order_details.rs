@@ -2,52 +2,26 @@
 //! refund request, and a chargeback. The order itself stores only the titles and prices that its tickets had when they
 //! were locked.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::TicketAnswer;
-use holdfast_ledger::entities::{Admission, Holding, Listing, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket};
+use holdfast_events::wire::time::rfc3339;
+use holdfast_ledger::entities::{
+    Admission, Holding, Listing, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket, TicketAnswer,
+};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
-use serde::Serialize;
-use utoipa::ToSchema;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Ledger};
+use crate::model::refunds::RefundRequestView;
+use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
 use crate::routes::line_changes::{LineChange, LineChanges};
 use crate::routes::refunds::MoneyBack;
-use crate::routes::tickets::SeatView;
-use crate::wire::shapes::Time;
-
-/// A buyer's refund request.
-#[derive(Clone, Serialize, ToSchema)]
-#[schema(as = RefundRequest)]
-#[serde(rename_all = "camelCase")]
-pub struct RefundRequestView<'a> {
-    #[schema(value_type = Time)]
-    asked_at: Rfc3339,
-    /// The reason that the buyer gave.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<&'a str>,
-    /// `granted` or `refused`. Absent while the request is undecided.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    answer: Option<&'static str>,
-    /// The reason given to the buyer, if the request was refused.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    answer_reason: Option<&'a str>,
-    /// The tickets that await a decision. Absent for a request made before cluster version 6.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
-    open_ticket_ids: Vec<TicketId>,
-    /// The tickets whose refund was refused, now or earlier.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
-    refused_ticket_ids: Vec<TicketId>,
-}
 
 impl<'a> RefundRequestView<'a> {
     pub fn new(request: &'a RefundRequest) -> RefundRequestView<'a> {
@@ -62,9 +36,9 @@ impl<'a> RefundRequestView<'a> {
         };
         RefundRequestView {
             asked_at: rfc3339(request.asked_ms),
-            reason: given(&request.reason),
-            answer,
-            answer_reason,
+            reason: given(&request.reason).map(Cow::from),
+            answer: answer.map(Cow::from),
+            answer_reason: answer_reason.map(Cow::from),
             open_ticket_ids: tickets(|answer| answer == TicketAnswer::Open),
             refused_ticket_ids: tickets(TicketAnswer::is_refused),
         }

@@ -8,7 +8,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert, types};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{
@@ -16,14 +16,14 @@ use holdfast_ledger::entities::{
 };
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::{ORDER_PAYMENTS_MAX, PROVIDER_TEXT_BYTES_MAX};
-use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
+use std::borrow::Cow;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use utoipa::ToSchema;
@@ -32,17 +32,17 @@ use utoipa_axum::routes;
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::idempotency;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PathText, ReadQuery};
-use crate::routes::orders::{self, OrderView};
+use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::model::orders::OrderView;
+use crate::model::payments::{NextAction, PaymentView};
+use crate::routes::orders::{self};
 use crate::routes::users;
 use crate::wire::cards;
 use crate::wire::error::{ApiError, payment_refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, IfNoneMatchParam, Problem, Time};
-use crate::wire::statuses;
+use crate::wire::shapes::{EntityId, IdempotencyParam, IfNoneMatchParam, Problem};
 
 /// The minimum interval between two polls of a pending payment. Without it, every entry would wake every waiter.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
@@ -71,58 +71,6 @@ impl Members for PayBody<'_> {
     const KNOWN: &'static [&'static str] = &["token", "orderId", "email"];
 }
 
-/// A payment. The card token is never included.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Payment)]
-#[serde(rename_all = "camelCase")]
-struct PaymentView<'a> {
-    #[schema(value_type = EntityId)]
-    id: PaymentId,
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    #[schema(value_type = statuses::PaymentStatus)]
-    status: types::PaymentStatus,
-    #[schema(value_type = statuses::OrderStatus)]
-    order_status: types::OrderStatus,
-    #[schema(value_type = Amount)]
-    amount: Price,
-    amount_minor: u64,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    attempt: u32,
-    version: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    intent_id: Option<&'a str>,
-    /// The page of the 3-D Secure challenge, which the buyer must complete before the payment is authorised.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    next_action: Option<NextAction<'a>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    failure: Option<&'a str>,
-    /// The amount refunded so far.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    refunded: Option<Price>,
-    /// The state of a requested refund that is not complete: `pending` or `failed`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<statuses::RefundStatus>)]
-    refund: Option<types::RefundStatus>,
-    /// The state of the buyer's dispute: `opened`, or `won` or `lost` by the seller. `lost` is a chargeback: the buyer
-    /// has the money back, and the tickets are no longer valid.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<statuses::DisputeStatus>)]
-    dispute: Option<types::DisputeStatus>,
-    /// The number of payment attempts left for the order. Only in responses to `GET`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    attempts_left: Option<u32>,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-}
-
-#[derive(Serialize, ToSchema)]
-struct NextAction<'a> {
-    url: &'a str,
-}
-
 impl<'a> PaymentView<'a> {
     fn new(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
         PaymentView {
@@ -135,9 +83,9 @@ impl<'a> PaymentView<'a> {
             currency: payment.currency,
             attempt: payment.attempt,
             version: payment.version,
-            intent_id: payment.intent_id.as_deref(),
-            next_action: payment.action_url.as_deref().map(|url| NextAction { url }),
-            failure: payment.failure.as_deref().or(price_fault(payment)),
+            intent_id: payment.intent_id.as_deref().map(Cow::from),
+            next_action: payment.action_url.as_deref().map(|url| NextAction { url: url.into() }),
+            failure: payment.failure.as_deref().or(price_fault(payment)).map(Cow::from),
             refunded: (payment.refunded_minor > 0).then(|| Price::new(payment.refunded_minor, payment.currency)),
             refund: match payment.next {
                 Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),

@@ -1,9 +1,11 @@
 //! Sellers' decisions on refund requests, each for their own tickets. Requires cluster version 6.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Order, RefundRequest, Ticket, TicketAnswer};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
@@ -11,8 +13,6 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use http::HeaderMap;
-use serde::Serialize;
-use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -21,53 +21,16 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, idempotency};
+use crate::model::refunds::{RequestView, RequestedView};
+use crate::model::seat::SeatView;
 use crate::routes::refund_requests::ReasonBody;
-use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{marked, no_content};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, Problem, Time};
+use crate::wire::shapes::{IdempotencyParam, Problem};
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(grant)).routes(routes!(refuse))
-}
-
-/// The part of a refund request that awaits the caller's decision. The buyer is not identified.
-#[derive(Serialize, ToSchema)]
-#[schema(as = SellersRefundRequest)]
-#[serde(rename_all = "camelCase")]
-struct RequestView<'a> {
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    #[schema(value_type = Time)]
-    asked_at: Rfc3339,
-    /// The reason that the buyer gave.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<&'a str>,
-    /// The amount that is refunded if the request is granted.
-    #[schema(value_type = Amount)]
-    amount: Price,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    tickets: Vec<RequestedView<'a>>,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = RequestedTicket)]
-#[serde(rename_all = "camelCase")]
-struct RequestedView<'a> {
-    #[schema(value_type = EntityId)]
-    id: TicketId,
-    title: &'a str,
-    /// The part of the price that can still be refunded.
-    #[schema(value_type = Amount)]
-    price: Price,
-    /// When the holder was admitted.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    admitted_at: Option<Rfc3339>,
-    #[serde(flatten)]
-    seat: SeatView<'a>,
 }
 
 struct Requested {
@@ -106,7 +69,7 @@ impl OpenRequest {
     fn view(&self) -> RequestView<'_> {
         let tickets = self.tickets.iter().map(|it| RequestedView {
             id: it.id,
-            title: &it.ticket.title,
+            title: Cow::from(&it.ticket.title),
             price: Price::new(it.left_minor, self.currency),
             admitted_at: it.admitted_ms.map(rfc3339),
             seat: SeatView::new(&it.ticket),
@@ -114,7 +77,7 @@ impl OpenRequest {
         RequestView {
             order_id: self.order,
             asked_at: rfc3339(self.request.asked_ms),
-            reason: Some(self.request.reason.as_str()).filter(|reason| !reason.is_empty()),
+            reason: Some(self.request.reason.as_str()).filter(|reason| !reason.is_empty()).map(Cow::from),
             amount: Price::new(self.tickets.iter().map(|it| it.left_minor).sum(), self.currency),
             currency: self.currency,
             tickets: tickets.collect(),

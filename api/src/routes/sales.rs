@@ -3,10 +3,11 @@
 //! Until a cluster has reached version 6 and recorded its old sales, the statement is derived from the tickets as they
 //! are now. A refunded sale then disappears from it when its ticket is put on sale again.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_events::wire::types::OrderStatus;
+use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Change, Holding, Order, RefundCause, Sale, SaleRefund, Ticket};
 use holdfast_ledger::event::EventType;
@@ -14,8 +15,6 @@ use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page, SaleRecord};
 use holdfast_ledger::storage::store::StoreError;
-use serde::Serialize;
-use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -23,90 +22,16 @@ use crate::app::{App, Ledger};
 use crate::extract::PageQuery;
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
+use crate::model::sales::{CauseView, RefundView, SaleView};
+use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
-use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
-use crate::wire::statuses;
 
 /// Maximum number of changes that are read to find when an order became complete. An order has few changes.
 const LATER_CHANGES_MAX: usize = 20;
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list))
-}
-
-/// A sold ticket. The buyer is not identified.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Sale)]
-#[serde(rename_all = "camelCase")]
-struct SaleView<'a> {
-    #[schema(value_type = EntityId)]
-    ticket_id: TicketId,
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    /// `complete`, `refunded`, or `cancelled` if the authorisation was cancelled before the capture.
-    #[schema(value_type = statuses::OrderStatus)]
-    order_status: OrderStatus,
-    title: &'a str,
-    /// The price that was paid.
-    #[schema(value_type = Amount)]
-    price: Price,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    /// The amount refunded so far, for all tickets of the order together.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    refunded: Option<Price>,
-    /// This ticket's share of the refunded amount. Absent if there is none, and below cluster version 6.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    ticket_refunded: Option<Price>,
-    /// The price less refunds. Absent below cluster version 6.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    earned: Option<Price>,
-    /// The parts of `ticketRefunded`, oldest first.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    refunds: Vec<RefundView>,
-    /// Present and true after a chargeback (a lost dispute). The ticket is no longer valid.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    charged_back: Option<bool>,
-    /// Present and true if a refund has taken this ticket back, while its order may still be complete.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    returned: Option<bool>,
-    /// The time when the order became complete, if the ledger still has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    sold_at: Option<Rfc3339>,
-    #[serde(flatten)]
-    seat: SeatView<'a>,
-}
-
-/// A refund or chargeback of one sale, or its reversal.
-#[derive(Serialize, ToSchema)]
-#[schema(as = SaleRefund)]
-#[serde(rename_all = "camelCase")]
-struct RefundView {
-    /// With the cause `reversal`, this amount is credited to the seller again.
-    #[schema(value_type = Amount)]
-    amount: Price,
-    cause: CauseView,
-    #[schema(value_type = Time)]
-    refunded_at: Rfc3339,
-}
-
-/// `not_captured`: the payment was never captured. `reversal`: a refund failed, or a lost dispute was won after all.
-/// `resale`: the buyer has resold the ticket, and the new sale brings the same amount.
-#[derive(Serialize, ToSchema)]
-#[schema(as = RefundCause)]
-#[serde(rename_all = "snake_case")]
-enum CauseView {
-    Refund,
-    Chargeback,
-    NotCaptured,
-    Reversal,
-    Resale,
 }
 
 impl RefundView {
@@ -139,15 +64,15 @@ impl StatementLine {
             ticket_id: self.record.ticket,
             order_id: self.record.order,
             order_status: convert::order_status(order.status),
-            title: &sale.title,
+            title: Cow::from(&sale.title),
             price: Price::new(sale.price_minor, sale.currency),
             currency: sale.currency,
             refunded: amount(order.refunded_minor),
             ticket_refunded: amount(sale.refunded_minor),
             earned: self.is_recorded.then(|| Price::new(sale.price_minor - sale.refunded_minor, sale.currency)),
             refunds: refunds.iter().map(|refund| RefundView::new(refund, sale.currency)).collect(),
-            charged_back: self.is_charged_back.then_some(true),
-            returned: order.refunds.returned.contains(&self.record.ticket).then_some(true),
+            charged_back: self.is_charged_back,
+            returned: order.refunds.returned.contains(&self.record.ticket),
             sold_at: (sale.sold_ms > 0).then(|| rfc3339(sale.sold_ms)),
             seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
         }

@@ -27,10 +27,11 @@ use crate::extract::paging::Listing;
 use crate::extract::roles::OperatorReader;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
+use crate::model::takings::{RefundSumView, RefundSumsView, ShowMoneyView, TakingsView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Problem, Time};
+use crate::wire::shapes::{EntityId, Problem, Time};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 /// How far back the shop's takings are added up, in days.
@@ -39,37 +40,6 @@ const SINCE_DAYS_MAX: u64 = 32;
 pub fn routes() -> OpenApiRouter<App> {
     let of_sellers = OpenApiRouter::new().routes(routes!(totals)).routes(routes!(by_show)).routes(routes!(by_day));
     of_sellers.routes(routes!(of_show)).routes(routes!(by_hour)).routes(routes!(of_shop))
-}
-
-/// The sales and refunds in one currency. A refund is booked when it is made, not at the time of its sale, so the
-/// numbers for a span of time can be negative. Decimal amounts are then absent.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Takings)]
-#[serde(rename_all = "camelCase")]
-struct TakingsView {
-    /// The start of the day or hour, in a list over time.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    from: Option<Rfc3339>,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    /// The number of tickets sold. A resale counts as another sale, and its refund as a refund.
-    sales: u64,
-    /// The number of those that were fully refunded.
-    sales_refunded: i64,
-    #[schema(value_type = Amount)]
-    sold: Price,
-    sold_minor: u64,
-    /// Refunds, lost disputes, and payments that were never captured.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    refunded: Option<Price>,
-    refunded_minor: i64,
-    /// The net amount, before the provider's fees.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    earned: Option<Price>,
-    earned_minor: i64,
 }
 
 impl TakingsView {
@@ -109,38 +79,6 @@ struct ShowTakingsView<'a> {
     time_zone: Option<&'a str>,
     #[serde(flatten)]
     takings: TakingsView,
-}
-
-/// The sales and refund totals of a show.
-#[derive(Serialize, ToSchema)]
-#[schema(as = ShowMoney)]
-struct ShowMoneyView {
-    /// The caller's own sales.
-    totals: Vec<TakingsView>,
-    /// The refunds of tickets and amounts, by status. Empty unless the caller organises the show.
-    refunds: Vec<RefundSumsView>,
-}
-
-/// The refunds of a show in one currency.
-#[derive(Serialize, ToSchema)]
-#[schema(as = RefundsByStatus)]
-struct RefundSumsView {
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    owed: RefundSumView,
-    pending: RefundSumView,
-    done: RefundSumView,
-    failed: RefundSumView,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = RefundsOfStatus)]
-#[serde(rename_all = "camelCase")]
-struct RefundSumView {
-    refunds: u64,
-    #[schema(value_type = Amount)]
-    amount: Price,
-    amount_minor: u64,
 }
 
 impl RefundSumsView {

@@ -20,10 +20,9 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::idempotency;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PathText, ReadQuery};
-use crate::routes::tickets::SeatView;
+use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};

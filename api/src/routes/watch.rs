@@ -6,17 +6,15 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
-use serde::Serialize;
-use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
-use crate::extract::idempotency;
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PageQuery, PathText, ReadQuery};
-use crate::routes::tickets::{TicketView, Views};
+use crate::extract::{Fresh, PageQuery, PathText, ReadQuery, idempotency};
+use crate::model::tickets::{TicketView, Watching};
+use crate::routes::tickets::Views;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
@@ -24,12 +22,6 @@ use crate::wire::shapes::{IdempotencyParam, Problem};
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(show, watch, unwatch)).routes(routes!(list))
-}
-
-/// Whether the caller watches a ticket.
-#[derive(Serialize, ToSchema)]
-struct Watching {
-    watching: bool,
 }
 
 /// `GET /api/tickets/:id/watch`: returns whether the caller watches it.

@@ -3,14 +3,14 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::entities::{LostCharge, LostChargeStatus};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use http::HeaderMap;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Ledger};
@@ -18,39 +18,10 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PageQuery, PathText, QueryOf, precondition};
+use crate::model::payments::{LostChargeView, StatusName};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
-
-/// The status of a lost charge. It is `open` until an operator decides.
-#[derive(Serialize, ToSchema)]
-#[schema(as = LostChargeStatus)]
-#[serde(rename_all = "snake_case")]
-enum StatusName {
-    Open,
-    Refunding,
-    Refunded,
-    Kept,
-}
-
-/// Money that was captured after a backup, and that no order of the restored ledger accounts for.
-#[derive(Serialize, ToSchema)]
-#[schema(as = LostCharge)]
-#[serde(rename_all = "camelCase")]
-pub struct LostChargeView<'a> {
-    /// The provider's id of the charge.
-    intent_id: &'a str,
-    /// The order id on the charge. The ledger may not have this order.
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    #[schema(value_type = Amount)]
-    amount: Price,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    status: StatusName,
-    #[schema(value_type = Time)]
-    found_at: Rfc3339,
-}
+use crate::wire::shapes::{CurrencyCode, EntityId};
 
 impl<'a> LostChargeView<'a> {
     pub fn new(intent_id: &'a str, charge: &LostCharge) -> LostChargeView<'a> {
@@ -62,7 +33,7 @@ impl<'a> LostChargeView<'a> {
         };
         let (order_id, currency, found_at) = (charge.order, charge.currency, rfc3339(charge.found_ms));
         LostChargeView {
-            intent_id,
+            intent_id: intent_id.into(),
             order_id,
             amount: Price::new(charge.amount_minor, currency),
             currency,

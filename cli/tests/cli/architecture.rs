@@ -126,6 +126,7 @@ const CIRCLE_FILES_MAX: usize = 7;
 /// The directories and files of `api/src` from the bottom up. Each imports only from those before it.
 const API_FLOORS: &[&str] = &[
     "wire",
+    "model",
     "app",
     "extract",
     "routes",

@@ -1,9 +1,12 @@
 //! Times on the wire: RFC 3339 in UTC, to the millisecond.
 
+use std::borrow::Cow;
+use std::fmt;
+
 use holdfast_ledger::limits::TIME_MS_MAX;
 use jiff::SignedDuration;
 use jiff::civil::DateTime;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// Civil times reach the end of the year 9999, which the timestamps of `jiff` do not.
 const EPOCH: DateTime = DateTime::constant(1970, 1, 1, 0, 0, 0, 0);
@@ -15,6 +18,19 @@ pub struct Rfc3339([u8; 24]);
 impl Rfc3339 {
     pub fn as_str(&self) -> &str {
         std::str::from_utf8(&self.0).expect("digits and separators are ASCII")
+    }
+}
+
+impl fmt::Debug for Rfc3339 {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+impl<'de> Deserialize<'de> for Rfc3339 {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Rfc3339, D::Error> {
+        let text = Cow::<str>::deserialize(deserializer)?;
+        parse_rfc3339(&text).map(rfc3339).ok_or_else(|| de::Error::custom("not a time in RFC 3339"))
     }
 }
 

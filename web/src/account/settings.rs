@@ -4,8 +4,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::users::{AccountView, KeyView, SessionView};
 use http::{StatusCode, Uri};
-use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::json;
 
@@ -15,25 +15,11 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::password::{with_new_password, with_our_words};
 use crate::ui::visit::{Visit, go};
-use crate::ui::when::Moment;
+use crate::ui::when::MomentExt;
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Me {
-    email: String,
-    verified: bool,
-    created_at: Moment,
-}
+type Me = AccountView<'static>;
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Session {
-    id: String,
-    created_at: Moment,
-    refreshed_at: Moment,
-    device: String,
-    current: bool,
-}
+type Session = SessionView;
 
 /// The scopes of an API key, and what each allows.
 const SCOPES: [(&str, &str); 3] = [
@@ -42,19 +28,14 @@ const SCOPES: [(&str, &str); 3] = [
     ("buy", "Order tickets and pay for them"),
 ];
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Key {
-    id: String,
-    name: String,
-    scopes: Vec<String>,
-    created_at: Moment,
-    /// Shown once, when the key is new.
-    token: Option<String>,
+type Key = KeyView<'static>;
+
+pub trait KeyExt {
+    /// Describes what the key allows.
+    fn allows(&self) -> String;
 }
 
-impl Key {
-    /// Describes what the key allows.
+impl KeyExt for Key {
     fn allows(&self) -> String {
         let has = |scope: &str| self.scopes.iter().any(|own| own == scope);
         let words = SCOPES.iter().filter(|(scope, _)| has(scope)).map(|(_, words)| *words);

@@ -21,7 +21,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::refusal_words::refusal_words;
-use crate::ui::views::{Seat, Ticket, order_number};
+use crate::ui::views::{Seat, SeatExt, Ticket, order_number};
 use crate::ui::visit::Visit;
 use crate::ui::when::{Moment, VenueTime};
 
@@ -174,7 +174,8 @@ impl VerifyPage {
 
     /// Returns why a valid ticket of the visitor's is not admitted by this check alone.
     fn obstacle(&self, verdict: &Verdict, now_ms: u64) -> Option<Effect> {
-        match (verdict.seat.show_id.as_deref(), self.show.as_str()) {
+        let show = verdict.seat.show_id.map(|id| id.to_string());
+        match (show.as_deref(), self.show.as_str()) {
             _ if verdict.is_for_another_day(now_ms) => Some(Effect::OtherDay),
             (Some(_), "") if self.shows.len() > 1 => Some(Effect::ShowUnnamed),
             (show, named) if !named.is_empty() && show != Some(named) => Some(Effect::OtherShow),
@@ -183,9 +184,9 @@ impl VerifyPage {
     }
 
     /// Returns the show that the button under a valid ticket names.
-    fn show_of_button(&self) -> &str {
-        let own = self.answer.as_ref().and_then(|answer| answer.seat.show_id.as_deref());
-        own.filter(|_| !self.is_other_day()).unwrap_or(&self.show)
+    fn show_of_button(&self) -> String {
+        let own = self.answer.as_ref().and_then(|answer| answer.seat.show_id);
+        own.filter(|_| !self.is_other_day()).map_or_else(|| self.show.clone(), |id| id.to_string())
     }
 
     fn is_other_show(&self) -> bool {

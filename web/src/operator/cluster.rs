@@ -2,56 +2,19 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::operator::cluster::{ClusterView, MemberView};
 use http::Uri;
-use serde::Deserialize;
 
 use super::desk::OperatorLayout;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::money::Count;
+use crate::ui::money::Grouped;
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
+use crate::ui::when::MomentExt;
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Cluster {
-    cluster_id: String,
-    node_id: u64,
-    pub leader: Option<u64>,
-    term: u64,
-    last_log_index: Count,
-    committed_index: Count,
-    pub applied_index: Count,
-    ready: bool,
-    has_quorum: bool,
-    members: Vec<Member>,
-    pub ledger: Ledger,
-}
+pub type Cluster = ClusterView;
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Member {
-    node_id: u64,
-    http_addr: String,
-    voter: bool,
-    leader: bool,
-    live: Option<bool>,
-    lag_entries: Option<Count>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Ledger {
-    lineage: u64,
-    now: Moment,
-    tickets: Count,
-    tickets_sold: Count,
-    pub locks_live: Count,
-    orders: Count,
-    orders_complete: Count,
-    users: Count,
-    event_seq: Count,
-}
+type Member = MemberView;
 
 #[derive(Template)]
 #[template(path = "operator_cluster.html")]
@@ -67,22 +30,29 @@ impl ClusterPage {
     }
 }
 
-impl Cluster {
-    pub fn can_decide(&self) -> bool {
+pub trait ClusterExt {
+    fn can_decide(&self) -> bool;
+    /// Returns whether the leader has responded and lacks a quorum. `false` if the leader is unreachable.
+    fn leader_is_known_to_be_alone(&self) -> bool;
+    fn all_voters_answer(&self) -> bool;
+    fn nodes(&self) -> String;
+}
+
+impl ClusterExt for Cluster {
+    fn can_decide(&self) -> bool {
         self.leader.is_some() && self.has_quorum
     }
 
-    /// Returns whether the leader has responded and lacks a quorum. `false` if the leader is unreachable.
-    pub fn leader_is_known_to_be_alone(&self) -> bool {
+    fn leader_is_known_to_be_alone(&self) -> bool {
         self.members.iter().any(|member| member.live.is_some())
     }
 
-    pub fn all_voters_answer(&self) -> bool {
+    fn all_voters_answer(&self) -> bool {
         let (answering, all) = voters(&self.members);
         answering == all
     }
 
-    pub fn nodes(&self) -> String {
+    fn nodes(&self) -> String {
         nodes(&self.members)
     }
 }
@@ -118,6 +88,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     #[test]
     fn the_effect_of_the_next_failure_is_one_sentence() {
@@ -130,7 +101,7 @@ mod tests {
                 let live = node < answering;
                 json!({ "nodeId": node, "httpAddr": "", "voter": true, "leader": node == 0, "live": live })
             };
-            let members: Vec<Member> = (0..all).map(|node| serde_json::from_value(member(node)).unwrap()).collect();
+            let members: Vec<Member> = (0..all).map(|node| sample::response(member(node))).collect();
             assert_eq!(nodes(&members), words);
         }
     }

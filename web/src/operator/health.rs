@@ -2,8 +2,9 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::operator::audit::{AuditView, ChecksView};
+use holdfast_api::model::operator::events::{EventsView, OutboxView, RelayView};
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
@@ -11,28 +12,25 @@ use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
-use crate::ui::money::Count;
+use crate::ui::money::Grouped;
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
+use crate::ui::when::MomentExt;
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Outbox {
-    last_event: Count,
-    acknowledged: Count,
-    waiting: Count,
-    first_kept: Count,
-    soft_max: Count,
-    hard_max: Count,
+pub type Outbox = OutboxView;
+
+pub trait OutboxExt {
+    /// Returns whether the broker has been unavailable for so long that an operator must act.
+    fn is_behind(&self) -> bool;
+    /// Explains the number of waiting events.
+    fn words(&self) -> &'static str;
+    fn tone(&self) -> &'static str;
 }
 
-impl Outbox {
-    /// Returns whether the broker has been unavailable for so long that an operator must act.
-    pub fn is_behind(&self) -> bool {
+impl OutboxExt for Outbox {
+    fn is_behind(&self) -> bool {
         self.waiting >= self.soft_max
     }
 
-    /// Explains the number of waiting events.
     fn words(&self) -> &'static str {
         match self.waiting {
             waiting if waiting >= self.hard_max => "Full: no new locks are taken until the broker takes events again.",
@@ -52,29 +50,18 @@ impl Outbox {
     }
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Events {
-    broker: String,
-    trouble: Option<String>,
-    relay: Option<Relay>,
-    stream: Option<Stream>,
-    consumers: Vec<Consumer>,
-    dead_letters: u64,
-}
+type Events = EventsView;
 
-#[derive(Deserialize)]
-struct Relay {
-    phase: String,
-    published: Count,
-    trouble: Option<String>,
-    errors: u64,
-}
+type Relay = RelayView;
 
-impl Relay {
+pub trait RelayExt {
     /// Returns the phase in words, and its colour.
+    fn words(&self) -> (&'static str, &'static str);
+}
+
+impl RelayExt for Relay {
     fn words(&self) -> (&'static str, &'static str) {
-        match self.phase.as_str() {
+        match &*self.phase {
             "following" => ("Another node leads and relays.", "off"),
             "opening" => ("It is reading the stream's last event.", "wait"),
             "relaying" => ("It relays.", "good"),
@@ -82,24 +69,6 @@ impl Relay {
             _ => ("It has stopped and needs an operator.", "bad"),
         }
     }
-}
-
-#[derive(Deserialize)]
-struct Stream {
-    name: String,
-    first: Count,
-    last: Count,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Consumer {
-    name: String,
-    pending: Count,
-    ack_pending: Count,
-    redelivered: Count,
-    last_delivered: Count,
-    dead_letters: u64,
 }
 
 #[derive(Template)]
@@ -119,22 +88,7 @@ pub async fn outbox(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&OutboxPage { chrome, desk, outbox, events })
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Invariants {
-    running: bool,
-    last: Option<Check>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Check {
-    log_index: u64,
-    time: Moment,
-    holds: bool,
-    findings: Vec<String>,
-    state_hash: String,
-}
+type Invariants = ChecksView;
 
 #[derive(Template)]
 #[template(path = "operator_invariants.html")]
@@ -165,17 +119,7 @@ pub async fn check(visit: Visit, uri: Uri, _: Form) -> Result<Response, PageErro
     }
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct AuditRow {
-    seq: u64,
-    time: Moment,
-    /// A user's id, or `service:` and its name, or `certificate:` and its SHA-256. `None`: the cluster itself.
-    actor: Option<String>,
-    action: String,
-    subject: String,
-    hash: String,
-}
+type AuditRow = AuditView;
 
 /// The actor of a row, as it is shown.
 enum Actor<'a> {
@@ -185,7 +129,12 @@ enum Actor<'a> {
     Certificate { hash: &'a str, short: &'a str },
 }
 
-impl AuditRow {
+pub trait AuditRowExt {
+    fn who(&self) -> Actor<'_>;
+    fn short_hash(&self) -> &str;
+}
+
+impl AuditRowExt for AuditRow {
     fn who(&self) -> Actor<'_> {
         let Some(actor) = self.actor.as_deref() else { return Actor::Cluster };
         match actor.split_once(':') {
@@ -226,6 +175,7 @@ pub async fn audit(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ui::views::sample;
 
     #[test]
     fn only_users_have_a_page_to_lead_to() {
@@ -233,7 +183,7 @@ mod tests {
             let row = json!({
                 "seq": 1, "time": "2026-01-01T00:00:00.000Z", "actor": actor, "action": "ban", "subject": "u", "hash": "00",
             });
-            let row: AuditRow = serde_json::from_value(row).unwrap();
+            let row: AuditRow = sample::response(row);
             match row.who() {
                 Actor::Cluster => "cluster".into(),
                 Actor::User(id) => format!("user {id}"),

@@ -1,36 +1,35 @@
 //! Charges that a restored ledger has lost. The page of payments lists them, and an operator refunds or keeps each.
 
+use holdfast_api::model::payments::{LostChargeView, StatusName};
 use serde::Deserialize;
 
 use super::desk::ROWS;
 use crate::client::api::Api;
 use crate::client::error::PageError;
-use crate::ui::money::Amount;
+use crate::ui::money::AmountExt;
 use crate::ui::views::order_number;
 
 /// Money that was captured after a backup, and that no order accounts for.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct LostCharge {
-    pub intent_id: String,
-    order_id: String,
-    amount: Amount,
-    currency: String,
-    status: String,
+pub type LostCharge = LostChargeView<'static>;
+
+pub trait LostChargeExt {
+    fn amount(&self) -> String;
+    fn order_number(&self) -> String;
+    /// Returns whether nobody has decided about it.
+    fn is_open(&self) -> bool;
 }
 
-impl LostCharge {
-    pub fn amount(&self) -> String {
-        self.amount.shown(&self.currency)
+impl LostChargeExt for LostCharge {
+    fn amount(&self) -> String {
+        self.amount.shown(self.currency.code())
     }
 
-    pub fn order_number(&self) -> String {
-        order_number(&self.order_id)
+    fn order_number(&self) -> String {
+        order_number(&self.order_id.to_string())
     }
 
-    /// Returns whether nobody has decided about it.
-    pub fn is_open(&self) -> bool {
-        self.status == "open"
+    fn is_open(&self) -> bool {
+        self.status == StatusName::Open
     }
 }
 

@@ -5,18 +5,19 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
-use super::payments::Payment;
+use super::payments::{OpenPaymentExt, Payment};
 use super::search::{self, Found, OrderRow};
+use super::users::User;
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::views::Order;
+use crate::ui::views::{LineExt, Order, OrderExt, OrderRefundsExt, RefundExt, SeatExt};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 /// The states that orders are searched by, with their labels.
 const STATUSES: [(&str, &str); 5] = [
@@ -68,12 +69,6 @@ pub async fn refund_requests(visit: Visit, uri: Uri) -> Result<Response, PageErr
     ok(&RefundsPage { chrome, desk, orders, next })
 }
 
-#[derive(Deserialize)]
-struct Buyer {
-    /// `None` if the account was erased.
-    email: Option<String>,
-}
-
 /// `GET /operator/orders`: by number, by id of order, ticket or user, by any part of an address, or by status.
 pub async fn search(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, mut desk) = OperatorLayout::new(&visit, "orders", &uri)?;
@@ -121,12 +116,12 @@ async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageErro
     let (chrome, desk) = OperatorLayout::new(visit, "orders", uri)?;
     let order: Order = visit.api.get(format!("/api/operator/orders/{}", encoded(id))).json().await?;
     let payment = match &order.payment_id {
-        Some(payment) => visit.api.get(format!("/api/operator/payments/{}", encoded(payment))).json().await.ok(),
+        Some(payment) => visit.api.get(format!("/api/operator/payments/{payment}")).json().await.ok(),
         None => None,
     };
     // The page works without the email address.
-    let buyer = visit.api.get(format!("/api/operator/users/{}", encoded(&order.user_id))).json::<Buyer>().await;
-    let buyer = buyer.ok().and_then(|buyer| buyer.email).unwrap_or_else(|| order.user_id.clone());
+    let buyer = visit.api.get(format!("/api/operator/users/{}", order.user_id)).json::<User>().await;
+    let buyer = buyer.ok().and_then(|buyer| buyer.email).map_or_else(|| order.user_id.to_string(), String::from);
     Ok(OrderPage { chrome, desk, order, buyer, payment, sheet: FormState::default() })
 }
 

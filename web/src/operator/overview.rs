@@ -5,14 +5,14 @@ use axum::response::Response;
 use http::Uri;
 use serde::de::IgnoredAny;
 
-use super::cluster::Cluster;
+use super::cluster::{Cluster, ClusterExt};
 use super::desk::OperatorLayout;
-use super::health::Outbox;
+use super::health::{Outbox, OutboxExt};
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::money::Count;
-use crate::ui::views::takings::Takings;
+use crate::ui::money::{Count, Grouped};
+use crate::ui::views::takings::{Takings, TakingsExt};
 use crate::ui::visit::Visit;
 
 /// Payments that need an operator: those in trouble, and those without a result for longer than a buyer may take.
@@ -43,7 +43,7 @@ impl OverviewPage {
     }
 
     fn tickets_today(&self) -> Count {
-        Count(self.today.iter().flatten().map(|takings| takings.sales.0).sum())
+        Count(self.today.iter().flatten().map(|takings| takings.sales).sum())
     }
 }
 

@@ -4,41 +4,23 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::for_pages::PRICE_FAULTS;
+use holdfast_api::model::payments::OpenPaymentView;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
-use super::lost_charges::LostCharges;
+use super::lost_charges::{LostChargeExt, LostCharges};
 use crate::client::api::{ApiResponse, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
-use crate::ui::money::Amount;
+use crate::ui::money::AmountExt;
 use crate::ui::visit::Visit;
 use crate::ui::when;
 
 /// A payment, as operators see it.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Payment {
-    pub id: String,
-    pub order_id: String,
-    pub status: PaymentStatus,
-    pub next: Option<PaymentStep>,
-    amount: Amount,
-    currency: String,
-    pub attempt: u64,
-    pub intent_id: Option<String>,
-    failure: Option<String>,
-    /// The state of a requested refund that is not complete.
-    refund: Option<RefundStatus>,
-    refund_failure: Option<String>,
-    dispute: Option<DisputeStatus>,
-    fault: Option<String>,
-    open_for_seconds: u64,
-}
+pub type Payment = OpenPaymentView<'static>;
 
 /// Something that is wrong with a payment.
 pub struct PaymentProblem<'a> {
@@ -56,12 +38,26 @@ pub struct RetryForm {
     pub words: &'static str,
 }
 
-impl Payment {
-    pub fn amount(&self) -> String {
-        self.amount.shown(&self.currency)
+pub trait OpenPaymentExt {
+    fn amount(&self) -> String;
+    fn open_for(&self) -> String;
+    fn has_failed_refund(&self) -> bool;
+    /// Returns whether the seller has the money, so that it can be refunded.
+    fn is_refundable(&self) -> bool;
+    /// Returns the label of the refund button.
+    fn refund_words(&self) -> &'static str;
+    /// Returns the state in words, as far as the order does not show it.
+    fn words(&self) -> &'static str;
+    /// Returns everything that is wrong with the payment, each with its remedy.
+    fn troubles(&self) -> Vec<PaymentProblem<'_>>;
+}
+
+impl OpenPaymentExt for Payment {
+    fn amount(&self) -> String {
+        self.amount.shown(self.currency.code())
     }
 
-    pub fn open_for(&self) -> String {
+    fn open_for(&self) -> String {
         when::duration(self.open_for_seconds)
     }
 
@@ -69,8 +65,7 @@ impl Payment {
         self.refund == Some(RefundStatus::Failed)
     }
 
-    /// Returns whether the seller has the money, so that it can be refunded.
-    pub fn is_refundable(&self) -> bool {
+    fn is_refundable(&self) -> bool {
         let is_disputed = match self.dispute {
             Some(DisputeStatus::Opened | DisputeStatus::Lost) => true,
             Some(DisputeStatus::Won) | None => false,
@@ -78,13 +73,11 @@ impl Payment {
         self.status == PaymentStatus::Captured && self.next.is_none() && !is_disputed
     }
 
-    /// Returns the label of the refund button.
-    pub fn refund_words(&self) -> &'static str {
+    fn refund_words(&self) -> &'static str {
         if self.has_failed_refund() { "Refund again" } else { "Refund" }
     }
 
-    /// Returns the state in words, as far as the order does not show it.
-    pub fn words(&self) -> &'static str {
+    fn words(&self) -> &'static str {
         match (self.status, self.next) {
             (_, Some(PaymentStep::Refund)) => "The refund is on its way",
             (_, Some(PaymentStep::Void)) => "The authorisation is being voided",
@@ -99,10 +92,9 @@ impl Payment {
         }
     }
 
-    /// Returns everything that is wrong with the payment, each with its remedy.
-    pub fn troubles(&self) -> Vec<PaymentProblem<'_>> {
+    fn troubles(&self) -> Vec<PaymentProblem<'_>> {
         let mut troubles = Vec::new();
-        if let Some(fault) = self.fault.as_ref().filter(|fault| PRICE_FAULTS.contains(&fault.as_str())) {
+        if let Some(fault) = self.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault)) {
             troubles.push(PaymentProblem {
                 what: "No card can be charged this price",
                 reason: fault,
@@ -218,13 +210,14 @@ async fn act(visit: &Visit, uri: &Uri, path: String, what: &str) -> Result<Respo
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ui::views::sample;
 
     fn payment(more: serde_json::Value) -> Payment {
         let mut payment = json!({
             "id": "p", "orderId": "o", "status": "captured", "amount": 20, "currency": "USD", "attempt": 1, "openForSeconds": 5,
         });
         payment.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-        serde_json::from_value(payment).unwrap()
+        sample::response(payment)
     }
 
     #[test]
@@ -232,14 +225,20 @@ mod tests {
         for (more, remedy) in [
             (json!({ "fault": "url_invalid" }), None),
             (json!({ "fault": "amount_too_small" }), None),
-            (json!({ "status": "capture_failed", "failure": "x" }), Some("/operator/payments/p/capture")),
-            (json!({ "refund": "failed", "refundFailure": "expired_card" }), Some("/operator/orders/o/retry-refunds")),
+            (
+                json!({ "status": "capture_failed", "failure": "x" }),
+                Some(format!("/operator/payments/{}/capture", sample::id("p"))),
+            ),
+            (
+                json!({ "refund": "failed", "refundFailure": "expired_card" }),
+                Some(format!("/operator/orders/{}/retry-refunds", sample::id("o"))),
+            ),
             (json!({ "dispute": "opened" }), None),
         ] {
             let payment = payment(more.clone());
             let troubles = payment.troubles();
             assert_eq!(troubles.len(), 1, "{more}");
-            assert_eq!(troubles[0].remedy.as_ref().map(|remedy| remedy.action.as_str()), remedy, "{more}");
+            assert_eq!(troubles[0].remedy.as_ref().map(|remedy| remedy.action.clone()), remedy, "{more}");
         }
         assert!(payment(json!({})).troubles().is_empty());
         let price = payment(json!({ "fault": "amount_too_small" }));

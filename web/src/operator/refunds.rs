@@ -15,7 +15,7 @@ use crate::client::error::PageError;
 use crate::shop::refund_form::ticked;
 use crate::ui::form::Form;
 use crate::ui::state::Pages;
-use crate::ui::views::Order;
+use crate::ui::views::{Order, RefundExt};
 use crate::ui::visit::Visit;
 
 pub fn routes() -> Router<Pages> {

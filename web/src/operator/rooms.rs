@@ -2,8 +2,8 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::operator::rooms::{CeilingView, SourceName};
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
@@ -17,12 +17,7 @@ use crate::ui::visit::Visit;
 const CEILING: &str = "/api/operator/room-ceiling";
 const FIELD: &str = "passesPerSecond";
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Ceiling {
-    passes_per_second: u32,
-    source: String,
-}
+type Ceiling = CeilingView;
 
 #[derive(Template)]
 #[template(path = "operator_rooms.html")]
@@ -42,7 +37,8 @@ impl RoomsPage {
         let asked = query(&[("limit", ROWS), ("cursor", &ListQuery::of(uri).cursor)]);
         let listed = visit.api.get(format!("/api/operator/rooms{asked}")).send().await?;
         let ceiling: Ceiling = visit.api.get(CEILING).json().await?;
-        let own = if ceiling.source == "operator" { ceiling.passes_per_second.to_string() } else { String::new() };
+        let own =
+            if ceiling.source == SourceName::Operator { ceiling.passes_per_second.to_string() } else { String::new() };
         let sheet = FormState::of(&[(FIELD, &own)]);
         Ok(RoomsPage { chrome, desk, rooms: listed.json()?, next: listed.next_cursor(), ceiling, sheet })
     }

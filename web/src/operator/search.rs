@@ -5,17 +5,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use askama::Template;
 use axum::response::Response;
 use futures_util::future::join_all;
-use holdfast_ledger::id::Id;
+use holdfast_ledger::id::{Id, UserId};
 use http::Uri;
 use serde::de::DeserializeOwned;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS};
-use super::users::User;
-use crate::client::api::{Api, encoded, query};
+use super::users::{User, UserExt};
+use crate::client::api::{Api, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::views::{Order, Show, ShowList, order_id};
+use crate::ui::views::{Order, OrderExt, SeatExt, Show, ShowList, order_id};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 /// Requests that one search makes until it has a row. Each reads a bounded part of an index.
 const REQUESTS_MAX: usize = 40;
@@ -57,14 +58,17 @@ pub struct OrderRow {
 
 impl OrderRow {
     pub async fn all(api: &Api, orders: Vec<Order>) -> Vec<OrderRow> {
-        let ids: BTreeSet<&str> = orders.iter().map(|order| order.user_id.as_str()).collect();
-        let read = |id: &str| {
-            api.get(format!("/api/operator/users?q={}&consistency=stale", encoded(id))).uncounted().json::<Vec<User>>()
+        let ids: BTreeSet<UserId> = orders.iter().map(|order| order.user_id).collect();
+        let read = |id: UserId| {
+            api.get(format!("/api/operator/users?q={id}&consistency=stale")).uncounted().json::<Vec<User>>()
         };
         let reads: Vec<_> = ids.into_iter().map(read).collect();
         let users = join_all(reads).await.into_iter().flatten().flatten();
-        let names: BTreeMap<String, String> = users.map(|user| (user.id.clone(), user.name().to_string())).collect();
-        let row = |order: Order| OrderRow { buyer: names.get(&order.user_id).unwrap_or(&order.user_id).clone(), order };
+        let names: BTreeMap<UserId, String> = users.map(|user| (user.id, user.name().to_string())).collect();
+        let row = |order: Order| OrderRow {
+            buyer: names.get(&order.user_id).cloned().unwrap_or_else(|| order.user_id.to_string()),
+            order,
+        };
         orders.into_iter().map(row).collect()
     }
 }

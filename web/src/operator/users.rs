@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::operator::accounts::AccountView;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
@@ -14,31 +14,22 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
+use crate::ui::when::MomentExt;
 
 /// Roles that can be given and taken, and their names.
 const ROLES: [(&str, &str); 3] =
     [("seller", "Seller"), ("operator-read", "Operator, reading"), ("operator-admin", "Operator, acting")];
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct User {
-    pub id: String,
-    /// `None` if the account was erased.
-    email: Option<String>,
-    roles: Vec<String>,
-    #[serde(default)]
-    guest: bool,
-    pub banned: bool,
-    pub erased: bool,
-    pub verified: bool,
-    pub created_at: Moment,
-    pub locks_live: u64,
-    sessions: u64,
+pub type User = AccountView<'static>;
+
+pub trait UserExt {
+    fn name(&self) -> &str;
+    fn has(&self, role: &str) -> bool;
+    fn roles(&self) -> String;
 }
 
-impl User {
-    pub fn name(&self) -> &str {
+impl UserExt for User {
+    fn name(&self) -> &str {
         match self.email.as_deref() {
             None => "Erased account",
             Some("") => "Guest without an address",
@@ -50,7 +41,7 @@ impl User {
         self.roles.iter().any(|has| has == role)
     }
 
-    pub fn roles(&self) -> String {
+    fn roles(&self) -> String {
         let names: Vec<&str> = ROLES.iter().filter(|(role, _)| self.has(role)).map(|(_, name)| *name).collect();
         match (self.guest, names.is_empty()) {
             (true, _) => "Guest".into(),
@@ -124,7 +115,7 @@ pub async fn roles(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -
         Err(error) if error.is_correctable() => {
             let mut user = found(&visit, &id, &uri).await?;
             user.desk.alert(&error);
-            user.user.roles = chosen.into_iter().map(str::to_string).collect();
+            user.user.roles = chosen.into_iter().map(Into::into).collect();
             page(error.status, &user)
         }
         response => settled(&visit, &id, &uri, response.map(|_| "roles")).await,

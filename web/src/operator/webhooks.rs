@@ -3,8 +3,9 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::operator::webhooks::{LastAnswer, WebhookView};
+use holdfast_events::wire::time::rfc3339;
 use http::{StatusCode, Uri};
-use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, done};
@@ -12,40 +13,31 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::money::Count;
+use crate::ui::money::Grouped;
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
+use crate::ui::when::{Moment, MomentExt};
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Webhook {
-    id: String,
-    url: String,
-    event_types: Vec<String>,
-    /// Shown once, when it is new.
-    secret: Option<String>,
-    disabled_at: Option<Moment>,
-    disabled_reason: Option<String>,
-    former_secret_until: Option<Moment>,
-    last_answer: Option<LastResponse>,
-    waiting: Option<Count>,
-    missed: Option<u64>,
-}
+type Webhook = WebhookView<'static>;
 
 /// The last response of a receiver.
-#[derive(Deserialize)]
-struct LastResponse {
-    at: Moment,
-    status: Option<u16>,
-    error: Option<String>,
+type LastResponse = LastAnswer;
+
+pub trait LastResponseExt {
+    fn time(&self) -> Moment;
+    fn is_good(&self) -> bool;
+    /// Returns the response in words.
+    fn words(&self) -> String;
 }
 
-impl LastResponse {
+impl LastResponseExt for LastResponse {
+    fn time(&self) -> Moment {
+        rfc3339(self.at.ms)
+    }
+
     fn is_good(&self) -> bool {
         self.status.is_some_and(|status| (200..300).contains(&status))
     }
 
-    /// Returns the response in words.
     fn words(&self) -> String {
         match (self.status, &self.error) {
             (Some(status), _) if self.is_good() => format!("Accepted ({status})"),
@@ -56,7 +48,13 @@ impl LastResponse {
     }
 }
 
-impl Webhook {
+pub trait WebhookExt {
+    fn events(&self) -> String;
+    fn missed(&self) -> u64;
+    fn path(&self, what: &str) -> String;
+}
+
+impl WebhookExt for Webhook {
     fn events(&self) -> String {
         if self.event_types.is_empty() { "All events".into() } else { self.event_types.join(", ") }
     }
@@ -66,7 +64,7 @@ impl Webhook {
     }
 
     fn path(&self, what: &str) -> String {
-        format!("/operator/webhooks/{}/{what}", encoded(&self.id))
+        format!("/operator/webhooks/{}/{what}", self.id)
     }
 }
 
@@ -123,13 +121,13 @@ pub async fn add(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageErr
 pub async fn replace_secret(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let mut webhooks = found(&visit, &uri).await?;
-    let Some(webhook) = webhooks.webhooks.iter_mut().find(|webhook| webhook.id == id) else {
+    let Some(webhook) = webhooks.webhooks.iter_mut().find(|webhook| webhook.id.to_string() == id) else {
         return Err(PageError::no_page());
     };
     let body = json!({ "url": webhook.url, "eventTypes": webhook.event_types, "newSecret": true });
     match visit.api.put(format!("/api/operator/webhooks/{}", encoded(&id)), body).json::<Webhook>().await {
         Ok(signed) => {
-            webhook.former_secret_until = signed.former_secret_until.clone();
+            webhook.former_secret_until = signed.former_secret_until;
             webhooks.signed = Some(signed);
             ok(&webhooks)
         }

@@ -4,9 +4,9 @@ use askama::Template;
 use axum::Router;
 use axum::response::Response;
 use axum::routing::{get, post};
+use holdfast_api::model::users::ChoicesView;
 use holdfast_ledger::version::Feature;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::json;
 
 use crate::client::error::PageError;
@@ -16,12 +16,6 @@ use crate::ui::state::Pages;
 use crate::ui::visit::{Visit, go};
 
 const PATH: &str = "/api/users/me/emails";
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Choices {
-    daily_sales_summary: bool,
-}
 
 #[derive(Template)]
 #[template(path = "email_choices.html")]
@@ -40,7 +34,7 @@ pub fn routes() -> Router<Pages> {
 /// `GET /account/emails`
 async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let Choices { daily_sales_summary: is_daily } = visit.api.get(PATH).json().await?;
+    let ChoicesView { daily_sales_summary: is_daily } = visit.api.get(PATH).json().await?;
     let notice = if uri.query() == Some("done=saved") { "Your choice is saved." } else { "" };
     let is_offered = Feature::SalesSummaries.enabled(visit.version);
     ok(&ChoicesPage { chrome: Chrome::new(&visit, "account"), is_daily, is_offered, notice })

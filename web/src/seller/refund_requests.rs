@@ -5,19 +5,19 @@ use axum::Router;
 use axum::extract::Path;
 use axum::response::Response;
 use axum::routing::{get, post};
+use holdfast_api::model::refunds::RequestView;
 use http::Uri;
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::client::api::{cursor_of, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::money::Amount;
+use crate::ui::money::AmountExt;
 use crate::ui::state::Pages;
-use crate::ui::views::{Line, order_number};
+use crate::ui::views::{SeatExt, order_number};
 use crate::ui::visit::{Visit, go};
-use crate::ui::when::Moment;
+use crate::ui::when::MomentExt;
 
 const PAGE: &str = "/refund-requests";
 /// Requests on one page.
@@ -30,20 +30,15 @@ pub fn routes() -> Router<Pages> {
         .route("/refund-requests/{id}/refuse", post(refuse))
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Request {
-    order_id: String,
-    asked_at: Moment,
-    reason: Option<String>,
-    amount: Amount,
-    currency: String,
-    tickets: Vec<Line>,
+type Request = RequestView<'static>;
+
+pub trait RequestExt {
+    fn number(&self) -> String;
 }
 
-impl Request {
+impl RequestExt for Request {
     fn number(&self) -> String {
-        order_number(&self.order_id)
+        order_number(&self.order_id.to_string())
     }
 }
 

@@ -14,6 +14,7 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::time_field;
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
+use crate::ui::when::MomentExt;
 
 const CUT_OFF: &str = "accountsCreatedBefore";
 

@@ -8,13 +8,13 @@ use http::header;
 use super::derived::event;
 use super::shows::old_links::shows_at;
 use crate::client::error::PageError;
-use crate::ui::views::{Seat, Show};
+use crate::ui::views::{Seat, SeatExt, Show};
 use crate::ui::visit::Visit;
 
 /// Returns the entry of the event that `seat` is for, without seats.
 fn of_seat(seat: Seat, sequence: u64) -> Option<Entry> {
     let (page, starts_ms) = (seat.event_page()?, seat.starts_ms()?);
-    let (name, venue) = (seat.event_name?, seat.venue.unwrap_or_default());
+    let (name, venue) = (seat.event_name?.into_owned(), seat.venue.unwrap_or_default().into_owned());
     Some(Entry {
         identity: page.clone(),
         sequence,

@@ -10,7 +10,8 @@ use holdfast_ledger::identity::normalised;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::cache::Cached;
-use crate::ui::views::{Show, ShowList};
+use crate::ui::views::{SeatExt, Show, ShowList};
+use crate::ui::when::MomentExt;
 
 /// Pages of 100 shows that a list has at most. The front page says if there are more.
 const PAGES_MAX: usize = 200;

@@ -2,7 +2,7 @@
 //! rule.
 
 use crate::ui::money;
-use crate::ui::views::{Card, Line, Order, Show, in_one_line, seats_words};
+use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, in_one_line, seats_words};
 use crate::ui::visit::Visit;
 
 /// Tickets of one kind and price in one row.
@@ -61,7 +61,7 @@ async fn show_of(visit: &Visit, order: &Order) -> Option<Show> {
 }
 
 fn items(order: &Order) -> Vec<Item> {
-    let minor = |line: &Line| line.price.minor(&order.currency).unwrap_or_default();
+    let minor = |line: &Line| line.price.minor(order.currency).unwrap_or_default();
     let is_alike = |one: &Line, other: &Line| {
         let [one, other] =
             [one, other].map(|line| (line.seat.section.clone(), line.seat.row.clone(), line.kind(), minor(line)));
@@ -73,8 +73,8 @@ fn items(order: &Order) -> Vec<Item> {
         let [section, row] = [&first.seat.section, &first.seat.row].map(|name| name.as_deref().unwrap_or_default());
         Item {
             name: in_one_line(&[seats_words(section, row, &labels), first.kind()]),
-            each: format!("{count} × {}", money::price(minor(first), &order.currency)),
-            total: money::of_minor(minor(first).saturating_mul(count), &order.currency),
+            each: format!("{count} × {}", money::price(minor(first), order.currency.code())),
+            total: money::of_minor(minor(first).saturating_mul(count), order.currency.code()),
         }
     };
     order.tickets.chunk_by(is_alike).map(item).collect()

@@ -9,6 +9,7 @@ mod home;
 pub mod listing_link;
 mod loose;
 mod nearest;
+mod order_changes;
 mod order_list;
 mod orders;
 pub mod refund_form;

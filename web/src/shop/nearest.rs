@@ -1,12 +1,15 @@
 //! The tickets nearest to one that a visitor cannot buy: in place first, then in price.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::derived::event;
 use super::shows::stock::Stock;
 use super::shows::stock_cache::StockCache;
+use crate::ui::money::AmountExt;
 use crate::ui::views::{Show, Ticket};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 const SHOWN_MAX: usize = 3;
 /// The distance between two rows or seats whose names have no order.
@@ -41,7 +44,7 @@ async fn stock(visit: &Visit, of: &Ticket) -> Option<Arc<Stock>> {
 
 /// Returns how far a ticket is from another one. Seats of another section are compared by their price alone.
 fn distance(to: &Ticket, ticket: &Ticket) -> (bool, u64, u64, u64) {
-    let price_minor = |ticket: &Ticket| ticket.price.minor(&ticket.currency).unwrap_or_default();
+    let price_minor = |ticket: &Ticket| ticket.price.minor_in(&ticket.currency).unwrap_or_default();
     let by_price = price_minor(to).abs_diff(price_minor(ticket));
     if to.seat.section != ticket.seat.section {
         return (true, by_price, 0, 0);
@@ -50,8 +53,8 @@ fn distance(to: &Ticket, ticket: &Ticket) -> (bool, u64, u64, u64) {
 }
 
 /// Returns the number of steps between two rows or seats, which have numbers or single letters.
-fn steps(one: &Option<String>, other: &Option<String>) -> u64 {
-    let number = |name: &Option<String>| match name.as_deref()?.as_bytes() {
+fn steps(one: &Option<Cow<str>>, other: &Option<Cow<str>>) -> u64 {
+    let number = |name: &Option<Cow<str>>| match name.as_deref()?.as_bytes() {
         [letter] if letter.is_ascii_alphabetic() => Some(u64::from(letter.to_ascii_uppercase())),
         digits => std::str::from_utf8(digits).ok()?.parse().ok(),
     };
@@ -67,6 +70,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     #[test]
     fn the_same_row_is_nearer_than_a_better_price() {
@@ -75,7 +79,7 @@ mod tests {
                 "id": format!("{section}{row}{seat}"), "title": "Cubs", "price": price, "currency": "USD", "userId": "u",
                 "version": 0, "status": "available", "section": section, "row": row, "seat": seat,
             });
-            serde_json::from_value(ticket).unwrap()
+            Ticket { id: ticket["id"].as_str().unwrap().into(), ..sample::response(ticket) }
         };
         let wanted = ticket("12", "C", "7", 60);
         let mut others = [

@@ -9,8 +9,11 @@ use http::Uri;
 use crate::client::api::{cursor_of, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::views::{Order, Place, Waiting};
+use crate::ui::held::HeldExt;
+use crate::ui::views::takings::TakingsExt;
+use crate::ui::views::{ChangeExt, Order, OrderExt, Place, RefundExt, SeatExt, Waiting, WaitingExt};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 /// Orders of one page.
 const ORDERS: &str = "100";
@@ -67,7 +70,7 @@ fn part(order: &Order) -> Part {
 fn has_passed(order: &Order) -> bool {
     let starts_ms: Option<Vec<u64>> = order.tickets.iter().map(|line| line.seat.starts_ms()).collect();
     let last_ms = starts_ms.and_then(|starts_ms| starts_ms.into_iter().max());
-    let now_ms = order.server_time.as_ref().and_then(|now| now.ms()).unwrap_or_default();
+    let now_ms = order.server_time.ms().unwrap_or_default();
     last_ms.is_some_and(|last_ms| last_ms.saturating_add(EVENT_MS) < now_ms)
 }
 
@@ -108,6 +111,7 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+    use crate::ui::views::sample;
 
     #[test]
     fn an_order_moves_from_payment_to_its_event_and_into_the_past() {
@@ -118,7 +122,7 @@ mod tests {
                 "expiresAt": "2026-11-02T16:35:00.000Z", "serverTime": "2026-11-02T16:25:00.000Z",
                 "tickets": [{"id": "t", "title": "Seat", "price": 20, "startsAt": starts_at}],
             });
-            serde_json::from_value(order).unwrap()
+            sample::response(order)
         };
         let (today, yesterday) = (json!("2026-11-02T15:00:00.000Z"), json!("2026-11-01T15:00:00.000Z"));
         for (status, left_s, starts_at, wanted) in [

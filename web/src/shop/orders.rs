@@ -5,6 +5,7 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::app::card_form::CardForm;
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
+use holdfast_ledger::id::TicketId;
 use holdfast_ledger::version::Feature;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
@@ -12,14 +13,20 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use super::checkout::Checkout;
+use super::order_changes::OrderChangesExt;
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::held::Held;
+use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_words::refusal_words;
-use crate::ui::views::{Change, Order, Payment, Unchanged, decline_words};
+use crate::ui::views::takings::TakingsExt;
+use crate::ui::views::{
+    Change, ChangeExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt, RefundExt, RefundRequestExt,
+    SeatExt, Unchanged, WaitingExt, decline_words,
+};
 use crate::ui::visit::{Visit, go};
+use crate::ui::when::MomentExt;
 
 /// The query that makes the order's page redirect to the 3-D Secure challenge.
 const TO_BANK: &str = "to=bank";
@@ -95,7 +102,7 @@ impl OrderPage {
     /// Returns the URL of the 3-D Secure challenge.
     fn bank_page(&self) -> Option<&str> {
         let action = self.payment.as_ref()?.next_action.as_ref().filter(|_| !self.has_answered);
-        action.map(|action| action.url.as_str())
+        action.map(|action| &*action.url)
     }
 
     /// Returns the seconds until the pending authorisation is treated as late.
@@ -197,7 +204,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
     let freshness = if paused { "?consistency=stale" } else { "" };
     // The rest is optional: the page works without it.
     let payment = match &order.payment_id {
-        Some(payment) => visit.api.get(format!("/api/payments/{}{freshness}", encoded(payment))).json().await.ok(),
+        Some(payment) => visit.api.get(format!("/api/payments/{payment}{freshness}")).json().await.ok(),
         None => None,
     };
     let bought = match order.is_complete() {
@@ -245,7 +252,7 @@ struct Started {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct ChangedTicket {
-    ticket_id: String,
+    ticket_id: TicketId,
     before: Unchanged,
 }
 

@@ -13,6 +13,7 @@ use crate::client::api::{cursor_of, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, fresh_key};
+use crate::ui::money::AmountExt;
 use crate::ui::refusal_words::refusal_words;
 use crate::ui::views::{Order, Ticket};
 use crate::ui::visit::{Visit, go};

@@ -3,24 +3,24 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::tickets::Watching;
 use holdfast_ledger::version::Feature;
 use http::request::Parts;
 use http::{StatusCode, Uri};
-use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::guest;
-use super::nearest;
 use super::sign::{self, Origin, PendingAction};
+use super::{guest, nearest};
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::money::Amount;
+use crate::ui::money::{Amount, AmountExt};
 use crate::ui::price::PriceText;
 use crate::ui::refusal_words::refusal_words;
-use crate::ui::views::{Change, Order, Place, Standing, Ticket, in_one_line};
+use crate::ui::views::{Change, ChangeExt, Order, OrderExt, Place, SeatExt, Standing, Ticket, in_one_line};
 use crate::ui::visit::{Visit, go};
+use crate::ui::when::MomentExt;
 
 #[derive(Template)]
 #[template(path = "ticket.html")]
@@ -55,11 +55,6 @@ impl TicketPage {
         let price = if ticket.is_on_sale() || ticket.is_held() { ticket.price() } else { ticket.state().into() };
         in_one_line(&[starts, ticket.event(), ticket.place(), price])
     }
-}
-
-#[derive(Deserialize)]
-struct Watching {
-    watching: bool,
 }
 
 const ON_SALE: &str = "Your ticket is on sale.";
@@ -168,7 +163,7 @@ pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, Page
 async fn price_changed(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
     let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(id))).json().await?;
     let amount = |name: &str| -> Option<Amount> { serde_json::from_str(&error.member(name)?).ok() };
-    let new = amount("price").unwrap_or_else(|| ticket.price.clone());
+    let new = amount("price").unwrap_or(ticket.price);
     let old = amount("seenPrice").map_or_else(|| form.get("price").to_string(), |old| old.shown(&ticket.currency));
     let (new_plain, new) = (new.plain(&ticket.currency), new.shown(&ticket.currency));
     let chrome = Chrome::new(visit, "home");

@@ -1,12 +1,13 @@
 //! The tickets that a visitor holds, grouped by show.
 
+use holdfast_api::model::held::HeldView;
+use holdfast_api::model::shows::PicturePaths;
 use holdfast_intake::display;
+use holdfast_ledger::id::Id;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
 
-use super::money::Amount;
-use super::ticket_actions::Actions;
-use super::views::Seat;
+use super::views::SeatExt;
 use super::when::{Moment, VenueTime};
 use crate::client::api::{Api, query};
 use crate::client::error::PageError;
@@ -22,67 +23,58 @@ const TICKETS_MAX: usize = 1_000;
 const ORDERS_PER_REQUEST: &str = "20";
 
 /// A ticket as its holder sees it.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Held {
-    pub ticket_id: String,
-    pub order_id: String,
-    pub order_number: String,
-    pub title: String,
-    /// `None` if the visitor has received the ticket.
-    pub price: Option<Amount>,
-    pub currency: String,
-    #[serde(flatten)]
-    pub seat: Seat,
-    pub admitted_at: Option<Moment>,
-    /// `None` while the ticket is listed for resale, like the next three.
-    pub token: Option<String>,
-    code: Option<String>,
-    pub qr: Option<String>,
-    pub file: Option<String>,
-    #[serde(flatten)]
-    pub actions: Actions,
+pub type Held = HeldView<'static>;
+
+pub trait HeldExt {
+    /// Returns the name of the show, or else the title.
+    fn name(&self) -> &str;
+    /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
+    fn kind(&self) -> &str;
+    /// Returns the id in the URL of the page that shows it: its show, or else its order.
+    fn key(&self) -> Id;
+    fn page(&self) -> String;
+    /// Returns whether `id` is the ticket's own, that of its order or that of its show.
+    fn is_named_by(&self, id: &str) -> bool;
+    /// Returns when it was used, in the venue's time zone.
+    fn admitted(&self) -> Option<VenueTime>;
+    /// Returns its QR code; `None` while it is listed. `site` is the URL of the pages.
+    fn qr_code(&self, site: &str) -> Result<Option<Code>, PageError>;
+    /// Returns the visitor's tickets, newest order first, and whether those are all. Only the first request counts
+    /// towards their rate limit, and only if `is_counted`.
+    async fn all(api: &Api, consistency: &str, is_counted: bool) -> Result<(Vec<Held>, bool), PageError>;
 }
 
-impl Held {
-    /// Returns the name of the show, or else the title.
-    pub fn name(&self) -> &str {
+impl HeldExt for Held {
+    fn name(&self) -> &str {
         self.seat.event_name.as_deref().unwrap_or(&self.title)
     }
 
-    /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
-    pub fn kind(&self) -> &str {
+    fn kind(&self) -> &str {
         display::ticket_kind(&self.title, self.name(), self.seat.section.as_deref(), &self.seat.place())
     }
 
-    /// Returns the id in the URL of the page that shows it: its show, or else its order.
-    pub fn key(&self) -> &str {
-        self.seat.show_id.as_deref().unwrap_or(&self.order_id)
+    fn key(&self) -> Id {
+        self.seat.show_id.map_or(self.order_id.0, |show| show.0)
     }
 
-    pub fn page(&self) -> String {
+    fn page(&self) -> String {
         format!("/my/tickets/{}", self.key())
     }
 
-    /// Returns whether `id` is the ticket's own, that of its order or that of its show.
-    pub fn is_named_by(&self, id: &str) -> bool {
-        self.key() == id || self.order_id == id || self.ticket_id == id
+    fn is_named_by(&self, id: &str) -> bool {
+        id.parse().is_ok_and(|id| [self.key(), self.order_id.0, self.ticket_id.0].contains(&id))
     }
 
-    /// Returns when it was used, in the venue's time zone.
-    pub fn admitted(&self) -> Option<VenueTime> {
+    fn admitted(&self) -> Option<VenueTime> {
         Some(self.seat.at_venue(self.admitted_at.as_ref()?))
     }
 
-    /// Returns its QR code; `None` while it is listed. `site` is the URL of the pages.
-    pub fn qr_code(&self, site: &str) -> Result<Option<Code>, PageError> {
+    fn qr_code(&self, site: &str) -> Result<Option<Code>, PageError> {
         let code = self.code.as_ref().or(self.token.as_ref()).map(|code| Code::of_ticket(site, code));
         code.transpose().map_err(|CodeTooLong| PageError::ours())
     }
 
-    /// Returns the visitor's tickets, newest order first, and whether those are all. Only the first request counts
-    /// towards their rate limit, and only if `is_counted`.
-    pub async fn all(api: &Api, consistency: &str, is_counted: bool) -> Result<(Vec<Held>, bool), PageError> {
+    async fn all(api: &Api, consistency: &str, is_counted: bool) -> Result<(Vec<Held>, bool), PageError> {
         let (mut tickets, mut cursor) = (Vec::new(), String::new());
         for _ in 0..REQUESTS_MAX {
             let asked = query(&[("limit", ORDERS_PER_REQUEST), ("cursor", &cursor), ("consistency", consistency)]);
@@ -109,7 +101,7 @@ impl Group {
     /// Groups tickets by their page, the soonest show first. Tickets without a date come last.
     pub fn all(mut tickets: Vec<Held>) -> Vec<Group> {
         // The tickets of one order stay in the order of its lines.
-        tickets.sort_by(|a, b| (a.key(), &a.order_id).cmp(&(b.key(), &b.order_id)));
+        tickets.sort_by_key(|ticket| (ticket.key(), ticket.order_id));
         let groups = tickets.chunk_by(|a, b| a.key() == b.key());
         let mut groups: Vec<Group> = groups.map(|tickets| Group { tickets: tickets.to_vec() }).collect();
         groups.sort_by_key(|group| group.first().seat.starts_ms().unwrap_or(u64::MAX));
@@ -158,11 +150,6 @@ pub struct ShowFacts {
     pub picture: Option<PicturePaths>,
 }
 
-#[derive(Debug, Clone, Deserialize)]
-pub struct PicturePaths {
-    pub small: String,
-}
-
 impl ShowFacts {
     /// Reads a show from this node's own state.
     pub async fn read(api: &Api, id: &str) -> Result<ShowFacts, PageError> {
@@ -179,6 +166,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     #[test]
     fn the_day_of_a_show_begins_at_the_venues_midnight_or_six_hours_before_it() {
@@ -187,7 +175,7 @@ mod tests {
                 "ticketId": "t", "orderId": "o", "orderNumber": "1", "title": "Seat", "currency": "USD",
                 "startsAt": starts_at, "timeZone": "America/Los_Angeles",
             });
-            let group = Group { tickets: vec![serde_json::from_value(ticket).unwrap()] };
+            let group = Group { tickets: vec![sample::response(ticket)] };
             let starts_ms = group.first().seat.starts_ms().unwrap();
             assert_eq!(group.day_ms(), Some((starts_ms - hours_before * HOUR_MS, starts_ms + AFTER_MS)));
         }

@@ -5,41 +5,40 @@ use std::fmt;
 
 use holdfast_intake::display;
 use holdfast_intake::price::Price;
-use holdfast_ledger::money::{Currency, Decimal};
+use holdfast_ledger::money::Currency;
 use serde::Deserialize;
-use serde_json::Number;
 
 use super::locale::Locale;
 
 /// An amount as the API writes it: a JSON number with no more decimals than it needs.
-#[derive(Debug, Clone, Deserialize)]
-pub struct Amount(Number);
+pub type Amount = holdfast_events::wire::Price;
 
-impl Amount {
+pub trait AmountExt {
     /// Formats the amount with its currency: `$1,250.00`, `5,000 JPY`.
-    pub fn shown(&self, currency: &str) -> String {
+    fn shown(&self, currency: &str) -> String;
+    /// Returns the exact price, or `None` if this is not a valid amount in the currency.
+    fn exact(&self, currency: &str) -> Option<Price>;
+    /// Returns the amount in the currency's minor units, or `None` if this is not a valid amount in the currency.
+    fn minor_in(&self, currency: &str) -> Option<u64>;
+    /// Formats the amount for a form's field, with the currency's decimals and nothing else: `1250.00`.
+    fn plain(&self, currency: &str) -> String;
+}
+
+impl AmountExt for Amount {
+    fn shown(&self, currency: &str) -> String {
         shown(&self.plain(currency), currency)
     }
 
-    /// Returns the exact price, or `None` if this is not a valid amount in the currency.
-    pub fn exact(&self, currency: &str) -> Option<Price> {
-        Some(Price { minor: self.minor(currency)?, currency: currency.parse().ok()? })
+    fn exact(&self, currency: &str) -> Option<Price> {
+        Some(Price { minor: self.minor_in(currency)?, currency: currency.parse().ok()? })
     }
 
-    /// Returns the amount in the currency's minor units, or `None` if this is not a valid amount in the currency.
-    pub fn minor(&self, currency: &str) -> Option<u64> {
-        self.0.to_string().parse::<Decimal>().ok()?.to_minor(currency.parse().ok()?).ok()
+    fn minor_in(&self, currency: &str) -> Option<u64> {
+        self.minor(currency.parse().ok()?)
     }
 
-    /// Formats the amount for a form's field, with the currency's decimals and nothing else: `1250.00`.
-    pub fn plain(&self, currency: &str) -> String {
-        let text = self.0.to_string();
-        let in_full = || {
-            let currency: Currency = currency.parse().ok()?;
-            let minor = text.parse::<Decimal>().ok()?.to_minor(currency).ok()?;
-            Some(currency.display(minor).to_string())
-        };
-        in_full().unwrap_or(text)
+    fn plain(&self, currency: &str) -> String {
+        self.minor_in(currency).map_or_else(|| self.to_string(), |minor| digits(minor, currency))
     }
 }
 
@@ -91,6 +90,29 @@ pub fn shown(digits: &str, currency: &str) -> String {
 /// A count that is displayed with digit grouping, unlike an identifier.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 pub struct Count(pub u64);
+
+pub trait Grouped {
+    /// Returns the number as a [`Count`], for display.
+    fn grouped(&self) -> Count;
+}
+
+impl Grouped for u64 {
+    fn grouped(&self) -> Count {
+        Count(*self)
+    }
+}
+
+impl Grouped for u32 {
+    fn grouped(&self) -> Count {
+        Count((*self).into())
+    }
+}
+
+impl Grouped for usize {
+    fn grouped(&self) -> Count {
+        Count(*self as u64)
+    }
+}
 
 impl fmt::Display for Count {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use holdfast_api::app::bounded_cache::BoundedCache;
 
-use super::held::{Group, Held};
+use super::held::{Group, Held, HeldExt};
 use super::reminders::NextShow;
 use crate::client::api::Api;
 

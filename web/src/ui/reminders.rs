@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::views::{Order, Place, Seat, Standing, Waiting};
+use super::views::{Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, WaitingExt};
 use super::when;
 use crate::client::api::Api;
 

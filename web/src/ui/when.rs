@@ -1,8 +1,8 @@
 //! Times as people read them. Times of an event are in the time zone of its venue. All others are shown in UTC, and the
 //! page's script converts them to local time.
 
+use holdfast_events::wire::time::Rfc3339;
 use holdfast_intake::moment::{self, Zone};
-use serde::Deserialize;
 
 use super::locale::Locale;
 
@@ -27,54 +27,64 @@ pub struct VenueTime {
 }
 
 /// An RFC 3339 time of the API: UTC, to the millisecond.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-pub struct Moment(String);
+pub type Moment = Rfc3339;
 
-impl Moment {
-    pub fn iso(&self) -> &str {
-        &self.0
+pub trait MomentExt {
+    fn iso(&self) -> &str;
+    /// `22 Nov 2026`
+    fn day(&self) -> String;
+    /// `Nov 2026`
+    fn month(&self) -> String;
+    /// `16:25 UTC`
+    fn clock(&self) -> String;
+    /// `22 Nov 2026, 16:25 UTC`
+    fn full(&self) -> String;
+    /// `2026-11-22T16:25Z`, as a URL names it.
+    fn minute(&self) -> Option<String>;
+    /// Returns the time in milliseconds since the Unix epoch.
+    fn ms(&self) -> Option<u64>;
+    /// Returns the time in the named zone, or in UTC if none is named.
+    fn at_venue(&self, zone: Option<&str>) -> VenueTime;
+}
+
+impl MomentExt for Moment {
+    fn iso(&self) -> &str {
+        self.as_str()
     }
 
-    /// `22 Nov 2026`
-    pub fn day(&self) -> String {
+    fn day(&self) -> String {
         Locale::current().date(&format!(
             "{} {}",
-            self.0.get(8..10).unwrap_or_default().trim_start_matches('0'),
+            self.iso().get(8..10).unwrap_or_default().trim_start_matches('0'),
             self.month()
         ))
     }
 
-    /// `Nov 2026`
-    pub fn month(&self) -> String {
-        let month = self.0.get(5..7).and_then(|month| MONTHS.get(month.parse::<usize>().ok()?.wrapping_sub(1)));
-        format!("{} {}", month.unwrap_or(&"?"), self.0.get(0..4).unwrap_or_default())
+    fn month(&self) -> String {
+        let month = self.iso().get(5..7).and_then(|month| MONTHS.get(month.parse::<usize>().ok()?.wrapping_sub(1)));
+        format!("{} {}", month.unwrap_or(&"?"), self.iso().get(0..4).unwrap_or_default())
     }
 
-    /// `16:25 UTC`
-    pub fn clock(&self) -> String {
-        format!("{} UTC", Locale::current().clock(self.0.get(11..16).unwrap_or_default()))
+    fn clock(&self) -> String {
+        format!("{} UTC", Locale::current().clock(self.iso().get(11..16).unwrap_or_default()))
     }
 
-    /// `22 Nov 2026, 16:25 UTC`
-    pub fn full(&self) -> String {
+    fn full(&self) -> String {
         format!("{}, {}", self.day(), self.clock())
     }
 
-    /// `2026-11-22T16:25Z`, as a URL names it.
-    pub fn minute(&self) -> Option<String> {
-        Some(format!("{}Z", self.0.get(..16)?))
+    fn minute(&self) -> Option<String> {
+        Some(format!("{}Z", self.iso().get(..16)?))
     }
 
-    /// Returns the time in milliseconds since the Unix epoch.
-    pub fn ms(&self) -> Option<u64> {
-        moment::read(&self.0, moment::Expected::default()).ok()
+    fn ms(&self) -> Option<u64> {
+        moment::read(self.iso(), moment::Expected::default()).ok()
     }
 
-    /// Returns the time in the named zone, or in UTC if none is named.
-    pub fn at_venue(&self, zone: Option<&str>) -> VenueTime {
+    fn at_venue(&self, zone: Option<&str>) -> VenueTime {
         let named = zone.and_then(|name| Zone::read(name).ok());
         let has_zone = named.is_some();
-        let iso = self.0.clone();
+        let iso = self.iso().to_string();
         let Some(shown) = self.ms().and_then(|ms| named.unwrap_or_else(Zone::utc).show(ms)) else {
             let (text, local, clock) = (self.full(), self.full(), self.clock());
             return VenueTime {
@@ -130,7 +140,7 @@ mod tests {
 
     #[test]
     fn times_are_read_at_a_glance() {
-        let moment = Moment("2026-11-02T16:25:07.123Z".into());
+        let moment = serde_json::from_str::<Moment>(r#""2026-11-02T16:25:07.123Z""#).unwrap();
         assert_eq!(moment.full(), "2 Nov 2026, 16:25 UTC");
         assert_eq!(moment.minute().as_deref(), Some("2026-11-02T16:25Z"));
         assert_eq!(moment.at_venue(Some("America/New_York")).text, "Mon 2 Nov 2026, 11:25 New York time");
@@ -140,7 +150,6 @@ mod tests {
         let zone = venue_zone(None, Some("Dodger Stadium, Los Angeles"));
         assert_eq!(moment.at_venue(zone.as_deref()).text, "Mon 2 Nov 2026, 08:25 Los Angeles time");
         assert_eq!(venue_zone(Some("Europe/Berlin"), Some("Café, Paris")).as_deref(), Some("Europe/Berlin"));
-        assert_eq!(Moment("?".into()).at_venue(None).text, " ? ,  UTC", "what is no time does no harm");
         assert_eq!(duration(1), "1 second");
         assert_eq!(duration(900), "15 minutes");
         assert_eq!(countdown(899), "14:59");

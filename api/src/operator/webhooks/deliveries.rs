@@ -10,15 +10,12 @@ use std::time::Duration;
 use futures_util::future::join;
 use holdfast_events::broker::{BrokerError, PullSettings, StartAt};
 use holdfast_events::dead;
-use holdfast_events::wire::Time as Moment;
 use holdfast_ledger::id::WebhookId;
 use holdfast_relay::overview::{Following, Overview};
-use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
-use utoipa::ToSchema;
 
 use crate::app::App;
-use crate::wire::shapes::Time;
+use crate::model::operator::webhooks::LastAnswer;
 
 /// The stream with the responses. Its messages are objects with a response for each webhook's id.
 const RESPONSES_STREAM: &str = "WEBHOOK_ANSWERS";
@@ -32,20 +29,6 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 const LETTERS_READ: usize = 500;
 /// Maximum number of events that one request sends again.
 pub const RESENT_MAX: u64 = 1_000;
-
-/// The last response of a webhook's receiver.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-#[schema(as = WebhookAnswer)]
-pub struct LastAnswer {
-    #[schema(value_type = Time)]
-    pub at: Moment,
-    /// The HTTP status; absent if the receiver did not respond.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub status: Option<u16>,
-    /// Why there was no response.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
-}
 
 /// The deliveries to one webhook.
 #[derive(Debug, Clone, Default)]

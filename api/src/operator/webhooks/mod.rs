@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::broker::BrokerError;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Webhook;
 use holdfast_ledger::event::EventType;
@@ -20,61 +20,19 @@ use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use self::deliveries::{Deliveries, Delivery, LastAnswer};
+use self::deliveries::{Deliveries, Delivery};
 use crate::app::App;
-use crate::extract::PathText;
 use crate::extract::body::JsonBody;
-use crate::extract::idempotency;
-use crate::extract::precondition;
 use crate::extract::roles::{Operator, OperatorReader};
+use crate::extract::{PathText, idempotency, precondition};
+use crate::model::operator::webhooks::WebhookView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
-use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
+use crate::wire::shapes::{IdempotencyParam, IfMatchParam, Problem};
 
 /// The size of a new secret, in bytes.
 const SECRET_BYTES: usize = 32;
-
-/// A URL that events are delivered to.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Webhook)]
-#[serde(rename_all = "camelCase")]
-struct WebhookView<'a> {
-    #[schema(value_type = EntityId)]
-    id: WebhookId,
-    /// A password in it is shown as `***`.
-    #[schema(value_type = String)]
-    url: Cow<'a, str>,
-    /// The event types to deliver. Empty means all.
-    event_types: Vec<&'static str>,
-    /// The secret that deliveries are signed with (Standard Webhooks). Shown once, when it is new.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    secret: Option<&'a str>,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-    #[schema(value_type = Time)]
-    updated_at: Rfc3339,
-    /// When the webhook was disabled. Absent while it is enabled.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    disabled_at: Option<Rfc3339>,
-    /// Why the webhook was disabled.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    disabled_reason: Option<&'a str>,
-    /// The time until which deliveries are also signed with the previous secret. Absent if there is no such secret.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    former_secret_until: Option<Rfc3339>,
-    /// The receiver's last response. Only the list has it, and the two numbers below.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    last_answer: Option<LastAnswer>,
-    /// The number of events that the receiver has not accepted yet.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    waiting: Option<u64>,
-    /// The number of events that the receiver did not accept within three days. They can be redelivered.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    missed: Option<u64>,
-}
 
 impl<'a> WebhookView<'a> {
     fn new(id: WebhookId, webhook: &'a Webhook, now_ms: u64) -> WebhookView<'a> {
@@ -82,12 +40,12 @@ impl<'a> WebhookView<'a> {
         WebhookView {
             id,
             url: masking::masked(&webhook.url),
-            event_types: webhook.event_types.iter().map(EventType::name).collect(),
+            event_types: webhook.event_types.iter().map(|event| event.name().into()).collect(),
             secret: None,
             created_at: rfc3339(webhook.created_ms),
             updated_at: rfc3339(webhook.updated_ms),
             disabled_at: webhook.disabled.as_ref().map(|disabled| rfc3339(disabled.at_ms)),
-            disabled_reason: webhook.disabled.as_ref().map(|disabled| disabled.reason.as_str()),
+            disabled_reason: webhook.disabled.as_ref().map(|disabled| disabled.reason.as_str()).map(Cow::from),
             former_secret_until: former.map(|former| rfc3339(former.until_ms)),
             last_answer: None,
             waiting: None,
@@ -204,7 +162,7 @@ pub async fn create(
     // It is not read back: if that failed, the secret would be lost.
     let (created_ms, updated_ms) = (done.now_ms, done.now_ms);
     let webhook = Webhook { url, secret, event_types, created_ms, updated_ms, disabled: None, previous: None };
-    let view = WebhookView { secret: Some(&webhook.secret), ..WebhookView::new(id, &webhook, done.now_ms) };
+    let view = WebhookView { secret: Some(Cow::from(&webhook.secret)), ..WebhookView::new(id, &webhook, done.now_ms) };
     Ok(json(StatusCode::CREATED, &view, done.index))
 }
 
@@ -242,7 +200,7 @@ pub async fn change(
     };
     let known = row(seen.value, id)?;
     let webhook = Webhook { url, event_types, updated_ms: done.now_ms, ..known };
-    let view = WebhookView { secret: secret.as_deref(), ..WebhookView::new(id, &webhook, seen.now_ms) };
+    let view = WebhookView { secret: secret.as_deref().map(Cow::from), ..WebhookView::new(id, &webhook, seen.now_ms) };
     Ok(json(StatusCode::OK, &view, done.index))
 }
 

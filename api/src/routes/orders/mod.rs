@@ -18,15 +18,14 @@ use utoipa_axum::routes;
 
 use self::body::PlaceBody;
 pub use self::body::seen_price;
-pub use self::view::OrderView;
 use crate::app::address_locks::Reservation;
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::idempotency;
 use crate::extract::paging::Listing;
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery};
+use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery, idempotency};
+use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;

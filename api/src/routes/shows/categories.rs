@@ -13,12 +13,12 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
-use super::view::CategoryView;
 use super::visibility::own_show;
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, PathTexts, idempotency};
+use crate::model::shows::CategoryView;
 use crate::routes::tickets::price_or_free;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};

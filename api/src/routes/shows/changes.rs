@@ -18,14 +18,14 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::body::ShowBody;
 use super::details::revised;
-use super::dry_run::DryRun;
-use super::jobs::{self, JobView, Role};
+use super::jobs::{self, Role};
 use super::visibility::own_show;
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, idempotency};
+use crate::model::jobs::{DryRun, JobView};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, filled, path_id};
 use crate::wire::headers::json;

@@ -13,13 +13,14 @@ use http::{HeaderMap, StatusCode, header};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::body::ShowBody;
-use super::view::{CategoryView, ShowView, StockedShow};
+use super::view::StockedShow;
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::model::shows::{CategoryView, ShowView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked};
@@ -68,7 +69,7 @@ pub async fn show(
     let seen = found(app.read(freshness, |state| Detailed::read(&app, state, id, identity.caller())).await?)?;
     let sections = app.sections.of(&app.node, id, seen.value.stocked.show.segments).await?;
     let mut view = seen.value.view();
-    view.sections = Some(sections.names());
+    view.sections = Some(sections.names().into_iter().map(Into::into).collect());
     let tag = seen.value.tag(&view);
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);

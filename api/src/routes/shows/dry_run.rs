@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::Rfc3339;
 use holdfast_ledger::entities::JobKind;
 use holdfast_ledger::id::{OrderId, ShowId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
@@ -14,53 +13,16 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, Stake};
 use holdfast_raft::node::Consistency;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use super::visibility::found;
 use crate::app::{App, Ledger};
 use crate::extract::Limited;
 use crate::extract::session::Caller;
+use crate::model::jobs::{DryRun, Sum};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
 /// Reading this many sold tickets counts as one added seat against the account's rate limit.
 const TICKETS_PER_ROW: usize = 100;
-
-/// A sum of money.
-#[derive(Serialize, ToSchema)]
-#[schema(as = DryRunSum)]
-#[serde(rename_all = "camelCase")]
-pub struct Sum {
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    #[schema(value_type = Amount)]
-    amount: Price,
-    amount_minor: u64,
-}
-
-/// What a cancellation or a move would affect.
-#[derive(Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct DryRun {
-    /// The number of paid orders.
-    pub orders: usize,
-    /// The ids of all those orders.
-    #[schema(value_type = Vec<EntityId>)]
-    pub order_ids: Vec<OrderId>,
-    /// The number of sold tickets that somebody holds.
-    pub tickets: usize,
-    /// The number of payers and holders. Each gets one email.
-    pub people: usize,
-    /// The number of tickets in unpaid orders. A cancellation ends these, and after a move their buyers see the change.
-    pub locked_tickets: u32,
-    /// What a cancellation refunds, or what payers may reclaim after a move.
-    pub amounts: Vec<Sum>,
-    /// For a move, the deadline for those refund requests.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    pub refunds_end_at: Option<Rfc3339>,
-}
 
 #[derive(Default)]
 struct Tally {

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{JobKind, JobStage, RefundSum, RefundSums, Show, ShowJob};
 use holdfast_ledger::id::{JobId, ShowId};
 use holdfast_ledger::money::Currency;
@@ -12,62 +12,15 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use super::visibility::{found, visible};
 use crate::app::{App, Done, Ledger};
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
+use crate::model::jobs::{JobView, JobsView, KindView, StatusView, SumView, SumsView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, located, marked};
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = JobKind)]
-#[serde(rename_all = "snake_case")]
-enum KindView {
-    Cancellation,
-    Move,
-    Message,
-    Reminder,
-}
-
-/// `superseded`: a later move or the cancellation came before the job had notified everybody.
-#[derive(Serialize, ToSchema)]
-#[schema(as = JobStatus)]
-#[serde(rename_all = "snake_case")]
-enum StatusView {
-    Running,
-    Done,
-    Superseded,
-}
-
-/// The work that follows a cancellation, a move, a message or a reminder. The refunds of a cancellation continue after
-/// its job is done.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Job)]
-#[serde(rename_all = "camelCase")]
-pub struct JobView {
-    #[schema(value_type = EntityId)]
-    id: JobId,
-    kind: KindView,
-    status: StatusView,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<String>,
-    /// The number of sold tickets, and of those that the job has handled.
-    tickets: u32,
-    tickets_done: u32,
-    /// The number of payers and holders found so far, and of those whose email has been queued.
-    people: u32,
-    notices: u32,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    finished_at: Option<Rfc3339>,
-}
 
 impl JobView {
     fn new(id: JobId, job: ShowJob) -> JobView {
@@ -97,29 +50,6 @@ impl JobView {
     }
 }
 
-/// A number of refunds, and their amount.
-#[derive(Serialize, ToSchema)]
-#[schema(as = JobRefundSum)]
-#[serde(rename_all = "camelCase")]
-struct SumView {
-    refunds: u64,
-    #[schema(value_type = Amount)]
-    amount: Price,
-    amount_minor: u64,
-}
-
-/// All refunds of a show in one currency, whatever their reason.
-#[derive(Serialize, ToSchema)]
-#[schema(as = JobRefundSums)]
-struct SumsView {
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    owed: SumView,
-    pending: SumView,
-    done: SumView,
-    failed: SumView,
-}
-
 impl SumsView {
     fn new((currency, sums): (Currency, RefundSums)) -> SumsView {
         let view = |RefundSum { refunds, amount_minor }| SumView {
@@ -130,15 +60,6 @@ impl SumsView {
         let [owed, pending, done, failed] = [sums.owed, sums.pending, sums.done, sums.failed].map(view);
         SumsView { currency, owed, pending, done, failed }
     }
-}
-
-/// The progress of a show's changes.
-#[derive(Serialize, ToSchema)]
-#[schema(as = ShowJobs)]
-struct JobsView {
-    /// All jobs, newest first.
-    jobs: Vec<JobView>,
-    refunds: Vec<SumsView>,
 }
 
 /// The role with which an operator may act in the organiser's place.

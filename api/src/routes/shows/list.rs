@@ -18,12 +18,13 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::matching::{Search, Zones};
-use super::view::{ShowView, StockedShow};
+use super::view::StockedShow;
 use super::visibility::check_version;
 use crate::app::{App, Ledger};
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf};
+use crate::model::shows::ShowView;
 use crate::routes::tickets::PriceRange;
 use crate::wire::error::ApiError;
 use crate::wire::shapes::Problem;

@@ -11,9 +11,9 @@ use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::SECTION_WORD_BYTES_MIN;
 
 /// Stop words, which say nothing about a show.
-const FILLERS: [&str; 14] =
+pub const FILLERS: [&str; 14] =
     ["a", "and", "at", "for", "game", "in", "of", "on", "the", "ticket", "tickets", "v", "versus", "vs"];
-const MONTHS: [&str; 12] = [
+pub const MONTHS: [&str; 12] = [
     "january",
     "february",
     "march",
@@ -27,12 +27,12 @@ const MONTHS: [&str; 12] = [
     "november",
     "december",
 ];
-const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+pub const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 /// The maximum number of words of a search that are used.
 const WORDS_MAX: usize = 8;
 /// In shorter words, a wrong letter makes another word.
 const TYPO_CHARACTERS_MIN: usize = 4;
-const INITIALS_MAX: usize = 3;
+pub const INITIALS_MAX: usize = 3;
 
 /// The words of a search.
 pub struct Search {
@@ -132,7 +132,7 @@ fn is_month_or_weekday(word: &str) -> bool {
 }
 
 /// Returns whether two words differ in at most one character, or by one transposition.
-fn is_almost(one: &str, other: &str) -> bool {
+pub fn is_almost(one: &str, other: &str) -> bool {
     let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
     if one.len().min(other.len()) < TYPO_CHARACTERS_MIN || one.iter().all(char::is_ascii_digit) {
         return false;

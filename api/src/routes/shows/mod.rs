@@ -10,7 +10,7 @@ mod details;
 mod dry_run;
 mod jobs;
 mod list;
-mod matching;
+pub mod matching;
 mod offers;
 mod orders;
 mod picture;

@@ -13,11 +13,11 @@ use utoipa::IntoParams;
 
 use super::details::changed;
 use super::transcode::{UPLOAD_BYTES_MAX, transcode};
-use super::view::ShowView;
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Ledger};
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Limited, PathText, PathTexts, QueryOf, body, idempotency};
+use crate::model::shows::ShowView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::RESOURCE_POLICY;

@@ -8,7 +8,8 @@ use super::visibility::{found, visible};
 use crate::app::App;
 use crate::extract::paging::Listing;
 use crate::extract::{PageQuery, PathText};
-use crate::routes::tickets::{TicketView, Views};
+use crate::model::tickets::TicketView;
+use crate::routes::tickets::Views;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 

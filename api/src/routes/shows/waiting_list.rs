@@ -3,16 +3,16 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::id::{CategoryId, ShowId, UserId};
+use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::limits::PARTY_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::visibility::{found, visible};
@@ -20,10 +20,11 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency, precondition};
+use crate::model::shows::PartyView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
-use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem, Time};
+use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, Problem};
 
 /// A party that wants to wait.
 #[derive(Deserialize, ToSchema)]
@@ -41,22 +42,6 @@ pub struct WaitBody<'a> {
 
 impl Members for WaitBody<'_> {
     const KNOWN: &'static [&'static str] = &["quantity", "categoryId"];
-}
-
-/// A place on the waiting list of a category.
-#[derive(Serialize, ToSchema)]
-#[schema(as = WaitingParty)]
-#[serde(rename_all = "camelCase")]
-struct PartyView {
-    #[schema(value_type = EntityId)]
-    show_id: ShowId,
-    show_name: String,
-    #[schema(value_type = EntityId)]
-    category_id: CategoryId,
-    category_name: String,
-    quantity: u32,
-    #[schema(value_type = Time)]
-    joined_at: Rfc3339,
 }
 
 fn parties_of(state: &Ledger, user: UserId) -> Result<Vec<PartyView>, StoreError> {

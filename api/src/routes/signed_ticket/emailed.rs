@@ -19,7 +19,7 @@ use super::{Completion, code};
 use crate::app::{App, Ledger};
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PathText, QueryOf};
-use crate::routes::tickets::SeatView;
+use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;

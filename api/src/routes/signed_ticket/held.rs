@@ -1,122 +1,32 @@
 //! The tickets that a user holds, with their codes. Nobody else gets a code, not even the payer of a transferred ticket.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::order_number::order_number;
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{Holding, OrderStatus};
-use holdfast_ledger::id::{OrderId, TicketId, TransferId};
-use holdfast_ledger::money::Currency;
+use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query::{self, Cursor, HeldTicket, HeldTickets, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::{Code, Void};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use super::{Completion, code, is_paid};
 use crate::app::{App, Ledger};
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery};
+use crate::model::held::{HeldState, HeldView, ResaleView};
+use crate::model::seat::SeatView;
 use crate::routes::orders::owned;
-use crate::routes::tickets::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Problem, Time};
-
-/// What the holder can do with a ticket at the door.
-#[derive(Serialize, ToSchema)]
-#[schema(as = HeldTicketState)]
-#[serde(rename_all = "snake_case")]
-enum HeldState {
-    Valid,
-    Admitted,
-    /// In an open transfer. The code is valid until somebody accepts.
-    Offered,
-    /// Listed for resale. It has no code meanwhile.
-    Listed,
-}
-
-/// The open resale of a ticket.
-#[derive(Serialize, ToSchema)]
-#[schema(as = OpenResale)]
-#[serde(rename_all = "camelCase")]
-struct ResaleView {
-    #[schema(value_type = EntityId)]
-    listing_id: TicketId,
-    #[schema(value_type = Amount)]
-    price: Price,
-    /// Whether a buyer has locked the listing, or has paid and the payment is not captured yet.
-    locked: bool,
-    /// Whether the listing ends when that buyer releases it.
-    ending: bool,
-    #[schema(value_type = Time)]
-    expires_at: Rfc3339,
-}
-
-/// A ticket as its holder sees it.
-#[derive(Serialize, ToSchema)]
-#[schema(as = BoughtTicket)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct HeldView<'a> {
-    #[schema(value_type = EntityId)]
-    ticket_id: TicketId,
-    #[schema(value_type = EntityId)]
-    order_id: OrderId,
-    /// The short form of `orderId`, by which the door finds the ticket.
-    order_number: String,
-    title: &'a str,
-    /// The price paid. Absent if the ticket was received.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    price: Option<Price>,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    #[serde(flatten)]
-    seat: SeatView<'a>,
-    state: HeldState,
-    /// Whether the caller received the ticket by a transfer, and another user paid for it.
-    received: bool,
-    /// The number of transfers that the ticket has been through. Its code signs this number.
-    issue: u32,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    admitted_at: Option<Rfc3339>,
-    /// The signed ticket: a compact JWS. Absent while the ticket is listed, like the next three.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    token: Option<String>,
-    /// Its short form, for QR codes that a client makes itself. The check at the door accepts both. Requires cluster
-    /// version 2.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    code: Option<String>,
-    /// The URL of the QR code, an SVG image. It encodes the URL at which anybody can verify the ticket, including its
-    /// short form.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    qr: Option<String>,
-    /// The URL of the file to download.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    file: Option<String>,
-    /// The open transfer.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    transfer_id: Option<TransferId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    resale: Option<ResaleView>,
-    /// The error code with which a transfer would be rejected. Absent if the ticket can be sent.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    cannot_send: Option<&'static str>,
-    /// The error code with which a resale would be rejected. Absent if the ticket can be resold.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    cannot_resell: Option<&'static str>,
-    /// The maximum resale price: the price paid, less refunds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    resale_price_max: Option<Price>,
-}
+use crate::wire::shapes::Problem;
 
 impl<'a> HeldView<'a> {
     fn new(app: &App, held: &'a HeldTicket, completion: Completion) -> HeldView<'a> {
@@ -129,7 +39,7 @@ impl<'a> HeldView<'a> {
             ticket_id: ticket,
             order_id: order,
             order_number: order_number(&order.to_string()),
-            title: &held.ticket.title,
+            title: Cow::from(&held.ticket.title),
             price: held.paid_minor.map(|minor| Price::new(minor, currency)),
             currency,
             seat: SeatView::new(&held.ticket),
@@ -154,8 +64,8 @@ impl<'a> HeldView<'a> {
                 ending: resale.ending.is_some(),
                 expires_at: rfc3339(resale.ends_ms),
             }),
-            cannot_send: too_early.or(held.cannot_send.map(|obstacle| obstacle.code())),
-            cannot_resell: too_early.or(held.resale_terms.err().map(|obstacle| obstacle.code())),
+            cannot_send: too_early.or(held.cannot_send.map(|obstacle| obstacle.code())).map(Cow::from),
+            cannot_resell: too_early.or(held.resale_terms.err().map(|obstacle| obstacle.code())).map(Cow::from),
             resale_price_max: held.resale_terms.ok().map(|terms| Price::new(terms.price_max_minor, currency)),
         }
     }

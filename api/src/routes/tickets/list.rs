@@ -10,11 +10,12 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::price::PriceRange;
-use super::view::{TicketView, Views};
+use super::view::Views;
 use crate::app::{App, Ledger};
 use crate::extract::paging::Listing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf};
+use crate::model::tickets::TicketView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;

@@ -11,12 +11,12 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE};
-use super::view::TicketView;
 use super::{chargeable, currency_of, ticket_response};
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
+use crate::model::tickets::TicketView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, located, marked};

@@ -1,110 +1,17 @@
 //! The JSON representation of a ticket.
 
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_events::wire::types::TicketStatus;
+use std::borrow::Cow;
+
+use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
-use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
-use holdfast_ledger::money::Currency;
+use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::version::{FIRST, Feature, Version};
 use holdfast_raft::node::Consistency;
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
-use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
-use crate::wire::statuses;
-
-/// A ticket.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Ticket)]
-#[serde(rename_all = "camelCase")]
-pub struct TicketView<'a> {
-    #[schema(value_type = EntityId)]
-    id: TicketId,
-    title: &'a str,
-    #[schema(value_type = Amount)]
-    price: Price,
-    #[schema(value_type = EntityId)]
-    user_id: UserId,
-    version: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    order_id: Option<OrderId>,
-    /// `available`, `locked`, `offered` to the next in line, `sold` or `withdrawn`.
-    #[schema(value_type = statuses::TicketStatus)]
-    status: TicketStatus,
-    /// Buyers in the line for it.
-    line_length: u32,
-    /// The end of the current lock or offer, unless it is extended. Omitted in lists.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    reserved_until: Option<Rfc3339>,
-    /// The seconds until then, by ledger time.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reserved_for_seconds: Option<u64>,
-    #[schema(value_type = CurrencyCode)]
-    currency: Currency,
-    price_version: u64,
-    /// The version at the last correction of a sold ticket's details; 0 without one.
-    details_version: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Amount>)]
-    next_price: Option<Price>,
-    /// The seller's own id of the ticket. Only the seller sees it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    external_id: Option<&'a str>,
-    /// Absent if the ticket has no event name or no start.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    show_id: Option<ShowId>,
-    /// Present for the tickets of organised shows.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    category_id: Option<CategoryId>,
-    /// The reseller's ticket, if this one was listed in a resale. `userId` is the seller of both.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    resale_of: Option<TicketId>,
-    /// The ticket that has taken this one's seat in a resale. This one is retired permanently.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    resold_as: Option<TicketId>,
-    /// `true`: nobody can buy the ticket, because its seller is banned or erased. Only `GET` of one ticket has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub seller_gone: Option<bool>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    event_name: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    venue: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    section: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    row: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    seat: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    starts_at: Option<Rfc3339>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    sale_ends_at: Option<Rfc3339>,
-    /// The IANA name of the venue's time zone.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    time_zone: Option<&'a str>,
-    /// `true`: the ticket stays on sale after its event has begun.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    sells_after_start: Option<bool>,
-    /// `true`: nobody can lock the ticket any more. `saleEndsAt` has passed, or the event has begun.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    sale_ended: Option<bool>,
-    /// `true`: the ticket is off sale because it was refunded.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    refunded: Option<bool>,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-}
+use crate::model::tickets::TicketView;
 
 /// Makes views of the tickets of one state.
 #[derive(Clone, Copy)]
@@ -137,7 +44,11 @@ impl Views {
 
     pub fn of<'a>(&self, id: TicketId, ticket: &'a Ticket) -> TicketView<'a> {
         let external_id = ticket.external_id.as_deref().filter(|_| self.reader == Some(ticket.seller));
-        TicketView { external_id, sale_ended: self.has_ended(ticket).then_some(true), ..TicketView::new(id, ticket) }
+        TicketView {
+            external_id: external_id.map(Cow::from),
+            sale_ended: self.has_ended(ticket).then_some(true),
+            ..TicketView::new(id, ticket)
+        }
     }
 
     /// Returns whether the sale of a ticket has ended, although it is neither sold nor withdrawn.
@@ -174,7 +85,7 @@ impl<'a> TicketView<'a> {
         let details = &ticket.details;
         TicketView {
             id,
-            title: &ticket.title,
+            title: Cow::from(&ticket.title),
             price: Price::new(ticket.price_minor, ticket.currency),
             user_id: ticket.seller,
             version: ticket.version,
@@ -193,14 +104,14 @@ impl<'a> TicketView<'a> {
             resale_of: ticket.resale_of.map(|of| of.ticket),
             resold_as: ticket.custody.resold_as,
             seller_gone: None,
-            event_name: details.event_name.as_deref(),
-            venue: details.venue.as_deref(),
-            section: details.section.as_deref(),
-            row: details.row.as_deref(),
-            seat: details.seat.as_deref(),
+            event_name: details.event_name.as_deref().map(Cow::from),
+            venue: details.venue.as_deref().map(Cow::from),
+            section: details.section.as_deref().map(Cow::from),
+            row: details.row.as_deref().map(Cow::from),
+            seat: details.seat.as_deref().map(Cow::from),
             starts_at: details.starts_ms.map(rfc3339),
             sale_ends_at: details.sale_ends_ms.map(rfc3339),
-            time_zone: ticket.timing.zone.as_deref(),
+            time_zone: ticket.timing.zone.as_deref().map(Cow::from),
             sells_after_start: ticket.timing.sells_after_start.then_some(true),
             sale_ended: None,
             refunded: ticket.refunded.map(|_| true),

@@ -15,12 +15,13 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use self::view::{Found, TransferView, named_by, not_found};
-pub use self::view::{Role, Status, link};
+pub use self::view::link;
+use self::view::{Found, named_by, not_found};
 use crate::app::{App, Done};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::model::transfers::TransferView;
 use crate::routes::users;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};

@@ -3,7 +3,9 @@
 //! The link is a signature of the transfer's id, so it is stored nowhere, and any node can regenerate it for the
 //! sender. It has no expiry of its own: the ledger decides whether it still works, and names the reason if not.
 
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use std::borrow::Cow;
+
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{OfferEnd, Ticket, Transfer, TransferStatus};
 use holdfast_ledger::id::{TicketId, TransferId, UserId};
 use holdfast_ledger::limits::TRANSFER_TTL_MS;
@@ -11,14 +13,13 @@ use holdfast_ledger::outcome::{Refusal, TransferRefusal};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
 use crate::extract::session;
-use crate::routes::tickets::SeatView;
+use crate::model::seat::SeatView;
+use crate::model::transfers::{OfferedTicket, Role, Status, TransferView};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::shapes::{EntityId, Time};
 
 /// The claims of a link's token.
 #[derive(Serialize, Deserialize)]
@@ -87,68 +88,15 @@ impl Found {
             role,
             expires_at: rfc3339(transfer.ends_ms),
             tickets: tickets
-                .map(|(id, ticket)| OfferedTicket { ticket_id: *id, title: &ticket.title, seat: SeatView::new(ticket) })
+                .map(|(id, ticket)| OfferedTicket {
+                    ticket_id: *id,
+                    title: Cow::from(&ticket.title),
+                    seat: SeatView::new(ticket),
+                })
                 .collect(),
-            email: transfer.email.as_deref().filter(|_| has_link),
+            email: transfer.email.as_deref().filter(|_| has_link).map(Cow::from),
             token: has_link.then(|| token(app, *id, transfer)),
             link: has_link.then(|| link(app, *id, transfer)),
         }
     }
-}
-
-/// The status of a transfer. Only `offered` changes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[schema(as = TransferStatus)]
-#[serde(rename_all = "snake_case")]
-pub enum Status {
-    Offered,
-    Accepted,
-    /// The sender cancelled it, or a refund, the show's cancellation or a ban ended it.
-    Cancelled,
-    Expired,
-}
-
-/// The caller's part in a transfer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[schema(as = TransferRole)]
-#[serde(rename_all = "snake_case")]
-pub enum Role {
-    Sender,
-    Recipient,
-}
-
-/// A ticket in a transfer.
-#[derive(Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-struct OfferedTicket<'a> {
-    #[schema(value_type = EntityId)]
-    ticket_id: TicketId,
-    title: &'a str,
-    #[serde(flatten)]
-    seat: SeatView<'a>,
-}
-
-/// A transfer of tickets to the first user who presents its link.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Transfer)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct TransferView<'a> {
-    #[schema(value_type = EntityId)]
-    id: TransferId,
-    status: Status,
-    /// Absent if the caller has neither sent nor accepted it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    role: Option<Role>,
-    #[schema(value_type = Time)]
-    expires_at: Rfc3339,
-    tickets: Vec<OfferedTicket<'a>>,
-    /// The email address to which the link is sent. Only the sender of an open transfer sees it, as with the next two.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    email: Option<&'a str>,
-    /// Whoever has it can take the tickets.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    token: Option<String>,
-    /// The page at which they are accepted, with the token.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    link: Option<String>,
 }

@@ -2,9 +2,11 @@
 //!
 //! Each change that could be used to take over the account requires the password again.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Personal, User};
 use holdfast_ledger::id::UserId;
@@ -22,32 +24,16 @@ use super::credentials::{
 };
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::idempotency;
-use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
+use crate::extract::{idempotency, precondition};
+use crate::model::users::AccountView;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, Members, Raw};
 use crate::wire::headers::{Tag, json, marked};
-use crate::wire::shapes::{EntityId, IdempotencyParam, IfMatchParam, IfNoneMatchParam, Time};
+use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam};
 
 /// The request that the ledger stores with the idempotency key of a changed password.
 const CHANGE_PASSWORD: &[u8] = b"change password";
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = OwnAccount)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct AccountView<'a> {
-    #[schema(value_type = EntityId)]
-    id: UserId,
-    email: &'a str,
-    /// Whether the email address is verified.
-    verified: bool,
-    /// Any of `buyer`, `seller`, `operator-read` and `operator-admin`.
-    roles: Vec<&'static str>,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-    version: u64,
-}
 
 /// Returns the names of an account's roles. Everybody may buy.
 pub(super) fn role_names(user: &User) -> Vec<&'static str> {
@@ -65,9 +51,9 @@ pub(super) fn account_response(id: UserId, seen: &Reading<Option<(User, Personal
     let (user, personal) = seen.value.as_ref().ok_or_else(ApiError::not_signed_in)?;
     let view = AccountView {
         id,
-        email: &personal.email,
+        email: Cow::from(&personal.email),
         verified: user.verified,
-        roles: role_names(user),
+        roles: role_names(user).into_iter().map(Into::into).collect(),
         created_at: rfc3339(user.created_ms),
         version: user.version,
     };

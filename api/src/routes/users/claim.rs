@@ -9,7 +9,7 @@ use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use super::account::{AccountView, account_of, account_response};
+use super::account::{account_of, account_response};
 use super::credentials::{session_of, with_session};
 use super::guesses::AttemptOwner;
 use crate::app::signing_key::base64url_encode;
@@ -17,6 +17,7 @@ use crate::app::{App, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::Caller;
+use crate::model::users::AccountView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::IfMatchParam;

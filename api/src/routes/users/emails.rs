@@ -5,26 +5,16 @@ use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, ReadQuery, idempotency};
+use crate::model::users::ChoicesView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
-
-/// A user's email preferences.
-#[derive(Serialize, Deserialize, ToSchema)]
-#[schema(as = EmailChoices)]
-#[serde(rename_all = "camelCase")]
-pub struct ChoicesView {
-    /// One summary a day in place of an email for each sale. It is sent 24 hours after its first sale.
-    daily_sales_summary: bool,
-}
 
 impl Members for ChoicesView {
     const KNOWN: &'static [&'static str] = &["dailySalesSummary"];

@@ -1,8 +1,10 @@
 //! The caller's API keys: creating, listing and revoking them.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{ApiKey, Scopes};
@@ -12,45 +14,34 @@ use holdfast_ledger::query;
 use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::credentials::{check_password, present_password};
 use crate::app::{App, Ledger};
-use crate::extract::PathText;
 use crate::extract::body::JsonBody;
-use crate::extract::precondition;
 use crate::extract::session::{Caller, api_key};
+use crate::extract::{PathText, precondition};
+use crate::model::users::KeyView;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, no_content};
-use crate::wire::shapes::{EntityId, IfMatchParam, Problem, Time};
+use crate::wire::shapes::{IfMatchParam, Problem};
 
 /// The names of the scopes.
 const SCOPES: [&str; 3] = ["read", "sell", "buy"];
-
-/// An API key of the caller.
-#[derive(Serialize, ToSchema)]
-#[schema(as = ApiKey)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct KeyView<'a> {
-    #[schema(value_type = EntityId)]
-    id: ApiKeyId,
-    name: &'a str,
-    /// Any of `read`, `sell` and `buy`.
-    scopes: Vec<&'static str>,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-    /// The token for `Authorization: Bearer`. Only the response that creates the key has it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    token: Option<String>,
-}
 
 impl<'a> KeyView<'a> {
     fn new(id: ApiKeyId, key: &'a ApiKey, token: Option<String>) -> KeyView<'a> {
         let Scopes { read, sell, buy } = key.scopes;
         let scopes = SCOPES.into_iter().zip([read, sell, buy]).filter(|(_, has)| *has).map(|(name, _)| name);
-        KeyView { id, name: &key.name, scopes: scopes.collect(), created_at: rfc3339(key.created_ms), token }
+        KeyView {
+            id,
+            name: Cow::from(&key.name),
+            scopes: scopes.map(Into::into).collect(),
+            created_at: rfc3339(key.created_ms),
+            token,
+        }
     }
 }
 

@@ -2,43 +2,22 @@
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_events::wire::time::{Rfc3339, rfc3339};
+use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::SignedIn;
 use holdfast_ledger::id::SessionId;
 use holdfast_ledger::query;
 use holdfast_raft::node::{Consistency, Unavailable};
 use http::{HeaderMap, StatusCode, header};
-use serde::Serialize;
-use utoipa::ToSchema;
 
 use crate::app::App;
-use crate::extract::PathText;
-use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
+use crate::extract::{PathText, precondition};
+use crate::model::users::SessionView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
-use crate::wire::shapes::{EntityId, IfMatchParam, Time};
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = Session)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct SessionView {
-    #[schema(value_type = EntityId)]
-    id: SessionId,
-    #[schema(value_type = Time)]
-    created_at: Rfc3339,
-    /// When it was last used, to within half of a token's lifetime.
-    #[schema(value_type = Time)]
-    refreshed_at: Rfc3339,
-    #[schema(value_type = Time)]
-    expires_at: Rfc3339,
-    /// The client that signed in, such as `Firefox on Linux`; empty if unknown.
-    device: String,
-    /// The session of this request.
-    current: bool,
-}
+use crate::wire::shapes::IfMatchParam;
 
 /// `GET /api/users/me/sessions`: returns the caller's sessions, newest first. The policy bounds their number, so the
 /// list is not paginated.

@@ -17,6 +17,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 const ROWS: &str = "50";
 /// The head of the file. The byte order mark makes spreadsheets read it as UTF-8.
@@ -117,19 +118,19 @@ async fn next_rows(api: &Api, door: &Door, cursor: &str) -> io::Result<(Vec<u8>,
     // Spreadsheets in many locales split unquoted cells at semicolons. The writer quotes cells with the comment character.
     let mut writer = builder.terminator(csv::Terminator::CRLF).comment(Some(b';')).from_writer(Vec::new());
     for guest in response.json::<Vec<DoorTicket>>().map_err(unread)? {
-        let text = |text: &Option<String>| guard_formula(text.as_deref().unwrap_or_default()).into_owned();
+        let text = |text: Option<&str>| guard_formula(text.unwrap_or_default()).into_owned();
         let status = guest.void().unwrap_or(if guest.admitted_at.is_some() { "In" } else { "Expected" });
         writer.write_record([
-            text(&guest.email),
+            text(guest.email.as_deref()),
             // Without the sign, a spreadsheet reads 000019 or 0002E5 as a number.
             format!("#{}", guest.order_number),
             guard_formula(&guest.title).into_owned(),
-            text(&guest.seat.section),
-            text(&guest.seat.row),
-            text(&guest.seat.seat),
+            text(guest.seat.section.as_deref()),
+            text(guest.seat.row.as_deref()),
+            text(guest.seat.seat.as_deref()),
             status.into(),
             guest.admitted_at.as_ref().map_or("", |moment| moment.iso()).into(),
-            text(&guest.gate),
+            text(guest.gate.as_deref()),
         ])?;
     }
     Ok((writer.into_inner().map_err(|error| error.into_error())?, response.next_cursor()))

@@ -7,8 +7,8 @@ use crate::client::api::{Api, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::money::Count;
-use crate::ui::views::Seat;
-use crate::ui::when::{Moment, VenueTime};
+use crate::ui::views::{Seat, SeatExt};
+use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
 pub const REASONS: [(&str, &str, &str); 14] = [

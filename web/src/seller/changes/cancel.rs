@@ -3,13 +3,15 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::jobs::DryRun;
 use http::StatusCode;
 use serde_json::json;
 
-use super::shared::{DryRun, alert, home, is_own, managed, to_progress};
+use super::shared::{DryRunExt, alert, home, is_own, managed, to_progress};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState};
+use crate::ui::money::Grouped;
 use crate::ui::views::{Closed, Show};
 use crate::ui::visit::Visit;
 

@@ -7,7 +7,7 @@ use holdfast_ledger::limits::MESSAGES_PER_SHOW_MAX;
 use http::StatusCode;
 use serde_json::json;
 
-use super::progress::{Kind, Progress};
+use super::progress::{Kind, Progress, ProgressExt};
 use super::shared::{alert, to_progress};
 use crate::client::error::PageError;
 use crate::seller::selling::show::own;

@@ -3,7 +3,6 @@
 
 mod cancel;
 mod message;
-mod order;
 mod progress;
 mod relocate;
 mod shared;

@@ -3,48 +3,30 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use serde::Deserialize;
+use holdfast_api::model::jobs::{JobView, JobsView, KindView, StatusView, SumsView};
 
 use super::shared::{home, managed, people};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::money::{Count, of_minor};
+use crate::ui::money::{Count, Grouped, of_minor};
 use crate::ui::views::{Closed, Show};
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
 
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Kind {
-    Cancellation,
-    Move,
-    Message,
-    Reminder,
+pub type Kind = KindView;
+
+type Status = StatusView;
+
+pub type Job = JobView;
+
+pub trait JobExt {
+    fn title(&self) -> &'static str;
+    fn is_running(&self) -> bool;
+    /// Returns the class and the text of its tag.
+    fn tag(&self) -> (&'static str, &'static str);
+    fn summary(&self) -> String;
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum Status {
-    Running,
-    Done,
-    Superseded,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Job {
-    pub kind: Kind,
-    status: Status,
-    #[serde(default)]
-    message: String,
-    tickets: Count,
-    tickets_done: Count,
-    people: Count,
-    notices: Count,
-    created_at: Moment,
-}
-
-impl Job {
+impl JobExt for Job {
     fn title(&self) -> &'static str {
         match self.kind {
             Kind::Cancellation => "Cancellation",
@@ -58,7 +40,6 @@ impl Job {
         self.status == Status::Running
     }
 
-    /// Returns the class and the text of its tag.
     fn tag(&self) -> (&'static str, &'static str) {
         match self.status {
             Status::Running => ("wait", "In progress"),
@@ -69,33 +50,28 @@ impl Job {
 
     fn summary(&self) -> String {
         match self.status {
-            Status::Running if self.notices == Count(0) => format!("{} of {} tickets", self.tickets_done, self.tickets),
-            Status::Running => format!("Emails queued for {} of {}", self.notices, people(self.people)),
-            _ if self.notices == Count(0) => "No emails".into(),
-            _ => format!("Emails queued for {}", people(self.notices)),
+            Status::Running if self.notices == 0 => {
+                format!("{} of {} tickets", self.tickets_done.grouped(), self.tickets.grouped())
+            }
+            Status::Running => {
+                format!("Emails queued for {} of {}", self.notices.grouped(), people(self.people.grouped()))
+            }
+            _ if self.notices == 0 => "No emails".into(),
+            _ => format!("Emails queued for {}", people(self.notices.grouped())),
         }
     }
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Sum {
-    refunds: Count,
-    amount_minor: u64,
-}
-
 /// The refunds of a show in one currency.
-#[derive(Deserialize)]
-struct Refunds {
-    currency: String,
-    owed: Sum,
-    pending: Sum,
-    done: Sum,
-    failed: Sum,
+type Refunds = SumsView;
+
+pub trait RefundsExt {
+    /// Returns the label, the amount and the number of refunds of each status.
+    fn figures(&self) -> [(&'static str, String, Count); 4];
+    fn all(&self) -> u64;
 }
 
-impl Refunds {
-    /// Returns the label, the amount and the number of refunds of each status.
+impl RefundsExt for Refunds {
     fn figures(&self) -> [(&'static str, String, Count); 4] {
         [
             ("Refunded", &self.done),
@@ -103,34 +79,35 @@ impl Refunds {
             ("At the bank", &self.pending),
             ("Failed", &self.failed),
         ]
-        .map(|(label, sum)| (label, of_minor(sum.amount_minor, &self.currency), sum.refunds))
+        .map(|(label, sum)| (label, of_minor(sum.amount_minor, self.currency.code()), sum.refunds.grouped()))
     }
 
     fn all(&self) -> u64 {
-        [&self.owed, &self.pending, &self.done, &self.failed].iter().map(|sum| sum.refunds.0).sum()
+        [&self.owed, &self.pending, &self.done, &self.failed].iter().map(|sum| sum.refunds).sum()
     }
 }
 
-#[derive(Deserialize)]
-pub struct Progress {
-    /// The newest first.
-    pub jobs: Vec<Job>,
-    refunds: Vec<Refunds>,
+pub type Progress = JobsView;
+
+pub trait ProgressExt {
+    async fn read(visit: &Visit, show: &Show) -> Result<Progress, PageError>;
+    /// Returns whether the figures will change within moments. Refunds that are pending at the provider may take days,
+    /// so they do not count.
+    fn is_changing(&self) -> bool;
+    fn has_failures(&self) -> bool;
 }
 
-impl Progress {
-    pub async fn read(visit: &Visit, show: &Show) -> Result<Progress, PageError> {
+impl ProgressExt for Progress {
+    async fn read(visit: &Visit, show: &Show) -> Result<Progress, PageError> {
         visit.api.get(format!("/api{}/jobs", show.path())).json().await
     }
 
-    /// Returns whether the figures will change within moments. Refunds that are pending at the provider may take days,
-    /// so they do not count.
     fn is_changing(&self) -> bool {
-        self.jobs.iter().any(Job::is_running) || self.refunds.iter().any(|sums| sums.owed.refunds.0 > 0)
+        self.jobs.iter().any(Job::is_running) || self.refunds.iter().any(|sums| sums.owed.refunds > 0)
     }
 
     fn has_failures(&self) -> bool {
-        self.refunds.iter().any(|sums| sums.failed.refunds.0 > 0)
+        self.refunds.iter().any(|sums| sums.failed.refunds > 0)
     }
 }
 

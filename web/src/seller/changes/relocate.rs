@@ -4,18 +4,21 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::jobs::DryRun;
 use holdfast_intake::moment::{self, Zone};
 use http::StatusCode;
 use serde_json::{Value, json};
 
-use super::shared::{DryRun, alert, to_progress};
+use super::shared::{DryRunExt, alert, to_progress};
 use crate::client::error::PageError;
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::money::Grouped;
 use crate::ui::time_field;
-use crate::ui::views::{Closed, Show};
+use crate::ui::views::{Closed, SeatExt, Show};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 const FIELDS: [&str; 6] = ["startsAt", "venue", "city", "timeZone", "refundsUntil", "message"];
 

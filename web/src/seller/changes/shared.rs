@@ -1,15 +1,14 @@
 //! What the pages about a show's changes share: who may open them, and the result of a dry run.
 
 use axum::response::Response;
-use serde::Deserialize;
+use holdfast_api::model::jobs::DryRun;
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::form::FormState;
-use crate::ui::money::{Count, of_minor};
+use crate::ui::money::{Count, Grouped, of_minor};
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
-use crate::ui::when::Moment;
 
 /// Returns a show that the visitor organises, or any show if they are an operator.
 pub async fn managed(visit: &Visit, id: &str) -> Result<Show, PageError> {
@@ -41,32 +40,18 @@ pub fn people(count: Count) -> String {
     format!("{count} {}", if count.0 == 1 { "person" } else { "people" })
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Sum {
-    currency: String,
-    amount_minor: u64,
-}
-
-/// What a cancellation or a move would affect.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct DryRun {
-    pub orders: Count,
-    pub tickets: Count,
-    pub people: Count,
-    pub locked_tickets: Count,
-    amounts: Vec<Sum>,
-    pub refunds_end_at: Option<Moment>,
-}
-
-impl DryRun {
+pub trait DryRunExt {
     /// `$90.00`, or `€20.00 and $90.00`; empty if no money is concerned.
-    pub fn sum(&self) -> String {
-        self.amounts.iter().map(|sum| of_minor(sum.amount_minor, &sum.currency)).collect::<Vec<_>>().join(" and ")
+    fn sum(&self) -> String;
+    fn readers(&self) -> String;
+}
+
+impl DryRunExt for DryRun {
+    fn sum(&self) -> String {
+        self.amounts.iter().map(|sum| of_minor(sum.amount_minor, sum.currency.code())).collect::<Vec<_>>().join(" and ")
     }
 
-    pub fn readers(&self) -> String {
-        people(self.people)
+    fn readers(&self) -> String {
+        people(self.people.grouped())
     }
 }

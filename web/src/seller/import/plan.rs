@@ -8,6 +8,7 @@ use axum::extract::{Path, State};
 use axum::response::Response;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use holdfast_api::model::plans::{CategorySeats, Progress};
 use holdfast_intake::file::ENCODINGS;
 use holdfast_intake::moment::{self, Zone};
 use http::StatusCode;
@@ -64,34 +65,7 @@ impl Show {
     }
 }
 
-/// The response of `POST /api/shows/{id}/plan`.
-#[derive(Deserialize)]
-struct Progress {
-    known: usize,
-    added: usize,
-    left: usize,
-    categories: Vec<Category>,
-    questions: Vec<String>,
-    notes: Vec<String>,
-    #[serde(default)]
-    rows: Vec<Row>,
-    #[serde(default)]
-    text: String,
-}
-
-#[derive(Deserialize)]
-struct Category {
-    name: String,
-    price: String,
-    seats: usize,
-    new: bool,
-}
-
-#[derive(Deserialize)]
-struct Row {
-    place: String,
-    seats: String,
-}
+type Category = CategorySeats;
 
 #[derive(Template)]
 #[template(path = "import_plan.html")]
@@ -183,7 +157,7 @@ async fn preview(pages: &Pages, visit: &Visit, mut shown: PlanPage) -> Result<Re
     };
     let (preview, checked) = off_thread(pages, visit, move || {
         let preview: Progress = response.json()?;
-        let checked = BASE64_URL_SAFE_NO_PAD.encode(&preview.text);
+        let checked = BASE64_URL_SAFE_NO_PAD.encode(preview.text.as_deref().unwrap_or_default());
         Ok::<_, PageError>((preview, checked))
     })
     .await??;

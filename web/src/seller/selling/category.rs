@@ -12,6 +12,7 @@ use super::show::{back, own};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::money::AmountExt;
 use crate::ui::refusal_words::refusal_words;
 use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;

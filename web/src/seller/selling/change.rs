@@ -5,6 +5,7 @@ use holdfast_ledger::money::{Currency, Decimal, PRICE_MINOR_MAX};
 
 use crate::client::error::PageError;
 use crate::ui::money;
+use crate::ui::money::AmountExt;
 use crate::ui::price::PriceText;
 use crate::ui::views::Ticket;
 
@@ -50,7 +51,7 @@ impl Change {
     fn on(self, ticket: &Ticket) -> Result<u64, &'static str> {
         // While a buyer holds the ticket, its next price is the one that counts.
         let present = ticket.next_price.as_ref().unwrap_or(&ticket.price);
-        let present_minor = present.minor(&ticket.currency).ok_or("Its price cannot be read")?;
+        let present_minor = present.minor_in(&ticket.currency).ok_or("Its price cannot be read")?;
         let new_minor = match self {
             Change::OffSale if ticket.is_withdrawn() => return Err("It is off sale already"),
             Change::OnSale if !ticket.is_withdrawn() => return Err("It is on sale already"),
@@ -182,13 +183,14 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+    use crate::ui::views::sample;
 
     fn ticket(status: &str, price: f64, currency: &str, next_price: Value) -> Ticket {
         let ticket = json!({
             "id": "t", "title": "Seat", "price": price, "currency": currency, "userId": "u", "version": 0, "status": status,
             "nextPrice": next_price,
         });
-        serde_json::from_value(ticket).unwrap()
+        sample::response(ticket)
     }
 
     #[test]

@@ -6,6 +6,7 @@ use holdfast_intake::moment::{self, Zone};
 
 use crate::ui::money::{self, Count};
 use crate::ui::views::takings::Takings;
+use crate::ui::when::MomentExt;
 
 const HOUR_MS: u64 = 3_600_000;
 const DAY_MS: u64 = 24 * HOUR_MS;
@@ -70,7 +71,7 @@ pub struct Chart {
 impl Chart {
     /// Returns the chart of hourly sums in one currency, oldest first. `None` if nothing was sold.
     pub fn of(hours: &[Takings], zone: &Zone) -> Option<Chart> {
-        let sold = hours.iter().filter(|hour| hour.sales.0 > 0);
+        let sold = hours.iter().filter(|hour| hour.sales > 0);
         let sold: Vec<(u64, &Takings)> = sold.filter_map(|hour| Some((hour.from.as_ref()?.ms()?, hour))).collect();
         let (period, name) = match sold.last()?.0.saturating_sub(sold.first()?.0) {
             span_ms if span_ms < HOURS_MAX * HOUR_MS => (Period::Hour, "hour"),
@@ -80,7 +81,7 @@ impl Chart {
         let mut sums: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
         for (ms, hour) in &sold {
             let (tickets, minor) = sums.entry(period.number(*ms, zone)?).or_default();
-            (*tickets, *minor) = (*tickets + hour.sales.0, *minor + hour.sold_minor);
+            (*tickets, *minor) = (*tickets + hour.sales, *minor + hour.sold_minor);
         }
         let (last, most) = (*sums.last_key_value()?.0, sums.values().map(|(tickets, _)| *tickets).max()?);
         let first = (*sums.first_key_value()?.0).min((last + 1).saturating_sub(SLOTS_MIN));
@@ -88,7 +89,7 @@ impl Chart {
             Some(Bar {
                 label: period.label(number, zone)?,
                 tickets: Count(tickets),
-                amount: money::of_minor(minor, &sold[0].1.currency),
+                amount: money::of_minor(minor, sold[0].1.currency.code()),
                 x: (number - first) * SLOT + 1,
                 height: (tickets * HEIGHT).div_ceil(most),
             })
@@ -108,13 +109,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     fn bars(hours: &[(&str, u64)]) -> Vec<(String, u64, u64)> {
         let hour = |(from, sales): &(&str, u64)| {
             let from = format!("{from}:00:00.000Z");
             json!({ "from": from, "currency": "USD", "sales": sales, "soldMinor": sales * 100, "refundedMinor": 0 })
         };
-        let hours: Vec<Takings> = serde_json::from_value(hours.iter().map(hour).collect()).unwrap();
+        let hours: Vec<Takings> = hours.iter().map(hour).map(sample::response).collect();
         let chart = Chart::of(&hours, &Zone::read("America/Los_Angeles").unwrap());
         chart.into_iter().flat_map(|chart| chart.bars).map(|bar| (bar.label, bar.tickets.0, bar.height)).collect()
     }

@@ -20,8 +20,9 @@ use crate::shop::derived::event;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money;
+use crate::ui::money::AmountExt;
 use crate::ui::refusal_words::refusal_words;
-use crate::ui::views::{Seat, Show, ShowList, Ticket};
+use crate::ui::views::{Seat, SeatExt, Show, ShowList, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 /// Pages of 100 of a show's tickets that are read, for each status.
@@ -97,7 +98,7 @@ impl EventPage {
 
     /// Returns the prices of today: `$20.00 to $62.00`.
     fn prices(&self) -> String {
-        let minor = |ticket: &Ticket| ticket.price.minor(&ticket.currency);
+        let minor = |ticket: &Ticket| ticket.price.minor_in(&ticket.currency);
         let prices = self.tickets.iter().filter_map(|ticket| Some((ticket.currency.as_str(), minor(ticket)?)));
         money::ranges(prices)
     }
@@ -168,7 +169,8 @@ async fn found(visit: &Visit, address: &Address, from: usize) -> Result<EventPag
     let end = from.saturating_add(TICKETS_MAX);
     let next = (left.len() > end).then_some(end);
     let tickets: Vec<Ticket> = left.into_iter().skip(from).take(TICKETS_MAX).collect();
-    let sections: BTreeSet<String> = tickets.iter().filter_map(|ticket| ticket.seat.section.clone()).collect();
+    let sections: BTreeSet<String> =
+        tickets.iter().filter_map(|ticket| ticket.seat.section.as_deref().map(str::to_string)).collect();
     Ok(EventPage {
         chrome: Chrome::new(visit, "sell"),
         path,

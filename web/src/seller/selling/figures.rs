@@ -1,12 +1,13 @@
 //! The figures of a show on its organiser's page that the show itself does not have: admissions and money.
 
+use holdfast_api::model::takings::ShowMoneyView;
 use serde::Deserialize;
 
 use super::chart::Chart;
 use crate::client::api::Api;
 use crate::ui::money::Count;
-use crate::ui::views::Show;
 use crate::ui::views::takings::Takings;
+use crate::ui::views::{SeatExt, Show};
 
 /// Pages of 100 hours with sales that the chart reads: more than a year of them.
 const HOUR_PAGES_MAX: usize = 100;
@@ -26,11 +27,6 @@ struct Door {
     admitted: Count,
 }
 
-#[derive(Deserialize)]
-struct Money {
-    totals: Vec<Takings>,
-}
-
 impl Figures {
     pub async fn read(api: &Api, show: &Show) -> Figures {
         if show.is_draft() {
@@ -38,7 +34,7 @@ impl Figures {
         }
         let path = format!("/api{}", show.path());
         let door = api.get(format!("{path}/door")).uncounted().json::<Door>().await;
-        let money = api.get(format!("{path}/takings")).uncounted().json::<Money>().await;
+        let money = api.get(format!("{path}/takings")).uncounted().json::<ShowMoneyView>().await;
         let hours = api.rows(&format!("{path}/takings/hours"), &[("consistency", "stale")], HOUR_PAGES_MAX).await;
         let (hours, is_whole) = hours.unwrap_or((Vec::new(), true));
         Figures {

@@ -59,7 +59,7 @@ impl KeptPage {
         let show = own(visit, id).await?;
         let path = format!("/api{}/tickets", show.path());
         let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
-        let place = |ticket: &Ticket| seat_words(&ticket.seat.section, &ticket.seat.row, &None);
+        let place = |ticket: &Ticket| seat_words(ticket.seat.section.as_deref(), ticket.seat.row.as_deref(), None);
         let row = |row: &[Ticket]| {
             let seats: Vec<&str> = row.iter().filter_map(|ticket| ticket.seat.seat.as_deref()).collect();
             (!seats.is_empty()).then(|| (place(&row[0]), seats.join(", ")))

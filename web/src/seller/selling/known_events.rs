@@ -4,7 +4,7 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::derived::front::derived_front;
 use crate::shop::listing_link::form_for;
-use crate::ui::views::{Seat, ShowList, Ticket};
+use crate::ui::views::{Seat, SeatExt, ShowList, Ticket};
 use crate::ui::visit::Visit;
 
 /// Events that are offered before a search, and for one.
@@ -21,9 +21,9 @@ pub struct KnownEvent {
 
 impl KnownEvent {
     fn of(seat: &Seat, currency: &str, is_open: bool) -> KnownEvent {
-        let details = [seat.starts().map(|starts| starts.text), seat.venue.clone()];
+        let details = [seat.starts().map(|starts| starts.text), seat.venue.as_deref().map(str::to_string)];
         KnownEvent {
-            name: seat.event_name.clone().unwrap_or_default(),
+            name: seat.event_name.as_deref().unwrap_or_default().to_string(),
             details: details.into_iter().flatten().collect::<Vec<_>>().join(" · "),
             form: is_open.then(|| form_for(seat, currency)),
         }

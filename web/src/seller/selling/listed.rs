@@ -10,6 +10,7 @@ use crate::client::error::PageError;
 use crate::shop::derived::overview::Overview;
 use crate::ui::views::{Card, Counts, Show, ShowList, Ticket};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 /// Shows on one page.
 const ROWS: &str = "50";

@@ -38,7 +38,7 @@ use crate::ui::chrome::{Chrome, ok};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::price::{self, PriceText};
 use crate::ui::state::Pages;
-use crate::ui::views::Ticket;
+use crate::ui::views::{SeatExt, Ticket};
 use crate::ui::visit::{Visit, go};
 
 /// Rows of one page.

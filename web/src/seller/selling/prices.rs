@@ -14,7 +14,7 @@ use super::show::{back, own, with_alert};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::money::{self, Amount};
+use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::refusal_words::refusal_words;
 use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;
@@ -39,7 +39,7 @@ fn price_fields(show: &Show) -> Vec<PriceField> {
         name: field_name(category, name),
         label: name.map_or(category.name.clone(), |name| format!("{}, {name}", category.name)),
         hint: format!("Now {}", show.price(saved)),
-        saved_minor: saved.minor(&show.currency).unwrap_or_default(),
+        saved_minor: saved.minor_in(&show.currency).unwrap_or_default(),
         is_standard: name.is_none(),
     };
     let mut fields = Vec::new();

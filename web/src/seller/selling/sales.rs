@@ -3,25 +3,27 @@
 //! Refunded amounts do not count as earnings. Since cluster version 6, the totals are the ledger's counters. Before,
 //! they are added up from the sales, and an order's refund is taken from its tickets in turn.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use askama::Template;
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use futures_util::{StreamExt, stream};
+use holdfast_api::model::sales::SaleView;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::text::guard_formula;
+use holdfast_ledger::id::OrderId;
 use http::{Uri, header};
-use serde::Deserialize;
 
 use super::sales_totals::{Total, Totals};
 use crate::client::api::{Api, cursor_of, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::money::{self, Amount};
-use crate::ui::views::{Seat, order_number};
+use crate::ui::money::{self, Amount, AmountExt};
+use crate::ui::views::{SeatExt, order_number};
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
+use crate::ui::when::{Moment, MomentExt};
 
 /// Rows of one page.
 const ROWS: &str = "50";
@@ -34,57 +36,50 @@ const COLUMNS: [&str; 14] = [
     "sold", "order",
 ];
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Sale {
-    ticket_id: String,
-    order_id: String,
-    title: String,
-    price: Amount,
-    currency: String,
-    sold_at: Option<Moment>,
-    order_status: OrderStatus,
-    /// The sum for the whole order.
-    refunded: Option<Amount>,
-    /// This ticket's share of it.
-    ticket_refunded: Option<Amount>,
-    /// What is left of the price, if the ledger has recorded the sale.
-    earned: Option<Amount>,
-    /// A refund has taken this ticket back.
-    #[serde(default)]
-    returned: bool,
-    /// The order was charged back.
-    #[serde(default)]
-    charged_back: bool,
-    #[serde(flatten)]
-    seat: Seat,
+type Sale = SaleView<'static>;
+
+pub trait SaleExt {
+    fn price(&self) -> String;
+    /// Returns the sum that the buyer got back, if any.
+    fn refunded(&self) -> Option<String>;
+    fn order_number(&self) -> String;
+    /// Returns the event's name, or the ticket's title where it has none.
+    fn event(&self) -> &str;
+    fn minor(&self, amount: &Amount) -> u64;
+    /// Returns the state in one word.
+    fn state(&self) -> &'static str;
+    fn is_refunded(&self) -> bool;
+    /// Returns whether the seller can put the ticket on sale again. Before cluster version 4, a lost dispute does not
+    /// free it.
+    fn is_free(&self) -> bool;
+    /// Returns whether the authorisation was cancelled before the capture.
+    fn has_lapsed(&self) -> bool;
+    /// Returns its cells in the file.
+    fn record(&self, earning: &Earning) -> [String; 14];
 }
 
-impl Sale {
+impl SaleExt for Sale {
     fn price(&self) -> String {
-        self.price.shown(&self.currency)
+        self.price.shown(self.currency.code())
     }
 
-    /// Returns the sum that the buyer got back, if any.
     fn refunded(&self) -> Option<String> {
         let refunded = self.ticket_refunded.as_ref().or(self.refunded.as_ref().filter(|_| self.earned.is_none()))?;
-        (self.minor(refunded) > 0).then(|| refunded.shown(&self.currency))
+        (self.minor(refunded) > 0).then(|| refunded.shown(self.currency.code()))
     }
 
     fn order_number(&self) -> String {
-        order_number(&self.order_id)
+        order_number(&self.order_id.to_string())
     }
 
-    /// Returns the event's name, or the ticket's title where it has none.
     fn event(&self) -> &str {
         self.seat.event_name.as_deref().unwrap_or(&self.title)
     }
 
     fn minor(&self, amount: &Amount) -> u64 {
-        amount.minor(&self.currency).unwrap_or_default()
+        amount.minor(self.currency).unwrap_or_default()
     }
 
-    /// Returns the state in one word.
     fn state(&self) -> &'static str {
         match self.order_status {
             OrderStatus::Complete if self.is_refunded() => "refunded",
@@ -99,20 +94,16 @@ impl Sale {
         self.is_free() || self.charged_back
     }
 
-    /// Returns whether the seller can put the ticket on sale again. Before cluster version 4, a lost dispute does not
-    /// free it.
     fn is_free(&self) -> bool {
         self.order_status == OrderStatus::Refunded || self.returned
     }
 
-    /// Returns whether the authorisation was cancelled before the capture.
     fn has_lapsed(&self) -> bool {
         self.order_status == OrderStatus::Cancelled
     }
 
-    /// Returns its cells in the file.
     fn record(&self, earning: &Earning) -> [String; 14] {
-        let text = |text: &Option<String>| guard_formula(text.as_deref().unwrap_or_default()).into_owned();
+        let text = |text: &Option<Cow<str>>| guard_formula(text.as_deref().unwrap_or_default()).into_owned();
         [
             text(&self.seat.event_name),
             self.seat.starts_plain().unwrap_or_default(),
@@ -121,10 +112,10 @@ impl Sale {
             text(&self.seat.row),
             text(&self.seat.seat),
             guard_formula(&self.title).into_owned(),
-            self.price.plain(&self.currency),
-            money::digits(earning.earned_minor, &self.currency),
-            money::digits(earning.refunded_minor, &self.currency),
-            self.currency.clone(),
+            self.price.plain(self.currency.code()),
+            money::digits(earning.earned_minor, self.currency.code()),
+            money::digits(earning.refunded_minor, self.currency.code()),
+            self.currency.to_string(),
             self.state().to_string(),
             self.sold_at.as_ref().map_or("", Moment::iso).to_string(),
             self.order_number(),
@@ -182,7 +173,7 @@ struct Earning {
 #[derive(Default)]
 struct Earnings {
     /// For sales that the ledger has not recorded: the part of each order's refund that no ticket has taken yet.
-    refunds: BTreeMap<String, u64>,
+    refunds: BTreeMap<OrderId, u64>,
 }
 
 impl Earnings {
@@ -195,7 +186,7 @@ impl Earnings {
             _ if sale.is_refunded() => (price_minor, price_minor),
             (.., None) => (price_minor, 0),
             (.., Some(refunded)) => {
-                let left = self.refunds.entry(sale.order_id.clone()).or_insert(sale.minor(refunded));
+                let left = self.refunds.entry(sale.order_id).or_insert(sale.minor(refunded));
                 let taken = price_minor.min(*left);
                 *left -= taken;
                 (price_minor, taken)
@@ -208,7 +199,7 @@ impl Earnings {
 
 impl Total {
     fn of(sale: &Sale) -> Total {
-        let (name, starts, currency) = (sale.event().to_string(), sale.seat.starts(), sale.currency.clone());
+        let (name, starts, currency) = (sale.event().to_string(), sale.seat.starts(), sale.currency.to_string());
         Total { name, starts, currency, tickets: 0, earned_minor: 0, refunded_minor: 0 }
     }
 
@@ -241,7 +232,7 @@ fn named_totals<'a, K: Ord>(
 /// Returns the totals of events, the latest evening first.
 fn by_event(sales: &[Sale]) -> Vec<Total> {
     let start = |sale: &Sale| sale.seat.starts_at.as_ref().map(|starts| starts.iso().to_string());
-    let mut events = totals(sales, |sale| (start(sale), sale.event(), sale.currency.as_str()));
+    let mut events = totals(sales, |sale| (start(sale), sale.event(), sale.currency.code()));
     events.reverse();
     events
 }
@@ -254,7 +245,7 @@ fn by_month(sales: &[Sale]) -> Vec<Total> {
         let name = sale.sold_at.as_ref().map_or("Earlier".into(), Moment::month);
         Total { name, starts: None, ..Total::of(sale) }
     };
-    let mut months = named_totals(sales, |sale| (month(sale), sale.currency.as_str()), new);
+    let mut months = named_totals(sales, |sale| (month(sale), sale.currency.code()), new);
     months.reverse();
     months
 }
@@ -290,7 +281,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// Adds up the sales of a cluster that has no counters.
 async fn added_up(api: &Api) -> Result<Totals, PageError> {
     let (sales, is_whole) = api.rows::<Sale>("/api/sales", &[], PAGES_MAX).await?;
-    let all = totals(&sales, |sale| sale.currency.as_str());
+    let all = totals(&sales, |sale| sale.currency.code());
     Ok(Totals { lacks_sales: !is_whole, ..Totals::new(all, by_event(&sales), by_month(&sales)) })
 }
 
@@ -318,13 +309,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     fn sale(event: &str, order: &str, status: &str, refunded: Option<u32>) -> Sale {
         let sale = json!({
             "ticketId": "t", "orderId": order, "title": "Seat, 7", "price": 20, "currency": "USD", "orderStatus": status,
             "refunded": refunded, "eventName": event, "startsAt": "2031-07-26T02:10:00.000Z", "timeZone": "America/Los_Angeles",
         });
-        serde_json::from_value(sale).unwrap()
+        sample::response(sale)
     }
 
     #[test]
@@ -342,7 +334,7 @@ mod tests {
             let refunded = total.refunded().unwrap_or_default();
             format!("{}: {} for {}, {refunded} back", total.name, total.tickets(), total.earned())
         };
-        let all: Vec<String> = totals(&sales, |sale| sale.currency.as_str()).iter().map(told).collect();
+        let all: Vec<String> = totals(&sales, |sale| sale.currency.code()).iter().map(told).collect();
         assert_eq!(all, ["Cubs: 2 for $35.00, $65.00 back"]);
         let events: Vec<String> = by_event(&sales).iter().map(told).collect();
         assert_eq!(

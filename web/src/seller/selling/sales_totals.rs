@@ -7,8 +7,8 @@ use serde::Deserialize;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::money::{self, Count};
-use crate::ui::views::Seat;
-use crate::ui::when::{Moment, VenueTime};
+use crate::ui::views::{Seat, SeatExt};
+use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// Events in the list of totals. The file has all.
 const EVENTS_MAX: usize = 50;
@@ -59,7 +59,7 @@ struct Row {
 
 impl From<Row> for Total {
     fn from(Row { from, currency, sales, sales_refunded, earned_minor, refunded_minor, show }: Row) -> Total {
-        let name = from.as_ref().map(Moment::month).or(show.event_name.clone());
+        let name = from.as_ref().map(Moment::month).or(show.event_name.as_deref().map(str::to_string));
         let name = name.unwrap_or_else(|| "Tickets without an event and date".into());
         Total { name, starts: show.starts(), currency, tickets: sales - sales_refunded, earned_minor, refunded_minor }
     }

@@ -13,6 +13,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
 use crate::ui::refusal_words::refusal_words;
 use crate::ui::upload::{PictureForm, picked};
+use crate::ui::views::takings::TakingsExt;
 use crate::ui::views::{Closed, Show};
 use crate::ui::visit::{Visit, go};
 

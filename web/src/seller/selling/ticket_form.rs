@@ -1,5 +1,7 @@
 //! The form of a ticket: a new one, or one that is on sale, held or sold.
 
+use std::borrow::Cow;
+
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
@@ -15,12 +17,13 @@ use crate::client::error::{FieldError, PageError};
 use crate::shop::listing_link::FOR_EVENT;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, KEPT, TYPED, fresh_key};
+use crate::ui::money::AmountExt;
 use crate::ui::price::{self, PriceText};
 use crate::ui::refusal_words::refusal_words;
 use crate::ui::time_field;
-use crate::ui::views::Ticket;
+use crate::ui::views::{SeatExt, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
-use crate::ui::when::Moment;
+use crate::ui::when::{Moment, MomentExt};
 
 /// Fields that are optional strings of a ticket.
 const TEXTS: [&str; 5] = ["eventName", "venue", "section", "row", "seat"];
@@ -261,7 +264,7 @@ pub async fn edit(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 
 /// Returns the form of a ticket as it is saved.
 fn sheet_of(ticket: &Ticket) -> FormState {
-    let text = |text: &Option<String>| text.clone().unwrap_or_default();
+    let text = |text: &Option<Cow<str>>| text.as_deref().unwrap_or_default().to_string();
     let (seat, zone) = (&ticket.seat, ticket.seat.zone());
     let time = |time: &Option<Moment>| time.as_ref().and_then(|time| zone.field(time.ms()?)).unwrap_or_default();
     let is_timed = seat.starts_at.is_some() || ticket.sale_ends_at.is_some();

@@ -2,7 +2,7 @@
 
 use crate::client::api::{Api, query, read_or_stale};
 use crate::client::error::PageError;
-use crate::ui::views::Ticket;
+use crate::ui::views::{SeatExt, Ticket};
 
 /// Pages of 100 of a seller's tickets that are searched.
 const OWN_PAGES_MAX: usize = 50;

@@ -4,36 +4,9 @@
 //! The API finds tickets by word prefixes. This also finds events by their date, by the initials of a name, and despite
 //! typos.
 
-use super::grouped_event::GroupedEvent;
+use holdfast_api::for_pages::search::{FILLERS, INITIALS_MAX, MONTHS, WEEKDAYS, is_almost};
 
-/// Stop words, which say nothing about an event.
-const FILLERS: [&str; 14] =
-    ["a", "and", "at", "for", "game", "in", "of", "on", "the", "ticket", "tickets", "v", "versus", "vs"];
-/// Months and days, which pages write with their first three letters.
-const DATES: [&str; 19] = [
-    "january",
-    "february",
-    "march",
-    "april",
-    "may",
-    "june",
-    "july",
-    "august",
-    "september",
-    "october",
-    "november",
-    "december",
-    "monday",
-    "tuesday",
-    "wednesday",
-    "thursday",
-    "friday",
-    "saturday",
-    "sunday",
-];
-/// In shorter words, a wrong letter makes another word.
-const TYPO_LETTERS_MIN: usize = 4;
-const INITIALS_MAX: usize = 3;
+use super::grouped_event::GroupedEvent;
 
 /// Returns whether every word of a search matches the event. Stop words are skipped.
 pub fn finds(search: &str, event: &GroupedEvent) -> bool {
@@ -63,34 +36,9 @@ fn is_in_date(word: &str, date: &[String]) -> bool {
     if number.is_empty() {
         let is_named =
             |full: &&str| full.starts_with(word) && date.iter().any(|short| full.starts_with(short.as_str()));
-        return word.len() >= 3 && DATES.iter().any(is_named);
+        return word.len() >= 3 && MONTHS.iter().chain(&WEEKDAYS).any(is_named);
     }
     ["", "st", "nd", "rd", "th"].contains(&&word[number.len()..]) && date.iter().any(|part| part == number)
-}
-
-/// Returns whether two words differ in at most one character, or by one transposition.
-fn is_almost(one: &str, other: &str) -> bool {
-    let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
-    if one.len().min(other.len()) < TYPO_LETTERS_MIN {
-        return false;
-    }
-    let same = one.iter().zip(&other).take_while(|(one, other)| one == other).count();
-    let (one, other) = (&one[same..], &other[same..]);
-    match one.len().abs_diff(other.len()) {
-        0 => one.get(1..) == other.get(1..) || is_swapped(one, other),
-        1 => one.get(1..) == Some(other) || other.get(1..) == Some(one),
-        _ => false,
-    }
-}
-
-/// Returns whether two words differ only by a transposition of their first two characters.
-fn is_swapped(one: &[char], other: &[char]) -> bool {
-    match (one, other) {
-        ([first, second, rest @ ..], [other_first, other_second, other_rest @ ..]) => {
-            (first, second, rest) == (other_second, other_first, other_rest)
-        }
-        _ => false,
-    }
 }
 
 #[cfg(test)]
@@ -99,6 +47,7 @@ mod tests {
 
     use super::*;
     use crate::ui::views::Ticket;
+    use crate::ui::views::sample;
 
     #[test]
     fn people_find_an_event_by_whatever_they_know_of_it() {
@@ -106,7 +55,7 @@ mod tests {
             "id": "t", "title": "Seat", "price": 20, "currency": "USD", "userId": "u", "version": 0, "status": "available",
             "eventName": "Cubs at Dodgers", "venue": "Dodger Stadium, Los Angeles", "startsAt": "2031-06-27T02:10:00.000Z",
         });
-        let ticket: Ticket = serde_json::from_value(ticket).unwrap();
+        let ticket: Ticket = sample::response(ticket);
         let events = GroupedEvent::all([&ticket].into_iter());
         let event = &events[0];
         for search in [

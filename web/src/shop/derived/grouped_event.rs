@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use crate::ui::money::{self, Count};
-use crate::ui::views::{Card, Seat, Ticket};
-use crate::ui::when::Moment;
+use crate::ui::money::{self, AmountExt, Count};
+use crate::ui::views::{Card, Seat, SeatExt, Ticket};
+use crate::ui::when::{Moment, MomentExt};
 
 /// Time for which lists show an event after its last ticket was taken, in milliseconds. A held ticket that is not paid
 /// is back by then.
@@ -56,14 +56,14 @@ impl GroupedEvent {
             starts_ms: ticket.seat.starts_ms()?,
             tickets: Count(1),
             gone_ms: None,
-            lowest_minor: ticket.price.minor(&ticket.currency)?,
+            lowest_minor: ticket.price.minor_in(&ticket.currency)?,
             currency: ticket.currency.clone(),
         })
     }
 
     fn add(&mut self, ticket: &Ticket) {
         self.tickets.0 += 1;
-        let minor = ticket.price.minor(&ticket.currency).filter(|_| ticket.currency == self.currency);
+        let minor = ticket.price.minor_in(&ticket.currency).filter(|_| ticket.currency == self.currency);
         self.lowest_minor = minor.map_or(self.lowest_minor, |minor| minor.min(self.lowest_minor));
     }
 
@@ -103,6 +103,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     #[test]
     fn events_are_listed_soonest_first_with_their_lowest_price() {
@@ -111,7 +112,7 @@ mod tests {
                 "id": "t", "title": "Seat", "price": price, "currency": currency, "userId": "u", "version": 0,
                 "status": "available", "eventName": event, "startsAt": start,
             });
-            serde_json::from_value(ticket).unwrap()
+            sample::response(ticket)
         };
         let (june, july) = ("2031-06-01T18:00:00.000Z", "2031-07-01T18:00:00.000Z");
         let tickets = [

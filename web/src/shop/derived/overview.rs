@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::ui::money;
+use crate::ui::money::AmountExt;
 use crate::ui::views::{Counts, Seat, Ticket};
-use crate::ui::when::Moment;
+use crate::ui::when::{Moment, MomentExt};
 
 /// The seller's tickets for one event.
 pub struct Overview {
@@ -40,7 +41,7 @@ impl Overview {
         self.counts.sold.0 += u64::from(ticket.is_sold());
         self.counts.withdrawn.0 += u64::from(ticket.is_withdrawn());
         if ticket.is_on_sale() && ticket.currency == self.currency {
-            let minor = ticket.price.minor(&ticket.currency);
+            let minor = ticket.price.minor_in(&ticket.currency);
             self.lowest_minor = self.lowest_minor.into_iter().chain(minor).min();
         }
     }
@@ -56,6 +57,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     #[test]
     fn an_event_counts_sold_held_and_free_tickets() {
@@ -64,7 +66,7 @@ mod tests {
                 "id": "t", "title": "Seat", "price": price, "currency": "USD", "userId": "u", "version": 0, "status": status,
                 "eventName": "Cubs", "startsAt": "2031-06-27T02:10:00.000Z",
             });
-            serde_json::from_value(ticket).unwrap()
+            sample::response(ticket)
         };
         let tickets = [ticket("sold", 5), ticket("locked", 10), ticket("available", 30), ticket("available", 20)];
         let events = Overview::all(tickets.iter());

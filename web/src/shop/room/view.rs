@@ -9,7 +9,7 @@ use crate::client::error::PageError;
 use crate::ui::money::Count;
 use crate::ui::views::Show;
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
+use crate::ui::when::{Moment, MomentExt};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -23,6 +23,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::Form;
 use crate::ui::money::Count;
 use crate::ui::visit::{Visit, go};
+use crate::ui::when::MomentExt;
 
 /// The bounds of the interval at which a browser without JavaScript reloads the page, in seconds.
 const RELOAD_S_MIN: u64 = 5;

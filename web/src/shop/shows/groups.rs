@@ -1,7 +1,8 @@
 //! Tickets of an open show that are offered together.
 
 use crate::ui::money;
-use crate::ui::views::{Ticket, in_one_line, seat_words};
+use crate::ui::money::AmountExt;
+use crate::ui::views::{SeatExt, Ticket, in_one_line, seat_words};
 
 /// Precedes the kind of a group in its form field.
 const KIND: &str = "kind:";
@@ -23,7 +24,7 @@ impl Group {
         let (first, last) = (self.first(), &self.tickets[self.tickets.len() - 1]);
         match (seat_number(first), &last.seat.seat) {
             (Some(_), Some(other)) if self.tickets.len() > 1 => {
-                let area = seat_words(&first.seat.section, &first.seat.row, &None);
+                let area = seat_words(first.seat.section.as_deref(), first.seat.row.as_deref(), None);
                 let label = if area.is_empty() { "Seats".into() } else { format!("{area}, seats") };
                 format!("{label} {}–{other}", first.seat.seat.as_deref().unwrap_or_default())
             }
@@ -43,7 +44,7 @@ impl Group {
 
     /// Returns the price of each ticket: `$62.00 each`, or `$60.00 to $65.00 each`.
     pub fn each(&self) -> String {
-        let minor = |ticket: &&Ticket| ticket.price.minor(&ticket.currency);
+        let minor = |ticket: &&Ticket| ticket.price.minor_in(&ticket.currency);
         let shown = |ticket: Option<&Ticket>| ticket.map(Ticket::price).unwrap_or_default();
         let lowest = shown(self.tickets.iter().min_by_key(minor));
         let highest = shown(self.tickets.iter().max_by_key(minor));
@@ -72,7 +73,7 @@ pub fn kind_of(field: &str) -> Option<u64> {
 }
 
 pub fn price_minor(ticket: &Ticket) -> u64 {
-    ticket.price.minor(&ticket.currency).unwrap_or(u64::MAX)
+    ticket.price.minor_in(&ticket.currency).unwrap_or(u64::MAX)
 }
 
 fn total_minor(tickets: &[Ticket]) -> u64 {

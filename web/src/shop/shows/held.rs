@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use crate::client::api::encoded;
 use crate::ui::money::Count;
-use crate::ui::views::{Order, Place, Standing, Ticket};
+use crate::ui::views::{Order, OrderExt, Place, Standing, Ticket};
 use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
 /// Tickets that the page shows.
 pub const SHOWN_MAX: usize = 10;
@@ -71,7 +72,7 @@ async fn own_pages(visit: &Visit, tickets: &[Ticket]) -> BTreeMap<String, OwnPag
     let orders: Vec<Order> = visit.api.get(ORDERS).uncounted().json().await.unwrap_or_default();
     for order in orders.iter().filter(|order| order.is_payable() || order.is_with_bank()) {
         let page = || OwnPage { path: format!("/orders/{}", order.id), words: "Go on with your order" };
-        own.extend(order.tickets.iter().map(|line| (line.id.clone(), page())));
+        own.extend(order.tickets.iter().map(|line| (line.id.to_string(), page())));
     }
     own
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use crate::ui::money;
+use crate::ui::money::AmountExt;
 use crate::ui::views::Show;
 
 /// The price colours in the stylesheet.
@@ -42,7 +43,7 @@ impl Legend {
     pub fn of_categories(show: &Show) -> Legend {
         let mut legend = Legend::default();
         for category in show.categories.iter().filter(|category| category.seated && category.capacity.0 > 0) {
-            let minor = category.price.minor(&show.currency).unwrap_or_default();
+            let minor = category.price.minor_in(&show.currency).unwrap_or_default();
             legend.add_class(category.id.clone(), minor, &show.currency);
             legend.add_swatch(&category.name, show.price(&category.price));
         }

@@ -4,6 +4,7 @@ use serde::Deserialize;
 
 use super::groups::hold_words;
 use crate::ui::money;
+use crate::ui::money::AmountExt;
 use crate::ui::views::{Category, Show, seats_words};
 use crate::ui::visit::Visit;
 
@@ -89,9 +90,9 @@ impl Offer {
             field: concession_field(category, number),
             name: named.name.clone(),
             price: show.price(&named.price),
-            minor: named.price.minor(&show.currency).unwrap_or_default(),
+            minor: named.price.minor_in(&show.currency).unwrap_or_default(),
         });
-        let minor = category.price.minor(&show.currency).unwrap_or_default();
+        let minor = category.price.minor_in(&show.currency).unwrap_or_default();
         let mut button = hold_words(wanted, category.seated);
         if category.prices.is_empty() && minor > 0 {
             button = format!("{button} for {}", money::of_minor(minor.saturating_mul(wanted as u64), &show.currency));

@@ -23,10 +23,11 @@ use crate::shop::guest;
 use crate::shop::listing_link::form_for;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::money::Count;
+use crate::ui::money::{AmountExt, Count};
 use crate::ui::refusal_words::refusal_words;
 use crate::ui::views::{Order, Seat, Show, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
+use crate::ui::when::MomentExt;
 
 /// Additional groups of the same kind that are tried if other buyers were faster.
 const RETRIES_MAX: usize = 8;
@@ -234,7 +235,7 @@ pub async fn lock(visit: &Visit, field: &str, key: &str) -> Result<Response, Pag
     let line = |(id, price): (&str, &str)| json!({ "ticketId": id, "price": price });
     let tickets: Vec<Value> = lines_of(field).into_iter().map(line).collect();
     let order = match visit.api.post("/api/orders", json!({ "tickets": tickets })).once(key).json::<Order>().await {
-        Ok(order) => order.id,
+        Ok(order) => order.id.to_string(),
         Err(error) if error.code() == "ticket_reserved_by_you" => error.member("orderId").unwrap_or_default(),
         Err(error) => return Err(error),
     };

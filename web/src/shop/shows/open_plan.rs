@@ -84,7 +84,7 @@ fn segments_of(section: &str, row: &str, seats: &[(u32, &Ticket)]) -> Vec<Segmen
             free: false,
             x: 0,
         }));
-        let label = ticket.seat.seat.clone().unwrap_or_default();
+        let label = ticket.seat.seat.as_deref().unwrap_or_default().to_string();
         segment.seats.push(Seat { label, ticket_id: ticket.id.clone(), free: true, x: 0 });
         previous = Some(*number);
     }

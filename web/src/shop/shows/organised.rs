@@ -19,9 +19,11 @@ use crate::shop::guest;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money;
+use crate::ui::money::AmountExt;
 use crate::ui::refusal_words::refusal_words;
-use crate::ui::views::{Closed, Order, Show, Waiting};
+use crate::ui::views::{Closed, Order, Show, Waiting, WaitingExt};
 use crate::ui::visit::{Visit, go, sign_in_to};
+use crate::ui::when::MomentExt;
 
 /// The largest party that the ledger seats together.
 const PARTY_MAX: usize = holdfast_ledger::limits::PARTY_MAX;
@@ -132,7 +134,7 @@ impl OrganisedPage {
 
     /// Returns the categories whose waiting list the visitor can join.
     fn waitable(&self) -> Vec<&Offer> {
-        let is_joined = |offer: &Offer| self.waiting.iter().any(|place| place.category_id == offer.id);
+        let is_joined = |offer: &Offer| self.waiting.iter().any(|place| Ok(place.category_id) == offer.id.parse());
         self.offers.iter().filter(|offer| offer.can_wait && !is_joined(offer)).collect()
     }
 }
@@ -153,7 +155,7 @@ pub async fn page_of(visit: &Visit, show: Show, paused: bool, tickets: usize) ->
     let first = offers.iter().find(|offer| offer.shortage.is_none() && !offer.by_name_only);
     let has_waiting = visit.account().is_some() && show.categories.iter().any(|category| category.waiting.0 > 0);
     let mut waiting = if has_waiting { Waiting::all(&visit.api).await } else { Vec::new() };
-    waiting.retain(|place| place.show_id == show.id);
+    waiting.retain(|place| Ok(place.show_id) == show.id.parse());
     let opens_ms = show.sale_starts_at.as_ref().filter(|_| show.closed == Some(Closed::NotStarted));
     let opens_ms = opens_ms.and_then(|start| start.ms());
     let mut shown = OrganisedPage {
@@ -227,7 +229,7 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
 /// Returns whether the ledger chose other seats than the offer named.
 fn has_other_seats(order: &Order, form: &Form) -> bool {
     let mut named = form.get(&format!("shown-{}", category_id(form))).split_whitespace();
-    named.any(|ticket| order.tickets.iter().all(|line| line.id != ticket))
+    named.any(|ticket| order.tickets.iter().all(|line| Ok(line.id) != ticket.parse()))
 }
 
 async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageError> {
@@ -242,7 +244,7 @@ async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageError>
     for (number, named) in category.prices.iter().enumerate() {
         let count: usize = form.get(&concession_field(category, number)).parse().unwrap_or_default();
         names.extend(std::iter::repeat_n(&named.name, count.min(PARTY_MAX + 1)));
-        if count > 0 && named.price.minor(&show.currency) > highest.minor(&show.currency) {
+        if count > 0 && named.price.minor_in(&show.currency) > highest.minor_in(&show.currency) {
             highest = &named.price;
         }
     }

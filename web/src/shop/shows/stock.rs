@@ -72,8 +72,8 @@ impl Stock {
         for ticket in &tickets {
             *by_seller.entry(ticket.user_id.clone()).or_default() += 1;
         }
-        let sections: BTreeSet<&String> = tickets.iter().filter_map(|ticket| ticket.seat.section.as_ref()).collect();
-        let sections = sections.into_iter().take(SECTIONS_MAX).cloned().collect();
+        let sections: BTreeSet<&str> = tickets.iter().filter_map(|ticket| ticket.seat.section.as_deref()).collect();
+        let sections = sections.into_iter().take(SECTIONS_MAX).map(str::to_string).collect();
         Stock { tickets, runs, ranked: Default::default(), taken: Mutex::default(), by_seller, sections, is_cut }
     }
 
@@ -169,13 +169,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::ui::views::sample;
 
     fn ticket(row: &str, seat: Option<&str>, price: u32) -> Ticket {
         let ticket = json!({
             "id": format!("{row}{}", seat.unwrap_or("-")), "title": "Cubs", "price": price, "currency": "USD", "userId": "u",
             "version": 0, "status": "available", "section": "12", "row": row, "seat": seat,
         });
-        serde_json::from_value(ticket).unwrap()
+        Ticket { id: ticket["id"].as_str().unwrap().into(), ..sample::response(ticket) }
     }
 
     fn shown(tickets: Vec<Ticket>, size: usize) -> Vec<String> {

@@ -2,8 +2,9 @@
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::Seat;
 use super::show::{Picture, Show};
+use super::{Seat, SeatExt};
+use crate::ui::money::AmountExt;
 use crate::ui::when::VenueTime;
 
 /// The colour schemes of posters in the stylesheet, and as many motifs.
@@ -56,9 +57,9 @@ impl Card {
     pub fn of_seat(seat: &Seat, price: Option<String>) -> Option<Card> {
         Some(Card {
             path: format!("/events{}", seat.event_path()?),
-            name: seat.event_name.clone()?,
+            name: seat.event_name.as_deref()?.to_string(),
             starts: seat.starts()?,
-            venue: seat.venue.clone().unwrap_or_default(),
+            venue: seat.venue.as_deref().unwrap_or_default().to_string(),
             picture: None,
             tag: price.is_none().then(|| Tag { tone: "off", words: "No tickets left now".into() }),
             price: price.unwrap_or_default(),
@@ -71,7 +72,7 @@ impl Card {
     pub fn of_production(dates: &[&Show]) -> Option<Card> {
         let on_sale = || dates.iter().filter(|show| show.is_on_sale());
         let first = on_sale().next().or(dates.first())?;
-        let lowest = |show: &&&Show| show.lowest_price.as_ref().and_then(|price| price.minor(&show.currency));
+        let lowest = |show: &&&Show| show.lowest_price.as_ref().and_then(|price| price.minor_in(&show.currency));
         let cheapest = on_sale().filter(|show| show.currency == first.currency).min_by_key(lowest).unwrap_or(first);
         let others = dates.iter().filter(|show| show.id != first.id).take(DATES_MAX);
         Some(Card {

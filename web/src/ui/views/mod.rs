@@ -1,4 +1,4 @@
-//! The API's responses, as far as pages read them.
+//! How pages present the API's responses. The types are the API's own, and extension traits add the presentation.
 
 mod card;
 mod order;
@@ -10,16 +10,18 @@ mod ticket;
 
 pub use card::Card;
 pub use holdfast_events::order_number::{order_id, order_number};
-pub use order::Line;
+pub use order::{Line, LineExt, OrderExt, PaymentExt, RefundRequestExt};
 pub use order::{Order, Payment, Unchanged, decline_words};
-pub use seat::Seat;
-pub use show::{Category, Closed, Counts, Show, ShowList, Waiting};
+pub use refunds::{OrderRefundsExt, RefundExt};
+pub use seat::{Seat, SeatExt};
+pub use show::{Category, Closed, Counts, Show, ShowList, Waiting, WaitingExt};
 pub use ticket::Ticket;
 
+use holdfast_api::model::tickets::ChangeView;
 use holdfast_ledger::event::EventType;
 use serde::Deserialize;
 
-use super::when::{self, Moment};
+use super::when;
 
 /// Whether the visitor stands in a ticket's line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -68,18 +70,15 @@ impl Place {
 }
 
 /// One change in a history.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Change {
-    pub event: String,
-    pub log_index: u64,
-    pub time: Moment,
-    pub order_id: Option<String>,
+pub type Change = ChangeView;
+
+pub trait ChangeExt {
+    /// Describes the change.
+    fn words(&self) -> &str;
 }
 
-impl Change {
-    /// Describes the change.
-    pub fn words(&self) -> &str {
+impl ChangeExt for Change {
+    fn words(&self) -> &str {
         use EventType::*;
         // A node of a newer build may have written it.
         let Some(event) = EventType::from_name(&self.event) else { return &self.event };
@@ -137,15 +136,15 @@ pub fn in_one_line(parts: &[String]) -> String {
 }
 
 /// `Section 12, row 4, seat 7` or `Balcony, row A, seat 1`; empty if no part is given.
-pub fn seat_words(section: &Option<String>, row: &Option<String>, seat: &Option<String>) -> String {
+pub fn seat_words(section: Option<&str>, row: Option<&str>, seat: Option<&str>) -> String {
     listed(seat_parts(section, row, seat))
 }
 
 /// Names seats of one row: `Stalls, row C, seats 11–12`, or `seats 1, 3` if their numbers do not follow each other.
 /// Empty parts are left out.
 pub fn seats_words(section: &str, row: &str, labels: &[&str]) -> String {
-    let given = |text: &str| (!text.is_empty()).then(|| text.to_string());
-    let mut parts = seat_parts(&given(section), &given(row), &None);
+    let [section, row] = [section, row].map(|text| Some(text).filter(|text| !text.is_empty()));
+    let mut parts = seat_parts(section, row, None);
     let mut numbers: Vec<u64> = labels.iter().filter_map(|label| label.parse().ok()).collect();
     numbers.sort_unstable();
     let is_range = numbers.len() == labels.len() && numbers.windows(2).all(|pair| pair[1] - pair[0] == 1);
@@ -159,10 +158,10 @@ pub fn seats_words(section: &str, row: &str, labels: &[&str]) -> String {
 }
 
 /// Returns the given parts of a place. A section with a name needs no label.
-fn seat_parts(section: &Option<String>, row: &Option<String>, seat: &Option<String>) -> Vec<String> {
+fn seat_parts(section: Option<&str>, row: Option<&str>, seat: Option<&str>) -> Vec<String> {
     let is_name = |section: &str| section.chars().filter(|character| character.is_alphabetic()).count() > 2;
-    let section = section.as_ref().map(|name| if is_name(name) { name.clone() } else { format!("Section {name}") });
-    let (row, seat) = (row.as_ref().map(|row| format!("Row {row}")), seat.as_ref().map(|seat| format!("Seat {seat}")));
+    let section = section.map(|name| if is_name(name) { name.to_string() } else { format!("Section {name}") });
+    let (row, seat) = (row.map(|row| format!("Row {row}")), seat.map(|seat| format!("Seat {seat}")));
     [section, row, seat].into_iter().flatten().collect()
 }
 
@@ -190,19 +189,22 @@ fn words(text: &str) -> Vec<String> {
 }
 
 /// Names the event and its venue next to a ticket's title. Parts that the title already contains are left out.
-fn event_words(title: &str, event: &Option<String>, venue: &Option<String>) -> String {
-    let given = [event, venue].into_iter().flatten().map(String::as_str);
+fn event_words(title: &str, event: Option<&str>, venue: Option<&str>) -> String {
+    let given = [event, venue].into_iter().flatten();
     let is_in_title =
         |words: &str| title.strip_prefix(words).is_some_and(|rest| rest.is_empty() || rest.starts_with(", "));
     given.filter(|words| !is_in_title(words)).collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]
+pub mod sample;
+
+#[cfg(test)]
 mod tests {
     use super::*;
 
     fn parts(section: &str) -> Vec<String> {
-        seat_parts(&Some(section.into()), &Some("4".into()), &Some("7".into()))
+        seat_parts(Some(section), Some("4"), Some("7"))
     }
 
     #[test]

@@ -1,66 +1,44 @@
 //! Orders and payments, as the API returns them.
 
-use holdfast_events::wire::types::{CancelReason, OrderStatus, PaymentStatus, RefundStatus};
+use holdfast_api::model::orders::{LineView, OrderView, SeenTicket};
+use holdfast_api::model::payments::PaymentView;
+use holdfast_api::model::refunds::RefundRequestView;
+use holdfast_events::wire::types::{CancelReason, OrderStatus};
 use holdfast_ledger::card_amounts;
-use serde::Deserialize;
 
-use super::{Seat, in_one_line, order_number};
-use crate::ui::money::{self, Amount};
-use crate::ui::when::{self, Moment};
+use super::{Seat, SeatExt, in_one_line, order_number};
+use crate::ui::money::{self, Amount, AmountExt};
+use crate::ui::when;
+use crate::ui::when::MomentExt;
 
 /// The usual maximum duration of an authorisation, in seconds.
 const AUTHORISATION_USUAL_S: u64 = 30;
 
 /// One ticket of an order, as it was locked.
-#[derive(Debug, Clone, Deserialize)]
-pub struct Line {
-    pub id: String,
-    pub title: String,
-    pub price: Amount,
-    #[serde(flatten)]
-    pub seat: Seat,
-    #[serde(flatten)]
-    pub money_back: super::refunds::LineRefund,
-    /// When its holder was admitted.
-    #[serde(rename = "admittedAt")]
-    pub admitted_at: Option<Moment>,
-    /// The gate that admitted the holder, if it has a name.
-    pub gate: Option<String>,
-    /// The ticket as the buyer locked it, if its show, date or seat has changed since.
-    pub was: Option<Unchanged>,
-    /// Its show, date or seat has changed since the sale.
-    #[serde(default, rename = "changedAfterSale")]
-    pub changed_after_sale: bool,
-    /// The deadline for a refund after a move of its show.
-    #[serde(rename = "refundableUntil")]
-    pub refundable_until: Option<Moment>,
-    #[serde(default, rename = "showCancelled")]
-    pub show_cancelled: bool,
-    #[serde(default)]
-    pub resale: bool,
-}
+pub type Line = LineView<'static>;
 
 /// A ticket before a change.
-#[derive(Debug, Clone, Deserialize)]
-pub struct Unchanged {
-    pub title: String,
-    #[serde(flatten)]
-    pub seat: Seat,
+pub type Unchanged = SeenTicket<'static>;
+
+pub trait LineExt {
+    /// Returns event and venue in one line, without the words of the title.
+    fn event(&self) -> String;
+    /// Returns what tells it apart from other tickets of its event: the seat and its kind.
+    fn short_name(&self) -> String;
+    /// Returns what its title adds to the event's name and the seat, such as `Stalls (Reduced)`.
+    fn kind(&self) -> String;
 }
 
-impl Line {
-    /// Returns event and venue in one line, without the words of the title.
-    pub fn event(&self) -> String {
+impl LineExt for Line {
+    fn event(&self) -> String {
         self.seat.event_beside(&self.title)
     }
 
-    /// Returns what tells it apart from other tickets of its event: the seat and its kind.
-    pub fn short_name(&self) -> String {
+    fn short_name(&self) -> String {
         in_one_line(&[self.seat.place(), self.kind()])
     }
 
-    /// Returns what its title adds to the event's name and the seat, such as `Stalls (Reduced)`.
-    pub fn kind(&self) -> String {
+    fn kind(&self) -> String {
         let (event, place) = (self.seat.event_name.as_deref().unwrap_or_default(), self.seat.place());
         let kind = self.title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(&self.title);
         let is_known = !place.is_empty() && (kind == event || place.to_lowercase().contains(&kind.to_lowercase()));
@@ -69,97 +47,104 @@ impl Line {
 }
 
 /// The buyer's refund request.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct RefundRequest {
-    pub asked_at: Moment,
-    /// The reason that the buyer gave.
-    pub reason: Option<String>,
-    /// `granted` or `refused`. `None`: nobody has decided yet.
-    answer: Option<String>,
-    /// The reason given to the buyer for a refusal.
-    pub answer_reason: Option<String>,
-    #[serde(default)]
-    pub open_ticket_ids: Vec<String>,
-    #[serde(default)]
-    pub refused_ticket_ids: Vec<String>,
+pub type RefundRequest = RefundRequestView<'static>;
+
+pub trait RefundRequestExt {
+    fn is_open(&self) -> bool;
+    fn is_refused(&self) -> bool;
 }
 
-impl RefundRequest {
-    pub fn is_open(&self) -> bool {
+impl RefundRequestExt for RefundRequest {
+    fn is_open(&self) -> bool {
         self.answer.is_none()
     }
 
-    pub fn is_refused(&self) -> bool {
+    fn is_refused(&self) -> bool {
         self.answer.as_deref() == Some("refused")
     }
 }
 
 /// An order.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Order {
-    pub id: String,
-    pub user_id: String,
-    pub status: OrderStatus,
-    pub version: u64,
-    pub expires_at: Moment,
-    pub tickets: Vec<Line>,
-    pub total: Amount,
-    pub currency: String,
-    /// The amount refunded so far.
-    pub refunded: Option<Amount>,
-    /// The order was charged back. Below cluster version 4, such an order stays complete.
-    #[serde(default)]
-    pub charged_back: bool,
-    /// The ledger has placed it, because the buyer's turn on a waiting list has come.
-    #[serde(default)]
-    pub from_waiting_list: bool,
-    pub refund_request: Option<RefundRequest>,
-    #[serde(default)]
-    pub refunds: Vec<super::refunds::Refund>,
-    pub expires_in_seconds: u64,
-    pub extensions_left: u32,
-    /// Why it was cancelled.
-    pub reason: Option<CancelReason>,
-    pub payment_id: Option<String>,
-    pub created_at: Moment,
-    /// The ledger's time at which the order was read.
-    pub server_time: Option<Moment>,
+pub type Order = OrderView<'static>;
+
+pub trait OrderExt {
+    /// Returns the short number, for the telephone.
+    fn number(&self) -> String;
+    fn total(&self) -> String;
+    /// Returns whether its total is 0, so that it has no payment.
+    fn is_free(&self) -> bool;
+    /// Returns the refunded sum, if there is one.
+    fn refunded(&self) -> Option<String>;
+    /// Returns the buyer's refund request, if it is undecided.
+    fn open_request(&self) -> Option<&RefundRequest>;
+    /// Returns the buyer's refund request, if it was refused.
+    fn refused_request(&self) -> Option<&RefundRequest>;
+    /// Returns the state of the buyer's refund request, for lists. `None` if the order's own state is enough.
+    fn request_words(&self) -> Option<&'static str>;
+    /// Returns the part of the total that was not refunded.
+    fn left(&self) -> String;
+    /// Returns the total in the units that the provider's card form expects.
+    fn card_amount(&self) -> u64;
+    fn currency_lower(&self) -> String;
+    fn line_price(&self, line: &Line) -> String;
+    /// `Hamlet · 2 tickets`, or the title of the only ticket.
+    fn title(&self) -> String;
+    /// Returns the seat of the first of several tickets that are all for one event. Pages name that event once.
+    fn shared_event(&self) -> Option<&Seat>;
+    /// Returns whether each ticket is for a seat.
+    fn has_seats(&self) -> bool;
+    /// Returns the places of all tickets, each once.
+    fn places(&self) -> String;
+    /// Returns whether its tickets are locked, and no payment is in progress.
+    fn is_open(&self) -> bool;
+    /// Returns whether an authorisation is pending.
+    fn is_with_bank(&self) -> bool;
+    /// Returns whether the order is paid, and its tickets are the buyer's.
+    fn is_complete(&self) -> bool;
+    fn is_refunded(&self) -> bool;
+    /// Returns whether a declined payment ended it.
+    fn is_declined(&self) -> bool;
+    /// Returns whether the lock is live and nothing was paid yet.
+    fn is_payable(&self) -> bool;
+    /// Returns whether the lock has expired, even if the ledger has not reclaimed it yet.
+    fn is_over(&self) -> bool;
+    /// Returns the seconds until a pending authorisation is treated as late.
+    fn bank_has_s(&self, payment: Option<&Payment>) -> u64;
+    fn countdown(&self) -> String;
+    /// Returns the state in words, as its buyer reads it.
+    fn state(&self) -> &'static str;
+    /// Returns the state in words, as an operator reads it.
+    fn state_at_desk(&self) -> &'static str;
+    /// Returns the style class for the colour of the state.
+    fn tone(&self) -> &'static str;
 }
 
-impl Order {
-    /// Returns the short number, for the telephone.
-    pub fn number(&self) -> String {
-        order_number(&self.id)
+impl OrderExt for Order {
+    fn number(&self) -> String {
+        order_number(&self.id.to_string())
     }
 
-    pub fn total(&self) -> String {
-        self.total.shown(&self.currency)
+    fn total(&self) -> String {
+        self.total.shown(self.currency.code())
     }
 
-    /// Returns whether its total is 0, so that it has no payment.
-    pub fn is_free(&self) -> bool {
-        self.total.minor(&self.currency) == Some(0)
+    fn is_free(&self) -> bool {
+        self.total.minor(self.currency) == Some(0)
     }
 
-    /// Returns the refunded sum, if there is one.
-    pub fn refunded(&self) -> Option<String> {
-        Some(self.refunded.as_ref()?.shown(&self.currency))
+    fn refunded(&self) -> Option<String> {
+        Some(self.refunded.as_ref()?.shown(self.currency.code()))
     }
 
-    /// Returns the buyer's refund request, if it is undecided.
-    pub fn open_request(&self) -> Option<&RefundRequest> {
+    fn open_request(&self) -> Option<&RefundRequest> {
         self.refund_request.as_ref().filter(|request| request.is_open())
     }
 
-    /// Returns the buyer's refund request, if it was refused.
-    pub fn refused_request(&self) -> Option<&RefundRequest> {
+    fn refused_request(&self) -> Option<&RefundRequest> {
         self.refund_request.as_ref().filter(|request| request.is_refused())
     }
 
-    /// Returns the state of the buyer's refund request, for lists. `None` if the order's own state is enough.
-    pub fn request_words(&self) -> Option<&'static str> {
+    fn request_words(&self) -> Option<&'static str> {
         let request = self.refund_request.as_ref().filter(|_| self.is_complete())?;
         match request.answer.as_deref() {
             None => Some("Refund asked for"),
@@ -168,41 +153,40 @@ impl Order {
         }
     }
 
-    /// Returns the part of the total that was not refunded.
-    pub fn left(&self) -> String {
-        let minor = |amount: &Amount| amount.minor(&self.currency).unwrap_or_default();
-        money::of_minor(minor(&self.total).saturating_sub(self.refunded.as_ref().map_or(0, minor)), &self.currency)
+    fn left(&self) -> String {
+        let minor = |amount: &Amount| amount.minor(self.currency).unwrap_or_default();
+        money::of_minor(
+            minor(&self.total).saturating_sub(self.refunded.as_ref().map_or(0, minor)),
+            self.currency.code(),
+        )
     }
 
-    /// Returns the total in the units that the provider's card form expects.
-    pub fn card_amount(&self) -> u64 {
-        let minor = self.total.minor(&self.currency).unwrap_or_default();
-        let units = self.currency.parse().ok().and_then(|currency| card_amounts::to_stripe(currency, minor));
+    fn card_amount(&self) -> u64 {
+        let minor = self.total.minor(self.currency).unwrap_or_default();
+        let units = card_amounts::to_stripe(self.currency, minor);
         units.unwrap_or(minor)
     }
 
-    pub fn currency_lower(&self) -> String {
-        self.currency.to_ascii_lowercase()
+    fn currency_lower(&self) -> String {
+        self.currency.code().to_ascii_lowercase()
     }
 
-    pub fn line_price(&self, line: &Line) -> String {
-        line.price.shown(&self.currency)
+    fn line_price(&self, line: &Line) -> String {
+        line.price.shown(self.currency.code())
     }
 
-    /// `Hamlet · 2 tickets`, or the title of the only ticket.
-    pub fn title(&self) -> String {
+    fn title(&self) -> String {
         let [first, rest @ ..] = self.tickets.as_slice() else { return "Order".into() };
         let count = self.tickets.len();
         match self.shared_event().and_then(|seat| seat.event_name.as_ref()) {
-            _ if rest.is_empty() => first.title.clone(),
+            _ if rest.is_empty() => first.title.to_string(),
             Some(event) => format!("{event} · {count} tickets"),
             None if rest.iter().all(|line| line.title == first.title) => format!("{} · {count} tickets", first.title),
             None => format!("{} and {} more", first.title, rest.len()),
         }
     }
 
-    /// Returns the seat of the first of several tickets that are all for one event. Pages name that event once.
-    pub fn shared_event(&self) -> Option<&Seat> {
+    fn shared_event(&self) -> Option<&Seat> {
         let [first, rest @ ..] = self.tickets.as_slice() else { return None };
         let first = &first.seat;
         let is_alike = |Line { seat, .. }: &Line| {
@@ -211,70 +195,59 @@ impl Order {
         (first.event_name.is_some() && !rest.is_empty() && rest.iter().all(is_alike)).then_some(first)
     }
 
-    /// Returns whether each ticket is for a seat.
-    pub fn has_seats(&self) -> bool {
+    fn has_seats(&self) -> bool {
         self.tickets.iter().all(|line| line.seat.seat.is_some())
     }
 
-    /// Returns the places of all tickets, each once.
-    pub fn places(&self) -> String {
+    fn places(&self) -> String {
         let mut places: Vec<String> = self.tickets.iter().map(Line::short_name).collect();
         places.dedup();
         places.join(" · ")
     }
 
-    /// Returns whether its tickets are locked, and no payment is in progress.
-    pub fn is_open(&self) -> bool {
+    fn is_open(&self) -> bool {
         self.status == OrderStatus::Created
     }
 
-    /// Returns whether an authorisation is pending.
-    pub fn is_with_bank(&self) -> bool {
+    fn is_with_bank(&self) -> bool {
         self.status == OrderStatus::AwaitingPayment
     }
 
-    /// Returns whether the order is paid, and its tickets are the buyer's.
-    pub fn is_complete(&self) -> bool {
+    fn is_complete(&self) -> bool {
         self.status == OrderStatus::Complete && !self.charged_back
     }
 
-    pub fn is_refunded(&self) -> bool {
+    fn is_refunded(&self) -> bool {
         self.status == OrderStatus::Refunded || self.charged_back
     }
 
-    /// Returns whether a declined payment ended it.
-    pub fn is_declined(&self) -> bool {
+    fn is_declined(&self) -> bool {
         self.reason == Some(CancelReason::PaymentFailed)
     }
 
-    /// Returns whether the lock is live and nothing was paid yet.
-    pub fn is_payable(&self) -> bool {
+    fn is_payable(&self) -> bool {
         self.is_open() && self.expires_in_seconds > 0
     }
 
-    /// Returns whether the lock has expired, even if the ledger has not reclaimed it yet.
-    pub fn is_over(&self) -> bool {
+    fn is_over(&self) -> bool {
         self.is_open() && self.expires_in_seconds == 0 || self.reason == Some(CancelReason::Expired)
     }
 
-    /// Returns the seconds until a pending authorisation is treated as late.
-    pub fn bank_has_s(&self, payment: Option<&Payment>) -> u64 {
+    fn bank_has_s(&self, payment: Option<&Payment>) -> u64 {
         // Buyers take their time over a 3-D Secure challenge.
         let Some(payment) = payment.filter(|payment| payment.next_action.is_none()) else {
             return AUTHORISATION_USUAL_S;
         };
-        let ms = |time: &Option<Moment>| time.as_ref().and_then(Moment::ms);
-        let times = ms(&self.server_time).zip(ms(&payment.created_at));
+        let times = self.server_time.ms().zip(payment.created_at.ms());
         let age_ms = times.map_or(0, |(now_ms, asked_ms)| now_ms.saturating_sub(asked_ms));
         AUTHORISATION_USUAL_S.saturating_sub(age_ms / 1_000)
     }
 
-    pub fn countdown(&self) -> String {
+    fn countdown(&self) -> String {
         when::countdown(self.expires_in_seconds)
     }
 
-    /// Returns the state in words, as its buyer reads it.
-    pub fn state(&self) -> &'static str {
+    fn state(&self) -> &'static str {
         match self.status {
             _ if self.charged_back => "Refunded by the bank",
             OrderStatus::Created if self.expires_in_seconds == 0 => "Ran out",
@@ -295,8 +268,7 @@ impl Order {
         }
     }
 
-    /// Returns the state in words, as an operator reads it.
-    pub fn state_at_desk(&self) -> &'static str {
+    fn state_at_desk(&self) -> &'static str {
         match self.reason {
             Some(CancelReason::Buyer) => "Cancelled by the buyer",
             Some(CancelReason::Banned) => "Cancelled by a ban",
@@ -304,8 +276,7 @@ impl Order {
         }
     }
 
-    /// Returns the style class for the colour of the state.
-    pub fn tone(&self) -> &'static str {
+    fn tone(&self) -> &'static str {
         match self.status {
             OrderStatus::Complete if self.charged_back => "off",
             OrderStatus::Complete => "good",
@@ -318,28 +289,15 @@ impl Order {
 }
 
 /// A payment.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Payment {
-    pub status: PaymentStatus,
-    pub failure: Option<String>,
-    pub next_action: Option<NextAction>,
-    /// The state of a requested refund that is not complete.
-    pub refund: Option<RefundStatus>,
-    /// How many more cards the buyer may try.
-    pub attempts_left: Option<u32>,
-    pub created_at: Option<Moment>,
-}
+pub type Payment = PaymentView<'static>;
 
-/// The 3-D Secure challenge that the buyer must complete.
-#[derive(Debug, Clone, Deserialize)]
-pub struct NextAction {
-    pub url: String,
-}
-
-impl Payment {
+pub trait PaymentExt {
     /// Returns the reason for a decline, as text for the buyer.
-    pub fn reason(&self) -> &'static str {
+    fn reason(&self) -> &'static str;
+}
+
+impl PaymentExt for Payment {
+    fn reason(&self) -> &'static str {
         decline_words(self.failure.as_deref().unwrap_or_default())
     }
 }
@@ -369,6 +327,7 @@ pub fn decline_words(code: &str) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ui::views::sample;
     use serde_json::json;
 
     #[test]
@@ -379,7 +338,7 @@ mod tests {
                 "id": "o", "userId": "u", "status": status, "version": 3, "expiresAt": time, "createdAt": time, "tickets": [],
                 "total": 1250, "currency": "USD", "refunded": refunded, "expiresInSeconds": 0, "extensionsLeft": 0,
             });
-            serde_json::from_value(order).unwrap()
+            sample::response(order)
         };
         for (status, refunded, state, left) in [
             ("complete", None, "Paid", "$1,250.00"),
@@ -404,7 +363,7 @@ mod tests {
             "currency": "USD", "expiresInSeconds": 600, "extensionsLeft": 0, "createdAt": "2026-11-02T16:20:00.000Z",
             "expiresAt": "2026-11-02T16:35:00.000Z", "serverTime": "2026-11-02T16:25:00.000Z",
         });
-        let order: Order = serde_json::from_value(order).unwrap();
+        let order: Order = sample::response(order);
         for (asked_at, action, left_s) in [
             ("2026-11-02T16:25:00.000Z", json!(null), 30),
             ("2026-11-02T16:24:31.000Z", json!(null), 1),
@@ -413,7 +372,7 @@ mod tests {
             ("2026-11-02T16:21:00.000Z", json!({"url": "https://bank.example/"}), 30),
         ] {
             let payment = json!({"status": "requested", "createdAt": asked_at, "nextAction": action});
-            let payment: Payment = serde_json::from_value(payment).unwrap();
+            let payment: Payment = sample::response(payment);
             assert_eq!(order.bank_has_s(Some(&payment)), left_s, "{asked_at}");
         }
     }

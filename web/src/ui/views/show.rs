@@ -1,42 +1,38 @@
 //! Shows, their categories and their waiting lists, as the API returns them.
 
+use std::borrow::Cow;
+
+use holdfast_api::model::shows::{
+    CategoryView, NamedPriceView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView,
+};
 use serde::Deserialize;
 
-use super::Seat;
+use super::{Seat, SeatExt};
 use crate::client::api::{Api, encoded, read_or_stale};
 use crate::client::error::PageError;
-use crate::ui::money::{Amount, Count};
-use crate::ui::when::{Moment, VenueTime};
+use crate::ui::money::{Amount, AmountExt, Count, Grouped};
+use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// Why a show sells nothing at the moment.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Closed {
-    Draft,
-    NotStarted,
-    Ended,
-    SellerGone,
-    Cancelled,
-}
+pub type Closed = SaleClosed;
 
 /// The paths of a show's picture, 640 and 1,280 pixels wide.
-#[derive(Debug, Clone, Deserialize)]
-pub struct Picture {
-    pub small: String,
-    pub large: String,
-}
+pub type Picture = PicturePaths;
 
 /// Numbers of tickets by status.
-#[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct Counts {
     pub free: Count,
     pub locked: Count,
     pub sold: Count,
-    #[serde(default)]
     pub withdrawn: Count,
 }
 
 impl Counts {
+    fn of(free: u32, locked: u32, sold: u32) -> Counts {
+        Counts { free: free.grouped(), locked: locked.grouped(), sold: sold.grouped(), withdrawn: Count(0) }
+    }
+
     pub fn all(&self) -> Count {
         Count(self.free.0 + self.locked.0 + self.sold.0 + self.withdrawn.0)
     }
@@ -64,15 +60,14 @@ impl Counts {
 }
 
 /// A price other than a category's standard one.
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone)]
 pub struct NamedPrice {
     pub name: String,
     pub price: Amount,
 }
 
 /// One stock of an organised show.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Debug, Clone)]
 pub struct Category {
     pub id: String,
     pub name: String,
@@ -80,28 +75,23 @@ pub struct Category {
     pub price: Amount,
     pub prices: Vec<NamedPrice>,
     pub capacity: Count,
-    #[serde(flatten)]
     pub counts: Counts,
     /// The largest party that its free stock seats together.
     pub largest_group: usize,
     /// Parties on its waiting list.
     pub waiting: Count,
-    #[serde(default)]
     pub by_name_only: bool,
 }
 
 /// One date at one venue.
 #[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(from = "ShowView<'static>")]
 pub struct Show {
     pub id: String,
     pub version: u64,
     pub name: String,
-    #[serde(default)]
     pub venue: String,
-    #[serde(default)]
     pub city: String,
-    #[serde(default)]
     pub organiser_name: String,
     pub time_zone: Option<String>,
     pub starts_at: Moment,
@@ -109,32 +99,80 @@ pub struct Show {
     pub sale_starts_at: Option<Moment>,
     pub closed: Option<Closed>,
     /// Orders need a pass from its waiting room.
-    #[serde(default)]
     pub waiting_room: bool,
     pub currency: String,
     pub lowest_price: Option<Amount>,
-    #[serde(flatten)]
     pub counts: Counts,
     /// The visitor's own tickets in an open show. Only the list of their shows has them.
     pub own: Option<Counts>,
     /// `None` for an open show.
     pub organiser_id: Option<String>,
-    #[serde(default)]
     pub description: String,
-    #[serde(default)]
     pub refund_rule: String,
     pub refunds_end_at: Option<Moment>,
     pub tickets_per_buyer_max: Option<usize>,
-    #[serde(default)]
     pub requires_verified_account: bool,
     pub picture: Option<Picture>,
     /// The open show to which tickets of this one were last moved.
     pub successor_id: Option<String>,
     /// Lists have neither categories nor sections.
-    #[serde(default)]
     pub categories: Vec<Category>,
-    #[serde(default)]
     pub sections: Vec<String>,
+}
+
+impl From<CategoryView<'_>> for Category {
+    fn from(view: CategoryView<'_>) -> Category {
+        let named = |NamedPriceView { name, price }: NamedPriceView| NamedPrice { name: name.into_owned(), price };
+        Category {
+            id: view.id.to_string(),
+            name: view.name.into_owned(),
+            seated: view.seated,
+            price: view.price,
+            prices: view.prices.into_iter().map(named).collect(),
+            capacity: view.capacity.grouped(),
+            counts: Counts::of(view.free, view.locked, view.sold),
+            largest_group: view.largest_group as usize,
+            waiting: view.waiting.grouped(),
+            by_name_only: view.by_name_only == Some(true),
+        }
+    }
+}
+
+/// Strings and lists that a response omits become empty ones.
+impl From<ShowView<'_>> for Show {
+    fn from(view: ShowView<'_>) -> Show {
+        let text = |text: Option<Cow<str>>| text.unwrap_or_default().into_owned();
+        let own =
+            |own: OwnStock| Counts { withdrawn: own.withdrawn.grouped(), ..Counts::of(own.free, own.locked, own.sold) };
+        Show {
+            id: view.id.to_string(),
+            version: view.version,
+            name: view.name.into_owned(),
+            venue: text(view.venue),
+            city: text(view.city),
+            organiser_name: text(view.organiser_name),
+            time_zone: view.time_zone.map(Cow::into_owned),
+            starts_at: view.starts_at,
+            doors_at: view.doors_at,
+            sale_starts_at: view.sale_starts_at,
+            closed: view.closed,
+            waiting_room: view.waiting_room,
+            currency: view.currency.to_string(),
+            lowest_price: view.lowest_price,
+            counts: Counts::of(view.free, view.locked, view.sold),
+            own: view.own.map(own),
+            organiser_id: view.organiser_id.map(|id| id.to_string()),
+            description: text(view.description),
+            refund_rule: text(view.refund_rule),
+            refunds_end_at: view.refunds_end_at,
+            tickets_per_buyer_max: view.tickets_per_buyer_max.map(|max| max as usize),
+            requires_verified_account: view.requires_verified_account == Some(true),
+            picture: view.picture,
+            successor_id: view.successor_id.map(|id| id.to_string()),
+            categories: view.categories.into_iter().flatten().map(Category::from).collect(),
+            sections: view.sections.into_iter().flatten().map(Cow::into_owned).collect(),
+        }
+    }
 }
 
 impl Show {
@@ -207,11 +245,11 @@ impl Show {
     /// Returns the show as its tickets name it.
     pub fn as_seat(&self) -> Seat {
         Seat {
-            show_id: Some(self.id.clone()),
-            event_name: Some(self.name.clone()),
-            venue: Some(self.venue.clone()).filter(|venue| !venue.is_empty()),
-            starts_at: Some(self.starts_at.clone()),
-            time_zone: self.time_zone.clone(),
+            show_id: self.id.parse().ok(),
+            event_name: Some(self.name.clone().into()),
+            venue: (!self.venue.is_empty()).then(|| self.venue.clone().into()),
+            starts_at: Some(self.starts_at),
+            time_zone: self.time_zone.clone().map(Cow::from),
             ..Seat::default()
         }
     }
@@ -227,7 +265,7 @@ impl Show {
 
     /// Formats a price of this show: `€58.00`, or `Free`.
     pub fn price(&self, price: &Amount) -> String {
-        if price.minor(&self.currency) == Some(0) { "Free".into() } else { price.shown(&self.currency) }
+        if price.minor_in(&self.currency) == Some(0) { "Free".into() } else { price.shown(&self.currency) }
     }
 
     /// `from €46.00`; empty if no ticket is free.
@@ -235,7 +273,7 @@ impl Show {
         match &self.lowest_price {
             None => String::new(),
             Some(price) if self.counts.free == Count(1) => self.price(price),
-            Some(price) if price.minor(&self.currency) == Some(0) => "Free tickets".into(),
+            Some(price) if price.minor_in(&self.currency) == Some(0) => "Free tickets".into(),
             Some(price) => format!("from {}", self.price(price)),
         }
     }
@@ -278,19 +316,15 @@ impl ShowList {
 }
 
 /// The visitor's place on the waiting list of a category.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Waiting {
-    pub show_id: String,
-    pub show_name: String,
-    pub category_id: String,
-    pub category_name: String,
-    pub quantity: u32,
+pub type Waiting = PartyView;
+
+pub trait WaitingExt {
+    /// Returns all places of the visitor, or none if they cannot be read.
+    async fn all(api: &Api) -> Vec<Waiting>;
 }
 
-impl Waiting {
-    /// Returns all places of the visitor, or none if they cannot be read.
-    pub async fn all(api: &Api) -> Vec<Waiting> {
+impl WaitingExt for Waiting {
+    async fn all(api: &Api) -> Vec<Waiting> {
         api.get("/api/users/me/waiting-list?consistency=stale").uncounted().json().await.unwrap_or_default()
     }
 }

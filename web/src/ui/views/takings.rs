@@ -1,34 +1,29 @@
 //! Sums of sales, as the API returns them.
 
-use serde::Deserialize;
+use holdfast_api::model::takings::TakingsView;
 
-use crate::ui::money::{self, Count};
-use crate::ui::when::Moment;
+use crate::ui::money;
 
 /// The sales in one currency: of a show, of one hour, or of the whole shop.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Takings {
-    /// The start of the hour, in a list by hours.
-    pub from: Option<Moment>,
-    pub currency: String,
-    /// The number of tickets.
-    pub sales: Count,
-    pub sold_minor: u64,
-    pub refunded_minor: i64,
+pub type Takings = TakingsView;
+
+pub trait TakingsExt {
+    fn sold(&self) -> String;
+    fn refunded(&self) -> Option<String>;
+    /// Formats what is left after refunds. It is for sums over all time, which are never negative.
+    fn earned(&self) -> String;
 }
 
-impl Takings {
-    pub fn sold(&self) -> String {
-        money::of_minor(self.sold_minor, &self.currency)
+impl TakingsExt for Takings {
+    fn sold(&self) -> String {
+        money::of_minor(self.sold_minor, self.currency.code())
     }
 
-    pub fn refunded(&self) -> Option<String> {
-        (self.refunded_minor > 0).then(|| money::of_minor(self.refunded_minor.unsigned_abs(), &self.currency))
+    fn refunded(&self) -> Option<String> {
+        (self.refunded_minor > 0).then(|| money::of_minor(self.refunded_minor.unsigned_abs(), self.currency.code()))
     }
 
-    /// Formats what is left after refunds. It is for sums over all time, which are never negative.
-    pub fn earned(&self) -> String {
-        money::of_minor(self.sold_minor.saturating_add_signed(-self.refunded_minor), &self.currency)
+    fn earned(&self) -> String {
+        money::of_minor(self.sold_minor.saturating_add_signed(-self.refunded_minor), self.currency.code())
     }
 }

@@ -1,15 +1,16 @@
 //! Tickets, as the API returns them.
 
+use holdfast_api::model::tickets::TicketView;
 use holdfast_events::wire::types::TicketStatus;
 use serde::Deserialize;
 
-use super::Seat;
-use crate::ui::money::Amount;
+use super::{Seat, SeatExt};
+use crate::ui::money::{Amount, AmountExt};
 use crate::ui::when::{Moment, VenueTime};
 
-/// A ticket.
+/// A ticket, with its seat in one member and its ids as they appear in forms and paths.
 #[derive(Debug, Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(from = "TicketView<'static>")]
 pub struct Ticket {
     pub id: String,
     pub title: String,
@@ -19,31 +20,53 @@ pub struct Ticket {
     pub version: u64,
     pub status: TicketStatus,
     pub next_price: Option<Amount>,
-    #[serde(flatten)]
     pub seat: Seat,
     pub sale_ends_at: Option<Moment>,
     /// It stays on sale after its event has begun.
-    #[serde(default)]
     pub sells_after_start: bool,
     /// Nobody can buy it any more, though it is neither sold nor withdrawn.
-    #[serde(default)]
     pub sale_ended: bool,
     /// Its seller is banned, or has erased the account.
-    #[serde(default)]
     pub seller_gone: bool,
     /// Only tickets of organised shows have one.
     pub category_id: Option<String>,
     /// The reseller's ticket, if this one was listed in a resale.
     pub resale_of: Option<String>,
     /// It is off sale because it was refunded.
-    #[serde(default)]
     pub refunded: bool,
     pub order_id: Option<String>,
     /// While it is locked or offered.
     pub reserved_until: Option<Moment>,
     pub reserved_for_seconds: Option<u64>,
-    #[serde(default)]
     pub line_length: u64,
+}
+
+impl From<TicketView<'static>> for Ticket {
+    fn from(view: TicketView<'static>) -> Ticket {
+        let TicketView { show_id, event_name, venue, section, row, seat, starts_at, time_zone, .. } = view;
+        Ticket {
+            id: view.id.to_string(),
+            title: view.title.into_owned(),
+            price: view.price,
+            currency: view.currency.to_string(),
+            user_id: view.user_id.to_string(),
+            version: view.version,
+            status: view.status,
+            next_price: view.next_price,
+            seat: Seat { show_id, event_name, venue, section, row, seat, starts_at, time_zone },
+            sale_ends_at: view.sale_ends_at,
+            sells_after_start: view.sells_after_start == Some(true),
+            sale_ended: view.sale_ended == Some(true),
+            seller_gone: view.seller_gone == Some(true),
+            category_id: view.category_id.map(|id| id.to_string()),
+            resale_of: view.resale_of.map(|id| id.to_string()),
+            refunded: view.refunded == Some(true),
+            order_id: view.order_id.map(|id| id.to_string()),
+            reserved_until: view.reserved_until,
+            reserved_for_seconds: view.reserved_for_seconds,
+            line_length: view.line_length.into(),
+        }
+    }
 }
 
 impl Ticket {

@@ -16,8 +16,9 @@ use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::calendar::calendar_file;
 use crate::ui::chrome::ok;
-use crate::ui::held::{Held, ShowFacts};
-use crate::ui::views::{Ticket, order_number};
+use crate::ui::held::{Held, HeldExt, ShowFacts};
+use crate::ui::money::AmountExt;
+use crate::ui::views::{SeatExt, Ticket, order_number};
 use crate::ui::visit::Visit;
 
 /// A PDF takes milliseconds, so it does not wait behind an import. One runs at a time, which leaves buyers a core.
@@ -51,8 +52,8 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>) -> Result<Response, PageE
     // The visitor's locale belongs to this task, so times and prices are formatted here.
     let shown = |ticket: Held| {
         let starts = ticket.seat.starts().map(|starts| starts.text).unwrap_or_default();
-        let paid = ticket.price.as_ref().filter(|price| price.minor(&ticket.currency) != Some(0));
-        let price = paid.map(|price| price.shown(&ticket.currency)).unwrap_or_default();
+        let paid = ticket.price.as_ref().filter(|price| price.minor(ticket.currency) != Some(0));
+        let price = paid.map(|price| price.shown(ticket.currency.code())).unwrap_or_default();
         (ticket, starts, price)
     };
     let tickets: Vec<_> = tickets.into_iter().map(shown).collect();
@@ -77,10 +78,10 @@ fn pdf_page(ticket: Held, starts: String, price: String, code: holdfast_printing
         show: ticket.name().into(),
         kind: ticket.kind().into(),
         starts,
-        venue: ticket.seat.venue.unwrap_or_default(),
-        section: ticket.seat.section.unwrap_or_default(),
-        row: ticket.seat.row.unwrap_or_default(),
-        seat: ticket.seat.seat.unwrap_or_default(),
+        venue: ticket.seat.venue.unwrap_or_default().into_owned(),
+        section: ticket.seat.section.unwrap_or_default().into_owned(),
+        row: ticket.seat.row.unwrap_or_default().into_owned(),
+        seat: ticket.seat.seat.unwrap_or_default().into_owned(),
         order_number: ticket.order_number,
         price,
         code,
@@ -115,7 +116,7 @@ async fn calendar_of(visit: &Visit, tickets: &[Held]) -> Result<Response, PageEr
             sequence: key.sequence,
             name: ticket.name().into(),
             starts_ms,
-            venue: ticket.seat.venue.clone().unwrap_or_default(),
+            venue: ticket.seat.venue.as_deref().unwrap_or_default().to_string(),
             seat: ticket.seat.place(),
             page: format!("/my/tickets/{}", ticket.ticket_id),
             is_cancelled: false,
@@ -126,14 +127,14 @@ async fn calendar_of(visit: &Visit, tickets: &[Held]) -> Result<Response, PageEr
 
 async fn calendar_key(visit: &Visit, ticket: &Held) -> Result<CalendarKey, PageError> {
     if let Some(show) = &ticket.seat.show_id {
-        let show = ShowFacts::read(&visit.api, show).await?;
+        let show = ShowFacts::read(&visit.api, &show.to_string()).await?;
         if show.organiser_id.is_some() {
             return Ok(CalendarKey::of_show(&show.id, show.version));
         }
     }
     let path = format!("/api/tickets/{}?consistency=stale", ticket.ticket_id);
     let Ticket { version, .. } = visit.api.get(path).uncounted().json().await?;
-    Ok(CalendarKey::of_ticket(&ticket.order_id, &ticket.ticket_id, version))
+    Ok(CalendarKey::of_ticket(&ticket.order_id.to_string(), &ticket.ticket_id.to_string(), version))
 }
 
 #[derive(Template)]

@@ -6,8 +6,8 @@ use axum::response::Response;
 use super::wallet::Wallet;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::held::{Group, ShowFacts};
-use crate::ui::views::Order;
+use crate::ui::held::{Group, HeldExt, ShowFacts};
+use crate::ui::views::{Order, OrderExt, SeatExt};
 use crate::ui::visit::Visit;
 
 /// The newest orders, among which those for a cancelled show are named.
@@ -37,16 +37,16 @@ pub async fn show(visit: Visit) -> Result<Response, PageError> {
 /// Returns the coming shows that the visitor has paid for and that are cancelled. Their tickets are not held any more.
 async fn cancelled(visit: &Visit, held: &[Group]) -> Vec<(ShowFacts, String)> {
     let orders: Vec<Order> = visit.api.get(ORDERS).uncounted().json().await.unwrap_or_default();
-    let (mut seen, mut cancelled): (Vec<&str>, _) = (held.iter().map(|it| it.first().key()).collect(), Vec::new());
+    let (mut seen, mut cancelled): (Vec<_>, _) = (held.iter().map(|it| it.first().key()).collect(), Vec::new());
     for order in &orders {
         let is_paid = order.is_complete() || order.is_refunded();
         let coming = order.tickets.first().filter(|line| is_paid && line.seat.starts_ms() > Some(visit.now_ms()));
-        let Some(id) = coming.and_then(|line| line.seat.show_id.as_deref()).filter(|id| !seen.contains(id)) else {
+        let Some(id) = coming.and_then(|line| line.seat.show_id).filter(|id| !seen.contains(&id.0)) else {
             continue;
         };
-        seen.push(id);
-        let show = ShowFacts::read(&visit.api, id).await.ok().filter(ShowFacts::is_cancelled);
-        cancelled.extend(show.map(|show| (show, order.id.clone())));
+        seen.push(id.0);
+        let show = ShowFacts::read(&visit.api, &id.to_string()).await.ok().filter(ShowFacts::is_cancelled);
+        cancelled.extend(show.map(|show| (show, order.id.to_string())));
     }
     cancelled
 }

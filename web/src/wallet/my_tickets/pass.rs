@@ -10,8 +10,10 @@ use super::wallet::Wallet;
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
-use crate::ui::held::{Group, Held, ShowFacts};
-use crate::ui::views::Seat;
+use crate::ui::held::{Group, Held, HeldExt, ShowFacts};
+use crate::ui::money::AmountExt;
+use crate::ui::ticket_actions::HeldActionsExt;
+use crate::ui::views::{Seat, SeatExt};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::VenueTime;
 
@@ -79,18 +81,20 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     }
     let wallet = Wallet::read(&visit).await?;
     let named = wallet.named(&visit, &id).await;
-    let Some(first) = named.iter().find(|ticket| ticket.key() == id).or(named.first()) else {
+    let key = id.parse().ok();
+    let is_key = |ticket: &Held| Some(ticket.key()) == key;
+    let Some(first) = named.iter().find(|ticket| is_key(ticket)).or(named.first()) else {
         return gone(&visit, &id).await;
     };
     let tickets = match wallet.groups.iter().find(|group| group.tickets.iter().any(|it| it.is_named_by(&id))) {
-        Some(_) if first.key() != id && named.iter().any(|other| other.key() != first.key()) => {
+        Some(_) if !is_key(first) && named.iter().any(|other| other.key() != first.key()) => {
             return Ok(go("/my/tickets"));
         }
-        Some(Group { tickets }) if first.key() != id => {
+        Some(Group { tickets }) if !is_key(first) => {
             let at = tickets.iter().position(|ticket| ticket.ticket_id == first.ticket_id);
-            return Ok(go(&address(first.key(), at.unwrap_or_default())));
+            return Ok(go(&address(&first.key().to_string(), at.unwrap_or_default())));
         }
-        Some(_) => named.iter().filter(|ticket| ticket.key() == id).collect::<Vec<_>>(),
+        Some(_) => named.iter().filter(|ticket| is_key(ticket)).collect::<Vec<_>>(),
         None => named.iter().collect(),
     };
     let Query(PageQuery { page }) = Query::try_from_uri(&uri).unwrap_or_default();
@@ -107,7 +111,9 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused:
         passes.push(Pass { number, ticket: (*ticket).clone(), code });
     }
     let show = match &first.seat.show_id {
-        Some(show) if tickets.iter().all(|it| it.key() == show) => ShowFacts::read(&visit.api, show).await.ok(),
+        Some(show) if tickets.iter().all(|it| it.key() == show.0) => {
+            ShowFacts::read(&visit.api, &show.to_string()).await.ok()
+        }
         _ => None,
     };
     let chrome = Chrome::new(visit, "tickets").paused(paused);
@@ -117,7 +123,7 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused:
 /// Responds with 404, on which the service worker deletes its copy.
 async fn gone(visit: &Visit, id: &str) -> Result<Response, PageError> {
     let ticket = visit.api.get(format!("/api/tickets/{}?consistency=stale", encoded(id))).uncounted().json::<Seat>();
-    let show = ticket.await.ok().and_then(|seat| seat.show_id);
+    let show = ticket.await.ok().and_then(|seat| seat.show_id).map(|id| id.to_string());
     let cancelled =
         ShowFacts::read(&visit.api, show.as_deref().unwrap_or(id)).await.ok().filter(ShowFacts::is_cancelled);
     page(StatusCode::NOT_FOUND, &GonePage { chrome: Chrome::new(visit, "tickets"), cancelled })
@@ -128,6 +134,6 @@ pub async fn of_order(visit: Visit, Path((order, id)): Path<(String, String)>) -
     visit.buyer()?;
     let (response, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(&order)), &[]).await;
     let tickets: Vec<Held> = response?.json()?;
-    let ticket = tickets.iter().find(|ticket| ticket.ticket_id == id).ok_or_else(PageError::no_page)?;
+    let ticket = tickets.iter().find(|ticket| Ok(ticket.ticket_id) == id.parse()).ok_or_else(PageError::no_page)?;
     render(&visit, &id, &[ticket], 1, paused).await
 }

@@ -3,76 +3,60 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use serde::Deserialize;
+use holdfast_api::model::refunds::RefundView;
+use holdfast_events::wire::refunds::RefundState;
 
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::held::ShowFacts;
-use crate::ui::money::Amount;
-use crate::ui::views::Order;
+use crate::ui::money::AmountExt;
+use crate::ui::views::{LineExt, Order, OrderExt, SeatExt};
 use crate::ui::visit::Visit;
-use crate::ui::when::Moment;
-
-/// The refunds in an order's JSON. Those from before cluster version 6 are only in the order's sum.
-#[derive(Deserialize)]
-struct Refunds {
-    #[serde(default)]
-    refunds: Vec<Refund>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Refund {
-    status: String,
-    amount: Amount,
-    created_at: Moment,
-}
-
-impl Refund {
-    fn words(&self) -> &'static str {
-        match self.status.as_str() {
-            "done" => "Refund",
-            "failed" => "Refund, delayed",
-            _ => "Refund, on its way",
-        }
-    }
-}
+use crate::ui::when::MomentExt;
 
 #[derive(Template)]
 #[template(path = "receipt.html")]
 struct ReceiptPage {
     chrome: Chrome,
     order: Order,
-    refunds: Vec<Refund>,
     /// Each once.
     sellers: Vec<String>,
     buyer: String,
     shop: String,
 }
 
+impl ReceiptPage {
+    fn label(&self, refund: &RefundView) -> &'static str {
+        match refund.status {
+            RefundState::Done => "Refund",
+            RefundState::Failed => "Refund, delayed",
+            RefundState::Owed | RefundState::Requested | RefundState::Pending => "Refund, on its way",
+        }
+    }
+}
+
 /// `GET /orders/{id}/receipt`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let buyer = visit.buyer()?.email.clone();
     let (response, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}", encoded(&id)), &[]).await;
-    let response = response?;
-    let (order, Refunds { refunds }): (Order, _) = (response.json()?, response.json()?);
+    let order: Order = response?.json()?;
     if !order.is_complete() && !order.is_refunded() {
         return Err(PageError::no_page());
     }
     let (sellers, shop) = (sellers(&visit, &order).await?, visit.brand.name.clone());
-    ok(&ReceiptPage { chrome: Chrome::new(&visit, "orders").paused(paused), order, refunds, sellers, buyer, shop })
+    ok(&ReceiptPage { chrome: Chrome::new(&visit, "orders").paused(paused), order, sellers, buyer, shop })
 }
 
 /// Returns the sellers' public names. Only an organiser can give one: an account's address is private.
 async fn sellers(visit: &Visit, order: &Order) -> Result<Vec<String>, PageError> {
-    let mut shows: Vec<Option<&String>> = order.tickets.iter().map(|line| line.seat.show_id.as_ref()).collect();
+    let mut shows: Vec<_> = order.tickets.iter().map(|line| line.seat.show_id).collect();
     shows.sort();
     shows.dedup();
     let mut sellers = Vec::new();
     for show in shows {
         let show = match show {
-            Some(id) => Some(ShowFacts::read(&visit.api, id).await?),
+            Some(id) => Some(ShowFacts::read(&visit.api, &id.to_string()).await?),
             None => None,
         };
         sellers.push(match show.filter(|show| show.organiser_id.is_some()) {

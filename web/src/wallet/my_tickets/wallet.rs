@@ -2,7 +2,7 @@
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
-use crate::ui::held::{Group, Held};
+use crate::ui::held::{Group, Held, HeldExt};
 use crate::ui::next_shows::NextShows;
 use crate::ui::visit::Visit;
 

@@ -3,18 +3,19 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
-use holdfast_api::for_pages::{Role, Status};
+use holdfast_api::model::transfers::{Role, Status};
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::views::Transfer;
+use super::views::{NamedExt, Transfer, TransferExt};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::guest;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState};
+use crate::ui::views::SeatExt;
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]

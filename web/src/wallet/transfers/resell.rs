@@ -6,11 +6,15 @@ use axum::response::Response;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
-use super::views::Held;
+use super::views::{HeldTransfersExt, NamedExt};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::held::Held;
+use crate::ui::money::AmountExt;
+use crate::ui::ticket_actions::HeldActionsExt;
+use crate::ui::views::SeatExt;
 use crate::ui::visit::{Visit, go};
 
 #[derive(Template)]
@@ -31,7 +35,7 @@ fn path(id: &str) -> String {
 /// `GET /my/tickets/{id}/resell`
 pub async fn form(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let held = Held::read(&visit, &id).await?;
-    let paid = held.as_ref().and_then(|it| Some(it.actions.resale_price_max.as_ref()?.plain(&it.currency)));
+    let paid = held.as_ref().and_then(|it| Some(it.resale_price_max.as_ref()?.plain(it.currency.code())));
     let (sheet, is_withdrawn) =
         (FormState::of(&[("price", &paid.unwrap_or_default())]), uri.query() == Some("done=withdrawn"));
     let status = if held.is_some() { StatusCode::OK } else { StatusCode::NOT_FOUND };

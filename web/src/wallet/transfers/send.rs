@@ -3,15 +3,18 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_api::for_pages::Status;
+use holdfast_api::model::transfers::Status;
 use http::StatusCode;
 use serde_json::json;
 
-use super::views::{Held, Named, Transfer};
+use super::views::{HeldTransfersExt, Named, NamedExt, Transfer, TransferExt};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::held::Held;
+use crate::ui::ticket_actions::HeldActionsExt;
+use crate::ui::views::SeatExt;
 use crate::ui::visit::{Visit, go};
 
 #[derive(Template)]
@@ -27,7 +30,7 @@ struct SendPage {
 
 impl SendPage {
     fn is_chosen(&self, ticket: &Named) -> bool {
-        self.sheet.all("ticket").any(|id| id == ticket.ticket_id)
+        self.sheet.all("ticket").any(|id| id.parse() == Ok(ticket.ticket_id))
     }
 }
 
@@ -38,7 +41,7 @@ pub async fn form(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
 
 async fn shown(visit: &Visit, id: &str, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
     let Some(held) = Held::read(visit, id).await? else { return Ok(go("/my/tickets")) };
-    if let Some(transfer) = &held.actions.transfer_id {
+    if let Some(transfer) = &held.transfer_id {
         return Ok(go(&format!("/transfers/{transfer}")));
     }
     let companions = held.companions(visit).await?;

@@ -16,8 +16,8 @@ use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Reply;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use self::faults::{check, complaints};
 use self::source::{PLAN_BODY_BYTES_MAX, PlanBody, Source};
@@ -28,6 +28,7 @@ use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, precondition};
+use crate::model::plans::{CategorySeats, Progress, RowSeats};
 use crate::routes::tickets::chargeable;
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::fields::path_id;
@@ -46,50 +47,6 @@ const COMPARED_PER_ROW: usize = 100;
 pub struct PlanQuery {
     /// `true`: returns how the plan is interpreted and what it would add, and changes nothing.
     check: Option<bool>,
-}
-
-/// The progress of a plan import.
-#[derive(Serialize, ToSchema)]
-#[schema(as = PlanProgress)]
-struct Progress {
-    /// Seats of the plan that the show had before this request.
-    known: usize,
-    /// Seats that this request has added.
-    added: usize,
-    /// Seats that are still missing. Repeat the request until this is 0.
-    left: usize,
-    /// The categories of the missing seats.
-    categories: Vec<CategorySeats>,
-    /// Rows whose numbering needs `confirmNumbering` or `numbering`.
-    questions: Vec<String>,
-    /// Assumptions of the parser that a person should review.
-    notes: Vec<String>,
-    /// With `check`: the seats of each row.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    rows: Option<Vec<RowSeats>>,
-    /// With `check` of a file: the plan as it was parsed, in a short form that can be sent as `text`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    text: Option<String>,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = PlanCategory)]
-struct CategorySeats {
-    name: String,
-    /// In the show's currency, such as `40.00`.
-    price: String,
-    seats: usize,
-    /// Whether the plan adds the category to the show.
-    new: bool,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = PlanRow)]
-struct RowSeats {
-    /// Such as `Stalls, row A`.
-    place: String,
-    /// In physical order, with `|` between seats that are not sold as neighbours. Long stretches are abridged.
-    seats: String,
 }
 
 /// `POST /api/shows/:id/plan`: adds the seats of a plan file, or copies the categories and seats of another show. A

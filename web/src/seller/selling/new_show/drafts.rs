@@ -2,7 +2,7 @@
 //!
 //! Every step is idempotent, so an interrupted form continues where it stopped.
 
-use serde::Deserialize;
+use holdfast_api::model::plans::Progress;
 use serde_json::Value;
 
 use crate::client::api::Api;
@@ -21,10 +21,7 @@ pub struct Drafts {
     pub plan: Option<Value>,
 }
 
-#[derive(Deserialize)]
-struct PlanProgress {
-    left: usize,
-}
+type PlanProgress = Progress;
 
 impl Drafts {
     /// Creates them all under the form's key. `created` gets the ids of the drafts that exist, also after an error.

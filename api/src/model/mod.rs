@@ -1,0 +1,21 @@
+//! The bodies of responses that the pages read too. One type is a body, its schema and what a page parses, so a page
+//! that expects another member does not compile.
+//!
+//! A route borrows strings from the ledger's rows, and a page gets owned ones: `OrderView<'static>`. The functions that
+//! build a body are next to its route. A member that a response may omit must be an `Option` or have `default`. A price
+//! cannot be parsed inside a flattened struct, because serde buffers those and a price is read from the raw text.
+
+pub mod held;
+pub mod jobs;
+pub mod operator;
+pub mod orders;
+pub mod payments;
+pub mod plans;
+pub mod refunds;
+pub mod sales;
+pub mod seat;
+pub mod shows;
+pub mod takings;
+pub mod tickets;
+pub mod transfers;
+pub mod users;

@@ -1,0 +1,61 @@
+//! The audit log, and checks of the invariants.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::time::Rfc3339;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::wire::shapes::Time;
+
+/// One action of an operator.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = AuditRow)]
+#[serde(rename_all = "camelCase")]
+pub struct AuditView {
+    /// 1, 2, 3, without gaps.
+    pub seq: u64,
+    /// The index of the log entry that made the change.
+    pub log_index: u64,
+    #[schema(value_type = Time)]
+    pub time: Rfc3339,
+    /// A user's id, or `service:` and its name, or `certificate:` and its SHA-256, or `gate:` and its id; `null` for the
+    /// cluster itself and for work on its machines.
+    pub actor: Option<String>,
+    pub action: Cow<'static, str>,
+    /// `cluster`, `user`, `order`, `ticket`, `webhook`, `key` or `node`.
+    pub subject_kind: Cow<'static, str>,
+    /// The id of the changed entity.
+    pub subject: String,
+    /// The SHA-256 of the row and the previous hash: 64 hex digits.
+    pub hash: String,
+    /// The hash of the previous row; zeros for the first.
+    pub previous_hash: String,
+}
+
+/// The result of a scan.
+#[derive(Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = InvariantsCheck)]
+#[serde(rename_all = "camelCase")]
+pub struct CheckView {
+    /// The last entry of the state that was scanned.
+    pub log_index: u64,
+    /// Ledger time of that state.
+    #[schema(value_type = Time)]
+    pub time: Rfc3339,
+    pub holds: bool,
+    /// The violated invariants, one sentence each.
+    pub findings: Vec<String>,
+    /// The approximate number of rows that were read.
+    pub rows: u64,
+    /// The same on every node at the same log index: 32 hex digits.
+    pub state_hash: String,
+}
+
+/// Whether a scan runs, and the result of the last one.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Invariants)]
+pub struct ChecksView {
+    pub running: bool,
+    pub last: Option<CheckView>,
+}

@@ -1,0 +1,64 @@
+//! The cluster, its members and the statistics of its ledger.
+
+use holdfast_events::wire::time::Rfc3339;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::wire::shapes::Time;
+
+/// The state of the cluster.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ClusterReport)]
+#[serde(rename_all = "camelCase")]
+pub struct ClusterView {
+    pub cluster_id: String,
+    /// The node that responds.
+    pub node_id: u64,
+    pub leader: Option<u64>,
+    pub term: u64,
+    pub last_log_index: u64,
+    pub committed_index: u64,
+    pub applied_index: u64,
+    pub ready: bool,
+    /// Whether a majority of the voters has responded to the leader within an election timeout.
+    pub has_quorum: bool,
+    pub members: Vec<MemberView>,
+    pub ledger: LedgerView,
+}
+
+/// A member of the cluster, as the leader knows it.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = MemberReport)]
+#[serde(rename_all = "camelCase")]
+pub struct MemberView {
+    pub node_id: u64,
+    pub http_addr: String,
+    pub peer_addr: String,
+    pub voter: bool,
+    pub leader: bool,
+    /// Whether it has responded to the leader within an election timeout; `null` if the leader is unreachable.
+    pub live: Option<bool>,
+    /// Its replication lag behind the leader's log, in entries.
+    pub lag_entries: Option<u64>,
+}
+
+/// The size of the ledger.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = LedgerReport)]
+#[serde(rename_all = "camelCase")]
+pub struct LedgerView {
+    pub lineage: u16,
+    pub log_index: u64,
+    #[schema(value_type = Time)]
+    pub now: Rfc3339,
+    pub tickets: u64,
+    pub tickets_sold: u64,
+    pub tickets_withdrawn: u64,
+    pub locks_live: u64,
+    pub orders: u64,
+    pub orders_live: u64,
+    pub orders_complete: u64,
+    pub users: u64,
+    pub payments_open: u64,
+    pub event_seq: u64,
+}

@@ -1,0 +1,8 @@
+//! Responses of the operators' routes.
+
+pub mod accounts;
+pub mod audit;
+pub mod cluster;
+pub mod events;
+pub mod rooms;
+pub mod webhooks;

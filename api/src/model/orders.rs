@@ -1,0 +1,131 @@
+//! Orders and their lines.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_events::wire::{Price, types};
+use holdfast_ledger::id::{OrderId, PaymentId, TicketId, UserId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::refunds::{RefundRequestView, RefundView, TicketRefund};
+use super::seat::SeatView;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::statuses;
+
+/// A ticket as its buyer saw it.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct SeenTicket<'a> {
+    pub title: Cow<'a, str>,
+    #[serde(flatten)]
+    pub seat: SeatView<'a>,
+}
+
+/// One ticket of an order, as it was locked. The seat and the event are the current ones, because the seller can
+/// correct them.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = OrderLine)]
+pub struct LineView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: TicketId,
+    pub title: Cow<'a, str>,
+    #[schema(value_type = Amount)]
+    pub price: Price,
+    pub version: u64,
+    #[serde(flatten)]
+    pub seat: SeatView<'a>,
+    /// The ticket as its buyer saw it, if its show, date or seat has changed during the lock. The next payment is then
+    /// rejected once with `ticket_changed`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub was: Option<SeenTicket<'a>>,
+    /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund.
+    #[serde(rename = "changedAfterSale", default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub changed_after_sale: bool,
+    /// `transferred`, `listed` or `resold`, if the payer has transferred the ticket, listed it for resale or resold it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub custody: Option<Cow<'static, str>>,
+    /// Present and true if the ticket comes from a resale.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub resale: bool,
+    /// The deadline for a refund on request. Present after the show was moved, while the payer holds the ticket.
+    #[serde(rename = "refundableUntil", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub refundable_until: Option<Rfc3339>,
+    /// Present and true if its show is cancelled.
+    #[serde(rename = "showCancelled", default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub show_cancelled: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund: Option<TicketRefund>,
+    /// The part of the price that can still be refunded. Present if the order has a completed or pending refund.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub refundable: Option<Price>,
+    /// When the holder was admitted.
+    #[serde(rename = "admittedAt", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub admitted_at: Option<Rfc3339>,
+    /// The gate that admitted the holder, if it has a name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub gate: Option<Cow<'a, str>>,
+}
+
+/// An order.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = Order)]
+#[serde(rename_all = "camelCase")]
+pub struct OrderView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: OrderId,
+    #[schema(value_type = statuses::OrderStatus)]
+    pub status: types::OrderStatus,
+    #[schema(value_type = EntityId)]
+    pub user_id: UserId,
+    #[schema(value_type = Time)]
+    pub expires_at: Rfc3339,
+    pub version: u64,
+    /// The first ticket, for clients that support only single-ticket orders.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<LineView<'a>>,
+    pub tickets: Vec<LineView<'a>>,
+    #[schema(value_type = Amount)]
+    pub total: Price,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    /// The amount refunded so far. While the order is complete, this is a partial refund.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub refunded: Option<Price>,
+    /// Present and true after a chargeback (a lost dispute). The tickets are no longer valid.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub charged_back: bool,
+    /// Present and true while the order is live, if the ledger has placed it for a party on a waiting list.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub from_waiting_list: bool,
+    /// The refunds of tickets and amounts, oldest first. Refunds made directly at the payment provider appear only in
+    /// `refunded`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refunds: Vec<RefundView>,
+    /// The buyer's refund request, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund_request: Option<RefundRequestView<'a>>,
+    /// Seconds until the lock expires, by ledger time; 0 once it has ended.
+    pub expires_in_seconds: u64,
+    /// How often the buyer can still extend the lock.
+    pub extensions_left: u32,
+    #[schema(value_type = Time)]
+    pub server_time: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<statuses::CancelReason>)]
+    pub reason: Option<types::CancelReason>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub payment_id: Option<PaymentId>,
+    #[schema(value_type = Time)]
+    pub created_at: Rfc3339,
+}

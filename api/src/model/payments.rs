@@ -1,0 +1,141 @@
+//! Payments as buyers and operators see them, and charges without an order.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
+use holdfast_events::wire::{Price, types};
+use holdfast_ledger::id::{OrderId, PaymentId, UserId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::statuses;
+
+/// A payment. The card token is never included.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Payment)]
+#[serde(rename_all = "camelCase")]
+pub struct PaymentView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: PaymentId,
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    #[schema(value_type = statuses::PaymentStatus)]
+    pub status: types::PaymentStatus,
+    #[schema(value_type = statuses::OrderStatus)]
+    pub order_status: types::OrderStatus,
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    pub amount_minor: u64,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub attempt: u32,
+    pub version: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub intent_id: Option<Cow<'a, str>>,
+    /// The page of the 3-D Secure challenge, which the buyer must complete before the payment is authorised.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next_action: Option<NextAction<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<Cow<'a, str>>,
+    /// The amount refunded so far.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub refunded: Option<Price>,
+    /// The state of a requested refund that is not complete: `pending` or `failed`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<statuses::RefundStatus>)]
+    pub refund: Option<types::RefundStatus>,
+    /// The state of the buyer's dispute: `opened`, or `won` or `lost` by the seller. `lost` is a chargeback: the buyer
+    /// has the money back, and the tickets are no longer valid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<statuses::DisputeStatus>)]
+    pub dispute: Option<types::DisputeStatus>,
+    /// The number of payment attempts left for the order. Only in responses to `GET`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub attempts_left: Option<u32>,
+    #[schema(value_type = Time)]
+    pub created_at: Rfc3339,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct NextAction<'a> {
+    pub url: Cow<'a, str>,
+}
+
+/// A payment, with what an operator has to know to act on it.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = OpenPayment)]
+#[serde(rename_all = "camelCase")]
+pub struct OpenPaymentView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: PaymentId,
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    #[schema(value_type = EntityId)]
+    pub user_id: UserId,
+    #[schema(value_type = String)]
+    pub status: PaymentStatus,
+    /// The next step: `authorize`, `capture`, `void` or `refund`.
+    #[schema(value_type = Option<String>)]
+    pub next: Option<PaymentStep>,
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub attempt: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub intent_id: Option<Cow<'a, str>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<Cow<'a, str>>,
+    /// The state of a requested refund that is not complete: `pending` or `failed`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub refund: Option<RefundStatus>,
+    /// The provider's error code, if the refund failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund_failure: Option<Cow<'a, str>>,
+    /// `opened`, `won` or `lost`, from the seller's point of view.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub dispute: Option<DisputeStatus>,
+    /// The error on our side that blocks the service's requests to the provider.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fault: Option<Cow<'a, str>>,
+    /// Seconds since its last change, by ledger time.
+    pub open_for_seconds: u64,
+    #[schema(value_type = Time)]
+    pub created_at: Rfc3339,
+}
+
+/// The status of a lost charge. It is `open` until an operator decides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = LostChargeStatus)]
+#[serde(rename_all = "snake_case")]
+pub enum StatusName {
+    Open,
+    Refunding,
+    Refunded,
+    Kept,
+}
+
+/// Money that was captured after a backup, and that no order of the restored ledger accounts for.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = LostCharge)]
+#[serde(rename_all = "camelCase")]
+pub struct LostChargeView<'a> {
+    /// The provider's id of the charge.
+    pub intent_id: Cow<'a, str>,
+    /// The order id on the charge. The ledger may not have this order.
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub status: StatusName,
+    #[schema(value_type = Time)]
+    pub found_at: Rfc3339,
+}

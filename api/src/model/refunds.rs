@@ -1,0 +1,129 @@
+//! Refunds, and the requests for them.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::refunds::{RefundReason, RefundState};
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::id::{OrderId, RefundId, TicketId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::seat::SeatView;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+
+/// A refund of tickets or of an amount.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = Refund)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundView {
+    #[schema(value_type = EntityId)]
+    pub id: RefundId,
+    pub version: u64,
+    /// `owed`, `requested` (from the payments service), `pending` (at the payment provider), `done` or `failed`.
+    #[schema(value_type = String)]
+    pub status: RefundState,
+    /// With `operator`, `request`, `cancellation` and `move` the tickets are returned too; with `resale`, `amount` and
+    /// `provider` they are not.
+    #[schema(value_type = String)]
+    pub reason: RefundReason,
+    /// It decreases if the buyer is repaid in another way first.
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    pub amount_minor: u64,
+    pub tickets: Vec<RefundLineView>,
+    /// The provider's error code, if the refund failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+    /// The version of the order whose event reported it as done.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub order_version: Option<u64>,
+    #[schema(value_type = Time)]
+    pub created_at: Rfc3339,
+}
+
+/// The part of a refund that concerns one ticket.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = RefundLine)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundLineView {
+    #[schema(value_type = EntityId)]
+    pub ticket_id: TicketId,
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    pub amount_minor: u64,
+}
+
+/// What a refund does to a ticket.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum TicketRefund {
+    /// The ticket is void, and returns to its seller when the refund completes.
+    InProgress,
+    Returned,
+}
+
+/// A buyer's refund request.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = RefundRequest)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundRequestView<'a> {
+    #[schema(value_type = Time)]
+    pub asked_at: Rfc3339,
+    /// The reason that the buyer gave.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Cow<'a, str>>,
+    /// `granted` or `refused`. Absent while the request is undecided.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answer: Option<Cow<'static, str>>,
+    /// The reason given to the buyer, if the request was refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answer_reason: Option<Cow<'a, str>>,
+    /// The tickets that await a decision. Absent for a request made before cluster version 6.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
+    pub open_ticket_ids: Vec<TicketId>,
+    /// The tickets whose refund was refused, now or earlier.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<crate::wire::shapes::EntityId>)]
+    pub refused_ticket_ids: Vec<TicketId>,
+}
+
+/// The part of a refund request that awaits the caller's decision. The buyer is not identified.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = SellersRefundRequest)]
+#[serde(rename_all = "camelCase")]
+pub struct RequestView<'a> {
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    #[schema(value_type = Time)]
+    pub asked_at: Rfc3339,
+    /// The reason that the buyer gave.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Cow<'a, str>>,
+    /// The amount that is refunded if the request is granted.
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub tickets: Vec<RequestedView<'a>>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = RequestedTicket)]
+#[serde(rename_all = "camelCase")]
+pub struct RequestedView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: TicketId,
+    pub title: Cow<'a, str>,
+    /// The part of the price that can still be refunded.
+    #[schema(value_type = Amount)]
+    pub price: Price,
+    /// When the holder was admitted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub admitted_at: Option<Rfc3339>,
+    #[serde(flatten)]
+    pub seat: SeatView<'a>,
+}

@@ -1,0 +1,90 @@
+//! A seller's sales.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_events::wire::types::OrderStatus;
+use holdfast_ledger::id::{OrderId, TicketId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::seat::SeatView;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::statuses;
+
+/// A sold ticket. The buyer is not identified.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Sale)]
+#[serde(rename_all = "camelCase")]
+pub struct SaleView<'a> {
+    #[schema(value_type = EntityId)]
+    pub ticket_id: TicketId,
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    /// `complete`, `refunded`, or `cancelled` if the authorisation was cancelled before the capture.
+    #[schema(value_type = statuses::OrderStatus)]
+    pub order_status: OrderStatus,
+    pub title: Cow<'a, str>,
+    /// The price that was paid.
+    #[schema(value_type = Amount)]
+    pub price: Price,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    /// The amount refunded so far, for all tickets of the order together.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub refunded: Option<Price>,
+    /// This ticket's share of the refunded amount. Absent if there is none, and below cluster version 6.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub ticket_refunded: Option<Price>,
+    /// The price less refunds. Absent below cluster version 6.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub earned: Option<Price>,
+    /// The parts of `ticketRefunded`, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refunds: Vec<RefundView>,
+    /// Present and true after a chargeback (a lost dispute). The ticket is no longer valid.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub charged_back: bool,
+    /// Present and true if a refund has taken this ticket back, while its order may still be complete.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub returned: bool,
+    /// The time when the order became complete, if the ledger still has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub sold_at: Option<Rfc3339>,
+    #[serde(flatten)]
+    pub seat: SeatView<'a>,
+}
+
+/// A refund or chargeback of one sale, or its reversal.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = SaleRefund)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundView {
+    /// With the cause `reversal`, this amount is credited to the seller again.
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    pub cause: CauseView,
+    #[schema(value_type = Time)]
+    pub refunded_at: Rfc3339,
+}
+
+/// `not_captured`: the payment was never captured. `reversal`: a refund failed, or a lost dispute was won after all.
+/// `resale`: the buyer has resold the ticket, and the new sale brings the same amount.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = RefundCause)]
+#[serde(rename_all = "snake_case")]
+pub enum CauseView {
+    Refund,
+    Chargeback,
+    NotCaptured,
+    Reversal,
+    Resale,
+}

@@ -1,0 +1,213 @@
+//! Shows, their categories, and places on their waiting lists.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::id::{CategoryId, ShowId, UserId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+
+/// `organised`: an organiser sells it by categories. `open`: any seller lists tickets for it, and nobody owns it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ShowKind {
+    Open,
+    Organised,
+}
+
+/// Only its organiser sees a draft.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ShowStatus)]
+#[serde(rename_all = "snake_case")]
+pub enum StatusView {
+    Draft,
+    Published,
+    Cancelled,
+}
+
+/// Why a show is not selling at the moment, regardless of its stock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum SaleClosed {
+    Draft,
+    NotStarted,
+    Ended,
+    SellerGone,
+    Cancelled,
+}
+
+/// The paths of a show's picture: JPEG, 16:9, at most 640 and 1,280 pixels wide.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct PicturePaths {
+    pub small: String,
+    pub large: String,
+}
+
+/// The numbers of a seller's own tickets in an open show.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct OwnStock {
+    pub free: u32,
+    pub locked: u32,
+    pub sold: u32,
+    pub withdrawn: u32,
+}
+
+/// The last move of a show: its name, venue and start before it.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ShowMove)]
+#[serde(rename_all = "camelCase")]
+pub struct MoveView<'a> {
+    pub name: Cow<'a, str>,
+    pub venue: Cow<'a, str>,
+    #[schema(value_type = Time)]
+    pub starts_at: Rfc3339,
+    /// Until then, payers who bought before the move are refunded on request.
+    #[schema(value_type = Time)]
+    pub refunds_end_at: Rfc3339,
+}
+
+/// One date at one venue.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Show)]
+#[serde(rename_all = "camelCase")]
+pub struct ShowView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: ShowId,
+    pub kind: ShowKind,
+    pub status: StatusView,
+    pub version: u64,
+    pub name: Cow<'a, str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub venue: Option<Cow<'a, str>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub city: Option<Cow<'a, str>>,
+    /// The IANA name of the venue's time zone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<Cow<'a, str>>,
+    #[schema(value_type = Time)]
+    pub starts_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub doors_at: Option<Rfc3339>,
+    /// If absent, the sale starts when the show is published.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub sale_starts_at: Option<Rfc3339>,
+    /// If absent, the sale ends when the show starts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub sale_ends_at: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub closed: Option<SaleClosed>,
+    /// `true` while orders need a pass from the show's waiting room.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub waiting_room: bool,
+    /// The currency of `lowestPrice`, and of all categories.
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    /// The lowest standard price of an available ticket. Absent if none is available.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub lowest_price: Option<Price>,
+    pub free: u32,
+    pub locked: u32,
+    pub sold: u32,
+    /// Only for open shows in the list of `seller=me`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub own: Option<OwnStock>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub organiser_id: Option<UserId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub organiser_name: Option<Cow<'a, str>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub description: Option<Cow<'a, str>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund_rule: Option<Cow<'a, str>>,
+    /// Buyers may request a refund until then. If absent, there is no deadline.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub refunds_end_at: Option<Rfc3339>,
+    /// If absent, transfers and resale end when the show starts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub transfers_end_at: Option<Rfc3339>,
+    pub resale_allowed: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub moved: Option<MoveView<'a>>,
+    /// The maximum number of tickets that one buyer may have locked or bought. Open shows have no limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tickets_per_buyer_max: Option<u32>,
+    /// Present and true if neither guests nor accounts with an unverified email address may buy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requires_verified_account: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub picture: Option<PicturePaths>,
+    /// The open show to which a seller last moved one of this open show's tickets.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub successor_id: Option<ShowId>,
+    /// Omitted in lists.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub categories: Option<Vec<CategoryView<'a>>>,
+    /// The sections of the seating plan, in its order. Only `GET` of one show has them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sections: Option<Vec<Cow<'a, str>>>,
+}
+
+/// A price other than the standard one, such as "Reduced".
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = NamedPrice)]
+pub struct NamedPriceView<'a> {
+    pub name: Cow<'a, str>,
+    #[schema(value_type = Amount)]
+    pub price: Price,
+}
+
+/// One stock of an organised show, with its prices.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Category)]
+#[serde(rename_all = "camelCase")]
+pub struct CategoryView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: CategoryId,
+    pub name: Cow<'a, str>,
+    /// `false`: standing.
+    pub seated: bool,
+    /// The standard price.
+    #[schema(value_type = Amount)]
+    pub price: Price,
+    pub prices: Vec<NamedPriceView<'a>>,
+    pub capacity: u32,
+    pub free: u32,
+    pub locked: u32,
+    pub sold: u32,
+    /// The largest party that the available stock can seat together, at most 10.
+    pub largest_group: u32,
+    /// The number of parties on the waiting list.
+    pub waiting: u32,
+    /// Present and true if only buyers who name the category get its tickets, as for wheelchair spaces.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub by_name_only: Option<bool>,
+}
+
+/// A place on the waiting list of a category.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = WaitingParty)]
+#[serde(rename_all = "camelCase")]
+pub struct PartyView {
+    #[schema(value_type = EntityId)]
+    pub show_id: ShowId,
+    pub show_name: String,
+    #[schema(value_type = EntityId)]
+    pub category_id: CategoryId,
+    pub category_name: String,
+    pub quantity: u32,
+    #[schema(value_type = Time)]
+    pub joined_at: Rfc3339,
+}

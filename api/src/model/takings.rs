@@ -1,0 +1,72 @@
+//! Sums of sales and refunds.
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::wire::shapes::{Amount, CurrencyCode, Time};
+
+/// The sales and refunds in one currency. A refund is booked when it is made, not at the time of its sale, so the
+/// numbers for a span of time can be negative. Decimal amounts are then absent.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Takings)]
+#[serde(rename_all = "camelCase")]
+pub struct TakingsView {
+    /// The start of the day or hour, in a list over time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub from: Option<Rfc3339>,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    /// The number of tickets sold. A resale counts as another sale, and its refund as a refund.
+    pub sales: u64,
+    /// The number of those that were fully refunded.
+    pub sales_refunded: i64,
+    #[schema(value_type = Amount)]
+    pub sold: Price,
+    pub sold_minor: u64,
+    /// Refunds, lost disputes, and payments that were never captured.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub refunded: Option<Price>,
+    pub refunded_minor: i64,
+    /// The net amount, before the provider's fees.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub earned: Option<Price>,
+    pub earned_minor: i64,
+}
+
+/// The sales and refund totals of a show.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ShowMoney)]
+pub struct ShowMoneyView {
+    /// The caller's own sales.
+    pub totals: Vec<TakingsView>,
+    /// The refunds of tickets and amounts, by status. Empty unless the caller organises the show.
+    pub refunds: Vec<RefundSumsView>,
+}
+
+/// The refunds of a show in one currency.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = RefundsByStatus)]
+pub struct RefundSumsView {
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub owed: RefundSumView,
+    pub pending: RefundSumView,
+    pub done: RefundSumView,
+    pub failed: RefundSumView,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = RefundsOfStatus)]
+#[serde(rename_all = "camelCase")]
+pub struct RefundSumView {
+    pub refunds: u64,
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    pub amount_minor: u64,
+}

@@ -1,0 +1,71 @@
+//! The caller's own account, sessions and keys.
+
+use std::borrow::Cow;
+
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::wire::shapes::{EntityId, Time};
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = OwnAccount)]
+#[serde(rename_all = "camelCase")]
+pub struct AccountView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: UserId,
+    pub email: Cow<'a, str>,
+    /// Whether the email address is verified.
+    pub verified: bool,
+    /// Any of `buyer`, `seller`, `operator-read` and `operator-admin`.
+    pub roles: Vec<Cow<'static, str>>,
+    #[schema(value_type = Time)]
+    pub created_at: Rfc3339,
+    pub version: u64,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Session)]
+#[serde(rename_all = "camelCase")]
+pub struct SessionView {
+    #[schema(value_type = EntityId)]
+    pub id: SessionId,
+    #[schema(value_type = Time)]
+    pub created_at: Rfc3339,
+    /// When it was last used, to within half of a token's lifetime.
+    #[schema(value_type = Time)]
+    pub refreshed_at: Rfc3339,
+    #[schema(value_type = Time)]
+    pub expires_at: Rfc3339,
+    /// The client that signed in, such as `Firefox on Linux`; empty if unknown.
+    pub device: String,
+    /// The session of this request.
+    pub current: bool,
+}
+
+/// An API key of the caller.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = ApiKey)]
+#[serde(rename_all = "camelCase")]
+pub struct KeyView<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: ApiKeyId,
+    pub name: Cow<'a, str>,
+    /// Any of `read`, `sell` and `buy`.
+    pub scopes: Vec<Cow<'static, str>>,
+    #[schema(value_type = Time)]
+    pub created_at: Rfc3339,
+    /// The token for `Authorization: Bearer`. Only the response that creates the key has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub token: Option<String>,
+}
+
+/// A user's email preferences.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = EmailChoices)]
+#[serde(rename_all = "camelCase")]
+pub struct ChoicesView {
+    /// One summary a day in place of an email for each sale. It is sent 24 hours after its first sale.
+    pub daily_sales_summary: bool,
+}
