@@ -293,19 +293,8 @@ impl App {
     where
         T: Send,
     {
-        if self.node.is_removed() {
-            return Err(Unavailable::Removed.into());
-        }
-        match consistency {
-            Consistency::AtLeast(index) => match self.read_at(index, MIN_INDEX_WAIT, &query).await? {
-                Some(seen) => Ok(seen),
-                None => Err(self.behind(index).await),
-            },
-            _ => {
-                let read = self.node.read(consistency, |state| snapshot(state, &query)).await?;
-                Ok(self.seen(read))
-            }
-        }
+        self.catch_up(consistency).await?;
+        Ok(self.read_now(&query)?)
     }
 
     /// Returns the entity that a command created or changed: from the reply to a forwarded proposal, or from this
@@ -342,40 +331,43 @@ impl App {
         if at_work(Bug::AskAfterWrite) {
             return self.read(Consistency::Linearizable, query).await;
         }
-        let unseen = || ApiError::done_unseen(index);
-        // Usually this node has applied it already, and no timer is needed.
-        let at_once = |state: &Ledger| (state.meta().index >= index).then(|| snapshot(state, &query)).transpose();
-        if let Some(read) = self.node.read(Consistency::Stale, at_once).await.map_err(|_| unseen())? {
-            return Ok(self.seen(read));
-        }
-        let here = timeout(OWN_WRITE_WAIT, self.node.applied_beyond(index.saturating_sub(1))).await;
-        here.map_err(|_| unseen())?;
-        let read = self.node.read(Consistency::Stale, |state| snapshot(state, &query)).await;
-        read.map(|read| self.seen(read)).map_err(|_| unseen())
+        self.await_own(index).await?;
+        self.read_now(&query).map_err(|_| ApiError::done_unseen(index))
     }
 
-    /// Reads once this node has applied `index`; `None` if it has not within `wait`.
-    async fn read_at<T>(
-        &self,
-        index: u64,
-        wait: Duration,
-        query: &(impl Fn(&Ledger) -> Result<T, StoreError> + Send + Sync),
-    ) -> Result<Option<Reading<T>>, ApiError>
-    where
-        T: Send,
-    {
-        // Usually the node has applied it already, and no timer is needed.
-        let at_once = self
-            .node
-            .read(Consistency::Stale, |state| (state.meta().index >= index).then(|| snapshot(state, query)).transpose())
-            .await?;
-        if let Some(read) = at_once {
-            return Ok(Some(self.seen(read)));
+    /// Runs a query on this node's state. Only this is compiled for each of the API's queries; the waiting is not.
+    fn read_now<T>(&self, query: &impl Fn(&Ledger) -> Result<T, StoreError>) -> Result<Reading<T>, Unavailable> {
+        self.node.read_now(|state| snapshot(state, query)).map(|read| self.seen(read))
+    }
+
+    /// Waits until this node's state is as fresh as requested.
+    async fn catch_up(&self, consistency: Consistency) -> Result<(), ApiError> {
+        if self.node.is_removed() {
+            return Err(Unavailable::Removed.into());
         }
-        match timeout(wait, self.node.read(Consistency::AtLeast(index), |state| snapshot(state, query))).await {
-            Ok(read) => Ok(Some(self.seen(read?))),
-            Err(_) => Ok(None),
+        match consistency {
+            // Usually the node has applied it already, and no timer is needed.
+            Consistency::AtLeast(index) if self.has_applied(index)? => Ok(()),
+            Consistency::AtLeast(index) => match timeout(MIN_INDEX_WAIT, self.node.catch_up(consistency)).await {
+                Ok(result) => Ok(result?),
+                Err(_) => Err(self.behind(index).await),
+            },
+            _ => Ok(self.node.catch_up(consistency).await?),
         }
+    }
+
+    /// Waits until this node has applied our own write.
+    async fn await_own(&self, index: u64) -> Result<(), ApiError> {
+        let unseen = || ApiError::done_unseen(index);
+        // Usually this node has applied it already, and no timer is needed.
+        if !self.has_applied(index).map_err(|_| unseen())? {
+            timeout(OWN_WRITE_WAIT, self.node.applied_beyond(index.saturating_sub(1))).await.map_err(|_| unseen())?;
+        }
+        Ok(())
+    }
+
+    fn has_applied(&self, index: u64) -> Result<bool, Unavailable> {
+        self.node.read_now(|state| Ok(state.meta().index >= index))
     }
 
     /// Returns why a `min-index` was not reached: it is beyond the log's end, or this node is slow.

@@ -197,6 +197,12 @@ impl Node {
         consistency: Consistency,
         query: impl FnOnce(&State<StateStore>) -> Result<T, StoreError>,
     ) -> Result<T, Unavailable> {
+        self.catch_up(consistency).await?;
+        self.read_now(query)
+    }
+
+    /// Waits until the state here is as fresh as requested. Unlike [`read`](Node::read), it is compiled only once.
+    pub async fn catch_up(&self, consistency: Consistency) -> Result<(), Unavailable> {
         let core = &self.running.core;
         let fresh = async {
             match consistency {
@@ -214,10 +220,19 @@ impl Node {
             let fresh = TypeConfig::timeout(timeout, fresh).await.unwrap_or(Err(Unavailable::NoLeader));
             fresh.map_err(|error| if self.is_removed() { Unavailable::Removed } else { error })?;
         }
-        core.state()?.with_state(query).map_err(|error| {
+        Ok(())
+    }
+
+    /// Runs a short `query` on the state that this node has applied.
+    pub fn read_now<T>(
+        &self,
+        query: impl FnOnce(&State<StateStore>) -> Result<T, StoreError>,
+    ) -> Result<T, Unavailable> {
+        fn unreadable(error: StoreError) -> Unavailable {
             tracing::error!(%error, "the state cannot be read");
             Unavailable::Stopping
-        })
+        }
+        self.running.core.state()?.with_state(query).map_err(unreadable)
     }
 
     /// Returns the cluster's version, as far as this node has applied.

@@ -53,10 +53,7 @@ pub struct ApiResponse {
 impl ApiResponse {
     /// Parses the body as `T`. Any other shape is a bug in this service, and is shown as one.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, PageError> {
-        serde_json::from_slice(&self.body).map_err(|error| {
-            tracing::error!(%error, "a page could not parse an API response");
-            PageError::ours()
-        })
+        serde_json::from_slice(&self.body).map_err(unparsed)
     }
 
     pub fn bytes(&self) -> &Bytes {
@@ -73,6 +70,12 @@ impl ApiResponse {
     pub fn next_cursor(&self) -> Option<String> {
         self.headers.get(NEXT_CURSOR)?.to_str().ok().map(str::to_string)
     }
+}
+
+/// Reports a response that cannot be parsed. It is not generic, so it is compiled once.
+fn unparsed(error: serde_json::Error) -> PageError {
+    tracing::error!(%error, "a page could not parse an API response");
+    PageError::ours()
 }
 
 /// Rows of one page, where a list is read whole.

@@ -139,7 +139,12 @@ impl Chrome {
 
 /// Responds with a page and this status.
 pub fn page(status: StatusCode, template: &impl Template) -> Result<Response, PageError> {
-    let html = template.render().map_err(|error| {
+    rendered(status, template.render())
+}
+
+/// The part of [`page`] that is compiled once instead of for each template.
+fn rendered(status: StatusCode, html: askama::Result<String>) -> Result<Response, PageError> {
+    let html = html.map_err(|error| {
         tracing::error!(%error, "a page could not be rendered");
         PageError::ours()
     })?;
