@@ -16,6 +16,7 @@ pub mod id;
 pub mod identity;
 pub mod invariants;
 pub mod limits;
+pub mod lineage;
 pub mod money;
 pub mod next;
 pub mod outcome;

@@ -181,7 +181,8 @@ pub const PARTIES_PER_SWEEP_MAX: usize = 20;
 pub const TRANSFER_TTL_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
 /// The number of tickets in one transfer.
 pub const TRANSFER_TICKETS_MAX: usize = 20;
-/// The number of transfers and resales that are offered for one sold ticket. So its issue fits a byte of its code.
+/// The number of transfers and resales that are offered for one sold ticket. So its issue fits a byte of its code until
+/// a restore.
 pub const OFFERS_PER_TICKET_MAX: u32 = 100;
 /// The number of open transfers and resales of one user. A ban ends them in one entry.
 pub const OFFERS_PER_USER_MAX: usize = 50;

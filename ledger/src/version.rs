@@ -108,6 +108,10 @@ features! {
     Gates = 6,
     /// Organised shows have waiting rooms.
     WaitingRooms = 6,
+    /// A restored ledger issues no version and no issue of a ticket again, and records the time of the restore.
+    NumbersAfterRestores = 7,
+    /// A node's statement that payments are taken elsewhere holds for the cluster.
+    PaymentsElsewhere = 7,
 }
 
 impl Feature {

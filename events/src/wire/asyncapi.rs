@@ -92,7 +92,7 @@ fn headers() -> Value {
             header::CE_DATACONTENTTYPE: { "type": "string", "const": CONTENT_TYPE_JSON },
             header::CONTENT_TYPE: { "type": "string", "const": CONTENT_TYPE_JSON },
             header::SEQ: number("number of the event, dense from 1; the stream's sequence"),
-            header::VERSION: number("the entity's version after the change; rises by one with each"),
+            header::VERSION: number("the entity's version after the change; rises by one with each, and by more with the first after a restore"),
             header::LINEAGE: number("raised when the ledger was restored from a backup: read your entities again"),
             header::LOG_INDEX: number("the log entry that decided the change"),
             header::TRACEPARENT: text("the trace of that entry, as W3C's Trace Context has it"),

@@ -694,6 +694,8 @@ pub enum Command {
     RecordProviderRate {
         payments_per_s: u32,
     },
+    /// Records that a node leaves payments to a service. Replies `Done` or `Unchanged`. Actor: the system.
+    RecordPaymentsElsewhere,
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -186,6 +186,7 @@ impl Command {
             EnterRoom { .. } => since(Feature::WaitingRooms).begins(),
             SetRoomCeiling { .. } => since(Feature::WaitingRooms).audited_as(Action::SetRoomCeiling, Subject::Cluster),
             RecordProviderRate { .. } => since(Feature::Deployment),
+            RecordPaymentsElsewhere => since(Feature::PaymentsElsewhere),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -251,6 +251,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::RecordProviderRate { payments_per_s } => {
             payments::record_provider_rate::run(entry, caller, *payments_per_s)
         }
+        Command::RecordPaymentsElsewhere => payments::record_payments_elsewhere::run(entry, caller),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

@@ -25,6 +25,13 @@ pub struct Deployment {
     pub revoked_payment_keys: Vec<(String, u64)>,
     /// The lineage before the oldest restore that has not been reconciled with the provider. `None` if there is none.
     pub unreconciled_from: Option<u16>,
+    /// Whether a node has stated that a service takes the payments. If so, the sandbox within a node takes none. Since
+    /// version 7.
+    #[serde(skip)]
+    pub payments_elsewhere: bool,
+    /// The time of the last restore, in milliseconds since the Unix epoch; 0 if there was none since version 7.
+    #[serde(skip)]
+    pub restored_ms: u64,
 }
 
 /// Money at the provider that a restored ledger did not know, and that could not complete its order.

@@ -1,6 +1,7 @@
 //! Changes of entities. Only this file raises their versions, keeps indexes and counters, and emits events.
 //!
-//! Every change of a ticket, order, payment, place or user goes through here. Its version rises by one. One event with
+//! Every change of a ticket, order, payment, place or user goes through here. Its version rises by one, or [more after a
+//! restore](crate::lineage). One event with
 //! that version is added to the outbox under the next number, and one change to the entity's history. The indexes follow
 //! from the old and the new values. The counters of a user (live locks, sessions, keys) and of a ticket (waiting and
 //! watching users) are bookkeeping: they raise no version.
@@ -105,8 +106,10 @@ impl<S: Write> Entry<'_, S> {
         let guest = self.state.guest_key(id, ticket)?;
         let footprint = Footprint::of(id, ticket);
         let custody = CustodyRows::of(id, ticket);
-        ticket.version += 1;
+        let previous = ticket.version;
+        ticket.version = self.next_version(id.0, previous);
         change(ticket);
+        self.keep_changes_dense(id.0, previous, &mut ticket.last_changes)?;
         if was_sold && !is_sold(ticket) {
             ticket.end_custody();
         }
@@ -150,7 +153,7 @@ impl<S: Write> Entry<'_, S> {
         change: impl FnOnce(&mut Ticket),
     ) -> Result<(), StoreError> {
         let before = ticket.clone();
-        let mut after = Ticket { version: before.version + 1, ..before.clone() };
+        let mut after = Ticket { version: self.next_version(id.0, before.version), ..before.clone() };
         change(&mut after);
         let may_cost_more = is_available(&before) || at_work(Bug::PriceNotFrozen);
         assert!(may_cost_more || after.price_minor == before.price_minor, "only a free ticket gets another price");
@@ -233,7 +236,8 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<(), StoreError> {
         let (was, was_deadline_ms) = (order.status, order.deadline_ms);
         let payer = order.user;
-        order.version += 1;
+        self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
+        order.version = self.next_version(id.0, order.version);
         change(order);
         if payer != order.user {
             self.state.put(Table::Orders, id.as_bytes(), order)?;
@@ -269,7 +273,8 @@ impl<S: Write> Entry<'_, S> {
         order: &mut Order,
         request: &RefundRequest,
     ) -> Result<(), StoreError> {
-        order.version += 1;
+        self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
+        order.version = self.next_version(id.0, order.version);
         let (refunded_minor, asked_ms) = (order.refunded_minor, request.asked_ms);
         let more = More::RefundRequest { refunded_minor, asked_ms, answer: request.answer.clone() };
         let updated = Emitted { more, ..order_event(EventType::OrderUpdated, id, order) };
@@ -306,7 +311,7 @@ impl<S: Write> Entry<'_, S> {
         if let PlaceStatus::Offered { deadline_ms } = place.status {
             self.state.unmark(Table::Deadlines, &keys::deadline(deadline_ms, id.0))?;
         }
-        place.version += 1;
+        place.version = self.next_version(id.0, place.version);
         place.status = status;
         if let PlaceStatus::Offered { deadline_ms } = status {
             self.insert_deadline(deadline_ms, id.0)?;
@@ -340,9 +345,11 @@ impl<S: Write> Entry<'_, S> {
         change: impl FnOnce(&mut Payment),
     ) -> Result<(), StoreError> {
         let (was_open, was) = (payment.next.is_some(), payment.status);
-        payment.version += 1;
+        let previous = payment.version;
+        payment.version = self.next_version(id.0, previous);
         payment.fault = None;
         change(payment);
+        self.keep_changes_dense(id.0, previous, &mut payment.last_changes)?;
         payment.changed_ms = self.now_ms();
         if payment.status != PaymentStatus::Requested {
             payment.token = None;
@@ -409,7 +416,7 @@ impl<S: Write> Entry<'_, S> {
         event_type: EventType,
         change: impl FnOnce(&mut User),
     ) -> Result<(), StoreError> {
-        user.version += 1;
+        user.version = self.next_version(id.0, user.version);
         change(user);
         self.put_user(id, user);
         self.emit(user_event(event_type, id, user))
@@ -425,7 +432,7 @@ impl<S: Write> Entry<'_, S> {
         request: RequestId,
         expires_ms: u64,
     ) -> Result<(), StoreError> {
-        user.version += 1;
+        user.version = self.next_version(id.0, user.version);
         self.put_user(id, user);
         let body = EventBody::UserRequest { user: id, request, expires_ms };
         self.emit(Emitted { event_type, entity: id.0, version: user.version, body, more: More::Nothing })

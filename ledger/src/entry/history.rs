@@ -8,6 +8,7 @@ use crate::entities::{Change, Order, Payment, Ticket};
 use crate::entry::Entry;
 use crate::entry::emit::Emitted;
 use crate::id::{Id, OrderId};
+use crate::lineage::changes;
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write};
@@ -43,6 +44,28 @@ fn numbered(version: u64, last_changes: Vec<Change>) -> Vec<(u64, Change)> {
 }
 
 impl<S: Write> Entry<'_, S> {
+    /// Returns the version that an entity at `version` gets with its next change.
+    pub fn next_version(&self, entity: Id, version: u64) -> u64 {
+        self.state.meta.next_version(entity, version)
+    }
+
+    /// Moves the changes in an entity's row to rows of their own, if its version is about to skip from `version`. Those
+    /// in the row are numbered back from the entity's version.
+    pub(crate) fn keep_changes_dense(
+        &mut self,
+        entity: Id,
+        version: u64,
+        last_changes: &mut Vec<Change>,
+    ) -> Result<(), StoreError> {
+        if self.next_version(entity, version) == version + 1 {
+            return Ok(());
+        }
+        let mut changes = numbered(version, std::mem::take(last_changes)).into_iter();
+        changes.try_for_each(|(version, change)| {
+            self.state.insert(Table::History, &keys::change(entity, version), &change)
+        })
+    }
+
     /// Adds the change behind an event to the history of its entity. `about` is the order that a change of a ticket or
     /// payment concerns. `last_changes` are those in the entity's row, which the caller then writes.
     pub(crate) fn add_change(
@@ -71,9 +94,11 @@ impl<S: Write> Entry<'_, S> {
     /// Drops changes beyond the last `history_per_entity_max`, the oldest first, so that the history has no gap.
     fn trim_history(&mut self, entity: Id, version: u64, last_changes: &mut Vec<Change>) -> Result<(), StoreError> {
         let kept_max = self.state.meta.policy.history_per_entity_max;
-        let Some(oldest) = (version + 1).checked_sub(kept_max) else { return Ok(()) };
-        let (from, to) = (keys::change(entity, 0), keys::change(entity, oldest));
-        let old = self.state.store.range(Table::History, &from, Some(&to), Direction::Ascending, DROPS_MAX)?;
+        let Some(oldest) = (changes(version) + 1).checked_sub(kept_max) else { return Ok(()) };
+        let (from, to) = (keys::change(entity, 0), keys::change(entity, version + 1 - kept_max));
+        let mut old = self.state.store.range(Table::History, &from, Some(&to), Direction::Ascending, DROPS_MAX)?;
+        // All versions from before a restore are in that range.
+        old.retain(|(key, _)| key.last_chunk().is_none_or(|version| changes(u64::from_be_bytes(*version)) < oldest));
         old.iter().try_for_each(|(key, _)| self.state.remove(Table::History, key))?;
         let surplus = last_changes.len().saturating_sub(kept_max as usize);
         if old.len() < DROPS_MAX {
@@ -132,6 +157,24 @@ mod tests {
         for changes in 4..12 {
             reprice(&mut market, ticket, 20 + changes..21 + changes);
             assert_eq!(versions(&market, ticket), (0..=changes).collect::<Vec<u64>>());
+            assert_eq!(check_invariants(&market.state), Ok(()));
+        }
+    }
+
+    #[test]
+    fn a_history_goes_on_across_a_restore() {
+        let (mut market, ticket) = raised_after(21..22);
+        let to = Feature::NumbersAfterRestores.since();
+        market.ask(&Actor::System, Command::RaiseVersion { to, certificate: None });
+        let policy = crate::entities::Policy { history_per_entity_max: 6, ..market.state.meta().policy.clone() };
+        market.ask(&Actor::System, Command::SetPolicy(policy));
+        reprice(&mut market, ticket, 22..24);
+        market.ask(&Actor::System, Command::RaiseLineage { lineage: 2 });
+        let mut all = vec![0, 1, 2, 3];
+        for changes in 4..14 {
+            reprice(&mut market, ticket, 20 + changes..21 + changes);
+            all.push((2 << 32) + changes);
+            assert_eq!(versions(&market, ticket), all[all.len().saturating_sub(6)..]);
             assert_eq!(check_invariants(&market.state), Ok(()));
         }
     }

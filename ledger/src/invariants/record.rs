@@ -5,8 +5,8 @@ use crate::entities::{AuditRow, Change};
 use crate::entry::cluster::audit::row_digest;
 use crate::event::{Event, EventType};
 use crate::id::{ID_BYTES, Id};
+use crate::lineage::follows;
 use crate::storage::event_row::EventRow;
-use crate::storage::keys;
 use crate::storage::rows::damaged;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
@@ -42,8 +42,8 @@ impl<S: Read> Scan<'_, S> {
         let before = self.last.insert(entity, version);
         // The event that accompanies `order:cancelled` comes from the original application, and repeats the order's version.
         let repeats = event.event_type == EventType::ExpirationComplete;
-        let expected = before.map(|before| if repeats { before } else { before + 1 });
-        self.holds(expected.is_none_or(|expected| expected == version), || {
+        let is_next = |before| follows(version, before) && (event.lineage > 0 || version == before + 1);
+        self.holds(before.is_none_or(|before| if repeats { version == before } else { is_next(before) }), || {
             format!("event {seq}: version {version} of {entity} after {before:?}")
         });
         self.holds(before.is_some() || first > 1 || version == 0, || {
@@ -90,9 +90,11 @@ impl<S: Read> Scan<'_, S> {
         let rows = store.range(Table::History, entity.as_bytes(), to.as_deref(), Direction::Ascending, usize::MAX)?;
         *self.indexed.entry(Table::History).or_default() += rows.len() as u64;
         let stored = rows.len() + last_changes.len();
-        let first = (version + 1).checked_sub(stored as u64);
-        let dense = first.is_some_and(|first| {
-            (first..=version).zip(&rows).all(|(version, (key, _))| key[..] == keys::change(entity, version))
+        let in_rows = rows.iter().map(|(key, _)| key.last_chunk().map_or(0, |version| u64::from_be_bytes(*version)));
+        let first_in_row = (version + 1).checked_sub(last_changes.len() as u64);
+        let dense = first_in_row.is_some_and(|first_in_row| {
+            let versions: Vec<u64> = in_rows.chain(first_in_row..=version).collect();
+            versions.last() == Some(&version) && versions.windows(2).all(|pair| follows(pair[1], pair[0]))
         });
         self.holds(dense && stored > 0, || format!("the history of {entity} up to version {version} has a gap"));
         let now = self.state.meta().index;

@@ -9,6 +9,7 @@ use crate::entities::{
 };
 use crate::entry::transfers::custody::CustodyRows;
 use crate::id::{ResaleId, TicketId, TransferId, UserId};
+use crate::lineage;
 use crate::query;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
@@ -22,7 +23,9 @@ impl<S: Read> Scan<'_, S> {
         rows.received.map_or(Ok(()), |key| self.index(Table::TicketsReceived, &key, &()))?;
         rows.on_offer.map_or(Ok(()), |key| self.index(Table::ResaleOffers, &key, &()))?;
         let fits = match ticket.holding {
-            Holding::Sold { .. } => custody.holder.is_some() == (custody.issue > 0) && custody.issue <= custody.offers,
+            Holding::Sold { .. } => {
+                custody.holder.is_some() == (custody.issue > 0) && lineage::transfers(custody.issue) <= custody.offers
+            }
             _ => custody == Custody { resold_as: custody.resold_as, ..Custody::default() },
         };
         let is_off_sale = ticket.withdrawn || matches!(ticket.holding, Holding::Sold { .. });

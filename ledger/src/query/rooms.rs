@@ -1,5 +1,7 @@
 //! Queries about waiting rooms: their state and record, and the refusals that need no log entry.
 
+use std::ops::Range;
+
 use super::accounts::is_remembered;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::command::Command;
@@ -63,6 +65,19 @@ pub fn room_ceiling<S: Read>(state: &State<S>) -> Result<RoomCeiling, StoreError
 /// Returns the payments per second that the provider's rate limit allows; 0 if it has none.
 pub fn provider_rate<S: Read>(state: &State<S>) -> Result<u32, StoreError> {
     Ok(state.row(Table::ProviderRate, &[])?.unwrap_or(0))
+}
+
+/// Returns the next range of ranks in which a restore may have lost the counts of tokens, unless the frontier has passed
+/// them all: first the lottery, and then the time from the opening to the restore.
+pub fn uncounted_ranks<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    room: &Room,
+) -> Result<Option<Range<Rank>>, StoreError> {
+    let Some(opens_ms) = room.opens_ms.filter(|_| show.0.lineage() < state.meta.lineage) else { return Ok(None) };
+    let lottery = (opens_ms > room.created_ms).then(|| Rank::at(0)..Rank::at(1));
+    let arrivals = Rank::at(opens_ms).max(room.queue.frontier)..Rank::at(state.deployment()?.restored_ms);
+    Ok(lottery.into_iter().chain([arrivals]).find(|ranks| !ranks.is_empty() && room.queue.frontier < ranks.end))
 }
 
 /// Returns a user's pass, unless it has expired at `now_ms`.

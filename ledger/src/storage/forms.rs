@@ -17,6 +17,7 @@ use crate::version::{Feature, Version};
 
 /// The first bytes of rows in the formats of these features.
 const EXTENDED: Version = Feature::ExtendedRows.since();
+const ELSEWHERE: Version = Feature::PaymentsElsewhere.since();
 const INLINE: Version = Feature::InlineIndexes.since();
 const SHOWS: Version = Feature::Shows.since();
 
@@ -88,7 +89,6 @@ of_one_form!(
     AuditRow,
     Bootstrap,
     Change,
-    Deployment,
     LostCharge,
     Quotas,
     IdempotencyRecord,
@@ -112,6 +112,9 @@ of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::enti
 of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
 of_one_form!(crate::entities::Advance, crate::entities::Pass, crate::entities::RankUse, crate::entities::Room);
 of_several_forms! {
+    Deployment {
+        ELSEWHERE: payments_elsewhere, restored_ms;
+    }
     Event {
         EXTENDED: more;
     }
@@ -145,7 +148,7 @@ of_several_forms! {
         EXTENDED: disabled, previous;
     }
 }
-as_shipped!(Event, Meta, Order, Payment, User, Webhook);
+as_shipped!(Deployment, Event, Meta, Order, Payment, User, Webhook);
 as_shipped!(RefundRequest);
 #[cfg(not(feature = "next-version"))]
 as_shipped!(Ticket);

@@ -292,6 +292,7 @@ pub fn about_rooms() -> BoxedStrategy<Command> {
             .prop_map(|(show, token, agent, retry)| Command::EnterRoom { show, token, agent, retry }),
         1 => small().prop_map(|passes_per_s| Command::SetRoomCeiling { passes_per_s }),
         1 => small().prop_map(|payments_per_s| Command::RecordProviderRate { payments_per_s }),
+        1 => Just(Command::RecordPaymentsElsewhere),
     ]
     .boxed()
 }

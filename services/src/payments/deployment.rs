@@ -1,7 +1,8 @@
 //! The cluster's decisions about payments, and whether they let this instance take a step.
 //!
 //! - **The provider.** An instance with play money takes no step in a cluster that has a more real provider. A Stripe
-//!   instance records Stripe when it starts, and live mode once Stripe has accepted a live charge.
+//!   instance records Stripe when it starts, and live mode once Stripe has accepted a live charge. An instance within a node
+//!   takes no step once another node has stated that payments are taken elsewhere.
 //! - **The rate limit.** An instance records its provider's rate once, for the waiting rooms. So instances with
 //!   different limits do not overwrite each other again and again: the last one to start decides.
 //! - **Restores.** No charge begins, and no payment without a charge ends, until [`recovery`](super::recovery) has
@@ -35,6 +36,8 @@ pub struct Deployment {
     provider: ProviderKind,
     #[serde(default)]
     payments_per_second: u32,
+    #[serde(default)]
+    payments_elsewhere: bool,
     pub lineage: u16,
     cluster_version: Version,
     /// The ids of all keys that the ledger has registered for payments, oldest first.
@@ -78,6 +81,7 @@ pub enum Clearance {
 pub struct Gate {
     api: Signed,
     kind: ProviderKind,
+    is_within_node: bool,
     payments_per_s: u32,
     has_recorded_rate: AtomicBool,
     cached: Mutex<Option<(Instant, Arc<Deployment>)>>,
@@ -89,10 +93,11 @@ pub struct Gate {
 }
 
 impl Gate {
-    pub fn new(api: Signed, kind: ProviderKind, payments_per_s: u32) -> Gate {
+    pub fn new(api: Signed, kind: ProviderKind, payments_per_s: u32, is_within_node: bool) -> Gate {
         Gate {
             api,
             kind,
+            is_within_node,
             payments_per_s,
             has_recorded_rate: AtomicBool::new(false),
             cached: Mutex::default(),
@@ -164,7 +169,7 @@ impl Gate {
             deployment = Arc::new(self.api.post(PATH, &json!({ "provider": provider })).await?);
         }
         *cached = Some((read_at, deployment.clone()));
-        self.note(deployment.provider());
+        self.note(&deployment);
         self.record_rate(&deployment).await?;
         Ok(Some(deployment).filter(|_| !self.is_excluded()))
     }
@@ -180,10 +185,15 @@ impl Gate {
         Ok(())
     }
 
-    fn note(&self, cluster: ProviderKind) {
-        let is_excluded = self.kind < cluster;
+    fn note(&self, deployment: &Deployment) {
+        let cluster = deployment.provider();
+        let is_excluded = self.kind < cluster || self.is_within_node && deployment.payments_elsewhere;
         metrics::gauge!("holdfast_payments_wrong_provider").set(u8::from(is_excluded));
         match (self.is_excluded.swap(is_excluded, Ordering::Relaxed), is_excluded) {
+            (false, true) if self.kind >= cluster => error!(
+                "the cluster's payments are taken elsewhere and this node has the sandbox, so it takes no payments: \
+                 give it the --payments of the others"
+            ),
             (false, true) => error!(
                 "the cluster's payment provider is {cluster} and this process has {}, so it takes no payments: \
                  give it the settings of the others (--nats on a node; --provider and the secret key on a service)",

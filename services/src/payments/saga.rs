@@ -49,6 +49,8 @@ pub struct Settings {
     pub pauses: BackoffSettings,
     /// How long steps in flight may take to finish when the service stops.
     pub drain: Duration,
+    /// Whether this instance runs in the process of a node.
+    pub is_within_node: bool,
 }
 
 impl Default for Settings {
@@ -61,6 +63,7 @@ impl Default for Settings {
             recovery_interval: Duration::from_secs(2),
             pauses: BackoffSettings::default(),
             drain: Duration::from_secs(20),
+            is_within_node: false,
         }
     }
 }
@@ -102,7 +105,7 @@ struct Work {
 impl Saga {
     pub fn new(api: Signed, provider: Arc<dyn PaymentProvider>, settings: Settings) -> Saga {
         Saga(Arc::new(Work {
-            gate: Gate::new(api.clone(), provider.kind(), provider.payments_per_s()),
+            gate: Gate::new(api.clone(), provider.kind(), provider.payments_per_s(), settings.is_within_node),
             reconciled_since: watch::Sender::new(u64::MAX),
             api,
             provider,

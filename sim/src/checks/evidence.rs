@@ -174,6 +174,8 @@ pub enum Subject {
     /// An accepted transfer.
     Transfer {
         tickets: Vec<String>,
+        /// The new issue of each ticket.
+        issues: Vec<u32>,
         recipient: String,
     },
     Resale(Resale),

@@ -104,6 +104,7 @@ fn subject(event_type: EventType, body: &EventBody) -> Subject {
         {
             Subject::Transfer {
                 tickets: tickets.iter().map(|(ticket, _)| ticket.to_string()).collect(),
+                issues: tickets.iter().map(|(_, issue)| *issue).collect(),
                 recipient: by.to_string(),
             }
         }

@@ -14,7 +14,7 @@ use crate::clients::trade::Code;
 /// All codes that may ever have been signed, and the probes so far.
 #[derive(Default)]
 pub(super) struct Prober {
-    /// By ticket: the orders that have bought it, and the number of its transfers, which no issue exceeds.
+    /// By ticket: the orders that have bought it, and the number of its transfers, which no issue counts beyond.
     tickets: BTreeMap<String, (BTreeSet<String>, u32)>,
     pub probes: Vec<Probe>,
 }
@@ -44,7 +44,9 @@ impl Prober {
         for ticket in touched {
             let Some((orders, transfers)) = self.tickets.get(&ticket) else { continue };
             let mut valid = Vec::new();
-            for (order, issue) in orders.iter().flat_map(|order| (0..=*transfers).map(move |issue| (order, issue))) {
+            let lineages = 0..=u32::from(state.meta().lineage);
+            let issues = lineages.flat_map(|lineage| (0..=*transfers).map(move |count| lineage << 16 | count));
+            for (order, issue) in orders.iter().flat_map(|order| issues.clone().map(move |issue| (order, issue))) {
                 let ids = ticket.parse().ok().zip(order.parse().ok());
                 let (ticket_id, order_id) = ids.expect("events contain valid ids");
                 if query::validity(state, validity::Code { ticket: ticket_id, order: order_id, issue })?.is_ok() {

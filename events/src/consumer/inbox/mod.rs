@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use holdfast_ledger::id::Id;
+use holdfast_ledger::lineage;
 
 use crate::wire::Envelope;
 
@@ -121,7 +122,7 @@ fn place(inbox: &dyn Inbox, envelope: &Envelope) -> Position {
     let key = Key::of(envelope);
     match inbox.seen(key) {
         Some(seen) if envelope.version <= seen => Position::Seen,
-        Some(seen) if envelope.version == seen + 1 => Position::Next,
+        Some(seen) if lineage::follows(envelope.version, seen) => Position::Next,
         None if envelope.version == 0 => Position::Next,
         // An event that is not a change of its own has no version sequence.
         _ if !key.is_change => Position::Next,

@@ -19,6 +19,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, lineage: u16)
     if Feature::Deployment.enabled(meta.version) {
         let mut deployment = entry.state.deployment()?;
         deployment.unreconciled_from.get_or_insert(before);
+        deployment.restored_ms = entry.now_ms();
         entry.state.put(Table::Deployment, &[], &deployment)?;
     }
     Ok(Reply::Done)

@@ -5,6 +5,7 @@
 
 use crate::entities::{Branding, BrandingChange, LogoInfo};
 use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::id::Id;
 use crate::limits::{PICTURE_SMALL_BYTES_MAX, SHOP_NAME_LETTERS_MAX};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
@@ -14,7 +15,8 @@ use crate::validate::is_name;
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, change: &BrandingChange) -> Decided {
     caller.operator()?;
     let mut branding: Branding = entry.state.row(Table::Branding, &[])?.unwrap_or_default();
-    branding.version += 1;
+    // The branding is as old as the ledger.
+    branding.version = entry.next_version(Id::default(), branding.version);
     match change {
         BrandingChange::NameAndColour { name, colour } => {
             if name.as_ref().is_some_and(|name| !is_name(name, SHOP_NAME_LETTERS_MAX)) {

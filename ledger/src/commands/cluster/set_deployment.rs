@@ -1,7 +1,8 @@
 //! `SetDeployment`: records the cluster's payment provider, and whether its events go to a broker.
 //!
 //! The payments service and the cluster itself can only move towards real money and a broker, so a process with the
-//! wrong flags takes nothing back. An operator sets any value.
+//! wrong flags takes nothing back. An operator sets any value. One who sets the sandbox lets the nodes take
+//! payments again.
 //!
 //! Story: "settings decide for the whole cluster".
 
@@ -23,6 +24,7 @@ pub(crate) fn run<S: Write>(
     let after = Deployment {
         provider: provider.filter(|new| may_lower || *new > before.provider).unwrap_or(before.provider),
         relays_events: relays_events.filter(|new| may_lower || *new).unwrap_or(before.relays_events),
+        payments_elsewhere: before.payments_elsewhere && !(may_lower && provider == Some(Provider::Sandbox)),
         ..before.clone()
     };
     if after == before {

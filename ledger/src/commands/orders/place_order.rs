@@ -18,6 +18,8 @@ use crate::entry::orders::locks::{Pick, count_by_show};
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{OrderId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
+use crate::lineage::is_before_restore;
+use crate::meta::Meta;
 use crate::outcome::{Field, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
@@ -45,7 +47,7 @@ pub(crate) fn run<'a, S: Write>(
         entry.check_listing(user, id, &ticket)?;
         let ticket = checked_in_show(entry, user, wanted, ticket)?;
         let pick = entry.pick(id, ticket, price_name)?;
-        check_seen(wanted, &pick)?;
+        check_seen(&entry.state.meta, wanted, &pick)?;
         picks.push(pick);
     }
     if picks.iter().any(|pick| pick.ticket.currency != picks[0].ticket.currency) {
@@ -143,7 +145,7 @@ fn reserved<S: Write>(entry: &Entry<S>, user: UserId, ticket: TicketId, id: Orde
 }
 
 /// Checks the ticket's price against the price or version that the buyer saw, if they named one.
-fn check_seen(wanted: &Wanted, pick: &Pick) -> Result<(), Refusal> {
+fn check_seen(meta: &Meta, wanted: &Wanted, pick: &Pick) -> Result<(), Refusal> {
     let ticket = &pick.ticket;
     let in_minor = |price: crate::money::Decimal| {
         price.to_minor(ticket.currency).map_err(|_| Refusal::Invalid { field: Field::Price })
@@ -158,7 +160,11 @@ fn check_seen(wanted: &Wanted, pick: &Pick) -> Result<(), Refusal> {
             let seen_minor = in_minor(price)?;
             (Some(seen_minor), pick.price_minor <= seen_minor)
         }
-        Seen::Version(version) => (None, ticket.price_version <= version),
+        Seen::Version(version) => {
+            // A version that a restore has lost may have had any price.
+            let may_be_lost = version > ticket.version || is_before_restore(version, ticket.version);
+            (None, ticket.price_version <= version && !(may_be_lost && meta.may_have_lost_changes_of(pick.id.0)))
+        }
     };
     if holds {
         return Ok(());

@@ -42,8 +42,9 @@ pub(crate) fn run<S: Write>(
         _ if is_same => Ok(Reply::Category { category, version: old.version }),
         Some(category) => Err(Refusal::CategoryExists { category }.into()),
         None => {
-            let changed = changed(old, new)?;
-            let version = changed.version;
+            let old = old.clone();
+            let version = entry.next_version(category.0, old.version);
+            let changed = changed(&old, new, version)?;
             entry.put_category(category, changed)?;
             Ok(Reply::Category { category, version })
         }
@@ -70,7 +71,7 @@ fn named<S: Write>(entry: &mut Entry<S>, show: &Show, name: &str) -> Result<Opti
 }
 
 /// Returns a category with the new values and the old counters.
-fn changed(old: &Category, new: Category) -> Result<Category, Stop> {
+fn changed(old: &Category, new: Category, version: u64) -> Result<Category, Stop> {
     let (mut kind, mut stock) = (old.kind.clone(), old.stock);
     match (&mut kind, new.capacity()) {
         (CategoryKind::Seated { .. }, None) => {}
@@ -81,7 +82,7 @@ fn changed(old: &Category, new: Category) -> Result<Category, Stop> {
         }
         _ => return Err(Refusal::Invalid { field: Field::Capacity }.into()),
     }
-    Ok(Category { version: old.version + 1, kind, stock, waiting: old.waiting, ..new })
+    Ok(Category { version, kind, stock, waiting: old.waiting, ..new })
 }
 
 /// Returns the category as it would be created.

@@ -102,7 +102,7 @@ impl<S: Write> Entry<'_, S> {
             ticket: pick.id,
             title: pick.title.clone(),
             price_minor: pick.price_minor,
-            ticket_version: pick.ticket.version + 1,
+            ticket_version: self.next_version(pick.id.0, pick.ticket.version),
         });
         let order = Order {
             version: 0,

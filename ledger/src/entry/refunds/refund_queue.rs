@@ -59,7 +59,7 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<(), StoreError> {
         refund.changed_ms = self.now_ms();
         refund.created_ms = stored.map_or(self.now_ms(), |stored| stored.created_ms);
-        refund.version = stored.map_or(0, |stored| stored.version + 1);
+        refund.version = stored.map_or(0, |stored| self.next_version(id.0, stored.version));
         if refund.status == RefundStatus::Done && stored.is_none_or(|stored| stored.status != RefundStatus::Done) {
             refund.order_version = Some(order.version);
         }

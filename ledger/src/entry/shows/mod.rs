@@ -126,9 +126,11 @@ impl<S: Write> Entry<'_, S> {
         event_type: EventType,
         change: impl FnOnce(&mut Show),
     ) -> Result<u64, StoreError> {
+        let previous = self.show_counters(id)?.version;
+        let next = self.next_version(id.0, previous);
         let show = self.show_counters(id)?;
         let (before, was_ms) = (index_keys(id, show), show.details.starts_ms);
-        show.version += u64::from(show.organiser.is_some());
+        show.version = if show.organiser.is_some() { next } else { previous };
         change(show);
         let (after, version, starts_ms) = (index_keys(id, show), show.version, show.details.starts_ms);
         let updated = show_event(event_type, id, show);

@@ -50,19 +50,20 @@ impl<S: Write> Entry<'_, S> {
         for (ticket, issue) in &mut transfer.tickets {
             let mut row = self.ticket_required(*ticket)?;
             assert_eq!(row.custody.offer, Some(Offer::Transfer(id)), "an open transfer has its tickets");
+            let next_issue = self.state.meta.next_issue(ticket.0, row.custody.issue);
             self.update_ticket(*ticket, &mut row, None, |row| {
                 row.custody.offer = None;
                 if let TransferStatus::Accepted { by } = status {
                     row.custody.holder = Some(by);
                     row.custody.accepted = Some(id);
-                    row.custody.issue += 1;
+                    row.custody.issue = next_issue;
                 }
             })?;
             *issue = row.custody.issue;
         }
         self.state.unmark(Table::OffersByEnd, &keys::deadline(transfer.ends_ms, id.0))?;
         self.state.unmark(Table::OffersByUser, &keys::pair(transfer.sender.0, id.0))?;
-        transfer.version += 1;
+        transfer.version = self.next_version(id.0, transfer.version);
         (transfer.status, transfer.email) = (status, None);
         self.write_transfer(id, transfer)
     }
@@ -81,7 +82,7 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         let mut transfer: Transfer = self.state.row_required(Table::Transfers, accepted.as_bytes())?;
-        transfer.version += 1;
+        transfer.version = self.next_version(accepted.0, transfer.version);
         self.state.put(Table::Transfers, accepted.as_bytes(), &transfer)?;
         let Transfer { version, sender, ends_ms, .. } = transfer;
         let (tickets, status) = (vec![(id, was.issue)], TransferStatus::Accepted { by });

@@ -207,7 +207,8 @@ impl<S: Write> Entry<'_, S> {
             self.state.unmark(Table::OffersByEnd, &keys::deadline(resale.ends_ms, id.0))?;
         }
         self.state.unmark(Table::OffersByUser, &keys::pair(resale.reseller.0, id.0))?;
-        self.write_resale(id, &Resale { version: resale.version + 1, status, ending: None, ..resale })
+        let version = self.next_version(id.0, resale.version);
+        self.write_resale(id, &Resale { version, status, ending: None, ..resale })
     }
 
     fn write_resale(&mut self, id: ResaleId, resale: &Resale) -> Result<(), StoreError> {

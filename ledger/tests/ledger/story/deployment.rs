@@ -3,6 +3,7 @@
 //! | line | meaning |
 //! |---|---|
 //! | `provider sandbox\|test\|live`, `quota 2` | sets the payment provider, and the tickets that a seller may list |
+//! | `provider elsewhere` | records that a node leaves payments to a service |
 //! | `payments: lost_charge pi_1 o1 2000`, `payments: reconciled 2` | a charge in US cents that a restore lost; the end of the comparison |
 //! | `settle pi_1 refunding\|refunded\|kept` | decides about a lost charge |
 
@@ -18,6 +19,7 @@ use super::{Fallible, Story};
 pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
     let first = arguments.next_pos().ok_or("which?")?.to_string();
     Ok(match name {
+        "provider" if first == "elsewhere" => Command::RecordPaymentsElsewhere,
         "provider" => {
             let provider = match first.as_str() {
                 "live" => Provider::StripeLive,

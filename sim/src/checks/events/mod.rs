@@ -31,7 +31,9 @@ pub fn events(evidence: &Evidence) -> Vec<String> {
             continue;
         }
         let wanted = versions.get(row.entity.as_str()).map_or(0, |last| last + 1);
-        if row.version != wanted {
+        // The first change after a restore puts the lineage into the upper half of a version.
+        let lineage = super::lineages::lineage_of_event(&row.id).map_or(0, u64::from);
+        if row.version != wanted && row.version != wanted.max(lineage << 32 | wanted & 0xffff_ffff) {
             wrong.push(format!("event {at}: version {} of {} where {wanted} is next", row.version, row.entity));
         }
         versions.insert(&row.entity, row.version);

@@ -186,7 +186,7 @@ fn are_right(rows: &[Row], sent: &[SentEmail]) -> bool {
 
 #[test]
 fn a_transfer_needs_an_email_to_each_side() {
-    let subject = Subject::Transfer { tickets: vec!["t1".into()], recipient: "ub".into() };
+    let subject = Subject::Transfer { tickets: vec!["t1".into()], issues: vec![1], recipient: "ub".into() };
     let accepted = [Row { subject, ..row(9, "transfer:accepted", "x", 1, "") }];
     let to_recipient = SentEmail { reader: "b@example.com".into(), ..mail("transfer-received.x.1") };
     assert!(are_right(&accepted, &[mail("transfer-accepted.x.1"), to_recipient.clone()]));

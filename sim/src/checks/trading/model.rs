@@ -101,10 +101,12 @@ impl<'a> Model<'a> {
                 self.void(row, |sale| sale.order == order);
             }
             Subject::Refund(refund) => self.refund(row, refund),
-            Subject::Transfer { tickets, recipient } => {
-                for ticket in tickets {
+            Subject::Transfer { tickets, issues, recipient } => {
+                for (ticket, issue) in tickets.iter().zip(issues) {
+                    // After a restore, the upper half of an issue is the lineage.
+                    let next = |last: u32| (last + 1).max(issue & 0xffff_0000 | (last + 1) & 0xffff);
                     let newest = self.by_ticket.get(ticket.as_str()).and_then(|sales| sales.last().copied());
-                    self.change(row, newest, |status| (status.holder, status.issue) = (recipient, status.issue + 1));
+                    self.change(row, newest, |status| (status.holder, status.issue) = (recipient, next(status.issue)));
                 }
             }
             Subject::Resale(resale) => {

@@ -92,7 +92,7 @@ impl Run {
     }
 
     fn transfer(self) -> Run {
-        self.event("", Subject::Transfer { tickets: vec!["s1".into()], recipient: "bob".into() })
+        self.event("", Subject::Transfer { tickets: vec!["s1".into()], issues: vec![1], recipient: "bob".into() })
     }
 
     /// Changes the resale of `s1` as `s2`.
