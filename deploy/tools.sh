@@ -5,7 +5,7 @@
 #   run    nats-server, for `holdfast demo`
 #   check  cargo-nextest
 #   tests  also an older nats-server, a stand-in for Stripe, an SMTP server, a server that speaks S3, Chromium with its driver,
-#          fonts, axe-core, promtool, HAProxy, nginx, the linters of Python and JavaScript, the libraries of the example in examples/, the
+#          fonts, axe-core, promtool, HAProxy, nginx, QEMU, the linters of Python and JavaScript, the libraries of the example in examples/, the
 #          schemas of Kubernetes, a generator of clients, cargo-nextest, and the programs of `bench`
 #   bench  PostgreSQL and etcd
 set -eu
@@ -224,6 +224,7 @@ if [ "$purpose" = tests ]; then
     [ "$system" != debian ] || command -v chromium-headless-shell >/dev/null || needs headless-shell
     [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer
     command -v strace >/dev/null || needs tracer
+    [ "$(uname -m)" != x86_64 ] || command -v qemu-x86_64 >/dev/null || needs emulator
     fc-list 2>/dev/null | grep -q NotoColorEmoji || needs fonts
 fi
 case $purpose in tests | bench) has_database || needs database ;; esac

@@ -51,6 +51,9 @@ use testbed::guard;
 /// Timeout for the last log lines when the process exits.
 const LOG_DRAIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(2);
 
+/// Timeout for storage that is still closing when a command has ended.
+const CLOSE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
+
 /// A distributed ledger for tickets: each is sold exactly once.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast", version, max_term_width = 110)]
@@ -205,7 +208,8 @@ fn execute(command: Command, log_format: LogFormat, otlp: Option<&str>, log: &Lo
     });
     // Storage that is still closing gets some time, because the exit would destroy its mutexes. Other tasks are not
     // waited for.
-    runtime.shutdown_timeout(std::time::Duration::from_secs(5));
+    runtime.shutdown_timeout(CLOSE_TIMEOUT);
+    node::replication_runtime::shut_down(CLOSE_TIMEOUT);
     ownership::hand_over();
     result
 }

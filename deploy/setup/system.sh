@@ -69,6 +69,9 @@ package() {
         debian:network | ubuntu:network | arch:network | alpine:network | suse:network) echo curl iproute2 ;;
         fedora:network) echo curl iproute ;;
         *:tracer) echo strace ;;
+        alpine:emulator) echo qemu-x86_64 ;;
+        suse:emulator) echo qemu-linux-user ;;
+        *:emulator) echo qemu-user ;;
         *:balancer) echo haproxy ;;
         macos:network) echo curl ;;
         fedora:database | suse:database) echo postgresql-server ;;

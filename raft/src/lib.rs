@@ -20,7 +20,7 @@
 //! [`CommandResponse`](node::CommandResponse).
 
 pub mod backup;
-mod caches;
+pub mod caches;
 pub mod clock;
 pub mod disk;
 pub mod engine;

@@ -3,12 +3,14 @@
 //! Both turn a data directory into a new cluster, whose only voter is this node. The new cluster has another id, so
 //! this node and those of the old cluster reject each other. Acknowledged writes that are not in the directory are
 //! lost. The caller raises the ledger's lineage before anything else, so that no lost id or event number is used again.
+//! The log skips to the [start of that lineage](holdfast_ledger::lineage), so that no lost log index is.
 //! The identity is written last: an unfinished directory does not count as a node's.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::lineage::{is_before_restore, log_start};
 use holdfast_ledger::planted::{Bug, at_work};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
@@ -21,12 +23,12 @@ use crate::fault::{Corruption, Fatal, StorageFault};
 use crate::identity::{Identity, MemberId};
 use crate::log_store::LogStore;
 use crate::node::{Consistency, Node, Options, StartError, Unavailable};
-use crate::node_ids;
 use crate::runtime::{self, WatchReceiver};
 use crate::settings::Settings;
+use crate::snapshot::SnapshotStore;
 use crate::state::database::{self, Mark, engine_fault, storage};
 use crate::state::unbounded_durable_end;
-use crate::storage::all_released;
+use crate::storage::{Closing, all_released};
 use crate::types::{Entry, Intent, LogId, NodeId, NodeRecord, StoredMembership, TypeConfig, Vote};
 use crate::version::readable;
 
@@ -57,6 +59,8 @@ pub enum LineageError {
     Start(#[from] StartError),
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
+    #[error(transparent)]
+    Fault(#[from] StorageFault),
     #[error("the ledger refuses: {0}")]
     Refused(&'static str),
 }
@@ -100,7 +104,12 @@ pub fn next_lineage(current: u16, taken: u16) -> Option<u16> {
     highest.checked_add(1)
 }
 
-/// Makes a node of a directory that contains only the files of a state in [`STATE_DIRECTORY`]. Its node id belongs to
+/// Returns the position after which the log of `lineage` begins.
+fn start_of(lineage: u16, last: LogId) -> LogId {
+    LogId::new_term_index(**last.committed_leader_id(), log_start(lineage, last.index()))
+}
+
+/// Makes a node of a directory that contains only the files of a state in [`STATE_DIRECTORY`]. Its log belongs to
 /// `lineage`, which [`raise_lineage`] must get as well.
 pub async fn from_state(
     disk: SharedDisk,
@@ -114,8 +123,9 @@ pub async fn from_state(
     let (state, mark) = database::load(&engine, MEMORY_BYTES_MAX, readable())?;
     let last = mark.last_applied.ok_or_else(|| damaged(&"it holds nothing"))?;
     let held = StateSummary::of(&state, last);
-    // Ids of the new lineage are log indexes above this one.
-    let node_id = node_ids::node_id(lineage, last.index());
+    // A drill keeps the lineage.
+    let last = if lineage > held.lineage { start_of(lineage, last) } else { last };
+    let node_id = last.index();
     let instance = rand::random();
     let record = NodeRecord { peer_addr, http_addr, instance, intent: Intent::Voter };
     let membership = StoredMembership::new(Some(last), alone(node_id, record.clone())?);
@@ -171,10 +181,53 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
 /// would end under the old lineage, with event numbers that were already used.
 pub async fn raise_lineage(options: Options, lineage: u16) -> Result<(), LineageError> {
     let settings = Settings { voters_target: 1, tick_interval_ms: NO_TICK_MS, ..options.settings };
-    let node = Node::start(Options { settings, ..options }).await?;
+    let options = Options { settings, ..options };
+    let mut node = Node::start(options.clone()).await?;
+    // A recovered node has to apply its log before that can skip.
+    match applied_in_old_log(&node).await {
+        Ok(None) => {}
+        unskipped => {
+            stop(node).await;
+            if let Some(applied) = unskipped? {
+                skip_to_start_of(lineage, &options.disk, applied).await?;
+            }
+            node = Node::start(options).await?;
+        }
+    }
     let raised = raise(&node, lineage).await;
     node.shutdown().await;
     raised
+}
+
+/// Waits until the node leads and has applied its log. Returns the applied index, unless the log has skipped already.
+async fn applied_in_old_log(node: &Node) -> Result<Option<u64>, Unavailable> {
+    let last_command = node.read(Consistency::Linearizable, |state| Ok(state.meta().index)).await?;
+    let applied = node.status().applied_index;
+    Ok(Some(applied).filter(|_| !is_before_restore(last_command, applied)))
+}
+
+/// Stops a node, and waits until its databases can be opened again.
+async fn stop(node: Node) {
+    let released = node.core().closing.lock().expect("no holder of this panics").as_ref().map(Closing::released);
+    node.shutdown().await;
+    drop(node);
+    all_released(released.unwrap_or_default(), RELEASE_WAIT).await;
+}
+
+/// Moves the position of a stopped node's state, which must include the entry `applied`. The next start purges the log
+/// up to there, and makes a new snapshot.
+async fn skip_to_start_of(lineage: u16, disk: &SharedDisk, applied: u64) -> Result<(), StorageFault> {
+    let engine = database::open_engine(disk)?;
+    let mark = database::read_mark(&*engine)?;
+    let last = mark.last_applied.filter(|last| last.index() >= applied);
+    let last = last.ok_or_else(|| disk_fault(std::io::Error::other("the state was not flushed")))?;
+    SnapshotStore::remove_all(disk).map_err(disk_fault)?;
+    let mark = Mark { last_applied: Some(start_of(lineage, last)), ..mark };
+    engine.write(vec![mark.change()], Durability::Synced).map_err(engine_fault("writing the state"))?;
+    let released = engine.released();
+    drop(engine);
+    closed(released).await;
+    Ok(())
 }
 
 async fn raise(node: &Node, lineage: u16) -> Result<(), LineageError> {

@@ -1,21 +1,15 @@
 //! The ids of nodes, and their records in the membership.
 //!
-//! A node id consists of the ledger's lineage and the log index of an entry that was written for this purpose. So no
-//! other node ever gets it, not even after a restore. A retry from the same data directory gets the same id. Members
+//! A node id is the log index of an entry that was written for this purpose. So no other node ever gets it, not even
+//! after a restore, and it is exact in every JSON reader. A retry from the same data directory gets the same id. Members
 //! join as learners, and the leader makes them voters when they have caught up, as the [`plan`](crate::membership_plan)
 //! allows.
 
 use crate::response::JoinRequest;
 use crate::types::{NodeId, NodeRecord};
 
-/// Number of bits of a node id that hold the log index.
+/// Number of bits of a node id that hold the log index. Earlier releases put the lineage above them.
 const INDEX_BITS: u32 = 48;
-
-/// Returns the node id that the entry at `index` gives.
-pub fn node_id(lineage: u16, index: u64) -> NodeId {
-    assert!(index < 1 << INDEX_BITS, "log indexes have 48 bits");
-    u64::from(lineage) << INDEX_BITS | index
-}
 
 /// Returns whether a node's id was given by an entry before the one at `index`.
 pub fn was_given_before(id: NodeId, index: u64) -> bool {
@@ -29,16 +23,5 @@ pub fn record(request: &JoinRequest) -> NodeRecord {
         http_addr: request.http_addr.clone(),
         instance: request.instance,
         intent: request.intent,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ids_of_another_lineage_differ() {
-        assert_eq!(node_id(0, 7), 7);
-        assert_eq!(node_id(1, 7), (1 << 48) + 7);
     }
 }

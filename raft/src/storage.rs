@@ -7,6 +7,7 @@ use std::time::Duration;
 use openraft::type_config::TypeConfigExt as _;
 use openraft_rt::WatchReceiver as _;
 
+use crate::caches::CacheBudget;
 use crate::disk::{STALL_MS, SharedDisk, Watchdog};
 use crate::entry_timing::Stages;
 use crate::fault::{Fatal, StorageFault};
@@ -31,6 +32,15 @@ pub struct StorageSettings {
 impl Default for StorageSettings {
     fn default() -> StorageSettings {
         StorageSettings { recent_bytes_max: 64 << 20, stall_ms: STALL_MS, state: StateSettings::default() }
+    }
+}
+
+impl StorageSettings {
+    /// Returns these settings with the caches' shares of `budget`.
+    pub fn with_caches(mut self, budget: CacheBudget) -> StorageSettings {
+        self.recent_bytes_max = budget.scale(self.recent_bytes_max);
+        self.state.cache_bytes_max = budget.scale(self.state.cache_bytes_max);
+        self
     }
 }
 
@@ -82,15 +92,19 @@ pub struct Closing {
 }
 
 impl Closing {
+    /// Returns the channels that close when the databases can be opened again.
+    pub(crate) fn released(&self) -> [Option<WatchReceiver<()>>; 2] {
+        [self.log.released(), self.state.released()]
+    }
+
     /// Flushes the state and ends both writers: nothing is lost from then on. Then waits until the databases can be
     /// opened again, which is when the last handle to this storage is dropped. Waits no longer than `RELEASE_WAIT`,
     /// because the caller may hold a handle.
     pub async fn close(self) -> std::io::Result<()> {
-        let Closing { log, state } = self;
-        let flushed = state.close().await;
-        let written = log.close().await;
-        let released = [log.released(), state.released()];
-        drop((log, state));
+        let flushed = self.state.close().await;
+        let written = self.log.close().await;
+        let released = self.released();
+        drop(self);
         if !all_released(released, RELEASE_WAIT).await {
             tracing::debug!("the databases stay open while this node is in use");
         }

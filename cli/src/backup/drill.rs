@@ -27,6 +27,7 @@ impl Drop for Scratch {
 
 /// Restores a backup below `scratch`, compares its hash and checks everything that must hold.
 pub async fn drill(store: &Store, manifest: &Manifest, scratch: PathBuf) -> Result<(), Failure> {
+    super::lineages::check_left(store, manifest.lineage).await?;
     let scratch = Scratch(scratch.join(format!("holdfast-drill-{:016x}", rand::random::<u64>())));
     let data = &scratch.0;
     let complain = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", data.display()));

@@ -8,13 +8,15 @@ use holdfast_raft::new_cluster::next_lineage;
 use serde::{Deserialize, Serialize};
 
 use super::store::{Object, Store};
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 
 const LINEAGES: &str = "lineages";
 /// How often a claim is retried while other restores claim the same lineage.
 const ATTEMPTS_MAX: usize = 8;
 /// The number of lineages among which one is drawn if it cannot be claimed. There are only 65,535 in all.
 const UNCLAIMED_CHOICES: u16 = 1_000;
+/// How far `--lineage` may be above the next free one. Lineages are never used again, so a typo must not use them up.
+const SKIPPED_MAX: u16 = 5_000;
 
 /// The cluster that a new one continues.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,8 +60,25 @@ pub fn choose(current: u16, taken: u16, wanted: Option<u16>) -> Result<u16, Fail
         Some(wanted) if wanted < next => {
             Err(Failure::usage(format!("--lineage {wanted}: it must be at least {next}, as lower ones are taken")))
         }
+        Some(wanted) if wanted - next > SKIPPED_MAX => Err(Failure::usage(format!(
+            "--lineage {wanted}: it must be at most {}, as there are only 65535 and every later restore needs a higher \
+             one. The next free one is {next}",
+            next + SKIPPED_MAX
+        ))),
         wanted => Ok(wanted.unwrap_or(next)),
     }
+}
+
+/// Returns the highest lineage that the store's backups and records have.
+async fn highest_taken(store: &Store) -> Result<u16, Failure> {
+    let known = [store.manifests().await?, store.list(LINEAGES).await?].concat();
+    Ok(known.iter().filter_map(|object| lineage_of(&object.name)).max().unwrap_or(0))
+}
+
+/// Fails if a restore from this store would find no lineage after `current`.
+pub async fn check_left(store: &Store, current: u16) -> Result<(), Failure> {
+    let next = choose(current, highest_taken(store).await?, None);
+    next.map(drop).map_err(|failure| Failure::new(Exit::Damaged, format!("no restore is possible: {failure}")))
 }
 
 /// A lineage that no other restore from this store gets, if the store could record it.
@@ -76,8 +95,7 @@ pub struct Claim<'a> {
 pub async fn claim(store: &Store, parent: Parent, wanted: Option<u16>) -> Result<Claim<'_>, Failure> {
     let mut taken = 0;
     for _ in 0..ATTEMPTS_MAX {
-        let known = [store.manifests().await?, store.list(LINEAGES).await?].concat();
-        taken = known.iter().filter_map(|object| lineage_of(&object.name)).fold(taken, u16::max);
+        taken = highest_taken(store).await?.max(taken);
         let lineage = choose(parent.lineage, taken, wanted)?;
         let path = format!("{LINEAGES}/{lineage:04x}-{:016x}.json", rand::random::<u64>());
         let claim = Claim { lineage, store, path: Some(path), parent: parent.clone() };
@@ -128,7 +146,6 @@ impl Claim<'_> {
 mod tests {
     use super::*;
     use crate::backup::fixtures::{A, empty_store, parent};
-    use crate::failure::Exit;
 
     #[tokio::test]
     async fn concurrent_restores_get_different_lineages() {

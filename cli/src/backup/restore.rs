@@ -26,6 +26,10 @@ pub const IDENTITY: &str = "identity";
 pub const RECONCILE: &str = "Before you let visitors in, start the payments service and run `holdfast payments \
                              reconcile`: the provider may have charges that this ledger lacks.";
 
+/// What an operator must know about its credentials.
+pub const REVOCATIONS: &str = "Later revocations are undone: repeat those of keys and gates, and bans, changes of \
+                               passwords and erasures. Holders of codes under a later key must open their tickets again.";
+
 /// Rejects a directory that holds more than a new volume, the machine's keys, and the random id of a node that only
 /// waited.
 pub fn check_empty(data: &Path) -> Result<(), Failure> {

@@ -18,6 +18,7 @@ pub mod operator;
 mod payments;
 pub mod pprof;
 mod public_listener;
+pub(crate) mod replication_runtime;
 mod resolved_settings;
 mod running;
 pub(crate) mod service_manager;

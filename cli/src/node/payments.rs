@@ -2,7 +2,7 @@
 //!
 //! Every node runs one, which processes the open payments while the node leads, through its own routes and without a
 //! socket. Its sandbox provider keeps its charges in this process. It accepts no payments in a cluster whose provider
-//! is Stripe.
+//! is Stripe, or in which a node has stated that payments are taken elsewhere.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,7 +10,8 @@ use std::time::Duration;
 use axum::Router;
 use axum::body::Body;
 use holdfast_api::App;
-use holdfast_ledger::command::Service;
+use holdfast_ledger::command::{Actor, Command, Service, Submitted};
+use holdfast_raft::node::{Consistency, Node};
 use holdfast_services::client::{InProcess, Signed};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::payments::sandbox::Sandbox;
@@ -27,6 +28,22 @@ const REST: Duration = Duration::from_millis(500);
 /// lower limit, the buyers of a busy sale would queue behind each other.
 const IN_HAND_MAX: usize = 2_048;
 
+/// The interval at which a node checks that the ledger has its statement.
+const STATEMENT_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Records for the cluster that payments are taken elsewhere, as soon as its version allows. Never returns.
+pub async fn state_elsewhere(node: Node) {
+    let command = Command::RecordPaymentsElsewhere;
+    loop {
+        let is_missing = node.read(Consistency::Stale, |state| Ok(!state.deployment()?.payments_elsewhere)).await;
+        if is_missing == Ok(true) && command.needs() <= node.cluster_version() {
+            // A failure is retried after the interval.
+            let _ = node.propose(Submitted { actor: Actor::System, idempotency: None, command: command.clone() }).await;
+        }
+        tokio::time::sleep(STATEMENT_INTERVAL).await;
+    }
+}
+
 /// Works until dropped.
 pub async fn run(app: App, router: Router, seed: [u8; SEED_BYTES], sandbox: Arc<Sandbox>) {
     let key = ServiceKey::from_seed(Service::Payments, &seed);
@@ -41,7 +58,13 @@ pub async fn run(app: App, router: Router, seed: [u8; SEED_BYTES], sandbox: Arc<
         each_waiting: Duration::ZERO,
         ..BackoffSettings::default()
     };
-    let settings = Settings { in_hand_max: IN_HAND_MAX, sweep_interval: None, pauses, ..Settings::default() };
+    let settings = Settings {
+        in_hand_max: IN_HAND_MAX,
+        sweep_interval: None,
+        pauses,
+        is_within_node: true,
+        ..Settings::default()
+    };
     let saga = Saga::new(api, sandbox, settings);
     let notify = async {
         let mut seen = 0;

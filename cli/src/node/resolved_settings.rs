@@ -8,6 +8,7 @@ use std::time::Duration;
 use clap::ValueEnum;
 use holdfast_api::server::CertificateFiles;
 use holdfast_api::{CardForm, PasswordCost, RateLimits, TrustedProxies};
+use holdfast_raft::caches::CacheBudget;
 use holdfast_raft::transport::tls::TlsFiles;
 use holdfast_raft::types::Intent;
 use serde::Deserialize;
@@ -53,6 +54,7 @@ pub struct Resolved {
     pub idle_timeout: Duration,
     /// How long the node keeps serving after it fails readiness, before it stops or is removed.
     pub drain: Duration,
+    pub caches: CacheBudget,
     pub cors_origins: Vec<String>,
     /// Where buyers reach a person: an email address or a page.
     pub help_address: Option<String>,
@@ -112,6 +114,7 @@ impl Resolved {
         self.cors_origins.iter().try_for_each(|origin| is_origin("--cors-origins", origin))?;
         // clap checks flags and variables, but these values may come from the file.
         within("--voters-target", self.voters_target, 1..=9)?;
+        within("--cache-mib", self.caches.0, 8..=1 << 16)?;
         within("--password-memory-kib", self.password_cost.memory_kib, 8..=1 << 20)?;
         within("--password-passes", self.password_cost.passes, 1..=100)?;
         match &self.public_url {

@@ -111,6 +111,7 @@ impl Running {
         let (node, tokens) = (self.node.clone(), JoinTokens::new(self.settings.require_join_token));
         let routes = operator::router(node.clone(), self.serving.clone(), self.sandbox.clone(), tokens)
             .merge(operator::relay_routes(relay_task.watch()))
+            .merge(operator::stall_routes(node.clone()))
             .merge(operator::backup_routes(node))
             .merge(keys::routes(self.rotation.clone()))
             .merge(self.observed(relay_task, metrics));
@@ -202,6 +203,8 @@ impl Running {
         if let Some(sandbox) = self.sandbox.clone() {
             let service = payments::run(app.clone(), routes.clone(), payments, sandbox);
             tasks.push(tokio::spawn(service));
+        } else {
+            tasks.push(tokio::spawn(payments::state_elsewhere(node.clone())));
         }
         // A broker within this process has no other notifications service.
         if let Some(broker) = self.broker.clone().filter(|_| settings.bus == EventBroker::Inside) {

@@ -13,6 +13,7 @@ use std::time::Duration;
 use clap::Args;
 use holdfast_api::server::{CertificateFiles, Limits};
 use holdfast_api::{CardForm, PasswordCost, Quota, RateLimits, STRIPE_SCRIPT, TrustedProxies};
+use holdfast_raft::caches::CacheBudget;
 use holdfast_raft::types::Intent;
 use serde::Deserialize;
 
@@ -95,6 +96,10 @@ pub struct Settings {
     /// Idle timeout of client connections, in seconds; it must be longer than the load balancer's [default: 90]
     #[arg(long, env = "HOLDFAST_IDLE_TIMEOUT_S", value_name = "SECONDS", value_parser = clap::value_parser!(u32).range(1..=86_400))]
     pub idle_timeout_s: Option<u32>,
+
+    /// Memory for the storage's caches and write buffers together, in MiB [default: 520]
+    #[arg(long, env = "HOLDFAST_CACHE_MIB", value_name = "MIB")]
+    pub cache_mib: Option<u32>,
 
     /// Time for which a node that is stopped or removed fails /readyz and still serves, in seconds, so that a load
     /// balancer notices [default: 8 with --trusted-proxies, else 0]
@@ -273,6 +278,7 @@ impl Settings {
             writes_per_account: self.writes_per_account.or(below.writes_per_account),
             guesses_per_account: self.guesses_per_account.or(below.guesses_per_account),
             idle_timeout_s: self.idle_timeout_s.or(below.idle_timeout_s),
+            cache_mib: self.cache_mib.or(below.cache_mib),
             drain_s: self.drain_s.or(below.drain_s),
             cors_origins: self.cors_origins.or(below.cors_origins),
             help_address: self.help_address.or(below.help_address),
@@ -338,6 +344,7 @@ impl Settings {
             http_tls,
             trusted_proxies: trusted_proxies.map_err(|error| Failure::usage(format!("--trusted-proxies {error}")))?,
             rate_limits,
+            caches: self.cache_mib.map_or(CacheBudget::DEFAULT, CacheBudget),
             drain: Duration::from_secs(drain_s.into()),
             idle_timeout: self.idle_timeout_s.map_or(Limits::default().head_wait, |s| Duration::from_secs(s.into())),
             cors_origins: self.cors_origins.unwrap_or_default(),

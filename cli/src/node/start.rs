@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use holdfast_raft::clock::SystemClock;
 use holdfast_raft::disk;
+use holdfast_raft::engine::rocks::EngineLimits;
 use holdfast_raft::identity::Identity;
 use holdfast_raft::node::{Node, Options, Start, StartError};
 use holdfast_raft::transport::grpc::Grpc;
@@ -17,6 +18,7 @@ use crate::failure::Failure;
 use crate::node::open_files::OpenFiles;
 use crate::node::operator::{self, Join, Order, WaitingView};
 use crate::node::public_listener::PublicListener;
+use crate::node::replication_runtime;
 use crate::node::service_manager;
 use crate::node::settings::Resolved;
 use crate::versions;
@@ -64,7 +66,8 @@ pub async fn start(
     files: OpenFiles,
 ) -> Result<Node, Failure> {
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", dir.path().display()));
-    let disk = disk::FsDisk::open(dir.path()).map_err(complain)?.with_files_max(files.storage);
+    let disk = disk::FsDisk::open(dir.path()).map_err(complain)?;
+    let disk = disk.with_limits(EngineLimits { files_max: Some(files.storage), caches: settings.caches });
     let identity = identity(dir)?;
     let peer_addr = settings.peer_advertise.clone().unwrap_or(settings.peer.to_string());
     let start = match identity.member_id {
@@ -95,10 +98,10 @@ pub async fn start(
             drain_ms: settings.drain.as_millis() as u64,
             ..holdfast_raft::settings::Settings::with_timing(settings.timing.heartbeat_ms, settings.timing.election_ms)
         },
-        storage: versions::storage(),
+        storage: versions::storage().with_caches(settings.caches),
         start,
     };
-    Node::start(options).await.map_err(|error| start_failure(settings, error))
+    replication_runtime::start(options).await.map_err(|error| start_failure(settings, error))
 }
 
 fn start_failure(settings: &Resolved, error: StartError) -> Failure {

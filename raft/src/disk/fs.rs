@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::{Disk, OpenFile, Purpose};
 use crate::engine::empty::EmptyEngine;
-use crate::engine::rocks::RocksEngine;
+use crate::engine::rocks::{EngineLimits, RocksEngine, check_cpu};
 use crate::engine::{EngineError, SharedEngine};
 
 /// The suffix of the new file that [`Disk::replace`] writes before it takes the old one's place.
@@ -20,20 +20,21 @@ const NEW_SUFFIX: &str = ".new";
 #[derive(Debug, Clone)]
 pub struct FsDisk {
     root: PathBuf,
-    files_max: Option<u64>,
+    limits: EngineLimits,
 }
 
 impl FsDisk {
-    /// Opens the directory `root`, and makes it if it does not exist.
+    /// Opens the directory `root`, and makes it if it does not exist. Fails on a CPU that cannot run its engine.
     pub fn open(root: impl Into<PathBuf>) -> io::Result<FsDisk> {
+        check_cpu()?;
         let root = root.into();
         fs::create_dir_all(&root)?;
-        Ok(FsDisk { root, files_max: None })
+        Ok(FsDisk { root, limits: EngineLimits::default() })
     }
 
-    /// Limits the number of files that its databases keep open.
-    pub fn with_files_max(self, files_max: u64) -> FsDisk {
-        FsDisk { files_max: Some(files_max), ..self }
+    /// Limits the open files and the memory of its databases.
+    pub fn with_limits(self, limits: EngineLimits) -> FsDisk {
+        FsDisk { limits, ..self }
     }
 
     pub fn root(&self) -> &Path {
@@ -72,11 +73,11 @@ fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 
 impl Disk for FsDisk {
     fn open_engine(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError> {
-        Ok(Arc::new(RocksEngine::open(&self.root, path, purpose, self.files_max)?))
+        Ok(Arc::new(RocksEngine::open(&self.root, path, purpose, self.limits)?))
     }
 
     fn open_engine_read_only(&self, path: &str, purpose: Purpose) -> Result<SharedEngine, EngineError> {
-        Ok(match RocksEngine::open_read_only(&self.root, path, purpose, self.files_max)? {
+        Ok(match RocksEngine::open_read_only(&self.root, path, purpose, self.limits)? {
             Some(engine) => Arc::new(engine),
             None => Arc::new(EmptyEngine),
         })

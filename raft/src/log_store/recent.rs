@@ -5,8 +5,17 @@
 
 use std::collections::VecDeque;
 
+use bytes::Bytes;
+use openraft::EntryPayload;
+
+use crate::caches::buffer_bytes;
 use crate::format::entry_bytes;
-use crate::types::{Entry, LogId};
+use crate::types::{Entry, LogId, Payload};
+
+/// Returns the memory that holding an entry takes. The queue has room for up to twice its entries.
+fn memory_bytes(entry: &Entry) -> usize {
+    2 * size_of::<Entry>() + buffer_bytes(entry_bytes(entry))
+}
 
 /// A run of entries without gaps.
 #[derive(Debug)]
@@ -33,12 +42,15 @@ impl Recent {
         self.entries.back().map(|entry| entry.log_id)
     }
 
-    /// Adds an entry at the end.
-    pub fn push(&mut self, entry: Entry) {
+    /// Adds an entry at the end. Its payload is copied, because it may be a small part of a receive buffer.
+    pub fn push(&mut self, mut entry: Entry) {
+        if let EntryPayload::Normal(Payload(payload)) = &mut entry.payload {
+            *payload = Bytes::copy_from_slice(payload);
+        }
         if let Some(last) = self.last() {
             assert_eq!(entry.log_id.index(), last.index() + 1, "recent entries have no gaps");
         }
-        self.bytes += entry_bytes(&entry);
+        self.bytes += memory_bytes(&entry);
         self.entries.push_back(entry);
         self.evict();
     }
@@ -67,7 +79,7 @@ impl Recent {
     pub fn truncate(&mut self, index: u64) {
         while self.last().is_some_and(|last| last.index() >= index) {
             let entry = self.entries.pop_back().expect("there is a last one");
-            self.bytes -= entry_bytes(&entry);
+            self.bytes -= memory_bytes(&entry);
         }
         self.written_end = self.written_end.min(index);
     }
@@ -93,15 +105,13 @@ impl Recent {
 
     fn pop_front(&mut self) {
         if let Some(entry) = self.entries.pop_front() {
-            self.bytes -= entry_bytes(&entry);
+            self.bytes -= memory_bytes(&entry);
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use openraft::EntryPayload;
-
     use super::*;
 
     fn entry(index: u64) -> Entry {
@@ -113,8 +123,16 @@ mod tests {
     }
 
     #[test]
+    fn an_entry_keeps_no_receive_buffer_alive() {
+        let (mut recent, buffer) = (Recent::new(usize::MAX, 0), Bytes::from(vec![7; 16_384]));
+        recent.push(Entry { payload: EntryPayload::Normal(Payload(buffer.slice(..100))), ..entry(1) });
+        assert!(buffer.is_unique());
+        assert!(recent.bytes() > size_of::<Entry>() + 100);
+    }
+
+    #[test]
     fn only_written_entries_are_evicted() {
-        let one = entry_bytes(&entry(1));
+        let one = memory_bytes(&entry(1));
         let mut recent = Recent::new(3 * one, 0);
         (1..=5).for_each(|index| recent.push(entry(index)));
         assert_eq!(recent.first(), Some(1), "nothing is written yet");

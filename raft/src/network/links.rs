@@ -17,6 +17,7 @@ use super::snapshot::TransferFailures;
 use crate::fault::{Fatal, StorageFault};
 use crate::format::{LogIdRecord, VoteRecord};
 use crate::identity::MemberId;
+use crate::runtime::Spawner;
 use crate::session::{DurableExtent, Lane, OpenError, PeerFailure, RequestError, Session, SessionRefusal};
 use crate::settings::Settings;
 use crate::state::{ClusterVersion, Raft};
@@ -73,6 +74,8 @@ pub struct Links {
     /// Latches faults of this node's own data that peers report.
     pub(super) fatal: Fatal,
     slots: Mutex<BTreeMap<(NodeId, Lane), Slot>>,
+    /// Runs the sessions, which heartbeats and probes share with the requests of whoever opened them.
+    spawner: Spawner,
     raft: OnceLock<Raft>,
     /// The versions that this build knows.
     pub(super) versions: Versions,
@@ -105,6 +108,7 @@ impl Links {
             fatal,
             floors: Floors::default(),
             slots: Mutex::default(),
+            spawner: Spawner::current(),
             raft: OnceLock::new(),
             versions,
             version,
@@ -203,7 +207,7 @@ impl Links {
         }
         *slot = None;
         let (links, record) = (self.clone(), record.clone());
-        let opening = tokio::spawn(async move {
+        let opening = self.spawner.spawn(async move {
             let session = links.open(to, &record, lane).await?;
             *slot = Some(session.clone());
             Ok(session)

@@ -216,8 +216,7 @@ impl Core {
             return Ok(id);
         }
         let blank = self.raft.write_blank().await.map_err(manage_error)?;
-        let lineage = self.state()?.with_state(|state| state.meta().lineage);
-        let id = planted::freed_id().unwrap_or(node_ids::node_id(lineage, blank.log_id.index()));
+        let id = planted::freed_id().unwrap_or(blank.log_id.index());
         self.write(ChangeMembers::AddNodes(BTreeMap::from([(id, record)])), true, at).await?;
         tracing::info!(node_id = id, peer_addr = request.peer_addr, "a node has joined");
         Ok(id)

@@ -54,6 +54,7 @@ use crate::version::Build;
 const READY_LAG_ENTRIES_MAX: u64 = 1_000;
 
 /// The options of a node.
+#[derive(Clone)]
 pub struct Options {
     /// Its data directory: [`FsDisk`](crate::disk::FsDisk) or [`SimDisk`](crate::disk::SimDisk).
     pub disk: SharedDisk,
@@ -164,7 +165,8 @@ pub struct Progress {
 }
 
 impl Node {
-    /// Starts a node: opens its directory, listens for peers, and continues where it stopped.
+    /// Starts a node: opens its directory, listens for peers, and continues where it stopped. Replication runs on the
+    /// runtime that polls this call. Any runtime may use the node afterwards.
     pub async fn start(options: Options) -> Result<Node, StartError> {
         let core = start::start(options).await?;
         Ok(Node { running: Arc::new(Running { core }) })
@@ -232,7 +234,7 @@ impl Node {
             tracing::error!(%error, "the state cannot be read");
             Unavailable::Stopping
         }
-        self.running.core.state()?.with_state(query).map_err(unreadable)
+        self.running.core.state()?.with_state_for_client(query).map_err(unreadable)
     }
 
     /// Returns the cluster's version, as far as this node has applied.

@@ -301,6 +301,11 @@ async fn submit<C: Replicator>(
         if replicator.leader() == leader {
             let _ = TypeConfig::timeout(RETRY_INTERVAL.min(retry_until - now), replicator.leader_changed()).await;
         }
+        // A caller who has given up may have sent the request to another node, and acted on its response.
+        batch.retain(|proposal| !proposal.response.is_closed());
+        if batch.is_empty() {
+            return;
+        }
     }
 }
 

@@ -54,6 +54,49 @@ pub async fn blocking<T: Send + 'static>(call: impl FnOnce() -> T + Send + 'stat
     call()
 }
 
+/// Runs `call`, which may take long, on this thread, after handing the thread's other tasks to another one.
+#[cfg(not(madsim))]
+pub fn in_place<T>(call: impl FnOnce() -> T) -> T {
+    use tokio::runtime::{Handle, RuntimeFlavor};
+    match Handle::try_current().map(|runtime| runtime.runtime_flavor()) {
+        Ok(RuntimeFlavor::MultiThread) => tokio::task::block_in_place(call),
+        _ => call(),
+    }
+}
+
+/// Runs `call`, which takes no time under the simulator.
+#[cfg(madsim)]
+pub fn in_place<T>(call: impl FnOnce() -> T) -> T {
+    call()
+}
+
+/// The runtime on which a node was started. Clients call the node from another runtime, and a task that they spawned
+/// there would wait for their work.
+#[derive(Clone)]
+pub struct Spawner {
+    #[cfg(not(madsim))]
+    runtime: tokio::runtime::Handle,
+}
+
+impl Spawner {
+    /// Must be called inside a runtime.
+    pub fn current() -> Spawner {
+        Spawner {
+            #[cfg(not(madsim))]
+            runtime: tokio::runtime::Handle::current(),
+        }
+    }
+
+    pub fn spawn<T: Send + 'static>(
+        &self,
+        task: impl Future<Output = T> + Send + 'static,
+    ) -> tokio::task::JoinHandle<T> {
+        #[cfg(not(madsim))]
+        let _entered = self.runtime.enter();
+        tokio::spawn(task)
+    }
+}
+
 /// Runs a loop that blocks on a disk on a separate thread of the runtime. It ends when `future` does.
 ///
 /// Must be called inside a tokio runtime, whose timers `future` may use. The thread belongs to the runtime, so that the

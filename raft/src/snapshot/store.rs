@@ -98,6 +98,11 @@ impl SnapshotStore {
         Ok(found.into_iter().max_by_key(age))
     }
 
+    /// Removes the snapshots of a stopped node. Blocks.
+    pub(crate) fn remove_all(disk: &SharedDisk) -> io::Result<()> {
+        disk.list(COMPLETE)?.iter().try_for_each(|name| disk.remove_dir(&format!("{COMPLETE}/{name}")))
+    }
+
     /// Removes the current snapshot, which is corrupt and not yet in use. Blocks.
     pub(crate) fn abandon_current(&self, reason: impl Display) -> io::Result<()> {
         let current = self.directories().current.take();

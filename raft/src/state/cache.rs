@@ -5,15 +5,32 @@
 //! The cache also knows that a row does not exist, because most checks for duplicates look for such rows. Some tables
 //! are [not kept](is_kept): their rows are written once, and read in ranges if at all. Most rows of a command belong to
 //! them.
+//!
+//! A cached row must have an allocation of its own. The ledger writes many rows into one, and a single cached row would
+//! keep all of them alive.
 
 use std::collections::HashMap;
 
-use bytes::Bytes;
 use foldhash::fast::RandomState;
 use holdfast_ledger::storage::tables::Table;
 
 use super::key::Key;
-use super::overlay::{ROW_OVERHEAD_BYTES, Row, by_number};
+use super::overlay::{Row, by_number};
+use crate::caches::buffer_bytes;
+
+/// The memory of a row's slot in a map, which is between 7/16 and 7/8 full, in bytes.
+const SLOT_BYTES: usize = size_of::<(Key, Row)>() * 7 / 4;
+
+fn key_bytes(key: &Key) -> usize {
+    match key {
+        Key::Short { .. } => SLOT_BYTES,
+        Key::Long(bytes) => SLOT_BYTES + buffer_bytes(bytes.len()),
+    }
+}
+
+fn row_bytes(row: &Row) -> usize {
+    row.as_ref().map_or(0, |row| buffer_bytes(row.len()))
+}
 
 /// Rows of one table.
 pub type Rows = HashMap<Key, Row, RandomState>;
@@ -74,20 +91,17 @@ impl RowCache {
             return Some(row.clone());
         }
         let (key, row) = self.old[table as usize].remove_entry(key)?;
-        // Rows that were written together share an allocation, most of which is no longer needed. A copy lets it be
-        // freed.
-        let row = row.map(|row| Bytes::copy_from_slice(&row));
         self.set(table, key, row.clone());
         Some(row)
     }
 
     /// Stores the current value of a row.
     pub fn set(&mut self, table: Table, key: Key, row: Row) {
-        let key_bytes = key.len();
-        self.young_bytes += row.as_ref().map_or(0, Bytes::len);
+        let key_bytes = key_bytes(&key);
+        self.young_bytes += row_bytes(&row);
         match self.young[table as usize].insert(key, row) {
-            Some(replaced) => self.young_bytes -= replaced.map_or(0, |row| row.len()),
-            None => self.young_bytes += ROW_OVERHEAD_BYTES + key_bytes,
+            Some(replaced) => self.young_bytes -= row_bytes(&replaced),
+            None => self.young_bytes += key_bytes,
         }
         if self.young_bytes > self.generation_bytes_max {
             self.begin_generation();
@@ -102,6 +116,7 @@ impl RowCache {
         let old = std::mem::replace(&mut self.young, young);
         self.given_up = std::mem::replace(&mut self.old, old);
         self.old_bytes = std::mem::take(&mut self.young_bytes);
+        metrics::counter!("holdfast_cache_generations_total").increment(1);
     }
 
     /// Returns the size of both generations, in bytes.
@@ -123,6 +138,8 @@ impl RowCache {
 
 #[cfg(test)]
 mod tests {
+    use bytes::Bytes;
+
     use super::*;
 
     fn key(number: u32) -> Key {
@@ -135,7 +152,7 @@ mod tests {
 
     #[test]
     fn the_cache_stays_within_its_limit_and_keeps_used_rows() {
-        let one = ROW_OVERHEAD_BYTES + 4;
+        let one = SLOT_BYTES;
         let mut cache = RowCache::new(20 * one);
         cache.set(Table::Users, key(0), None);
         for number in 1..1_000 {
@@ -152,7 +169,7 @@ mod tests {
 
     #[test]
     fn a_row_that_changes_often_takes_no_room_from_others() {
-        let mut cache = RowCache::new(8 * (ROW_OVERHEAD_BYTES + 8));
+        let mut cache = RowCache::new(8 * (SLOT_BYTES + row_bytes(&row(0))));
         cache.set(Table::Users, key(1), row(1));
         for number in 0..1_000 {
             cache.set(Table::Users, key(2), row(number));
@@ -163,7 +180,7 @@ mod tests {
 
     #[test]
     fn never_answers_with_an_older_row() {
-        let mut cache = RowCache::new(4 * (ROW_OVERHEAD_BYTES + 8));
+        let mut cache = RowCache::new(4 * (SLOT_BYTES + row_bytes(&row(0))));
         for number in 0..100u32 {
             cache.set(Table::Users, key(7), row(number));
             cache.set(Table::Users, key(100 + number), None);

@@ -140,6 +140,12 @@ pub fn read(
     read_database(disk, &read_pointer(disk)?.unwrap_or_else(first_directory), cache_bytes_max, known)
 }
 
+/// Opens the database of the state that the data directory names. Blocks.
+pub fn open_engine(disk: &SharedDisk) -> Result<SharedEngine, StorageFault> {
+    let directory = read_pointer(disk)?.unwrap_or_else(first_directory);
+    disk.open_engine(&directory, Purpose::State).map_err(engine_fault("opening the state"))
+}
+
 /// Opens the database of a state or a snapshot in `directory`, without changing a file. Blocks.
 pub fn read_database(
     disk: &SharedDisk,

@@ -5,7 +5,8 @@
 //! flushes need no sync. openraft replays the entries after the last one.
 //!
 //! Readers are not isolated from apply. A reader holds a read lock for one page, and apply takes the write lock for one
-//! entry.
+//! entry. Replication's own tasks hand their thread's other work over before they wait for that lock or apply an entry,
+//! so neither a slow reader nor a large entry delays a heartbeat.
 
 use std::io;
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
@@ -132,11 +133,20 @@ impl Shared {
     }
 
     fn read<T>(&self, query: impl FnOnce(&Held) -> T) -> T {
+        match self.held.try_read() {
+            Ok(held) => query(&held),
+            Err(_) => runtime::in_place(|| self.read_blocking(query)),
+        }
+    }
+
+    fn read_blocking<T>(&self, query: impl FnOnce(&Held) -> T) -> T {
         query(&self.held.read().expect("a panic of apply is caught before it reaches the lock"))
     }
 
     fn write<T>(&self, change: impl FnOnce(&mut Held) -> T) -> T {
-        change(&mut self.held.write().expect("a panic of apply is caught before it reaches the lock"))
+        runtime::in_place(|| {
+            change(&mut self.held.write().expect("a panic of apply is caught before it reaches the lock"))
+        })
     }
 
     /// Records that everything up to `id` is durable, so that the log may be purged up to there.
@@ -160,6 +170,12 @@ impl StateHandle {
     /// Runs `query` on one consistent state. Apply waits for it, so it must be short: one page. It may read the disk.
     pub fn with_state<T>(&self, query: impl FnOnce(&State<StateStore>) -> T) -> T {
         self.shared.read(|held| query(&held.state))
+    }
+
+    /// Runs `query` like [`with_state`](StateHandle::with_state), for a client. Its thread waits for the lock with all
+    /// its tasks, because clients are too many to get a thread each.
+    pub(crate) fn with_state_for_client<T>(&self, query: impl FnOnce(&State<StateStore>) -> T) -> T {
+        self.shared.read_blocking(|held| query(&held.state))
     }
 
     /// Returns the events that `batch` would make as entry `index`, for [`Bug::PublishBeforeCommit`]. The state does

@@ -10,7 +10,7 @@ use super::key::Key;
 use crate::engine::{self, Batch, ChangedRow, Order};
 
 /// Estimated memory overhead of a row, in bytes.
-pub const ROW_OVERHEAD_BYTES: usize = 96;
+const ROW_OVERHEAD_BYTES: usize = 96;
 
 /// A changed row; `None`: it was deleted.
 pub type Row = Option<Bytes>;

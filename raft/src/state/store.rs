@@ -113,7 +113,7 @@ impl StateStore {
         }
     }
 
-    fn set(&mut self, table: Table, key: &[u8], row: Row) -> Result<(), StoreError> {
+    fn set(&mut self, table: Table, key: &[u8], mut row: Row) -> Result<(), StoreError> {
         let leaves_no_trace = row.is_none() && self.is_beyond_end(table, key)?;
         if row.is_some() {
             let starts = self.starts.get_mut().expect("nothing panics while it holds the starts");
@@ -121,6 +121,7 @@ impl StateStore {
         }
         let key = Key::from(key);
         if cache::is_kept(table) {
+            row = row.map(|shared| Bytes::copy_from_slice(&shared));
             let cache = self.cache.get_mut().expect("nothing panics while it holds the cache");
             cache.set(table, key.clone(), row.clone());
         }
@@ -402,6 +403,18 @@ mod tests {
         delete(&mut store, 1);
         delete(&mut store, 2);
         assert_eq!(store.active.rows().collect::<Vec<_>>(), [(Table::PaymentsOpen as u8, &[1][..], None)]);
+    }
+
+    #[test]
+    fn a_cached_row_keeps_no_other_row_alive() {
+        let (mut store, chunk) = (open(&SimDisk::new(1)), Bytes::from(vec![7; 2_048]));
+        store.put(Table::Users, &[1], chunk.slice(..100)).expect("put");
+        store.put(Table::History, &[1], chunk.slice(100..200)).expect("put");
+        store.begin_entry();
+        store.freeze();
+        store.flushed();
+        assert_eq!(store.get(Table::Users, &[1]), Ok(Some(Bytes::from(vec![7; 100]))), "only the cache has it");
+        assert!(chunk.is_unique());
     }
 
     #[test]

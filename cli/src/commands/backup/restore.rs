@@ -8,7 +8,7 @@ use serde_json::json;
 use super::FromArgs;
 use crate::backup::catalog::{Catalog, time};
 use crate::backup::lineages;
-use crate::backup::restore::{IDENTITY, RECONCILE, check_empty, raise_lineage, unpack};
+use crate::backup::restore::{IDENTITY, RECONCILE, REVOCATIONS, check_empty, raise_lineage, unpack};
 use crate::commands::certs;
 use crate::data_dir::leftovers::Leftovers;
 use crate::failure::Failure;
@@ -70,6 +70,7 @@ pub async fn run(args: &RestoreArgs) -> Result<(), Failure> {
     );
     say!("Start it with `holdfast serve --data {}`, and let others join it.", args.data.display());
     say!("{RECONCILE}");
+    say!("{REVOCATIONS}");
     say!("{}", certs::for_new_cluster(&cluster));
     Ok(())
 }

@@ -144,7 +144,10 @@ async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Fa
         let parent = Catalog::read(store).await?.parent(&format!("{:032x}", member_id.cluster_id), current);
         claim = Some(lineages::claim(store, parent, args.lineage).await?);
     }
-    let lineage = lineages::choose(current, current, claim.as_ref().map(|claim| claim.lineage).or(args.lineage))?;
+    let lineage = match &claim {
+        Some(claim) => claim.lineage,
+        None => lineages::choose(current, current, args.lineage)?,
+    };
     let founded =
         new_cluster::from_member(Arc::new(disk)).await.map_err(|fault| offline::failure(&args.data, &fault))?;
     raise_lineage(&args.data, &founded, lineage).await?;

@@ -162,6 +162,7 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_open_files_max", "Files and connections that this process may have open"),
     gauge("holdfast_cache_bytes", "Memory of each cache and write buffer of the log and the state; each has a fixed limit")
         .by(&["cache"]),
+    counter("holdfast_cache_generations_total", "Times that the cache of rows has filled half of its memory, and dropped its older half"),
     gauge("holdfast_disk_free_bytes", "Free space on the disk with the data directory"),
     gauge("holdfast_disk_bytes", "Size of the disk with the data directory"),
     gauge(

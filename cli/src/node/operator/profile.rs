@@ -45,8 +45,12 @@ pub async fn profile(asked: Result<Query<ProfileQuery>, QueryRejection>) -> Resu
         error => ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, format!("no profile can be taken here: {error}")),
     })?;
     tokio::time::sleep(Duration::from_secs(asked.seconds)).await;
-    // Symbols are resolved from the binary, which takes a while the first time.
-    let shaped = tokio::task::spawn_blocking(move || guard.report().build().map(|report| Profile::of(&report)));
+    // Symbols are resolved from the binary, which takes a while. Their tables are large, and are not kept.
+    let shaped = tokio::task::spawn_blocking(move || {
+        let profile = guard.report().build().map(|report| Profile::of(&report));
+        backtrace::clear_symbol_cache();
+        profile
+    });
     let failed =
         |error: &dyn std::fmt::Display| ErrorResponse(StatusCode::SERVICE_UNAVAILABLE, format!("the profile: {error}"));
     let profile = shaped.await.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;

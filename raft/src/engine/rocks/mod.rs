@@ -21,8 +21,12 @@ use super::{Batch, ChangedRow, Durability, Engine, EngineError, Order, Purpose, 
 use crate::caches;
 use crate::runtime::{WatchReceiver, WatchSender, watch_channel};
 
+mod cpu;
 mod files;
 mod options;
+
+pub use cpu::check_cpu;
+pub use options::EngineLimits;
 
 /// A database up to this size is read in full at every startup, in bytes.
 const SCRUB_BYTES_MAX: u64 = 32 << 20;
@@ -64,12 +68,11 @@ fn not_opened(directory: &Path, error: &rocksdb::Error) -> EngineError {
 }
 
 impl RocksEngine {
-    /// Opens the database in the directory `path` below `root`, and makes it if it does not exist. `files_max` limits
-    /// the files that all databases of the data directory keep open; `None` means no limit.
-    pub fn open(root: &Path, path: &str, purpose: Purpose, files_max: Option<u64>) -> Result<RocksEngine, EngineError> {
+    /// Opens the database in the directory `path` below `root`, and makes it if it does not exist.
+    pub fn open(root: &Path, path: &str, purpose: Purpose, limits: EngineLimits) -> Result<RocksEngine, EngineError> {
         let directory = root.join(path);
         files::has_database(&directory)?;
-        let db = DB::open(&options(purpose, files_max), &directory).map_err(|error| not_opened(&directory, &error))?;
+        let db = DB::open(&options(purpose, limits), &directory).map_err(|error| not_opened(&directory, &error))?;
         RocksEngine::checked(root, db, purpose, Some(Location::of(&directory)?))
     }
 
@@ -78,13 +81,13 @@ impl RocksEngine {
         root: &Path,
         path: &str,
         purpose: Purpose,
-        files_max: Option<u64>,
+        limits: EngineLimits,
     ) -> Result<Option<RocksEngine>, EngineError> {
         let directory = root.join(path);
         if !files::has_database(&directory)? {
             return Ok(None);
         }
-        let db = DB::open_for_read_only(&options(purpose, files_max), &directory, false);
+        let db = DB::open_for_read_only(&options(purpose, limits), &directory, false);
         RocksEngine::checked(root, db.map_err(|error| not_opened(&directory, &error))?, purpose, None).map(Some)
     }
 

@@ -4,7 +4,17 @@ use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, DBRecoveryMode, LruCacheOptions, Options,
 };
 
+use crate::caches::CacheBudget;
 use crate::engine::Purpose;
+
+/// The limits of all databases of a data directory together.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct EngineLimits {
+    /// The number of open files. `None`: no limit.
+    pub files_max: Option<u64>,
+    /// Scales the sizes of caches and write buffers below.
+    pub caches: CacheBudget,
+}
 
 /// Memory for blocks read from the state, in bytes.
 const STATE_CACHE_BYTES: usize = 128 << 20;
@@ -29,13 +39,13 @@ const RECYCLED_FILES: usize = 2;
 /// Sets the options of the table files. Indexes and filters are partitioned, and the parts are read and cached like any
 /// other block. Those of a large file would otherwise be blocks of megabytes, which push each other out of the cache.
 /// They count against the cache, because memory would otherwise grow with the database.
-fn table_options(purpose: Purpose) -> BlockBasedOptions {
+fn table_options(purpose: Purpose, caches: CacheBudget) -> BlockBasedOptions {
     let mut cache = LruCacheOptions::default();
     cache.set_num_shard_bits(CACHE_SHARD_BITS);
-    cache.set_capacity(match purpose {
+    cache.set_capacity(caches.scale(match purpose {
         Purpose::Log => LOG_CACHE_BYTES,
         Purpose::State => STATE_CACHE_BYTES,
-    });
+    }));
     let mut table = BlockBasedOptions::default();
     table.set_block_cache(&Cache::new_lru_cache_opts(&cache));
     table.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
@@ -47,11 +57,10 @@ fn table_options(purpose: Purpose) -> BlockBasedOptions {
     table
 }
 
-/// `files_max` limits the files that all databases of a data directory keep open; `None` means no limit.
-pub fn options(purpose: Purpose, files_max: Option<u64>) -> Options {
+pub fn options(purpose: Purpose, EngineLimits { files_max, caches }: EngineLimits) -> Options {
     let mut options = Options::default();
     options.create_if_missing(true);
-    options.set_block_based_table_factory(&table_options(purpose));
+    options.set_block_based_table_factory(&table_options(purpose, caches));
     options.set_compression_type(DBCompressionType::Lz4);
     // The threads of these jobs keep their priority. RocksDB can only give them the lowest one. On a busy machine,
     // compactions would then fall behind until writes wait for them.
@@ -61,14 +70,14 @@ pub fn options(purpose: Purpose, files_max: Option<u64>) -> Options {
     options.set_max_log_file_size(MESSAGES_BYTES_MAX);
     match purpose {
         Purpose::Log => {
-            options.set_write_buffer_size(LOG_BUFFER_BYTES);
+            options.set_write_buffer_size(caches.scale(LOG_BUFFER_BYTES));
             options.set_max_total_wal_size(4 * LOG_BUFFER_BYTES as u64);
             // A recycled file has its full length already, so a sync of it is one write. A sync of a growing file is
             // several.
             options.set_recycle_log_file_num(RECYCLED_FILES);
         }
         Purpose::State => {
-            options.set_write_buffer_size(STATE_BUFFER_BYTES);
+            options.set_write_buffer_size(caches.scale(STATE_BUFFER_BYTES));
             // Most rows that are looked up are in a file, or nowhere.
             options.set_memtable_whole_key_filtering(true);
             options.set_memtable_prefix_bloom_ratio(BUFFER_BLOOM_SHARE);

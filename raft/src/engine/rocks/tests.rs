@@ -3,12 +3,12 @@ use super::*;
 #[test]
 fn tables_and_ranges_and_checkpoints() {
     let root = tempfile::tempdir().expect("a directory");
-    let engine = RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens");
+    let engine = RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()).expect("opens");
     crate::engine::simulated::tests::exercise(&engine);
     engine.checkpoint("copy").expect("made");
     drop(engine);
     for path in ["db", "copy"] {
-        let engine = RocksEngine::open(root.path(), path, Purpose::Log, None).expect("opens again");
+        let engine = RocksEngine::open(root.path(), path, Purpose::Log, EngineLimits::default()).expect("opens again");
         let keys: Vec<_> = engine.range(1, b"", None, Order::Ascending, 9).expect("read");
         assert_eq!(keys.len(), 2, "{path} holds what was written");
     }
@@ -18,7 +18,7 @@ fn tables_and_ranges_and_checkpoints() {
 fn a_database_without_one_of_its_files_never_loses_rows_silently() {
     let root = tempfile::tempdir().expect("a directory");
     let put = |number: u8| {
-        let engine = RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens");
+        let engine = RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()).expect("opens");
         let key = Bytes::copy_from_slice(&[number]);
         engine
             .write(vec![TableChange::Put { table: 1, key: key.clone(), row: key }], Durability::Synced)
@@ -38,7 +38,7 @@ fn a_database_without_one_of_its_files_never_loses_rows_silently() {
             let (from, to) = (root.path().join("db").join(name), root.path().join(&copy).join(name));
             std::fs::copy(from, to).expect("copied");
         }
-        match RocksEngine::open(root.path(), &copy, Purpose::State, None) {
+        match RocksEngine::open(root.path(), &copy, Purpose::State, EngineLimits::default()) {
             Ok(engine) => {
                 let rows = engine.range(1, b"", None, Order::Ascending, 9).expect("read");
                 let is_whole = rows.iter().zip(0..).all(|((key, _), number)| key[..] == [number]);
@@ -57,15 +57,19 @@ fn a_database_without_one_of_its_files_never_loses_rows_silently() {
 #[test]
 fn one_handle_at_a_time() {
     let root = tempfile::tempdir().expect("a directory");
-    let first = RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens");
-    assert!(matches!(RocksEngine::open(root.path(), "db", Purpose::State, None), Err(EngineError::Io { .. })));
+    let first = RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()).expect("opens");
+    assert!(matches!(
+        RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()),
+        Err(EngineError::Io { .. })
+    ));
     drop(first);
-    RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens when the first is gone");
+    RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default())
+        .expect("opens when the first is gone");
 }
 
 /// Fills a database with table files whose keys do not overlap, so that no compaction merges them.
 fn tables(root: &Path, count: u8) -> Vec<PathBuf> {
-    let engine = RocksEngine::open(root, "db", Purpose::State, None).expect("opens");
+    let engine = RocksEngine::open(root, "db", Purpose::State, EngineLimits::default()).expect("opens");
     for number in 0..count {
         let row: Vec<u8> = (0..20_000).map(|_| rand::random()).collect();
         let put = TableChange::Put { table: 1, key: Bytes::copy_from_slice(&[number]), row: row.into() };
@@ -81,7 +85,14 @@ fn every_table_file_is_checked_under_a_limit_on_open_files() {
     let root = tempfile::tempdir().expect("a directory");
     let tables = tables(root.path(), 26);
     assert_eq!(tables.len(), 26);
-    let open = || RocksEngine::open(root.path(), "db", Purpose::State, Some(1_024));
+    let open = || {
+        RocksEngine::open(
+            root.path(),
+            "db",
+            Purpose::State,
+            EngineLimits { files_max: Some(1_024), ..EngineLimits::default() },
+        )
+    };
     for table in tables {
         let content = std::fs::read(&table).expect("reads");
         std::fs::remove_file(&table).expect("removed");
@@ -100,7 +111,7 @@ fn a_bad_block_found_by_a_read_is_found_again_after_a_restart() {
     let mut content = std::fs::read(&table).expect("reads");
     content[4_096..8_192].fill(0);
     std::fs::write(&table, content).expect("written");
-    let open = || RocksEngine::open(root.path(), "db", Purpose::State, None).expect("opens");
+    let open = || RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()).expect("opens");
     let engine = open();
     assert!(matches!(engine.scrub(), Err(EngineError::Damaged(_))), "a small database is always read");
     drop(engine);
@@ -118,7 +129,7 @@ fn a_bad_block_found_by_a_read_is_found_again_after_a_restart() {
 #[test]
 fn a_log_whose_directory_was_replaced_acknowledges_nothing() {
     let root = tempfile::tempdir().expect("a directory");
-    let engine = RocksEngine::open(root.path(), "db", Purpose::Log, None).expect("opens");
+    let engine = RocksEngine::open(root.path(), "db", Purpose::Log, EngineLimits::default()).expect("opens");
     let write = || engine.write(vec![TableChange::Delete { table: 1, key: Bytes::new() }], Durability::Synced);
     write().expect("written");
     std::fs::remove_dir_all(root.path().join("db")).expect("removed");

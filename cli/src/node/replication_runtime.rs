@@ -1,0 +1,46 @@
+//! The threads on which replication runs: openraft, the sessions to peers, the failure detector and apply.
+//!
+//! Requests, services and background jobs run on the process's main runtime. If they shared its threads with
+//! replication, one long computation in a handler would delay heartbeats and the responses to probes, and the followers
+//! would depose a healthy leader.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use holdfast_raft::node::{Node, Options, StartError};
+use tokio::runtime::{Builder, Handle, Runtime};
+
+/// The bounds of the number of threads. They only pass messages on, because apply and the disks get other threads.
+const THREADS_MIN: usize = 2;
+const THREADS_MAX: usize = 4;
+
+/// It outlives the main runtime, whose tasks use the node until they are dropped.
+static RUNTIME: Mutex<Option<Runtime>> = Mutex::new(None);
+
+fn runtime() -> MutexGuard<'static, Option<Runtime>> {
+    RUNTIME.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn handle() -> std::io::Result<Handle> {
+    let mut runtime = runtime();
+    if let Some(runtime) = &*runtime {
+        return Ok(runtime.handle().clone());
+    }
+    let threads = std::thread::available_parallelism().map_or(0, usize::from).clamp(THREADS_MIN, THREADS_MAX);
+    let built = Builder::new_multi_thread().worker_threads(threads).thread_name("replication").enable_all().build()?;
+    Ok(runtime.insert(built).handle().clone())
+}
+
+/// Starts a node on these threads.
+pub async fn start(options: Options) -> Result<Node, StartError> {
+    let runtime = handle().map_err(|error| StartError::Replication(format!("threads: {error}")))?;
+    let started = runtime.spawn(Node::start(options)).await;
+    started.unwrap_or_else(|error| Err(StartError::Replication(error.to_string())))
+}
+
+/// Ends the threads, if there are any. Storage that is still closing gets `timeout`. Blocks.
+pub fn shut_down(timeout: Duration) {
+    if let Some(runtime) = runtime().take() {
+        runtime.shutdown_timeout(timeout);
+    }
+}
