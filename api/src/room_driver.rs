@@ -2,10 +2,11 @@
 //! leader advances the rooms. A room in which nothing happens adds nothing to the log.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
-use holdfast_ledger::entities::{Room, RoomPace};
+use holdfast_ledger::entities::{Rank, Room, RoomPace};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::limits::{PAGE_ROWS_MAX, ROOM_BURST_MS};
 use holdfast_ledger::outcome::Closed;
@@ -15,6 +16,7 @@ use holdfast_raft::node::{Consistency, Unavailable};
 use tokio::time::{Instant, sleep};
 
 use crate::app::rooms::pace::{Flow, Load, Pacer, share, unused_max};
+use crate::app::rooms::probe::Probe;
 use crate::app::{App, Ledger};
 
 const TICK: Duration = Duration::from_secs(1);
@@ -54,7 +56,7 @@ async fn lead_rooms(app: &App) {
         sleep(TICK).await;
         let status = app.node.status();
         if status.leader.is_some() {
-            app.rooms.note_leader();
+            app.leader_contact.note();
         }
         if status.leader != Some(status.node_id) {
             leader = Leader::default();
@@ -84,6 +86,8 @@ struct OpenRoom {
     room: Room,
     availability: Availability,
     has_expired_passes: bool,
+    /// The next ranks whose counts a restore may have lost.
+    uncounted: Option<Range<Rank>>,
 }
 
 impl OpenRoom {
@@ -91,7 +95,8 @@ impl OpenRoom {
         let Some((show, room)) = query::show(state, id)?.zip(query::room(state, id)?) else { return Ok(None) };
         let availability = query::availability(state, id, &show, now_ms)?;
         let has_expired_passes = query::next_pass_expiry_ms(state, id)?.is_some_and(|expires_ms| expires_ms <= now_ms);
-        Ok(Some(OpenRoom { id, room, availability, has_expired_passes }))
+        let uncounted = query::uncounted_ranks(state, id, &room)?;
+        Ok(Some(OpenRoom { id, room, availability, has_expired_passes, uncounted }))
     }
 
     /// Returns the tickets that can be locked now.
@@ -111,6 +116,7 @@ struct Leader {
     ticks: u64,
     pacer: Option<Pacer>,
     flows: BTreeMap<ShowId, Flow>,
+    probes: BTreeMap<ShowId, Probe>,
     /// The applied index at each recent tick, the oldest first.
     indexes: VecDeque<u64>,
     commit: Duration,
@@ -131,12 +137,16 @@ impl Leader {
         let total = self.next_pace(app, &busy, ceiling.passes_per_s, now_ms).await?;
         set_gauges(rooms.iter().map(|open| open.room.queue.waiting()).sum(), if busy.is_empty() { 0 } else { total });
 
-        let mut flows = std::mem::take(&mut self.flows);
+        let (mut flows, mut probes) = (std::mem::take(&mut self.flows), std::mem::take(&mut self.probes));
         let mut commands = Vec::new();
         for open in &rooms {
             let flow = self.flows.entry(open.id).or_insert(flows.remove(&open.id).unwrap_or_default());
             let at = busy.binary_search_by_key(&open.id, |busy| busy.id).unwrap_or(busy.len());
-            commands.extend(command_for(open, flow, share(total, at, busy.len()), (ledger_ms, now_ms)));
+            let probe = open.uncounted.clone().map(|ranks| {
+                let begun = probes.remove(&open.id).filter(|probe| probe.end() == ranks.end);
+                self.probes.entry(open.id).or_insert(begun.unwrap_or_else(|| Probe::new(ranks, &open.room.counts)))
+            });
+            commands.extend(command_for(open, (flow, probe), share(total, at, busy.len()), (ledger_ms, now_ms)));
         }
         let begun = Instant::now();
         let proposed = propose(app, commands).await;
@@ -204,7 +214,7 @@ fn is_ahead(room: &Room, now_ms: u64) -> bool {
 /// Returns the command that a room needs in this second, if any.
 fn command_for(
     open: &OpenRoom,
-    flow: &mut Flow,
+    (flow, probe): (&mut Flow, Option<&mut Probe>),
     passes_per_s: u32,
     (ledger_ms, now_ms): (u64, u64),
 ) -> Option<Command> {
@@ -217,6 +227,7 @@ fn command_for(
     let is_counting = room.opens_ms.is_some_and(|at_ms| at_ms > room.created_ms && now_ms < at_ms + OPENING_DELAY_MS);
     let from = room.queue.frontier;
     let to = if is_counting || is_ahead(room, now_ms) { from } else { room.queue.frontier_after(step) };
+    let to = probe.map_or(to, |probe| to.min(probe.limit(from, &room.counts, pace)));
     let pace = RoomPace { passes_per_s: passes_per_s.max(1), ..pace };
     // Only an entry moves ledger time, which reveals the secret.
     let is_opening = room.opened_ms(ledger_ms).is_none();

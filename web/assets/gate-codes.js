@@ -3,7 +3,7 @@
 
 /**
  * @typedef {import("./gate-store.js").Door} Door
- * @typedef {import("./gate-store.js").Code & { isSigned: (door: Door) => Promise<boolean> }} ReadCode
+ * @typedef {import("./gate-store.js").Code & { isSigned: (door: Door) => Promise<boolean>, names?: (key: Door["keys"][0]) => boolean }} ReadCode
  */
 
 const BASE32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
@@ -49,12 +49,12 @@ function readShort(text) {
   const present = [...bigEndian(mask).toString(2).padStart(2 * ID_BYTES, "0")];
   if (mask.length < MASK_BYTES || rest.length < present.filter((bit) => bit === "1").length) return;
   const ids = present.map((bit) => (bit === "1" ? (rest.shift() ?? 0) : 0));
+  /** @param {Door["keys"][0]} key */
+  const names = ({ kid }) => hex(fromBase64url(kid.slice(0, 4))) === hex(keyStart);
   /** @param {Door} door */
-  const isSigned = ({ keys, issuer }) => {
-    const named = keys.filter(({ kid }) => hex(fromBase64url(kid.slice(0, 4))) === hex(keyStart));
-    return isSignedByAny(named, signature, [...utf8(`holdfast ticket code\0${issuer}\0`), ...ids, ...rest]);
-  };
-  return { orderId: hex(ids.slice(0, ID_BYTES)), ticketId: hex(ids.slice(ID_BYTES)), issue: bigEndian(rest), isSigned };
+  const isSigned = ({ keys, issuer }) =>
+    isSignedByAny(keys.filter(names), signature, [...utf8(`holdfast ticket code\0${issuer}\0`), ...ids, ...rest]);
+  return { orderId: hex(ids.slice(0, ID_BYTES)), ticketId: hex(ids.slice(ID_BYTES)), issue: bigEndian(rest), isSigned, names };
 }
 
 /**

@@ -107,7 +107,7 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
  * @returns {Promise<Result | Screen>}
  */
 async function decide(shown, scanId, anyDay) {
-  const code = "code" in shown ? readCode(shown.code) : { ...shown, isSigned: async () => true };
+  const code = "code" in shown ? readCode(shown.code) : { ...shown, isSigned: async () => true, names: undefined };
   // The ledger does not know a queued scan yet, and would admit its ticket again.
   const isQueued = unsent().some((entry) => entry.action.ticketId === code?.ticketId);
   if (!list.loadedMs || (connection.isOnline && !isQueued)) {
@@ -125,7 +125,11 @@ async function decide(shown, scanId, anyDay) {
   if (connection.isRevoked) return REVOKED;
   if (!known || !list.loadedMs) return { heading: "No response", explanation: "Scan the ticket again: it will not count twice." };
   if (!code) return { admitted: false, reason: "malformed" };
-  return (await code.isSigned(known)) ? admitOffline(code, scanId, anyDay) : { admitted: false, reason: "forged" };
+  if (await code.isSigned(known)) return admitOffline(code, scanId, anyDay);
+  // The key of a sold ticket's code is newer than the list, or a restore has lost it.
+  const ticket = listed(code.ticketId);
+  const isKeyUnknown = code.names && !known.keys.some(code.names) && ticket?.orderId === code.orderId;
+  return isKeyUnknown ? { admitted: false, reason: "unknown_key", ticket } : { admitted: false, reason: "forged" };
 }
 
 /**

@@ -296,7 +296,7 @@ function connect() {
   opened.addEventListener("end", ({ data }) => {
     close();
     // Otherwise the visitor is signed out, which the page shows.
-    if (JSON.parse(data).reason === "stopping") wait();
+    if (["stopping", "no_leader"].includes(JSON.parse(data).reason)) wait();
     else refresh();
   });
   // A browser connects again after a break, but never after a refusal. Both are the same here.

@@ -7,6 +7,7 @@ pub mod bounded_cache;
 pub mod card_form;
 pub mod clock;
 pub mod ended_sales;
+pub mod leader_contact;
 pub mod limits;
 pub mod metering;
 pub mod once_a_minute;
@@ -150,6 +151,7 @@ pub struct Shared {
     pub request_metrics: RequestMetrics,
     pub ended_sales: EndedSales,
     pub rooms: rooms::Rooms,
+    pub leader_contact: leader_contact::LeaderContact,
     /// Limits the refresh check of each session to once a minute.
     pub renewals: EachOnceAMinute,
     prolonging: Arc<Semaphore>,
@@ -229,6 +231,7 @@ impl App {
             tokens: Tokens::new(signing_key, &settings.issuer),
             service_tokens: ServiceTokens::default(),
             passwords: Passwords::new(settings.password_cost),
+            leader_contact: Default::default(),
             file_workers: WorkerPool::new(PoolLimits::FILES),
             limiter: Limiter::new(settings.rate_limits.clone()),
             address_locks: AddressLocks::default(),
@@ -271,6 +274,11 @@ impl App {
     /// Returns the cluster's version, as far as this node knows.
     pub fn cluster_version(&self) -> Version {
         self.node.cluster_version()
+    }
+
+    /// Returns whether this node has known no leader for some seconds, so that its state may be far behind.
+    pub fn is_cut_off(&self) -> bool {
+        !self.leader_contact.is_recent() && self.node.status().leader.is_none()
     }
 
     /// Resolves soon after this node is removed from its cluster. It gets no more entries then, so waiting is

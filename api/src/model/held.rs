@@ -65,7 +65,7 @@ pub struct HeldView<'a> {
     pub state: HeldState,
     /// Whether the caller received the ticket by a transfer, and another user paid for it.
     pub received: bool,
-    /// The number of transfers that the ticket has been through. Its code signs this number.
+    /// Increases with each transfer. The code signs this number.
     pub issue: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]

@@ -46,7 +46,10 @@ pub fn routes() -> OpenApiRouter<App> {
 )]
 async fn show(State(app): State<App>) -> Response {
     let headers = [(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "no-cache")];
-    (headers, document(session::cookie_name(&app))).into_response()
+    // Building it for the first request takes long enough to delay the other requests of a thread.
+    let cookie = session::cookie_name(&app);
+    let document = holdfast_raft::runtime::blocking(move || document(cookie)).await;
+    (headers, document).into_response()
 }
 
 /// Describes all routes. The router passes it in, because this module is below the router.

@@ -26,6 +26,9 @@ use crate::wire::shapes::IdempotencyParam;
 struct DeploymentView {
     /// Nodes and services with a less real provider take no payments.
     provider: ProviderName,
+    /// A node has stated that a service takes the payments, so the sandbox within a node takes none. Setting the
+    /// provider `sandbox` ends that.
+    payments_elsewhere: bool,
     /// A leader without a broker keeps the events for a leader that has one.
     relays_events: bool,
     /// The ledger was restored, and no charge starts until the payments service has reconciled it with the provider.
@@ -35,6 +38,7 @@ struct DeploymentView {
 fn respond(seen: &Reading<Deployment>) -> Response {
     let view = DeploymentView {
         provider: seen.value.provider.into(),
+        payments_elsewhere: seen.value.payments_elsewhere,
         relays_events: seen.value.relays_events,
         awaits_reconciliation: seen.value.unreconciled_from.is_some(),
     };

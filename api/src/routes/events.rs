@@ -2,7 +2,8 @@
 //!
 //! Events have consecutive numbers. A reader sends the last number that it has, and gets the following events: as a
 //! page of JSON, or as server-sent events. If retention has removed some of them, the response is 410 and contains the
-//! first retained number. The reader then has to reload its entities.
+//! first retained number. The reader then has to reload its entities. The same holds if a restore has undone the
+//! reader's last event, whose number may belong to another by now. The event's lineage shows that.
 
 use axum::extract::{FromRequestParts, Request, State};
 use axum::response::{IntoResponse, Response};
@@ -57,6 +58,8 @@ struct FeedQuery {
     /// The number of the last event that the reader has. The response begins after it, or with the first retained
     /// event.
     after: Option<String>,
+    /// The lineage of that event. With it, the response is 410 if a restore has undone the event.
+    lineage: Option<u16>,
     /// The number of events in a page, 1 to 100.
     limit: Option<String>,
     /// `linearizable` (default): reflects every write acknowledged before the read. `stale`: reads this node's state,
@@ -100,11 +103,12 @@ async fn feed(
 ) -> Result<Response, ApiError> {
     let invalid = |_| ApiError::bad_field("after", "invalid", "after must be the number of an event");
     let after = query.after.as_deref().map(|text| text.parse::<u64>().map_err(invalid)).transpose()?;
+    let after = after.map(|id| Position::of(id, query.lineage));
     if wants_stream(&headers) {
         let (mut parts, _) = request.into_parts();
         let reader = Reader::from_request_parts(&mut parts, &app).await?;
         // On a reconnect, `Last-Event-ID` is newer than the number in the URL.
-        let after = reader.resumes_at().or(after);
+        let after = reader.resumes_at().map(|id| Position::of(id, Some(0))).or(after);
         let seen = app.read(Consistency::Linearizable, |state| page(state, after, 1)).await?;
         let last_sent = start(&seen.value, after)?;
         return Ok(respond(app, reader, Feed { last_sent }));
@@ -113,7 +117,7 @@ async fn feed(
     let freshness = freshness(&headers, query.consistency.as_deref(), query.min_index.as_deref())?;
     let seen = app.read(freshness, |state| page(state, after, limit)).await?;
     start(&seen.value, after).map_err(|error| error.log_index(seen.index))?;
-    let Events { first_kept, last, events } = seen.value;
+    let (Events { first_kept, last, events }, _) = seen.value;
     let cluster = cluster(&app);
     let events = events.iter().map(|event| wire::structured(event, &cluster)).collect();
     let view = PageView { first_kept: first_kept.to_string(), last: last.to_string(), events };
@@ -129,22 +133,58 @@ fn cluster(app: &App) -> String {
     format!("{:032x}", app.node.status().cluster_id)
 }
 
-fn page(state: &Ledger, after: Option<u64>, limit: usize) -> Result<Events, StoreError> {
-    query::events(state, after.unwrap_or(state.meta().outbox_first - 1), limit)
+/// The last event that a reader has.
+#[derive(Clone, Copy)]
+struct Position {
+    seq: u64,
+    /// `None` if the reader has not named it.
+    lineage: Option<u16>,
 }
 
-/// Returns the number after which a reader continues; 410 if some events after it were removed.
-fn start(page: &Events, after: Option<u64>) -> Result<u64, ApiError> {
-    match after {
-        None => Ok(page.first_kept - 1),
-        Some(after) if after >= page.first_kept - 1 => Ok(after),
-        Some(after) => {
-            let first = page.first_kept;
-            let message = format!("Some events after {after} are no longer retained; the oldest one is {first}");
-            let error = ApiError::new(StatusCode::GONE, vec![FieldError::new("events_trimmed", message)]);
-            Err(error.member("firstKept", &first.to_string()))
-        }
+impl Position {
+    /// The number of bits of a frame's id that hold the event's number. Its lineage is above them.
+    const SEQ_BITS: u32 = 48;
+
+    /// Reads a frame's id, or the plain number of an event of `lineage`.
+    fn of(id: u64, lineage: Option<u16>) -> Position {
+        let in_id = Some((id >> Position::SEQ_BITS) as u16).filter(|lineage| *lineage > 0);
+        Position { seq: id & ((1 << Position::SEQ_BITS) - 1), lineage: in_id.or(lineage) }
     }
+
+    /// Returns the id of a frame. It is the event's number until the ledger is restored.
+    fn id(lineage: u16, seq: u64) -> u64 {
+        u64::from(lineage) << Position::SEQ_BITS | seq
+    }
+
+    /// Returns whether a restore may have undone the event.
+    fn is_undone(self, state: &Ledger) -> Result<bool, StoreError> {
+        let Some(lineage) = self.lineage.filter(|lineage| *lineage != state.meta().lineage && self.seq > 0) else {
+            return Ok(false);
+        };
+        let stored = query::events(state, self.seq - 1, 1)?.events;
+        Ok(!stored.iter().any(|event| (event.seq, event.lineage) == (self.seq, lineage)))
+    }
+}
+
+/// Returns the events after a position, and whether that position is undone.
+fn page(state: &Ledger, after: Option<Position>, limit: usize) -> Result<(Events, bool), StoreError> {
+    let events = query::events(state, after.map_or(state.meta().outbox_first - 1, |after| after.seq), limit)?;
+    Ok((events, after.map_or(Ok(false), |after| after.is_undone(state))?))
+}
+
+/// Returns the number after which a reader continues; 410 if some events after it were removed, or it was undone.
+fn start((page, is_undone): &(Events, bool), after: Option<Position>) -> Result<u64, ApiError> {
+    let first = page.first_kept;
+    let message = match after.map(|after| after.seq) {
+        None => return Ok(first - 1),
+        Some(after) if after < first - 1 => {
+            format!("Some events after {after} are no longer retained; the oldest one is {first}")
+        }
+        Some(after) if *is_undone => format!("A restore has undone event {after}; the oldest retained one is {first}"),
+        Some(after) => return Ok(after),
+    };
+    let error = ApiError::new(StatusCode::GONE, vec![FieldError::new("events_trimmed", message)]);
+    Err(error.member("firstKept", &first.to_string()))
 }
 
 /// A live feed of events.
@@ -160,7 +200,7 @@ impl Watched for Feed {
             // The reader has fallen behind: retention has removed events that it lacks.
             self.last_sent = first_kept - 1;
             let data = json!({ "firstKept": first_kept.to_string() });
-            return Ok(vec![Frame::new("gone", Some(self.last_sent), &data)]);
+            return Ok(vec![Frame::new("gone", Some(Position::id(state.meta().lineage, self.last_sent)), &data)]);
         }
         let events = query::events(state, self.last_sent, PAGE_ROWS_MAX)?.events;
         self.last_sent = events.last().map_or(self.last_sent, |event| event.seq);
@@ -169,7 +209,7 @@ impl Watched for Feed {
     }
 }
 
-/// Returns the frame of an event. Its id is the event's number, from which a reader resumes.
+/// Returns the frame of an event. A reader resumes from its id.
 fn frame(event: &Event, cluster: &str) -> Frame {
-    Frame::new("event", Some(event.seq), &wire::structured(event, cluster))
+    Frame::new("event", Some(Position::id(event.lineage, event.seq)), &wire::structured(event, cluster))
 }

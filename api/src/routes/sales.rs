@@ -12,6 +12,7 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Change, Holding, Order, RefundCause, Sale, SaleRefund, Ticket};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page, SaleRecord};
 use holdfast_ledger::storage::store::StoreError;
@@ -26,9 +27,6 @@ use crate::model::sales::{CauseView, RefundView, SaleView};
 use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
 use crate::wire::error::ApiError;
-
-/// Maximum number of changes that are read to find when an order became complete. An order has few changes.
-const LATER_CHANGES_MAX: usize = 20;
 
 pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new().routes(routes!(list))
@@ -130,22 +128,15 @@ fn derived(state: &Ledger, id: TicketId, ticket: Ticket) -> Result<Option<SaleRe
         zone: ticket.timing.zone,
         show: ticket.show,
         currency: order.currency,
-        sold_ms: completion(state, order_id, &order)?.map_or(0, |change| change.time_ms),
+        sold_ms: completion(state, order_id)?.map_or(0, |change| change.time_ms),
         refunded_minor: 0,
         refunds: 0,
     };
     Ok(Some(SaleRecord { order: order_id, ticket: id, sale, refunds: Vec::new() }))
 }
 
-/// Returns the change that completed an order, if it is still retained.
-fn completion(state: &Ledger, id: OrderId, order: &Order) -> Result<Option<Change>, StoreError> {
-    for version in (0..=order.version).rev().take(LATER_CHANGES_MAX) {
-        let change = query::change(state, id.0, version)?;
-        let completes =
-            |change: &Change| matches!(change.event_type, EventType::OrderCompleted | EventType::OrderReinstated);
-        if change.as_ref().is_some_and(completes) {
-            return Ok(change);
-        }
-    }
-    Ok(None)
+/// Returns the change that completed an order, if it is still retained. An order has few changes.
+fn completion(state: &Ledger, id: OrderId) -> Result<Option<Change>, StoreError> {
+    let changes = query::history(state, id.0, None, PAGE_ROWS_MAX)?.rows.into_iter().map(|(_, change)| change);
+    Ok(changes.rev().find(|change| matches!(change.event_type, EventType::OrderCompleted | EventType::OrderReinstated)))
 }

@@ -62,6 +62,8 @@ struct DeploymentView {
     provider: ProviderName,
     /// What the provider's rate limit allows; 0: no limit.
     payments_per_second: u32,
+    /// A node has stated that a service takes the payments, so the sandbox within a node takes none.
+    payments_elsewhere: bool,
     lineage: u16,
     cluster_version: u8,
     /// The ids of all keys that the ledger has registered for payments, oldest first.
@@ -94,6 +96,7 @@ impl DeploymentView {
         Ok(DeploymentView {
             provider: deployment.provider.into(),
             payments_per_second: query::provider_rate(state)?,
+            payments_elsewhere: deployment.payments_elsewhere,
             lineage: meta.lineage,
             cluster_version: meta.version,
             payment_keys: keys.into_iter().map(|(id, _)| id).collect(),

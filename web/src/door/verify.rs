@@ -100,6 +100,7 @@ impl Verdict {
         match self.reason {
             Some(Rejection::Refunded) => "It was bought, and the money was given back since.",
             Some(Rejection::Forged) => "It was changed, or made elsewhere.",
+            Some(Rejection::UnknownKey) => "Its key is unknown. Its holder can open the ticket again for a new code.",
             Some(Rejection::UnknownOrder | Rejection::NotComplete) => "No paid order belongs to it.",
             Some(Rejection::Admitted) => "It was already used.",
             Some(Rejection::Cancelled) => "The event is cancelled.",

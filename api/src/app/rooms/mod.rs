@@ -4,6 +4,7 @@
 //! rooms move, and `App::run_rooms` applies that.
 
 pub mod pace;
+pub mod probe;
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -20,14 +21,11 @@ use crate::app::bounded_cache::BoundedCache;
 const STATUS_TTL: Duration = Duration::from_millis(500);
 /// The number of status documents in each table of the cache.
 const STATUSES_MAX: usize = 1_024;
-/// How long a node issues tokens after it last knew a leader. It forgets a silent leader after about 2 s more.
-const LEADERLESS_MAX: Duration = Duration::from_secs(3);
 
 /// The waiting rooms on one node.
 pub struct Rooms {
     /// For each room, at most one span for the lottery and one for later tokens.
     unreported: Mutex<BTreeMap<ShowId, Vec<TokenSpan>>>,
-    leader_seen: Mutex<Option<Instant>>,
     statuses: BoundedCache<(Instant, StatusDocument)>,
 }
 
@@ -41,7 +39,7 @@ pub struct StatusDocument {
 
 impl Default for Rooms {
     fn default() -> Rooms {
-        Rooms { unreported: Mutex::default(), leader_seen: Mutex::default(), statuses: BoundedCache::new(STATUSES_MAX) }
+        Rooms { unreported: Mutex::default(), statuses: BoundedCache::new(STATUSES_MAX) }
     }
 }
 
@@ -68,15 +66,6 @@ impl Rooms {
     /// Returns the counts since the last call.
     pub fn take_report(&self) -> BTreeMap<ShowId, Vec<TokenSpan>> {
         std::mem::take(&mut locked(&self.unreported))
-    }
-
-    pub fn note_leader(&self) {
-        *locked(&self.leader_seen) = Some(Instant::now());
-    }
-
-    /// Returns whether this node knew a leader so recently that an election may explain its absence.
-    pub fn saw_leader_lately(&self) -> bool {
-        locked(&self.leader_seen).is_some_and(|seen| seen.elapsed() < LEADERLESS_MAX)
     }
 
     /// Returns a room's status document, if it is recent.

@@ -30,12 +30,12 @@ const BURST_S: u64 = ROOM_BURST_MS / 1_000;
 /// The seconds for which the pace stays after a decrease, until its effect shows.
 const HOLD_S: u32 = 2;
 /// The seconds that a called person needs to ask for their pass: a cached status, and the interval of their polls.
-const RESPONSE_S: usize = 5;
+pub(super) const RESPONSE_S: usize = 5;
 /// The seconds over which the share of called people who come is measured, and the lowest share that is allowed for.
 const WINDOW_S: usize = 20;
 const SHARE_MIN: f64 = 0.05;
 /// Measurements of shares and party sizes begin as if this many people had come, and had each locked two tickets.
-const PRIOR: u64 = 10;
+pub(super) const PRIOR: u64 = 10;
 
 /// What the leader measured in the last second.
 #[derive(Debug, Clone, Default)]

@@ -185,15 +185,20 @@ pub async fn scan(
 ) -> Result<Response, ApiError> {
     let (shown, scan, any_day) = body.parse_known::<ScanBody>()?.read()?;
     let staff = credentials.check(&app, &id).await?;
-    let code = match shown {
-        Shown::Text(text) => check::signed_code(&app, &text).await?,
-        Shown::Listed(code) => Ok(code),
+    let code = match &shown {
+        Shown::Text(text) => check::signed_code(&app, text).await?,
+        Shown::Listed(code) => Ok(*code),
+    };
+    // Staff need the order of a code with a lost key, to look its holder up.
+    let named = match (&shown, code) {
+        (Shown::Text(text), Err(Rejection::UnknownKey)) => check::claimed_code(text),
+        _ => code.ok(),
     };
     let (reason, index) = match code {
         Ok(code) => admit(&app, &staff, code, scan, any_day).await?,
         Err(reason) => (Some(reason), 0),
     };
-    let seen = app.read_own(index, |state| view(state, &staff, code.ok(), reason)).await?;
+    let seen = app.read_own(index, |state| view(state, &staff, named, reason)).await?;
     Ok(json(StatusCode::OK, &seen.value, seen.index))
 }
 

@@ -7,6 +7,7 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::event::{Event, EventBody};
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::lineage::is_before_restore;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -53,9 +54,13 @@ pub async fn availability(State(app): State<App>, reader: Reader) -> Result<Resp
     Ok(respond(app, reader, watched))
 }
 
-/// Returns the number of the last event of the entries up to `index`; `None` if some later events were removed.
+/// Returns the number of the last event of the entries up to `index`; `None` if some later events were removed, or a
+/// restore may have undone earlier ones.
 fn last_until(state: &Ledger, index: u64) -> Result<Option<u64>, StoreError> {
     let meta = state.meta();
+    if is_before_restore(index, meta.index) {
+        return Ok(None);
+    }
     // All events below `low` belong to such entries, and none from `high` on.
     let (mut low, mut high) = (meta.outbox_first, meta.event_seq + 1);
     while low < high {

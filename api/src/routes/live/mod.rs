@@ -2,7 +2,8 @@
 //!
 //! Each stream follows this node's own state. It waits until the node has applied more entries, reads the watched
 //! entity, and sends what is new, with the log index of that state. A client that reconnects, to any node, sends the
-//! last index that it received (`Last-Event-ID`) and receives only later changes.
+//! last index that it received (`Last-Event-ID`) and receives only later changes. After a restore it gets the current
+//! state. A node that is cut off ends its streams, so that their clients move to another.
 //!
 //! There is no per-client queue. A stream reads the state when its connection is writable, so a slow client skips
 //! states but never gets stale ones. The server's write timeout ends the stream of a client that stops reading. The
@@ -23,6 +24,7 @@ use axum::extract::FromRequestParts;
 use axum::response::Response;
 use bytes::Bytes;
 use futures_util::{StreamExt, stream};
+use holdfast_ledger::lineage::is_before_restore;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -44,6 +46,8 @@ use crate::wire::error::ApiError;
 
 /// The interval at which an idle stream sends a comment, so that proxies keep the connection open.
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
+/// The longest interval between two checks that the node still has a leader.
+const LEADER_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 /// The default interval between two polls of the state.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The delay before a browser reconnects a broken stream, in milliseconds.
@@ -99,6 +103,11 @@ impl Reader {
     /// Returns the last id that the reader has seen: a log index, or the number of an event.
     pub fn resumes_at(&self) -> Option<u64> {
         self.resumes_at
+    }
+
+    /// Returns the last log index that the reader has seen, unless the ledger was restored between that and `index`.
+    fn resumes_within(&self, index: u64) -> Option<u64> {
+        self.resumes_at.filter(|seen| !is_before_restore(*seen, index))
     }
 
     /// Reads a state that includes everything that the reader has seen.
@@ -233,7 +242,8 @@ impl<W: Watched> Running<W> {
     /// Waits until the node has applied more than `index`, the next poll or keep-alive is due, or the server stops.
     async fn wait(&mut self, index: u64) -> WakeReason {
         let silent = KEEP_ALIVE.saturating_sub(self.said_at.elapsed());
-        let applied = timeout(silent.min(self.watched.poll_interval()), self.app.node.applied_beyond(index));
+        let longest = silent.min(self.watched.poll_interval()).min(LEADER_CHECK_INTERVAL);
+        let applied = timeout(longest, self.app.node.applied_beyond(index));
         let stopping = async {
             match &mut self.stopping {
                 // An error means that the sender was dropped: the server stops, too.
@@ -253,6 +263,9 @@ impl<W: Watched> Running<W> {
     async fn is_over(&self) -> Option<&'static str> {
         if self.app.node.is_removed() {
             return Some("removed");
+        }
+        if self.app.is_cut_off() {
+            return Some("no_leader");
         }
         if let Some(key_id) = &self.service_key {
             let key = self.app.node.read(Consistency::Stale, |state| query::service_key(state, key_id)).await;

@@ -49,7 +49,7 @@ async fn of_ticket(State(app): State<App>, PathText(id): PathText, reader: Reade
     };
     let seen = reader.read(&app, find).await?;
     let last = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
-    let known = known_version(last, reader.resumes_at);
+    let known = known_version(last, reader.resumes_within(seen.index));
     Ok(respond(app, reader, TicketWatched { id, known, sent: None }))
 }
 
@@ -81,7 +81,7 @@ async fn of_order(
     let seen = reader.read(&app, find).await?;
     let (order, changed_at) = seen.value;
     let order = owned(order, &caller, seen.index)?;
-    let known = known_version(changed_at.map(|index| (order.version, index)), reader.resumes_at);
+    let known = known_version(changed_at.map(|index| (order.version, index)), reader.resumes_within(seen.index));
     Ok(respond(app, reader, OrderWatched { id, known, sent: None }))
 }
 

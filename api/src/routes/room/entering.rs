@@ -103,10 +103,15 @@ impl PassRequest {
         let mut seen = self.refusal(app, Consistency::Stale).await?;
         if is_empty && seen.value == not_yet {
             app.rooms.request_advance(self.show, self.token.issued_ms);
+            let uncounted =
+                app.read(Consistency::Stale, |state| query::uncounted_ranks(state, self.show, room)).await?;
+            // After a restore the room may only look empty.
+            let may_be_next = uncounted.value.is_none();
             let left = || until.saturating_duration_since(Instant::now());
             // Raft's own entries advance the applied index, and not the state's.
             let mut applied = seen.index;
-            while seen.value == not_yet
+            while may_be_next
+                && seen.value == not_yet
                 && let Ok(index) = timeout(left(), app.node.applied_beyond(applied)).await
             {
                 applied = index;

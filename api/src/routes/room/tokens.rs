@@ -75,7 +75,7 @@ pub(super) async fn verified(app: &App, show: ShowId, token: &str) -> Result<Opt
 
 /// Returns the time of a new token. A node that is cut off issues none, because the room may have changed.
 fn issue_time_ms(app: &App, found: &RoomReading) -> Result<u64, ApiError> {
-    if app.rooms.saw_leader_lately() || app.node.status().leader.is_some() {
+    if !app.is_cut_off() {
         return Ok(found.now_ms);
     }
     if at_work(Bug::CutOffNodeBackdates) { Ok(found.ledger_ms) } else { Err(Unavailable::NoLeader.into()) }

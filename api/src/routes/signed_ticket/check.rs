@@ -59,6 +59,9 @@ pub enum Rejection {
     OtherDay,
     /// At a door: the scan is a retry of one that was undone.
     Undone,
+    /// The ledger was restored, and does not have the key that it names. The holder gets a new code by opening the
+    /// ticket again.
+    UnknownKey,
 }
 
 impl From<Void> for Rejection {
@@ -211,13 +214,29 @@ impl From<TicketCode> for Signed {
 /// Returns the ticket that a token or a code names, or why it names none.
 async fn signed(app: &App, token: &str) -> Result<Result<Signed, Rejection>, ApiError> {
     if let Some(code) = TicketCode::read(token) {
-        return Ok(if is_ours(app, &code).await? { Ok(code.into()) } else { Err(Rejection::Forged) });
+        if is_ours(app, &code).await? {
+            return Ok(Ok(code.into()));
+        }
+        return unverified(app, |key_id| code.names(key_id)).await.map(Err);
     }
-    if app.tokens.key_id(token).is_none() {
-        return Ok(Err(Rejection::Malformed));
+    let Some(named) = app.tokens.key_id(token) else { return Ok(Err(Rejection::Malformed)) };
+    match session::read_token::<Claims>(app, Purpose::Ticket, token).await? {
+        Some(claims) => Ok(Ok(claims.into())),
+        None => unverified(app, |key_id| key_id == named).await.map(Err),
     }
-    let claims = session::read_token::<Claims>(app, Purpose::Ticket, token).await?;
-    Ok(claims.map(Signed::from).ok_or(Rejection::Forged))
+}
+
+/// Returns why no key has verified a ticket. A restore loses the keys that were made after its backup.
+async fn unverified(app: &App, names: impl Fn(&str) -> bool + Send + Sync) -> Result<Rejection, ApiError> {
+    let may_be_lost = |state: &Ledger| {
+        Ok(state.meta().lineage > 0 && !query::node_keys(state)?.iter().any(|(key_id, _)| names(key_id)))
+    };
+    Ok(if app.read(Consistency::Stale, may_be_lost).await?.value { Rejection::UnknownKey } else { Rejection::Forged })
+}
+
+/// Returns what a scanned code claims, without checking its signature. Nobody may be admitted by that alone.
+pub fn claimed_code(text: &str) -> Option<Code> {
+    TicketCode::read(scanned(text)).map(|code| code.code())
 }
 
 /// Returns what a scanned string signs, or why it is not a ticket of this cluster. The code may be void by now.

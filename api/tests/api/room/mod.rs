@@ -2,6 +2,7 @@
 
 mod pace;
 mod passes;
+mod probe;
 mod waiting;
 
 use crate::harness::room::*;

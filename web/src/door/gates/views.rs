@@ -24,6 +24,11 @@ pub const REASONS: [(&str, &str, &str); 14] = [
     ("undone", "This scan was undone", "Scan the ticket again."),
     ("malformed", "Not a ticket", "This is no ticket of ours. Make sure that the text is complete."),
     ("forged", "Not a valid ticket", "The code was changed, or made elsewhere."),
+    (
+        "unknown_key",
+        "Cannot be checked",
+        "Its key is unknown. Ask the guest to open the ticket again, or look them up by name.",
+    ),
     ("unknown_order", "Not a valid ticket", "No paid order belongs to it."),
     ("not_complete", "Not paid", "No paid order belongs to it."),
 ];
