@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use holdfast_cli::client::Client;
+use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::node::operator::StatusView;
 use holdfast_cli::testbed::cluster::Cluster;
 use holdfast_cli::testbed::faulty_network::{End, Flow, Net};
@@ -11,7 +11,8 @@ use holdfast_cli::testbed::sale::Seller;
 use reqwest::header::COOKIE;
 use serde_json::{Value, json};
 
-use crate::support::{Load, WAIT, assert_verified, holdfast_beside, http, plan};
+use crate::support::people::People;
+use crate::support::{Load, WAIT, assert_verified, holdfast_beside, http, plan, read_until, stream_until};
 
 const NODES: usize = 3;
 /// Number of purchases that show that the others continue.
@@ -189,4 +190,40 @@ async fn a_response_lost_after_the_commit_is_repeated_for_its_key() {
     assert!((400..500).contains(&status), "{status}: {body}");
     assert_eq!(body["errors"][0]["code"], "idempotency_key_reused", "{body}");
     assert_eq!(orders().await.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_is_cut_off_ends_its_streams_and_forwards_no_abandoned_order() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut cluster = cluster(&dir).await;
+    let people = People::sign_up(&cluster).await;
+    let ticket = people.ticket("A seat").await;
+    let buyer = people.client.account("buyer@test.example", "password", 0).await.expect("a buyer");
+    let watch = async |cluster: &Cluster, node: usize| {
+        let url = format!("{}/api/tickets/{ticket}/events", cluster.urls()[node]);
+        stream_until(http(WAIT).get(url), "event: ticket").await
+    };
+
+    // The buyer gives up at a leader that is cut off, which then hears of the next one.
+    let leader = cluster.wait_for_leader().await.expect("a leader");
+    let mut healthy = watch(&cluster, (leader + 1) % NODES).await;
+    cluster.net().isolate(leader);
+    let order = http(Duration::from_secs(1)).post(format!("{}/api/orders", cluster.urls()[leader]));
+    let order = order.header(COOKIE, buyer.cookie()).header("idempotency-key", "first");
+    let response = order.json(&json!({ "ticketId": ticket })).send().await;
+    assert!(response.is_err() || response.is_ok_and(|response| response.status() == 503));
+    let next = next_leader(&cluster, leader).await;
+    cluster.net().heal();
+    cluster.wait_for_voters().await.expect("all vote again");
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    let shown = people.client.send(ApiRequest::get(format!("/api/tickets/{ticket}"))).await.expect("a response");
+    assert_eq!(shown.body["status"], "available");
+    // An election ends no stream.
+    people.lock(&ticket).await;
+    read_until(&mut healthy, r#""version":1"#).await;
+
+    let follower = (next + 1) % NODES;
+    let mut stream = watch(&cluster, follower).await;
+    cluster.net().isolate(follower);
+    read_until(&mut stream, "event: end\ndata: {\"reason\":\"no_leader\"}").await;
 }

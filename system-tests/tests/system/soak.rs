@@ -1,7 +1,7 @@
 //! `make soak`: three nodes under a steady mixed load, with a fault every minute.
 //!
-//! The first node is only ever paused, never restarted, so a leak shows in its memory and open files. Its caches and
-//! write buffers take hours to fill at this load, so their reported sizes are subtracted from its memory.
+//! The first node is only ever paused, never restarted, so a leak shows in its memory and open files. The caches are so
+//! small that they fill within minutes, after which its memory has to level off.
 
 use std::path::Path;
 use std::sync::{Arc, Mutex};
@@ -13,9 +13,11 @@ use holdfast_cli::testbed::shows::{self, SampleShow, Stock};
 use rustix::process::Signal;
 
 use crate::signals::send;
-use crate::support::{PATIENCE, assert_verified, cluster, metric};
+use crate::support::{PATIENCE, assert_verified, metric, plan};
 
 const MINUTE: Duration = Duration::from_secs(60);
+/// The smallest budget. The cache of rows then drops a generation about twice a minute.
+const CACHE_MIB: &str = "8";
 const VISITORS: usize = 4;
 /// The time between two visits of one visitor. Each visit is five requests, and buys two tickets.
 const VISIT_INTERVAL: Duration = Duration::from_secs(1);
@@ -39,8 +41,9 @@ const SHOWS: [SampleShow; 2] = [
 
 /// The first node's use of resources at the end of a minute, and the visits of that minute.
 struct Sample {
-    /// Resident memory without the caches and write buffers.
-    other_mb: u64,
+    memory_mb: u64,
+    /// How often the cache of rows has dropped its older half.
+    generations: u64,
     open_files: u64,
     median_ms: u64,
 }
@@ -108,23 +111,26 @@ async fn sample(cluster: &Cluster, minute: u32, fault: &str, mut times: Vec<Dura
     let caches_mb = metric(cluster, &[0], "holdfast_cache_bytes").await as u64 >> 20;
     assert!(caches_mb > 0, "the node reports its caches");
     let other_mb = memory_mb.saturating_sub(caches_mb);
+    let generations = metric(cluster, &[0], "holdfast_cache_generations_total").await as u64;
     let open_files = std::fs::read_dir(format!("{process}/fd")).expect("its files").count() as u64;
     times.sort();
     let [median_ms, p99_ms] = [50, 99].map(|share| times[(times.len() - 1) * share / 100].as_millis() as u64);
     let (disk_mb, visits) = (disk_bytes(&node.data) >> 20, times.len());
     println!(
-        "| {minute} | {fault} | {visits} | {median_ms} | {p99_ms} | {memory_mb} | {other_mb} | {open_files} | {disk_mb} |"
+        "| {minute} | {fault} | {visits} | {median_ms} | {p99_ms} | {memory_mb} | {other_mb} | {generations} | {open_files} | {disk_mb} |"
     );
-    Sample { other_mb, open_files, median_ms }
+    Sample { memory_mb, generations, open_files, median_ms }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "takes half an hour: make soak"]
 async fn resources_stay_flat_under_load_and_faults() {
     let minutes: u32 = std::env::var("HOLDFAST_SOAK_MINUTES").map_or(30, |text| text.parse().expect("minutes"));
-    assert!((3..=60).contains(&minutes), "a soak takes 3 to 60 minutes");
+    assert!((5..=60).contains(&minutes), "a soak takes 5 to 60 minutes");
     let dir = tempfile::tempdir().expect("a directory");
-    let mut cluster = cluster(dir.path(), 3).await;
+    let mut plan = plan(dir.path(), 3);
+    plan.flags.extend(["--cache-mib", CACHE_MIB].map(str::to_string));
+    let mut cluster = Cluster::start(plan).await.expect("the cluster forms");
     let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
     let organiser = client.account("organiser@soak.example", "password", 0).await.expect("an account");
     let mut ids = Vec::new();
@@ -135,7 +141,9 @@ async fn resources_stay_flat_under_load_and_faults() {
     let visitor = |_| tokio::spawn(visit(client.clone(), ids.clone(), began + MINUTE * minutes, times.clone()));
     let visitors: Vec<_> = (0..VISITORS).map(visitor).collect();
 
-    println!("| minute | fault | visits | median ms | p99 ms | memory MB | without caches | open files | disk MB |");
+    println!(
+        "| minute | fault | visits | median ms | p99 ms | memory MB | without caches | generations | open files | disk MB |"
+    );
     let mut samples = Vec::new();
     for minute in 1..=minutes {
         let fault = strike(&mut cluster, minute).await;
@@ -154,16 +162,18 @@ async fn resources_stay_flat_under_load_and_faults() {
     println!("{bought} tickets were paid, and {sold} are sold");
     assert_eq!(sold, bought);
 
-    // The first third is the warm-up. Latency is only reported, because it depends on the machine.
-    let (middle, last) = samples[samples.len() / 3..].split_at(samples.len() / 3);
+    // Latency is only reported, because it depends on the machine.
+    let warm = samples.iter().position(|it| it.generations >= 4).map_or(&[][..], |first| &samples[first..]);
+    assert!(warm.len() >= 2, "the cache has not turned over twice before the last minute");
+    let (middle, last) = warm.split_at(warm.len() / 2);
     let most = |samples: &[Sample], of: fn(&Sample) -> u64| samples.iter().map(of).max().expect("a sample");
     println!(
-        "highest median: {} ms in the middle third, {} ms in the last",
+        "highest median with a full cache: {} ms in the first half, {} ms in the second",
         most(middle, |it| it.median_ms),
         most(last, |it| it.median_ms)
     );
     assert!(most(last, |it| it.open_files) <= most(middle, |it| it.open_files) + 20, "open files grow");
-    assert!(most(last, |it| it.other_mb) * 4 <= most(middle, |it| it.other_mb) * 5, "memory grows");
+    assert!(most(last, |it| it.memory_mb) * 100 <= most(middle, |it| it.memory_mb) * 115, "memory grows");
     cluster.stop_all();
     cluster.members.iter().for_each(|member| assert_verified(&member.data));
 }

@@ -1,5 +1,6 @@
 //! Backups under load, clusters that are restored from them, and recovery after a lost quorum.
 
+mod issued;
 mod shared_store;
 mod store_faults;
 

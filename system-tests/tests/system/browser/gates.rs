@@ -196,6 +196,8 @@ async fn gates_scan_without_a_network_and_report_a_double_entry_afterwards() {
     let code = tickets[2]["code"].as_str().expect("a code");
     let changed = format!("{}{}{}", &code[..40], if &code[40..41] == "A" { "B" } else { "A" }, &code[41..]);
     enter(&browser, &json!(changed), "The code was changed").await;
+    let under_another_key = format!("{}{}", if code.starts_with('A') { "B" } else { "A" }, &code[1..]);
+    enter(&browser, &json!(under_another_key), "Its key is unknown").await;
     enter(&browser, &received[0]["code"], "2 of 3 in").await;
     browser.go(&south).await;
     browser.wait_for("No network").await;

@@ -1,9 +1,12 @@
 //! The payment provider is one decision for the whole cluster.
 
 use holdfast_cli::client::ApiRequest;
+use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::json;
 
 use super::{Shop, metric, until};
+use crate::support::people::People;
+use crate::support::plan;
 use crate::support::stand_in::StandIn;
 
 async fn provider(shop: &Shop) -> serde_json::Value {
@@ -68,4 +71,31 @@ async fn a_token_that_stripe_does_not_know_is_declined() {
     }
     assert_eq!(shop.troubled().await, [""; 0]);
     assert_eq!(metric(&shop.deployment.payments[0], "holdfast_payments_unknown_tokens_total", &[]).await, 2.0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_with_the_sandbox_completes_no_order_once_payments_are_elsewhere() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("the cluster forms");
+    let people = People::sign_up(&cluster).await;
+    let join = ["--join", &cluster.members[0].operator.to_string(), "--learner", "--payments", "elsewhere"];
+    let other = cluster.grow(join.map(str::to_string).to_vec()).expect("it starts");
+    let deployment = async || people.as_operator(ApiRequest::get("/api/operator/deployment")).await.body;
+    until("its statement is recorded", async || deployment().await["paymentsElsewhere"] == true).await;
+    cluster.kill(other);
+    // The leader's service has not read the deployment before this start.
+    cluster.kill(0);
+    cluster.restart(0).expect("it starts");
+
+    let locked = people.lock_one().await;
+    locked.pay("tok_visa");
+    locked.until("awaiting:payment").await;
+    let log = || std::fs::read_to_string(&cluster.members[0].log).unwrap_or_default();
+    until("the leader reports it", async || log().contains("payments are taken elsewhere")).await;
+    assert_eq!(cluster.charges().await.expect("the sandbox's charges").len(), 0);
+    assert_eq!(locked.shown().await["status"], "awaiting:payment");
+
+    let back = ApiRequest::put("/api/operator/deployment", json!({ "provider": "sandbox" }));
+    assert_eq!(people.as_operator(back).await.body["paymentsElsewhere"], false);
+    locked.until("complete").await;
 }

@@ -232,3 +232,19 @@ pub async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
+
+/// Opens a stream of server-sent events, and reads it until it has sent `wanted`.
+pub async fn stream_until(request: reqwest::RequestBuilder, wanted: &str) -> reqwest::Response {
+    let mut stream = request.send().await.expect("a stream");
+    read_until(&mut stream, wanted).await;
+    stream
+}
+
+/// Reads a stream until it has sent `wanted`.
+pub async fn read_until(stream: &mut reqwest::Response, wanted: &str) {
+    let mut sent = String::new();
+    while !sent.contains(wanted) {
+        let chunk = stream.chunk().await.ok().flatten();
+        sent += &text(&chunk.unwrap_or_else(|| panic!("the stream has ended without {wanted}: {sent}")));
+    }
+}
