@@ -9,6 +9,12 @@
 const BASE32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 /** The lengths of the parts of a short code, in bytes. */
 const [KEY_BYTES, SIGNATURE_BYTES, MASK_BYTES, ID_BYTES] = [3, 64, 3, 12];
+/** A text with its signature, by a key that signs nothing else. */
+const SAMPLE = {
+  text: "holdfast",
+  key: "3RACdo687lvgDZr0QDtwWrfl7ZBdCottpZaGWx9z9Zc",
+  signature: "x3xqBwcsFCcIWoghI4yDP8L9Kh_g6uKhzgV72QdTAtFmL0LbcGFs9VCYx_XJqfnOce8g3Jd9GKJlpQ-knRwbCQ",
+};
 
 /** @param {string} text */
 const utf8 = (text) => [...new TextEncoder().encode(text)];
@@ -38,6 +44,10 @@ async function isSignedByAny(keys, signature, signed) {
   }
   return false;
 }
+
+/** Returns whether this browser verifies a known signature. Ed25519 came with iOS 17 and Chrome 137. */
+export const canCheckSignatures = () =>
+  isSignedByAny([{ kid: "", x: SAMPLE.key }], fromBase64url(SAMPLE.signature), utf8(SAMPLE.text)).catch(() => false);
 
 /**
  * @param {string} text

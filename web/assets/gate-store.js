@@ -1,5 +1,7 @@
 // What a gate keeps on its phone: the page, the door's list, and a journal of its own scans. None of it is personal data.
 
+import { canCheckSignatures } from "./gate-codes.js";
+
 /**
  * @typedef {{ ticketId: string, orderId: string, issue: number }} Code
  * @typedef {Code & { orderNumber: string, title: string, section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string }} Ticket
@@ -19,8 +21,8 @@ const LIST = `${PATH}/list.json`;
 const JOURNAL = `gate-journal ${PATH}`;
 const DOOR = `gate-door ${PATH}`;
 
-/** Whether this browser can keep the page and check signatures. Both need HTTPS. */
-export const canWorkOffline = isSecureContext && "serviceWorker" in navigator;
+/** Whether this browser can keep the page, and has verified a signature. Both need HTTPS. Set by `openList`. */
+export let canWorkOffline = false;
 
 /** Returns a random id. */
 export const newId = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join("-");
@@ -64,8 +66,9 @@ function useList({ loadedMs, tickets }) {
   Object.assign(list, { loadedMs, tickets: new Map(byIssue.map((ticket) => [ticket.ticketId, ticket])) });
 }
 
-/** Reads the saved list, if there is one. */
+/** Finds out whether this browser can work offline, and then reads the saved list, if there is one. */
 export async function openList() {
+  canWorkOffline = isSecureContext && "serviceWorker" in navigator && (await canCheckSignatures());
   const saved = canWorkOffline && (await caches.match(LIST, { cacheName: CACHE }));
   if (saved) useList(await saved.json());
 }

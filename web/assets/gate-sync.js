@@ -17,6 +17,16 @@ const [, , SHOW, TOKEN] = PATH.split("/");
 export const connection = { isOnline: navigator.onLine, isRevoked: false, isPageSaved: false };
 
 /**
+ * Returns a signal that ends a request. Before iOS 16 there is no `AbortSignal.timeout`.
+ * @param {number} timeoutMs
+ */
+function abortAfter(timeoutMs) {
+  const controller = new AbortController();
+  setTimeout(() => controller.abort(), timeoutMs);
+  return controller.signal;
+}
+
+/**
  * Sends a request for the gate. Returns nothing if there is no decision: the network or the cluster is down or busy, or
  * the gate is revoked.
  * @param {string} route
@@ -30,7 +40,7 @@ export async function request(route, body, timeoutMs = TIMEOUT_MS) {
       headers: { "gate-token": TOKEN, "content-type": "application/json" },
       body: body && JSON.stringify(body),
       cache: "no-store",
-      signal: AbortSignal.timeout(timeoutMs),
+      signal: abortAfter(timeoutMs),
     });
     const read = response.status === 204 ? null : await response.json();
     connection.isRevoked = ["gate_revoked", "gate_not_found"].includes(read?.errors?.[0]?.code);
@@ -47,7 +57,7 @@ export async function request(route, body, timeoutMs = TIMEOUT_MS) {
  * @param {string} [query]
  */
 export async function fetchPage(query = "") {
-  const response = await fetch(PATH + query, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
+  const response = await fetch(PATH + query, { signal: abortAfter(TIMEOUT_MS) }).catch(() => undefined);
   return response && [200, 400].includes(response.status) ? response.text().catch(() => undefined) : undefined;
 }
 

@@ -35,7 +35,8 @@ function status() {
   const loaded = `list of ${counted(list.tickets.size, "ticket")} from ${clock(list.loadedMs + nowMs() - Date.now())}`;
   if (connection.isRevoked) return ["bad", `${REVOKED.heading}.${queue}`];
   if (!connection.isOnline) return ["wait", list.loadedMs ? `No network. Checking against the ${loaded}.${queue}` : "No network, and no list."];
-  if (!canWorkOffline) return ["off", "This page needs a network: working offline needs HTTPS."];
+  if (!isSecureContext) return ["off", "This page needs a network: working offline needs HTTPS."];
+  if (!canWorkOffline) return ["wait", "This page needs a network: this browser cannot check codes offline. Update it, or use another phone."];
   return ["off", list.loadedMs && connection.isPageSaved ? `Works offline too, with the ${loaded}.${queue}` : `Loading the list…${queue}`];
 }
 

@@ -168,6 +168,28 @@ async fn the_camera_stays_on_and_reads_codes_without_barcode_detector() {
     browser.close().await;
 }
 
+/// Makes Chromium behave like Safari 15: Web Crypto rejects Ed25519 as an unknown algorithm, and `AbortSignal.timeout`
+/// does not exist.
+const OLD_PHONE: &str = "delete AbortSignal.timeout; \
+    SubtleCrypto.prototype.importKey = async () => { throw new DOMException('Unrecognized name', 'NotSupportedError'); }";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_browser_without_ed25519_scans_online_and_does_not_promise_to_work_offline() {
+    let mut shop = Shop::open(1).await;
+    let (show, tickets) = shop.show_tonight(2).await;
+    let browser = shop.visitor(SCREENS[0]).await;
+    browser.tell("Page.addScriptToEvaluateOnNewDocument", json!({ "source": OLD_PHONE })).await;
+    browser.go(&shop.gate(&show, "North").await).await;
+    browser.wait_for("this browser cannot check codes offline").await;
+    enter(&browser, &tickets[0]["code"], "Come in").await;
+    assert!(!browser.says(READY).await, "{}", browser.words().await);
+
+    shop.cluster.kill(0);
+    enter(&browser, &tickets[1]["code"], "No response").await;
+    browser.wait_for("No network, and no list").await;
+    browser.close().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn gates_scan_without_a_network_and_report_a_double_entry_afterwards() {
     let mut shop = Shop::open(1).await;
