@@ -79,4 +79,5 @@ event_types! {
     UserSalesSummarised = "user:sales_summarised" since SalesSummaries,
     ShowCancelled = "show:cancelled" since Shows,
     NoticeCreated = "notice:created" since Shows,
+    UserTicketsRequested = "user:tickets_requested" since GuestAddresses,
 }

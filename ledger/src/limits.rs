@@ -209,3 +209,12 @@ pub const ROOM_EXPIRIES_PER_ADVANCE_MAX: usize = 500;
 /// The passes per second of all rooms together where no operator or provider sets a limit, and the highest ceiling.
 pub const ROOM_CEILING_DEFAULT: u32 = 1_000;
 pub const ROOM_CEILING_MAX: u32 = 100_000;
+/// The number of guests of one address, the newest, among whom a search for its purchases looks.
+pub const GUESTS_PER_ADDRESS_MAX: usize = 200;
+/// The number of tickets after which one command joins no further guest to a user. The next such command continues.
+pub const JOINED_TICKETS_MAX: usize = 500;
+/// How long an email with a user's tickets counts towards [`REQUESTS_PER_PURPOSE_MAX`], in milliseconds.
+pub const TICKET_REQUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
+/// How much later a start must become for the move to clear admissions, in milliseconds. After a shorter delay, the
+/// holders are still inside.
+pub const POSTPONEMENT_MS_MIN: u64 = 6 * 60 * 60 * 1_000;

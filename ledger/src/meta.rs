@@ -59,6 +59,9 @@ pub struct Meta {
     pub payments_troubled: u64,
     #[serde(skip)]
     pub shows: ShowsMeta,
+    /// The last user who is in the index of guests' addresses, while the sweep adds those from before version 7.
+    #[serde(skip)]
+    pub guests_upto: Option<crate::id::UserId>,
 }
 
 /// The rules and counters about shows. Since version 6 of the cluster.

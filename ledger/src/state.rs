@@ -46,6 +46,8 @@ pub(crate) struct Fronts {
     pub summary_ms: Option<u64>,
     /// The first end of open transfers and resales.
     pub offer_ms: Option<u64>,
+    /// The first time at which a show's listings have to end.
+    pub resale_ms: Option<u64>,
     /// The time of the first reminder of a show. Always exact.
     pub reminder_ms: Option<u64>,
     /// The first stored events.
@@ -110,7 +112,7 @@ impl<S: Read> State<S> {
     /// Returns the time before which no lock or offer expires, as ledger time in milliseconds. The leader then proposes
     /// a `Tick`. The time is never late. It may be early if the next lock has ended in another way.
     pub fn next_deadline_ms(&self) -> Option<u64> {
-        self.fronts.deadline_ms.into_iter().chain(self.fronts.offer_ms).min()
+        self.fronts.deadline_ms.into_iter().chain(self.fronts.offer_ms).chain(self.fronts.resale_ms).min()
     }
 
     /// Returns whether a `Tick` at the current ledger time would reclaim or drop something.
@@ -126,6 +128,8 @@ impl<S: Read> State<S> {
             || self.summary_is_due()
             || self.offer_is_due()
             || self.meta.shows.emails_upto.is_some()
+            || self.resale_is_closing()
+            || self.meta.guests_upto.is_some()
             || self.migration_is_due()
             || self.meta.shows.jobs_due > 0
             || self.reminder_is_due()

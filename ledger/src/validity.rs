@@ -20,7 +20,7 @@ use crate::version::Feature;
 pub struct Code {
     pub ticket: TicketId,
     pub order: OrderId,
-    /// 0 until the first transfer, and in all codes from before version 6 of the cluster.
+    /// 0 until the first transfer or corrected address, and in all codes from before version 6 of the cluster.
     pub issue: u32,
 }
 
@@ -171,7 +171,7 @@ impl Purchase {
         if let Err(void) = self.validity(state, self.ticket.custody.issue)? {
             return Ok(Err(void.obstacle()));
         }
-        if state.store.get(Table::Admissions, self.id.as_bytes())?.is_some() {
+        if state.admission(self.id)?.is_some() {
             return Ok(Err(Obstacle::Admitted));
         }
         let ends_ms = transfers_end_ms(&self.ticket, self.show.as_ref());

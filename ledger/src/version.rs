@@ -112,6 +112,11 @@ features! {
     NumbersAfterRestores = 7,
     /// A node's statement that payments are taken elsewhere holds for the cluster.
     PaymentsElsewhere = 7,
+    /// A postponement clears admissions. A listing ends with its ticket's use, and with its show's resale. A transfer
+    /// ends a request for a refund. A void that the ledger has requested uses no attempt.
+    HoldersAdmitted = 7,
+    /// Guests are found by their address, and join whoever proves it. Tickets are sent again.
+    GuestAddresses = 7,
 }
 
 impl Feature {

@@ -696,6 +696,16 @@ pub enum Command {
     },
     /// Records that a node leaves payments to a service. Replies `Done` or `Unchanged`. Actor: the system.
     RecordPaymentsElsewhere,
+    /// Requests an email with a user's tickets. Replies `Done`. Actor: anybody.
+    RequestTickets {
+        user: UserId,
+    },
+    /// The same without a limit. Replies `Done`. Actor: operator-admin or the system.
+    ResendTickets {
+        user: UserId,
+    },
+    /// Moves the purchases of the address's guests to the actor's verified account. Replies `Done` or `Unchanged`.
+    CollectGuestOrders,
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

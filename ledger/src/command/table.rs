@@ -187,6 +187,11 @@ impl Command {
             SetRoomCeiling { .. } => since(Feature::WaitingRooms).audited_as(Action::SetRoomCeiling, Subject::Cluster),
             RecordProviderRate { .. } => since(Feature::Deployment),
             RecordPaymentsElsewhere => since(Feature::PaymentsElsewhere),
+            RequestTickets { .. } => since(Feature::GuestAddresses),
+            ResendTickets { user } => {
+                since(Feature::GuestAddresses).changes(Target::User(*user)).audited(Action::ResendTickets)
+            }
+            CollectGuestOrders => since(Feature::GuestAddresses).changes(Target::Caller),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

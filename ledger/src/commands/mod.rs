@@ -234,6 +234,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SetGuestEmail { email } => accounts::set_guest_email::run(entry, caller, email),
         Command::ResumeGuest { user, email, agent } => accounts::resume_guest::run(entry, *user, email, agent),
         Command::ClaimGuest { password_hash } => accounts::claim_guest::run(entry, caller, password_hash.as_deref()),
+        Command::RequestTickets { user } => accounts::request_tickets::run(entry, *user),
+        Command::ResendTickets { user } => accounts::resend_tickets::run(entry, caller, *user),
+        Command::CollectGuestOrders => accounts::collect_guest_orders::run(entry, caller),
         Command::SetShowPolicy(policy) => shows::set_show_policy::run(entry, caller, *policy),
         Command::SetOrganiser { user, approved, shows_max } => {
             shows::set_organiser::run(entry, caller, *user, *approved, *shows_max)

@@ -139,6 +139,11 @@ pub enum Purpose {
     Reset,
     /// To verify the address.
     Verify,
+    /// To get the tickets again. Such a request has no link of its own, and only counts the emails of a day. Since
+    /// version 7 of the cluster, like the next.
+    Tickets,
+    /// The same, after a guest has corrected their address.
+    Correction,
 }
 
 /// A requested email. A node signs its link, which the ledger does not store.

@@ -13,3 +13,10 @@ pub struct Admission {
     pub gate: String,
     pub admitted_ms: u64,
 }
+
+/// A move of a show to a later date. Since version 7 of the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Postponement {
+    /// Admissions before this time were for the earlier date.
+    pub moved_ms: u64,
+}

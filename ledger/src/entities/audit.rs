@@ -82,6 +82,7 @@ pub enum AuditAction {
     PutRoom,
     CloseRoom,
     SetRoomCeiling,
+    ResendTickets,
 }
 
 impl Operation {
@@ -148,6 +149,7 @@ impl AuditAction {
             AuditAction::PutRoom => "put_room",
             AuditAction::CloseRoom => "close_room",
             AuditAction::SetRoomCeiling => "set_room_ceiling",
+            AuditAction::ResendTickets => "resend_tickets",
         }
     }
 }

@@ -35,7 +35,7 @@ mod transfer;
 
 pub use crate::listing::{Listing, TicketChange, TicketDetails};
 pub use accounts::{Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
-pub use admission::Admission;
+pub use admission::{Admission, Postponement};
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
 pub use branding::{Branding, BrandingChange, LogoInfo};
 pub use category::{

@@ -3,8 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::change::Change;
+use super::policy::Policy;
 use super::refund::OrderRefunds;
 use crate::id::{Id, OrderId, PaymentId, ShowId, TicketId, UserId};
+use crate::limits::ORDER_PAYMENTS_MAX;
 use crate::listing::TicketChange;
 use crate::money::Currency;
 use crate::outcome::Refusal;
@@ -86,7 +88,7 @@ pub struct Order {
     pub extensions: u32,
     /// Whether the lock was extended for its first payment.
     pub grace_given: bool,
-    /// In the order of the attempts; at most `payment_attempts_max`.
+    /// In the order of the attempts; at most [`ORDER_PAYMENTS_MAX`].
     pub payments: Vec<PaymentId>,
     /// The money returned so far. A complete order with an amount above 0 was refunded in part.
     #[serde(skip)]
@@ -106,9 +108,18 @@ pub struct Order {
     pub move_seen: Option<Id>,
     #[serde(skip)]
     pub refunds: OrderRefunds,
+    /// The number of payments that the ledger itself had voided. They use no attempt. Since version 7 of the cluster.
+    #[serde(skip)]
+    pub attempts_excused: u32,
 }
 
 impl Order {
+    /// Returns how many more payments may begin.
+    pub fn attempts_left(&self, policy: &Policy) -> u32 {
+        let max = (policy.payment_attempts_max + self.attempts_excused).min(ORDER_PAYMENTS_MAX as u32);
+        max.saturating_sub(self.payments.len() as u32)
+    }
+
     /// Returns whether a refund has taken a ticket back. A complete order keeps at least one of its tickets.
     pub fn has_returned(&self, ticket: TicketId) -> bool {
         self.status == OrderStatus::Refunded || self.refunds.returned.contains(&ticket)

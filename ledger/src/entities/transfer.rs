@@ -13,9 +13,9 @@ pub struct Custody {
     pub holder: Option<UserId>,
     /// The transfer that they accepted.
     pub accepted: Option<TransferId>,
-    /// The number of accepted transfers. Only a code that signs this number is valid.
+    /// The number of accepted transfers, and of corrected addresses that replaced the code. Only a code that signs this number is valid.
     pub issue: u32,
-    /// The number of transfers and resales that were offered, whatever became of them.
+    /// The number of transfers and resales that were offered, whatever became of them, and of replaced codes.
     pub offers: u32,
     pub offer: Option<Offer>,
     /// The ticket that has taken the seat in a resale. This one is then retired for good.
@@ -44,7 +44,8 @@ pub enum OfferEnd {
     /// The holder took it back.
     Withdrawn,
     Expired,
-    /// A refund, a dispute, the show's cancellation, or the holder's ban or erasure ended it.
+    /// A refund, a dispute, the show's cancellation, or the holder's ban or erasure ended it. Since version 7 also the
+    /// ticket's use at the door, a ban on resale, or a correction of the holder's address.
     Revoked,
     /// The payment for a resale was never captured.
     NotCaptured,

@@ -163,6 +163,7 @@ impl<S: Write> Entry<'_, S> {
             after.identity_version = after.version;
             after.changed_after_sale |= is_sold(&after) && identity::is_other_place(&before.details, &after.details);
         }
+        self.follow_ticket_start(id, &before, after.details.starts_ms)?;
         self.update_ticket(id, ticket, None, |ticket| *ticket = after)?;
         self.follow_seat(id, indexed_seat(&before), indexed_seat(ticket))?;
         self.follow_section(indexed_section(&before), indexed_section(ticket))?;

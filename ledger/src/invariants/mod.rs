@@ -175,6 +175,7 @@ const INDEXES: &[Table] = &[
     Table::Buyers,
     Table::WaitingLists,
     Table::GuestsByEnd,
+    Table::GuestsByEmail,
     Table::SummariesByEnd,
     Table::OffersByEnd,
     Table::OffersByUser,
@@ -211,6 +212,8 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Places, Scan::check_place)?;
         self.each(Table::Transfers, Scan::check_transfer)?;
         self.each(Table::Resales, Scan::check_resale)?;
+        self.each(Table::ResalesClosing, Scan::check_resale_closing)?;
+        self.each(Table::GuestsJoined, Scan::check_joined_guest)?;
         self.each(Table::RefundRequests, Scan::check_refund_request)?;
         self.each(Table::LostCharges, Scan::check_lost_charge)?;
         self.each(Table::SummaryChoices, Scan::check_summary_choice)?;
@@ -321,6 +324,7 @@ impl<S: Read> Scan<'_, S> {
             (Table::GuestsByEnd, self.state.fronts.guest_ms),
             (Table::SummariesByEnd, self.state.fronts.summary_ms),
             (Table::OffersByEnd, self.state.fronts.offer_ms),
+            (Table::ResalesClosing, self.state.fronts.resale_ms),
             (Table::ShowReminders, self.state.fronts.reminder_ms),
         ] {
             let first = self.state.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key));
@@ -384,7 +388,8 @@ impl<S: Read> Scan<'_, S> {
             format!("user {id} is a guest with a password, or an account without one")
         });
         if user.guest.is_some() {
-            return Ok(());
+            let key = self.state.guest_address_key(id, &personal.email);
+            return key.map_or(Ok(()), |key| self.index(Table::GuestsByEmail, &key, &()));
         }
         self.index(Table::UsersByEmail, email::folded(&personal.email).as_bytes(), &id)
     }
@@ -398,6 +403,16 @@ impl<S: Read> Scan<'_, S> {
             counted && guest.expires_ms.is_some() == (guest.orders + guest.received == 0) && user.locks.len() <= 1;
         self.holds(fits && !user.roles.seller, || format!("guest {id} has {orders} orders: {user:?}"));
         guest.expires_ms.map_or(Ok(()), |end_ms| self.index(Table::GuestsByEnd, &keys::deadline(end_ms, id.0), &()))
+    }
+
+    /// Checks that a guest who has joined another user is erased, and has kept no purchase.
+    fn check_joined_guest(&mut self, key: &[u8], successor: &UserId) -> Result<(), StoreError> {
+        let id = UserId(self.id(Table::GuestsJoined, key, 0)?);
+        self.state.row_required::<User>(Table::Users, successor.as_bytes())?;
+        let user: User = self.state.row_required(Table::Users, key)?;
+        let is_empty = user.erased && !self.state.has_purchases(id)?;
+        self.holds(is_empty, || format!("guest {id} has joined user {successor}, and is {user:?}"));
+        Ok(())
     }
 
     fn check_session(&mut self, key: &[u8], session: &Session) -> Result<(), StoreError> {

@@ -8,6 +8,7 @@ use crate::entities::{
     Custody, Holding, Offer, Order, Resale, ResaleOf, ResaleStatus, Ticket, Transfer, TransferStatus, User,
 };
 use crate::entry::transfers::custody::CustodyRows;
+use crate::entry::transfers::resale_ends::closes_ms;
 use crate::id::{ResaleId, TicketId, TransferId, UserId};
 use crate::lineage;
 use crate::query;
@@ -24,7 +25,7 @@ impl<S: Read> Scan<'_, S> {
         rows.on_offer.map_or(Ok(()), |key| self.index(Table::ResaleOffers, &key, &()))?;
         let fits = match ticket.holding {
             Holding::Sold { .. } => {
-                custody.holder.is_some() == (custody.issue > 0) && lineage::transfers(custody.issue) <= custody.offers
+                (custody.holder.is_none() || custody.issue > 0) && lineage::transfers(custody.issue) <= custody.offers
             }
             _ => custody == Custody { resold_as: custody.resold_as, ..Custody::default() },
         };
@@ -104,6 +105,15 @@ impl<S: Read> Scan<'_, S> {
         self.holds(fits && is_capped, || format!("{resale:?} has the ticket {old:?} and the listing {new:?}"));
         let codes = [query::valid_code(self.state, resale.ticket)?, query::valid_code(self.state, resale.listing)?];
         self.holds(codes.iter().any(Option::is_none), || format!("one seat has two valid codes: {codes:?}"));
+        Ok(())
+    }
+
+    /// Checks that a show's listings are to end at the time at which its resale closes.
+    pub(super) fn check_resale_closing(&mut self, key: &[u8], _: &()) -> Result<(), StoreError> {
+        let id = self.id(Table::ResalesClosing, key, size_of::<u64>())?;
+        let (at_ms, closes_ms) =
+            (keys::time_ms(key), closes_ms(&self.state.row_required(Table::Shows, id.as_bytes())?));
+        self.holds(at_ms == closes_ms, || format!("show {id} ends its listings at {at_ms:?}, not at {closes_ms:?}"));
         Ok(())
     }
 

@@ -30,7 +30,7 @@ pub fn refund_requests_open<S: Read>(
     })
 }
 
-/// Returns the admission of a ticket's holder, if they were let in.
+/// Returns the admission of a ticket's holder, if they were let in for its present date.
 pub fn admission<S: Read>(state: &State<S>, ticket: TicketId) -> Result<Option<Admission>, StoreError> {
-    state.row(Table::Admissions, ticket.as_bytes())
+    state.admission(ticket)
 }

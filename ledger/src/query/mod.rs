@@ -15,6 +15,7 @@ mod contested;
 mod door;
 mod email_search;
 mod emails;
+mod guests;
 mod lost_charges;
 mod operators;
 mod orders;
@@ -45,6 +46,7 @@ pub use contested::{refusal_of_order, refusal_of_party};
 pub use door::{DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guests, guests_of_order, show_of_door};
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
+pub use guests::{guests_with_purchases, successor};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     audit, locks_live, orders, payments, payments_stuck, payments_troubled, sales_of_seller, users_by_email,

@@ -91,7 +91,8 @@ fn held<S: Read>(
         }
         Some(Offer::Resale(id)) => {
             let row: Resale = state.row_required(Table::Resales, id.as_bytes())?;
-            resale = Some((row, ticket_required(state, row.listing)?));
+            let ends_ms = row.ends_ms.min(resale_end_ms(&sold.ticket, sold.show.as_ref(), now_ms).unwrap_or(now_ms));
+            resale = Some((Resale { ends_ms, ..row }, ticket_required(state, row.listing)?));
         }
         None => {}
     }

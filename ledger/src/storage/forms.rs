@@ -20,6 +20,7 @@ const EXTENDED: Version = Feature::ExtendedRows.since();
 const ELSEWHERE: Version = Feature::PaymentsElsewhere.since();
 const INLINE: Version = Feature::InlineIndexes.since();
 const SHOWS: Version = Feature::Shows.since();
+const HOLDERS: Version = Feature::HoldersAdmitted.since();
 
 /// A value whose form may depend on the version.
 pub trait Versioned: Serialize + DeserializeOwned {
@@ -111,6 +112,7 @@ of_one_form!(crate::entities::OrderRefund, crate::entities::RefundSums, crate::e
 of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::entities::Gate, crate::entities::LastScan);
 of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
 of_one_form!(crate::entities::Advance, crate::entities::Pass, crate::entities::RankUse, crate::entities::Room);
+of_one_form!(crate::entities::Postponement);
 of_several_forms! {
     Deployment {
         ELSEWHERE: payments_elsewhere, restored_ms;
@@ -119,10 +121,12 @@ of_several_forms! {
         EXTENDED: more;
     }
     Meta {
+        HOLDERS: words, payments_troubled, shows, guests_upto;
         SHOWS: words, payments_troubled, shows;
         EXTENDED: words, payments_troubled;
     }
     Order {
+        HOLDERS: refunded_minor, last_changes, shows, unseen, move_seen, refunds, attempts_excused;
         SHOWS: refunded_minor, last_changes, shows, unseen, move_seen, refunds;
         INLINE: refunded_minor, last_changes;
         EXTENDED: refunded_minor;

@@ -242,6 +242,14 @@ tables! {
     RoomCeiling = 146,
     /// `()` → the payments per second that the provider's rate limit allows, or 0. At most one row.
     ProviderRate = 147,
+    /// show → [`Postponement`](crate::entities::Postponement): the last one.
+    Postponements = 160,
+    /// time, show → `()`, for shows whose free listings are still to be ended at that time.
+    ResalesClosing = 161,
+    /// folded email, 0, guest → `()`. Erased with `Personal`.
+    GuestsByEmail = 162,
+    /// erased guest → the user who has received their purchases.
+    GuestsJoined = 163,
 }
 
 #[cfg(test)]

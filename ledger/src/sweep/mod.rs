@@ -18,6 +18,7 @@ impl<S: Read> State<S> {
         self.read_guest_front()?;
         self.read_summary_front()?;
         self.read_offer_front()?;
+        self.read_resale_front()?;
         self.read_reminder_front()?;
         self.read_outbox_front()
     }
@@ -47,6 +48,11 @@ impl<S: Read> State<S> {
         Ok(())
     }
 
+    pub(crate) fn read_resale_front(&mut self) -> Result<(), StoreError> {
+        self.fronts.resale_ms = self.first_time_ms(Table::ResalesClosing)?;
+        Ok(())
+    }
+
     pub(crate) fn read_reminder_front(&mut self) -> Result<(), StoreError> {
         self.fronts.reminder_ms = self.first_time_ms(Table::ShowReminders)?;
         Ok(())
@@ -70,7 +76,9 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_guests(max)?;
         self.sweep_summaries(max)?;
         self.sweep_offers(max)?;
+        self.sweep_resales(max)?;
         self.sweep_emails()?;
+        self.sweep_guest_addresses()?;
         self.sweep_migration(max)?;
         self.sweep_reminders(max)?;
         self.sweep_jobs(max)?;

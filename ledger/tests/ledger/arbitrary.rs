@@ -536,6 +536,9 @@ fn about_guests() -> BoxedStrategy<Command> {
         text().prop_map(|email| Command::SetGuestEmail { email }),
         (user(), text(), text()).prop_map(|(user, email, agent)| Command::ResumeGuest { user, email, agent }),
         maybe(text()).prop_map(|password_hash| Command::ClaimGuest { password_hash }),
+        user().prop_map(|user| Command::RequestTickets { user }),
+        user().prop_map(|user| Command::ResendTickets { user }),
+        Just(Command::CollectGuestOrders),
     ]
     .boxed()
 }

@@ -39,8 +39,9 @@ pub(crate) fn erase<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
     entry.state.remove(Table::Personal, id.as_bytes())?;
     entry.index_email(id, &personal.email, "")?;
     let mut user = entry.user_required(id)?;
-    if user.guest.is_none() {
-        entry.state.remove(Table::UsersByEmail, email::folded(&personal.email).as_bytes())?;
+    match user.guest {
+        Some(_) => entry.index_guest(id, &personal.email, "")?,
+        None => entry.state.remove(Table::UsersByEmail, email::folded(&personal.email).as_bytes())?,
     }
     entry.close_sessions(id, &mut user)?;
     entry.end_api_keys(id)?;

@@ -2,9 +2,11 @@
 //!
 //! The epoch rises, all sessions end, and so do all open requests for a new password. The address is verified, because
 //! the email has arrived. Since version 6, API keys end too, because whoever had the account may have made some.
+//! Since version 7, the account receives the guest orders of the address.
 //!
 //! Story: "a lost password is reset by mail".
 
+use super::collect_guest_orders::collect;
 use crate::entities::{Personal, Purpose};
 use crate::entry::{Decided, Entry};
 use crate::event::EventType;
@@ -34,6 +36,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, id: UserId, request: RequestId
         user.verified = true;
         user.epoch += 1;
     })?;
+    collect(entry, id)?;
     Ok(Reply::Done)
 }
 

@@ -4,8 +4,12 @@
 //! The link is valid while the user is a guest with the address to which it was sent. Only the new session has proved
 //! the address: whoever typed it may be somebody else.
 //!
-//! Story: "a guest buys and claims an account".
+//! Since version 7, the guest receives the purchases of the address's other guests. Their other sessions then end, or
+//! anybody could get those purchases by typing the address.
+//!
+//! Stories: "a guest buys and claims an account", "a link opens all orders of its address".
 
+use super::collect_guest_orders::collect;
 use crate::email;
 use crate::entities::{Guest, Personal};
 use crate::entry::{Decided, Entry};
@@ -30,6 +34,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str, agent
     match user.verified {
         true => entry.put_user(id, &user),
         false => entry.update_user(id, &mut user, EventType::UserUpdated, |user| user.verified = true)?,
+    }
+    if collect(entry, id)? {
+        user = entry.user_required(id)?;
+        entry.close_other_sessions(id, &mut user, session)?;
+        entry.put_user(id, &user);
     }
     Ok(Reply::SignedIn { user: id, session, epoch: user.epoch })
 }

@@ -1,8 +1,9 @@
 //! `VerifyEmail`: verifies an address with an emailed link, which the proposer has checked. By anybody. All open
-//! verifications end.
+//! verifications end. Since version 7, the account receives the guest orders of the address.
 //!
 //! Story: "a changed address is not verified".
 
+use super::collect_guest_orders::collect;
 use crate::entities::Purpose;
 use crate::entry::{Decided, Entry};
 use crate::event::EventType;
@@ -15,5 +16,6 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, id: UserId, request: RequestId
     entry.check_request(id, request, Purpose::Verify)?;
     entry.drop_requests(id, &mut user, |request| request.purpose == Purpose::Verify)?;
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| user.verified = true)?;
+    collect(entry, id)?;
     Ok(Reply::Done)
 }

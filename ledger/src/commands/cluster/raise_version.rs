@@ -31,6 +31,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     if Feature::EmailIndex.enabled(to) && !Feature::EmailIndex.enabled(meta.version) {
         meta.shows.emails_upto = Some(Default::default());
     }
+    if Feature::GuestAddresses.enabled(to) && !Feature::GuestAddresses.enabled(meta.version) {
+        meta.guests_upto = Some(Default::default());
+    }
     let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
     meta.version = to;
     if is_new && Feature::Quotas.enabled(to) {

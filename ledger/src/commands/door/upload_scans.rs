@@ -4,9 +4,11 @@
 //! - Each scan is decided as `AdmitIssue` decides it, with the scanner's time.
 //! - The holder of a rejected scan is inside already, so the rejection is recorded as a conflict. Past the door's limit,
 //!   a conflict is only in the reply.
+//! - Since version 7, the scan of a ticket that was listed meanwhile ends the listing, unless it is paid for. A scan
+//!   from before a postponement is ignored.
 //! - A repeated upload changes nothing and has the same reply.
 //!
-//! Story: "offline scans report their conflicts".
+//! Stories: "offline scans report their conflicts", "an offline scan ends a listing".
 
 use crate::command::{OfflineScan, Scanner};
 use crate::entities::{Conflict, Door};
@@ -52,6 +54,12 @@ fn record<S: Write>(
         return Ok(None);
     }
     let scanned_ms = scanned_ms.min(entry.now_ms());
+    if entry.state.is_for_earlier_date(Some(door.show), scanned_ms)? {
+        return Ok(None);
+    }
+    if settle(entry.ticket_at(checkpoint, code.ticket))?.is_ok() {
+        entry.end_listing_of_used(code)?;
+    }
     let Err(refusal) = settle(entry.admit(checkpoint, code, Some(id), scanned_ms))? else { return Ok(None) };
     if entry.state.door_counts(door)?.conflicts < CONFLICTS_PER_DOOR_MAX {
         let gate = checkpoint.name.clone();

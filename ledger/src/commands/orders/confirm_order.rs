@@ -29,6 +29,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
             }
             entry.check_has_email(user)?;
             entry.check_as_seen(id, &mut order)?;
+            entry.keep_proven_session(caller)?;
             entry.complete_order(id, &mut order)?;
         }
         OrderStatus::Complete => {}

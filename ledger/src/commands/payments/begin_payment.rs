@@ -37,8 +37,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if let Some(ticket) = entry.ticket_of_closed_seller(&order)? {
         return Err(Refusal::SellerBanned { ticket }.into());
     }
-    let max = entry.state.meta.policy.payment_attempts_max.min(ORDER_PAYMENTS_MAX as u32);
-    if order.payments.len() as u32 >= max {
+    if order.attempts_left(&entry.state.meta.policy) == 0 {
+        let max = entry.state.meta.policy.payment_attempts_max.min(ORDER_PAYMENTS_MAX as u32);
         return Err(Refusal::AttemptsUsedUp { max }.into());
     }
     if order.total_minor() == 0 {
@@ -46,6 +46,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     }
     entry.check_has_email(user)?;
     entry.check_as_seen(id, &mut order)?;
+    entry.keep_proven_session(caller)?;
     let payment = begin(entry, id, &mut order, token)?;
     Ok(Reply::Payment { payment, order: id })
 }

@@ -28,6 +28,6 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         payment.next = None;
         payment.failure = Some(failure.to_string());
     })?;
-    entry.payment_failed(payment.order, id)?;
+    entry.payment_failed(payment.order, id, false)?;
     Ok(Reply::Payment { payment: id, order: payment.order })
 }

@@ -1,9 +1,10 @@
 //! `RecordVoided`: records that the provider has released the money.
 //!
 //! Either the ledger had requested this void, or the provider has ended an abandoned attempt by itself. For an order
-//! that still waits for the payment, this is a failure.
+//! that still waits for the payment, this is a failure. Since version 7, a void that the ledger has requested uses no
+//! attempt, because the buyer's card was good.
 //!
-//! Story: "late authorisation is voided".
+//! Stories: "late authorisation is voided", "a void by the shop uses no attempt".
 
 use crate::entities::{PaymentStatus, PaymentStep};
 use crate::entry::{Caller, Decided, Entry, unchanged};
@@ -20,11 +21,12 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         (PaymentStatus::Voided, _) => return unchanged(),
         _ => return Err(Refusal::PaymentConflict.into()),
     }
+    let was_requested = payment.next == Some(PaymentStep::Void);
     entry.reclaim_user(payment.user)?;
     entry.update_payment(id, &mut payment, EventType::PaymentUpdated, |payment| {
         payment.status = PaymentStatus::Voided;
         payment.next = None;
     })?;
-    entry.payment_failed(payment.order, id)?;
+    entry.payment_failed(payment.order, id, was_requested)?;
     Ok(Reply::Done)
 }

@@ -34,6 +34,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
         return Err(Refusal::RefundNotAsked.into());
     }
     if grant {
+        entry.check_not_transferred(&order, &tickets)?;
         let refunding = entry.open_refunds(id, order)?;
         entry
             .refund_tickets(refunding, &tickets, RefundReason::Request)?

@@ -18,7 +18,6 @@ use crate::id::{OrderId, TicketId};
 use crate::limits::REASON_LETTERS_MAX;
 use crate::outcome::{Obstacle, Refusal, Reply};
 use crate::storage::store::{StoreError, Write};
-use crate::storage::tables::Table;
 use crate::validate::in_one_line;
 
 pub(crate) fn run<S: Write>(
@@ -134,6 +133,6 @@ fn is_entitled<S: Write>(
     id: TicketId,
     ticket: &Ticket,
 ) -> Result<bool, StoreError> {
-    let is_used = entry.state.store.get(Table::Admissions, id.as_bytes())?.is_some();
+    let is_used = entry.state.admission(id)?.is_some();
     Ok(!is_used && entry.change_entitles(order_id, order, ticket)?)
 }

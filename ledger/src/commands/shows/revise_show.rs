@@ -6,9 +6,12 @@
 //! - Until the move's deadline, earlier payers are refunded on request. `MoveShow` may name that deadline and add a
 //!   message, and is rejected unless it moves the show. A later move never shortens the deadline.
 //! - Doors and an end of the sale that were before the start stay before it, unless they are changed too.
+//! - Since version 7, a start that is six hours or more later clears the admissions. Listings end when the new details
+//!   end the show's resale.
 //! - A lower limit for each buyer takes nothing from those who have more.
 //!
-//! Stories: "a moved show tells its buyers", "a later change supersedes a move".
+//! Stories: "a moved show tells its buyers", "a later change supersedes a move", "a postponement clears the admissions",
+//! "a listing ends with the resale of its show".
 
 use super::create_show::own_show;
 use super::publish_show::check_unique;
@@ -62,6 +65,7 @@ pub(crate) fn run<S: Write>(
     let refunds_end_ms = show.move_refunds_end_ms(details.starts_ms, terms.refunds_end_ms, now_ms);
     let refunds_end_ms = refunds_end_ms.ok_or(Refusal::Invalid { field: Field::RefundsUntil })?;
     let ShowDetails { name, venue, starts_ms, .. } = show.details;
+    entry.follow_show_start(id, starts_ms, details.starts_ms)?;
     let job = JobId(entry.mint());
     let version = entry.update_show(id, EventType::ShowMoved, |show| {
         show.details = details;

@@ -5,9 +5,13 @@
 //! - All tickets move or none. One that was admitted since the offer, or whose show was cancelled, rejects it.
 //! - A guest needs an email address, and is no longer deleted by the sweep.
 //! - The tickets keep counting against the limit of their payer, and not against the recipient's.
+//! - Since version 7, the tickets leave their payer's open request for a refund.
 //! - The user who has accepted may repeat the command.
 //!
-//! Stories: "a ticket is given to a friend", "a guest receives a ticket and joins an account".
+//! Stories: "a ticket is given to a friend", "a guest receives a ticket and joins an account", "a transfer ends a
+//! request for a refund".
+
+use std::collections::BTreeSet;
 
 use crate::entities::{OfferEnd, TransferStatus};
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
@@ -27,12 +31,16 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TransferI
         TransferStatus::Offered => (transfer.sender == user).then_some(TransferRefusal::Own),
     };
     refusal.map_or(Ok(()), |refusal| Err(Refusal::Transfer(refusal)))?;
+    let mut orders = BTreeSet::new();
     for &(ticket, _) in &transfer.tickets {
         let sold = entry.purchase(ticket)?;
+        orders.insert(sold.order_id);
         sold.check_transferable(entry.state, entry.now_ms())?.map_err(|why| Refusal::of_ticket(ticket, why))?;
     }
     count_for_guest(entry, user, transfer.tickets.len() as u32)?;
     entry.end_transfer(id, &mut transfer, TransferStatus::Accepted { by: user })?;
+    orders.into_iter().try_for_each(|order| entry.end_request_for_transferred(order))?;
+    entry.keep_proven_session(caller)?;
     Ok(Reply::Transfer { transfer: id })
 }
 

@@ -3,7 +3,7 @@
 //! A new guest costs nothing, so a guest has one live order at a time, and one who never orders is deleted.
 
 use crate::entities::{Guest, Personal, User};
-use crate::entry::{Entry, Stop};
+use crate::entry::{Caller, Entry, Stop};
 use crate::id::UserId;
 use crate::limits::{GUEST_ORDERS_MAX, GUEST_TTL_MS, LEASES_PER_SWEEP_MAX};
 use crate::outcome::{Bound, Refusal};
@@ -12,6 +12,7 @@ use crate::storage::keys;
 use crate::storage::rows::damaged;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 impl<S: Read> State<S> {
     /// Returns whether a sweep may find a guest to delete.
@@ -36,6 +37,19 @@ impl<S: Write> Entry<'_, S> {
         }
         let personal: Personal = self.state.row_required(Table::Personal, id.as_bytes())?;
         if personal.email.is_empty() { Err(Refusal::EmailRequired.into()) } else { Ok(()) }
+    }
+
+    /// Ends a guest's other sessions when the one that has proved the address gets tickets. Whoever typed the address
+    /// may be a stranger, who must not get what its owner buys. Since version 7 of the cluster.
+    pub fn keep_proven_session(&mut self, caller: &Caller) -> Result<(), StoreError> {
+        let Ok((id, session)) = caller.session() else { return Ok(()) };
+        let mut user = self.user_required(id)?;
+        let is_proven = user.guest.is_some_and(|guest| guest.proven == Some(session));
+        if is_proven && Feature::GuestAddresses.enabled(self.state.meta.version) {
+            self.close_other_sessions(id, &mut user, session)?;
+            self.put_user(id, &user);
+        }
+        Ok(())
     }
 
     /// Checks that a guest may place another order. Other users pass.
@@ -88,6 +102,7 @@ impl<S: Write> Entry<'_, S> {
         if !user.erased {
             let personal: Personal = self.state.row_required(Table::Personal, id.as_bytes())?;
             self.index_email(id, &personal.email, "")?;
+            self.index_guest(id, &personal.email, "")?;
             self.state.remove(Table::Personal, id.as_bytes())?;
         }
         for key in self.state.keys(Table::History, id.as_bytes(), usize::MAX)? {

@@ -3,7 +3,9 @@
 mod administrators;
 mod closing_sellers;
 pub(crate) mod email_index;
+mod guest_addresses;
 pub(crate) mod guests;
 mod quotas;
 pub(crate) mod requests;
+mod resending;
 pub(crate) mod sessions;

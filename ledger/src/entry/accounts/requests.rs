@@ -7,7 +7,7 @@
 use crate::entities::{Purpose, Request, User};
 use crate::entry::{Entry, Stop};
 use crate::id::{ID_BYTES, RequestId, UserId};
-use crate::limits::REQUESTS_PER_PURPOSE_MAX;
+use crate::limits::{REQUESTS_PER_PURPOSE_MAX, TICKET_REQUEST_TTL_MS};
 use crate::outcome::{Bound, Refusal};
 use crate::state::State;
 use crate::storage::keys;
@@ -48,7 +48,10 @@ impl<S: Write> Entry<'_, S> {
         if open >= REQUESTS_PER_PURPOSE_MAX as usize {
             return Err(Refusal::TooMany { what: Bound::Requests, max: REQUESTS_PER_PURPOSE_MAX }.into());
         }
-        let expires_ms = created_ms + self.state.meta.policy.request_ttl_ms;
+        let expires_ms = match purpose {
+            Purpose::Reset | Purpose::Verify => created_ms + self.state.meta.policy.request_ttl_ms,
+            Purpose::Tickets | Purpose::Correction => created_ms + TICKET_REQUEST_TTL_MS,
+        };
         let request_id = RequestId(self.mint());
         let request = Request { purpose, created_ms, expires_ms };
         let key = keys::pair(id.0, request_id.0);

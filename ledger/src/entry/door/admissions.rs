@@ -89,7 +89,7 @@ impl<S: Write> Entry<'_, S> {
     pub fn admit(&mut self, checkpoint: &Checkpoint, code: Code, scan: Option<u64>, admitted_ms: u64) -> Decided {
         let (id, key) = (code.ticket, code.ticket.as_bytes());
         let ticket = self.ticket_at(checkpoint, id)?;
-        let admission: Option<Admission> = self.state.row(Table::Admissions, key)?;
+        let admission = self.state.admission(id)?;
 
         match self.last_scan(checkpoint, code, scan)? {
             Some(last) if last.is_undone => return Err(Refusal::ScanUndone.into()),
@@ -102,6 +102,7 @@ impl<S: Write> Entry<'_, S> {
             }
             return Err(Refusal::AlreadyAdmitted { ticket: id, admitted_ms, gate }.into());
         }
+        self.clear_earlier_admission(id, &ticket)?;
         let admission = Admission { order: code.order, gate: checkpoint.name.clone(), admitted_ms };
         self.state.insert(Table::Admissions, key, &admission)?;
         if !Feature::Gates.enabled(self.state.meta.version) {

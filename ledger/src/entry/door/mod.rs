@@ -2,3 +2,4 @@
 
 pub(crate) mod admissions;
 pub(crate) mod guest_lists;
+mod postponements;

@@ -8,7 +8,7 @@ use crate::entities::{CancelReason, Holding, Order, OrderStatus, Ticket, User};
 use crate::entry::{Caller, Entry, Stop};
 use crate::event::EventType;
 use crate::id::{ID_BYTES, OrderId, PaymentId, PlaceId, TicketId, UserId};
-use crate::limits::{LEASES_PER_SWEEP_BEFORE_4, LEASES_PER_SWEEP_MAX, LOCKS_PER_USER_MAX, ORDER_PAYMENTS_MAX};
+use crate::limits::{LEASES_PER_SWEEP_BEFORE_4, LEASES_PER_SWEEP_MAX, LOCKS_PER_USER_MAX};
 use crate::outcome::Refusal;
 use crate::planted::{self, Bug, at_work};
 use crate::state::State;
@@ -87,13 +87,15 @@ impl<S: Write> Entry<'_, S> {
 
     /// Handles an order whose payment failed: back to `created` if another attempt is allowed, else cancelled. Does
     /// nothing if the order does not wait for this payment. The caller has reclaimed due locks.
-    pub fn payment_failed(&mut self, id: OrderId, payment: PaymentId) -> Result<(), StoreError> {
+    ///
+    /// A payment that `is_excused` failed by the ledger's own decision, and uses no attempt.
+    pub fn payment_failed(&mut self, id: OrderId, payment: PaymentId, is_excused: bool) -> Result<(), StoreError> {
         let mut order = self.order_required(id)?;
         if order.status != OrderStatus::AwaitingPayment || order.payments.last() != Some(&payment) {
             return Ok(());
         }
-        let attempts_max = self.state.meta.policy.payment_attempts_max.min(ORDER_PAYMENTS_MAX as u32);
-        if order.payments.len() as u32 >= attempts_max {
+        order.attempts_excused += u32::from(is_excused && Feature::HoldersAdmitted.enabled(self.state.meta.version));
+        if order.attempts_left(&self.state.meta.policy) == 0 {
             return self.cancel_order(id, &mut order, CancelReason::PaymentFailed);
         }
         self.update_order(id, &mut order, EventType::OrderUpdated, |order| order.status = OrderStatus::Created)

@@ -122,6 +122,7 @@ impl<S: Write> Entry<'_, S> {
             unseen: Vec::new(),
             move_seen: None,
             refunds: Default::default(),
+            attempts_excused: 0,
         };
         self.create_order(id, order)?;
         for Pick { id: ticket, ticket: mut row, title, price_minor } in picks {

@@ -192,11 +192,13 @@ impl<S: Write> Entry<'_, S> {
         self.next_keys(job, table, &prefix, limit)?.into_iter().map(ticket).collect()
     }
 
-    /// Collects the holders of the next sold tickets, and for a move or a message their payers too.
+    /// Collects the holders of the next sold tickets, and for a move or a message their payers too. Removes the
+    /// admissions that a postponement has cleared.
     fn collect_recipients(&mut self, job: &mut RunningJob, limit: usize) -> Result<usize, StoreError> {
         let tickets = self.next_tickets(job, StockClass::Sold, limit)?;
         for id in &tickets {
             let mut ticket = self.ticket_required(*id)?;
+            self.clear_earlier_admission(*id, &ticket)?;
             let Some(stake @ Stake { holder: Some(_), .. }) = self.state.stake(*id, &ticket)? else { continue };
             job.row.tickets_done += 1;
             if job.row.kind == JobKind::Move {

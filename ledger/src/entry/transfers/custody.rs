@@ -96,6 +96,9 @@ impl<S: Write> Entry<'_, S> {
     /// a listing that went off sale.
     pub fn follow_custody(&mut self, before: CustodyRows, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
         let after = CustodyRows::of(id, ticket);
+        if before.on_offer.is_none() && after.on_offer.is_some() {
+            self.listing_released(ticket)?;
+        }
         for (table, before, after) in [
             (Table::TicketsReceived, before.received, after.received),
             (Table::ResaleOffers, before.on_offer, after.on_offer),
@@ -141,7 +144,9 @@ impl<S: Write> Entry<'_, S> {
         }
         if let (Offer::Resale(resale), None) = (offer, listed_in) {
             // The listing may wait only for the end of a lock.
-            self.ticket_seen(self.resale_required(resale)?.listing)?;
+            let listing = self.resale_required(resale)?.listing;
+            self.ticket_seen(listing)?;
+            self.close_listing(listing)?;
         }
         self.ticket_required(id)
     }
@@ -193,7 +198,7 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
-    /// Gives a guest's received tickets and open offers to the account that they join.
+    /// Gives a guest's received tickets and open offers to the user whom they join.
     pub fn move_custody(&mut self, guest: UserId, account: UserId) -> Result<(), Stop> {
         let offers = self.state.offers_of(guest)?;
         if offers.len() + self.state.offers_of(account)?.len() > OFFERS_PER_USER_MAX {

@@ -1,6 +1,8 @@
 //! Changes of transfers, with their tickets and events. Since version 6 of the cluster.
 
 pub(crate) mod custody;
+mod requested;
+pub(crate) mod resale_ends;
 mod resales;
 
 use crate::entities::{Custody, Offer, OfferEnd, Ticket, Transfer, TransferStatus};

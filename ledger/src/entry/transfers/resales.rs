@@ -77,6 +77,7 @@ impl<S: Write> Entry<'_, S> {
     /// Copies the seller's correction of a ticket to its listing, so that its buyer is told like any other.
     pub fn correct_listing(&mut self, ticket: &Ticket) -> Result<(), StoreError> {
         let Some(Offer::Resale(resale)) = ticket.custody.offer else { return Ok(()) };
+        self.shorten_resale(resale, ticket)?;
         let id = self.resale_required(resale)?.listing;
         let mut listing = self.ticket_required(id)?;
         if listing.listing() == ticket.listing() && listing.timing == ticket.timing {

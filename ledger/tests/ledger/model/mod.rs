@@ -80,6 +80,8 @@ pub struct Order {
     pub extensions: u32,
     pub grace_given: bool,
     pub payments: Vec<PaymentId>,
+    /// The number of payments that were voided on the ledger's request, and use no attempt.
+    pub excused: usize,
     /// The tickets whose title has changed unseen, with the title that the buyer saw and the current one.
     pub unseen: Vec<(TicketId, String, String)>,
     /// The versions of the tickets right after the lock.

@@ -45,6 +45,7 @@ impl Model {
         }
         let order = Order {
             unseen: Vec::new(),
+            excused: 0,
             locked_versions: lines.iter().map(|(ticket, _)| self.tickets[ticket].version).collect(),
             version: 0,
             user: buyer,

@@ -22,7 +22,7 @@ impl Model {
             }
             ended => return Err(over(id, ended)),
         }
-        if order.payments.len() >= max as usize {
+        if order.payments.len() >= (max as usize + order.excused).min(10) {
             return Err(Refusal::AttemptsUsedUp { max });
         }
         self.show_changes(id)?;
@@ -91,13 +91,14 @@ impl Model {
             (Command::RecordAuthorized { fence, .. }, Requested, _) => return self.record_authorized(id, *fence),
             (Command::RecordDeclined { .. }, Requested, _) => {
                 self.moved(id, Declined, None);
-                self.attempt_failed(order, id);
+                self.attempt_failed(order, id, false);
                 return Ok(Reply::Payment { payment: id, order });
             }
             (Command::RecordVoided { .. }, Requested, _)
             | (Command::RecordVoided { .. }, Authorized, Some(PaymentStep::Void)) => {
+                let is_excused = payment.status == Authorized && Feature::HoldersAdmitted.enabled(self.version);
                 self.moved(id, Voided, None);
-                self.attempt_failed(order, id);
+                self.attempt_failed(order, id, is_excused);
             }
             (Command::RecordCaptured { .. }, Authorized, Some(PaymentStep::Capture))
             | (Command::RecordCaptured { .. }, CaptureFailed, _) => self.moved(id, Captured, None),
@@ -195,13 +196,14 @@ impl Model {
 
     /// Handles a declined attempt. If the policy allows another one the order stays open, else it ends. Does nothing if
     /// the order does not wait for this payment.
-    pub(super) fn attempt_failed(&mut self, id: OrderId, payment: PaymentId) {
+    pub(super) fn attempt_failed(&mut self, id: OrderId, payment: PaymentId, is_excused: bool) {
         let attempts_max = self.policy.payment_attempts_max as usize;
         let order = self.orders.get_mut(&id).expect("an order");
         if order.status != OrderStatus::AwaitingPayment || order.payments.last() != Some(&payment) {
             return;
         }
-        if order.payments.len() < attempts_max {
+        order.excused += usize::from(is_excused);
+        if order.payments.len() < (attempts_max + order.excused).min(10) {
             order.version += 1;
             order.status = OrderStatus::Created;
         } else {

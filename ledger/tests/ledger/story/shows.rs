@@ -3,13 +3,14 @@
 //! | line | meaning |
 //! |---|---|
 //! | `ann: create_show "Gala" [venue=…] [starts="20:00:00"] [sale_starts=…] [sale_ends=…] [limit=N] [verified=true]` | a draft |
-//! | `ann: revise_show s1 [name=…] [version=N] …`, `ann: publish s1`, `ann: picture s1 [bytes=N]` | changes of a show |
+//! | `ann: revise_show s1 [name=…] [resale=false] [version=N] …`, `ann: publish s1`, `ann: picture s1 [bytes=N]` | changes of a show |
 //! | `ann: move_show s1 [until=…] [message=…] …`, `ann: cancel_show s1 [message=…]`, `ann: message s1 "Hello"` | jobs |
 //! | `ann: category s1 "Stalls" price=20 [id=c1] [capacity=N] [named="Child:5"] [by_name=true]` | a new or changed category |
 //! | `ann: seats s1 c1 "A:1 2 3" "A:4 5" [rank=N] [best=N]` | segments, each with its row and labels |
 //! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 [named=Child]` | locks |
 //! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
 //! | `gus: guest`, `gus: guest_email g@example.com`, `phone: resume gus g@example.com`, `phone: claim_guest [password=true]` | guests |
+//! | `nobody: find_tickets gus`, `resend gus`, `bob: collect` | sends tickets again; takes the guest orders of an address |
 //! | `ann: daily_summary true` | one email a day about sales |
 //! | `show_policy [approval=true] [shows=N]`, `organiser ann [approved=true] [shows=N]` | who may organise |
 
@@ -82,6 +83,9 @@ fn about_users<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
         "guest" => Command::BeginGuest { agent: String::new() },
         "guest_email" => Command::SetGuestEmail { email: text(arguments)? },
         "resume" => Command::ResumeGuest { user: user(arguments)?, email: text(arguments)?, agent: String::new() },
+        "find_tickets" => Command::RequestTickets { user: user(arguments)? },
+        "resend" => Command::ResendTickets { user: user(arguments)? },
+        "collect" => Command::CollectGuestOrders,
         "claim_guest" => {
             Command::ClaimGuest { password_hash: flag(arguments, "password").then(|| PASSWORD_HASH.into()) }
         }
@@ -120,6 +124,7 @@ fn details(mut show: ShowDetails, arguments: &mut Arguments) -> Fallible<Box<Sho
     show.venue = arguments.take_key("venue").map_or(show.venue, String::from);
     show.tickets_per_buyer_max = count(arguments, "limit")?.or(show.tickets_per_buyer_max);
     show.verified_only |= flag(arguments, "verified");
+    show.resale_forbidden = arguments.take_key("resale").map_or(show.resale_forbidden, |allowed| allowed == "false");
     Ok(Box::new(show))
 }
 
